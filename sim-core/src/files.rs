@@ -11,7 +11,7 @@
 //! - On a full disk, whatever needs new space fails. A lying sync stores nothing. After a failed sync, the pages count
 //!   as clean, so the next sync does not store them. Damage to stored bytes shows after the next restart.
 //!
-//! There are no owners, and permissions have no effect. Relative paths start at the root.
+//! Owners and permissions have no effect. Relative paths start at the root.
 
 mod bytes;
 mod change;
@@ -21,6 +21,7 @@ mod damage;
 mod journal;
 #[doc(hidden)]
 pub mod path;
+mod provided;
 mod space;
 mod sync;
 mod write_back;
@@ -28,7 +29,7 @@ mod write_back;
 pub use change::Change;
 
 use crate::drive::replay::Fold;
-use crate::sorted::VecMap;
+use crate::sorted::{VecMap, VecSet};
 use crate::time::Time;
 use content::{Content, Edit};
 use journal::{InodeChange, Name, Relink};
@@ -83,6 +84,8 @@ struct Stamp {
 pub struct Attributes {
     /// Its permissions. None: the usual ones.
     pub mode: Option<u32>,
+    /// Its user and its group. None: the usual ones.
+    pub owner: Option<[u32; 2]>,
     /// The time of its last change, in nanoseconds since 1970.
     pub modified: u64,
     /// The same for its last use. Reading does not change it.
@@ -106,6 +109,8 @@ pub struct FileSystem {
     /// The latest path of each file and directory, for people.
     paths: VecMap<FileId, Arc<str>>,
     attributes: VecMap<FileId, Attributes>,
+    /// The paths at which it hides the files of an image.
+    shadowed: VecSet<String>,
     rules: DiskRules,
     /// The changes of names that are not safe yet, in order.
     journal: Vec<Relink>,
@@ -141,6 +146,7 @@ impl Default for FileSystem {
             directories: VecMap::from([(ROOT, Directory::default())]),
             paths: VecMap::from([(ROOT, ".".into())]),
             attributes: VecMap::new(),
+            shadowed: VecSet::new(),
             rules: DiskRules::Posix,
             inodes: Vec::new(),
             committed: 0,
@@ -338,19 +344,6 @@ impl FileSystem {
     #[doc(hidden)]
     pub fn use_journal(&mut self) {
         self.follow(DiskRules::Journal);
-    }
-
-    /// Makes sure that the root has this directory, as if it had been there from the start.
-    #[doc(hidden)]
-    pub fn provide_directory(&mut self, name: &str) {
-        if !self.directories[&ROOT].visible.contains_key(name) {
-            let id = FileId(self.tick());
-            self.directories.insert(id, Directory::default());
-            self.paths.insert(id, name.into());
-            let root = self.directories.entry(ROOT).or_default();
-            root.visible.insert(name.to_owned(), id);
-            root.durable.insert(name.to_owned(), id);
-        }
     }
 
     /// Replaces the disk by an empty one.

@@ -7,6 +7,7 @@
 //! | `trace` `describe` | the lines of the log, and where threads wait; arguments as text |
 //! | `reference` | the test that generates the page of the manual |
 
+mod aio;
 mod arguments;
 mod describe;
 mod descriptors;
@@ -16,6 +17,7 @@ mod exec;
 mod futex;
 mod locks;
 mod memory;
+mod named_pipes;
 mod names;
 mod open;
 mod poll;
@@ -33,6 +35,7 @@ mod time;
 mod timers;
 mod trace;
 mod transfer;
+mod users;
 
 use crate::abi::{EIO, Error, c_int};
 use crate::kernel::thread::State;

@@ -10,7 +10,9 @@
 //! | `descriptor` `pipe` | what a descriptor refers to; pipes |
 //! | `socket` `network` | a socket; the way of its packets |
 //! | `paths` `pseudo_files` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
-//! | `overlay` `rules` | directories of the host that guests can change; the device for their own rules |
+//! | `lower` `overlay` | the files of the host or of an image; how guests change them |
+//! | `container` `user` | the start of a command in a container; the ids of a process |
+//! | `name_server` `aio` `rules` | host names; asynchronous requests; the device for the rules of programs |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
 //! | `breakpoints` | switches threads between two calls |
@@ -19,9 +21,11 @@
 //! | `snapshot` `edits` | copies of the machine; the record of what a turn does to the disk |
 //! | `log` `crash_points` | the log of system calls; the moments at which a crash is worth trying |
 
+pub mod aio;
 mod breakpoints;
 mod choices;
 pub mod clock;
+mod container;
 pub mod crash_points;
 pub mod descriptor;
 mod disk;
@@ -31,9 +35,11 @@ mod instructions;
 mod jobs;
 pub mod locks;
 pub mod log;
+pub mod lower;
 pub mod mapped;
+mod name_server;
 pub mod network;
-mod overlay;
+pub mod overlay;
 pub mod paths;
 pub mod pipe;
 pub mod process;
@@ -49,6 +55,7 @@ pub mod status;
 mod stops;
 pub mod thread;
 pub mod timers;
+pub mod user;
 
 pub use edits::Edits;
 pub use mapped::Unwritten;
@@ -108,6 +115,10 @@ pub struct Kernel {
     jobs: VecMap<Id, Option<End>>,
     /// The running jobs that end with their first process. They are not in `jobs`.
     tests: VecSet<Id>,
+    /// The process with which a container ends, and the signal that asks it to stop.
+    service: Option<(Id, c_int)>,
+    /// The commands of the container that the next turn loads.
+    unloaded: Vec<(Id, crate::Exec)>,
     /// The signals for the next turn.
     pub job_signals: Vec<(Id, Signal)>,
     last_id: Id,
@@ -174,6 +185,8 @@ impl Kernel {
             main: None,
             jobs: VecMap::new(),
             tests: VecSet::new(),
+            service: None,
+            unloaded: Vec::new(),
             job_signals: Vec::new(),
             last_id: 0,
             timers: VecMap::new(),
@@ -219,6 +232,7 @@ impl Kernel {
         self.prepare_disk();
         let world = self.clock.follow(clocks);
         self.rules.start_turn();
+        self.load_commands();
         for (job, signal) in std::mem::take(&mut self.job_signals) {
             self.signal_job(job, signal);
         }
@@ -251,6 +265,10 @@ impl Kernel {
 
     pub fn new_id(&mut self) -> Id {
         self.last_id += 1;
+        while self.threads.contains_key(&self.last_id) || self.processes.contains_key(&self.last_id)
+        {
+            self.last_id += 1;
+        }
         self.last_id
     }
 

@@ -17,6 +17,7 @@ mod abi;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod calls;
 mod choice;
+mod container;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod kernel;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "no_machine.rs")]
@@ -26,6 +27,8 @@ mod real;
 
 #[doc(hidden)]
 pub use choice::Choice;
+#[doc(hidden)]
+pub use container::{Container, Content, Exec, Image, ImageFile, Mount};
 pub use sim_core::foreign::guest::{Clocks, End};
 
 use sim_core::NodeId;
@@ -43,6 +46,10 @@ pub const IS_SUPPORTED: bool = cfg!(all(target_os = "linux", target_arch = "x86_
 
 /// The directory in which a program starts. It is on the simulated disk.
 pub const HOME: &str = "/data";
+
+/// A directory that the simulated disk has from the first turn on. `/dev/shm` leads to it.
+#[doc(hidden)]
+pub const SHARED_MEMORY: &str = "/shm";
 
 /// The directory of the files that [`Machine::provide`] adds.
 #[doc(hidden)]
@@ -128,6 +135,9 @@ pub struct Turn {
     pub has_listened: bool,
     /// Whether a call has failed because of a fault of the disk.
     pub found_disk_full: bool,
+    /// How, if it has only written a part or could not sync. It continues a sentence about the machine.
+    #[doc(hidden)]
+    pub disk_trouble: Option<String>,
     /// The [crash point](Machine::end_turns_at_crash_points) at which it ended, such as "after sync log-*".
     #[doc(hidden)]
     pub crash_point: Option<String>,

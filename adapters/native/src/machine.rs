@@ -2,7 +2,9 @@
 
 use crate::kernel::Kernel;
 use crate::kernel::network::host_name;
-use crate::{Choice, Clocks, Command, Host, Job, Loop, Signal, ThreadReport, Turn};
+use crate::{
+    Choice, Clocks, Command, Container, Exec, Host, Job, Loop, Signal, ThreadReport, Turn,
+};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -70,6 +72,22 @@ impl Machine {
     #[doc(hidden)]
     pub fn spawn_test(&mut self, command: &Command, directory: &str) -> Result<Job, String> {
         self.0.spawn_test(command, directory)
+    }
+
+    /// Before its first program: replaces the files of the host by those of a container.
+    #[doc(hidden)]
+    pub fn contain(&mut self, container: &Container) {
+        self.0.contain(container);
+    }
+
+    /// Starts a command in its container. If the program is missing, the job says so, and exits with 127.
+    ///
+    /// # Errors
+    ///
+    /// As for [`start`](Machine::start).
+    #[doc(hidden)]
+    pub fn exec(&mut self, command: &Exec) -> Result<Job, String> {
+        self.0.spawn_in_container(command)
     }
 
     /// Hides a path of the host from its programs, even if the path is created later.

@@ -2,7 +2,9 @@
 
 #![allow(missing_docs)] // see `machine.rs`
 
-use crate::{Choice, Clocks, Command, Host, Job, Loop, Signal, ThreadReport, Turn};
+use crate::{
+    Choice, Clocks, Command, Container, Exec, Host, Job, Loop, Signal, ThreadReport, Turn,
+};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -52,6 +54,12 @@ impl Machine {
         Err(UNSUPPORTED.into())
     }
     pub fn spawn(&mut self, _: &Command, _: bool) -> Result<Job, String> {
+        Err(UNSUPPORTED.into())
+    }
+    #[doc(hidden)]
+    pub fn contain(&mut self, _: &Container) {}
+    #[doc(hidden)]
+    pub fn exec(&mut self, _: &Exec) -> Result<Job, String> {
         Err(UNSUPPORTED.into())
     }
     #[doc(hidden)]

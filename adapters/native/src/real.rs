@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `sys` | all unsafe code |
 //! | `launch` `filter` | starts a program behind the seccomp filter, and replaces what the kernel has told it |
-//! | `tracee` `memory` | a traced thread; the memory of its process |
+//! | `tracee` `memory` `stack` | a traced thread; the memory of its process; the first stack of a program |
 //! | `shared` `vdso` | the memory that guests share with us; the code in it, with the clock functions |
 //! | `spin` | proves that a loop without calls only waits |
 //! | `code` | finds the atomic instructions of a file, and sets breakpoints |
@@ -20,6 +20,7 @@ mod memory;
 mod regions;
 mod shared;
 mod spin;
+mod stack;
 #[allow(unsafe_code)]
 mod sys;
 mod tracee;

@@ -37,14 +37,16 @@ pub use {launch::tape::free_copies, server::take_costs};
 pub const NAME: &str = "program";
 
 /// The protocol that runs a program.
+#[inline]
 pub fn catalogue() -> common::Catalogue {
-    common::catalogue! { "program" => maelstrom::Node; adds launch::options::ADDITIONS }
+    common::family! { "program" => maelstrom::Node; adds launch::options::ADDITIONS }
 }
 
 /// The protocol that runs real servers.
 #[doc(hidden)]
+#[inline]
 pub fn servers() -> common::Catalogue {
-    common::catalogue! { "server" => server::Server }
+    common::family! { "server" => server::Server }
 }
 
 /// If these are options of `server`: whether the command line allows their programs.

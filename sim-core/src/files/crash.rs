@@ -75,7 +75,7 @@ impl FileSystem {
             };
             let why = match () {
                 () if loss.has_sync_failed => {
-                    "its sync had failed, and later syncs skipped these pages"
+                    "its sync had failed, so these pages counted as clean"
                 }
                 () if syncing.contains(&id) => "its sync had not ended",
                 () => "the file was not synced",
@@ -90,21 +90,26 @@ impl FileSystem {
                 ),
             });
         }
-        what.extend(
-            in_memory
-                .map(|name| format!("`{name}` and all else in `/dev/shm`, which is only memory")),
-        );
+        what.extend(in_memory);
         if !what.is_empty() {
             self.changes.push(Change::Lost { what });
         }
     }
 
-    /// Keeps only what has a stored name. Returns one of the names that were only in memory.
+    /// Keeps only what has a stored name. Describes one of the names that were only in memory.
     fn lose_names(&mut self) -> Option<String> {
         let mut in_memory = None;
         for (id, directory) in &mut self.directories {
             if self.attributes.get(id).is_some_and(|it| it.is_in_memory) {
-                in_memory = in_memory.or(directory.visible.keys().next().cloned());
+                let path = self
+                    .paths
+                    .get(id)
+                    .map(|it| &**it)
+                    .filter(|it| *it != "shm")
+                    .unwrap_or("dev/shm");
+                let words =
+                    |name| format!("`{name}` and all else in `/{path}`, which is only memory");
+                in_memory = in_memory.or(directory.visible.keys().next().map(words));
                 directory.durable.clear();
             }
             directory.visible.clone_from(&directory.durable);

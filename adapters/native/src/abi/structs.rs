@@ -1,6 +1,6 @@
 //! Reads and writes the bytes of C structs by the names of their fields, and defines the structs that `libc` lacks.
 
-use super::{Address, FromWord};
+use super::{Address, Fd, FromWord};
 
 /// The bytes of a struct, as in `encode!(timespec { tv_sec: 1 })`. Each value is cut to the size of its field. All
 /// other bytes are 0.
@@ -95,4 +95,21 @@ pub struct AddressMessage {
 pub struct InterfaceList {
     pub length: u32,
     pub entries: Address,
+}
+
+/// An `iocb` of io_submit(2).
+#[repr(C)]
+pub struct ControlBlock {
+    pub data: u64,
+    pub key: u32,
+    pub transfer_flags: i32,
+    pub command: u16,
+    pub priority: i16,
+    pub fd: Fd,
+    pub buffer: Address,
+    pub length: u64,
+    pub offset: u64,
+    pub reserved: u64,
+    pub flags: u32,
+    pub counter: Fd,
 }

@@ -4,6 +4,7 @@ use libc::{AT_FDCWD, c_int};
 
 /// A file descriptor of a guest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[repr(transparent)]
 pub struct Fd(pub c_int);
 
 impl Fd {

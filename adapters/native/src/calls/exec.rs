@@ -1,35 +1,123 @@
-//! execve(2). The real kernel loads the program, so it must be a file of the host.
+//! execve(2). Linux would look for interpreters and loaders on the host. So in a container, and for a file of the
+//! simulated disk, we find them ourselves.
+
+mod elf;
 
 use crate::End;
 use crate::abi::*;
-use crate::kernel::paths::Entry;
 use crate::kernel::signals::Action;
 use crate::kernel::thread::Thread;
 use crate::kernel::timers::TimerKey;
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{SCRATCH, prepare};
-use std::os::unix::fs::MetadataExt as _;
+use crate::real::{SCRATCH, bytes_of, prepare, words};
+use elf::Program;
+
+/// Linux follows this many first lines of scripts.
+const MOST_INTERPRETERS: usize = 5;
+/// The real path lies on the new stack. It gets this length, so that no address depends on the place of an image.
+const REAL_PATH: usize = 1_023;
+/// The rest of the scratch page.
+const LIST: (u64, usize) = (SCRATCH + 1_024, 3_072);
+
+/// A list of pointers for this address, followed by the texts to which the first ones lead.
+fn list_at(at: u64, texts: &[String], rest: &[u64]) -> Vec<u8> {
+    let (mut pointers, mut bytes) = (Vec::new(), Vec::new());
+    for text in texts {
+        pointers.push(at + (8 * (texts.len() + rest.len() + 1) + bytes.len()) as u64);
+        bytes.extend(bytes_of(text));
+        bytes.push(0);
+    }
+    [words(&pointers), words(rest), words(&[0]), bytes].concat()
+}
 
 impl Kernel {
     pub(super) fn execve(&mut self, path_at: Address, args: Address, env: Address) -> Result {
-        let text = self.memory().path(path_at)?;
-        let found = self.find_text(Fd::CWD, &text, true)?;
-        match found.entry.ok_or(ENOENT)? {
-            Entry::Host(data) => require(data.is_file() && data.mode() & 0o111 != 0, EACCES)?,
-            Entry::Disk(id)
-                if self.files.attributes(id).mode.is_some_and(|mode| mode & 0o111 != 0)
-                    && !self.files.is_directory(id) =>
-            {
-                return Err(
-                    self.refuse(format!("tried to execute {text:?} on the simulated disk"), EACCES)
-                );
-            }
-            _ => return Err(EACCES),
+        self.execute_path(&self.memory().path(path_at)?, args, env)
+    }
+
+    pub fn execute_texts(&mut self, path: &str, args: &[String], env: &[String]) -> Result {
+        let (args, env) = (self.write_list(args, &[], false)?, self.write_list(env, &[], false)?);
+        self.execute_path(path, args, env)
+    }
+
+    /// New memory would stay with the parent after a `vfork`, so one short list `may_borrow` the scratch page.
+    fn write_list(&mut self, texts: &[String], rest: &[u64], may_borrow: bool) -> Result<Address> {
+        let length = list_at(0, texts, rest).len();
+        let at = if may_borrow && length <= LIST.1 {
+            LIST.0
+        } else {
+            self.map_zeros(None, length as u64)?
+        };
+        self.memory().write(Address(at), &list_at(at, texts, rest)).map(|()| Address(at))
+    }
+
+    fn execute_path(&mut self, text: &str, mut args: Address, env: Address) -> Result {
+        let mut program = self.program(text)?;
+        if self.overlay.root.is_none() && !program.is_on_disk {
+            // A script sees the name with which it was called.
+            let means_the_same = text.starts_with('/')
+                && !text.starts_with("/proc/")
+                && std::fs::canonicalize(text).is_ok_and(|it| it == *program.path);
+            self.replace_program(
+                text,
+                if means_the_same { text } else { &program.path },
+                args,
+                env,
+            )?;
+            self.process().user.execute(0, program.owner);
+            self.host_files.insert(program.path);
+            self.note_executable(text, None);
+            return Err(Error::NoReturn);
         }
-        // A script sees the name with which it was called.
-        let means_the_same =
-            text.starts_with('/') && std::fs::canonicalize(&text).is_ok_and(|it| it == *found.path);
-        let path = if means_the_same && !text.starts_with("/proc/") { &text } else { &found.path };
+        let (mut first, mut depth) = (vec![text.to_owned()], 0);
+        while let Some(interpreter) = program.interpreter() {
+            depth += 1;
+            require(depth <= MOST_INTERPRETERS, ELOOP)?;
+            program = self.program(&interpreter[0])?;
+            first = [interpreter, first].concat();
+        }
+        if depth > 0 {
+            let old = args.non_null().map_or(Ok(Vec::new()), |at| self.memory().pointers(at))?;
+            args = self.write_list(&first, old.get(1..).unwrap_or_default(), true)?;
+        }
+        let loader = program.loader()?.map(|path| self.program(&path)).transpose()?;
+        let loaded = loader.as_ref().unwrap_or(&program);
+        require(loaded.loader()?.is_none(), ENOEXEC)?;
+        let padding = "/".repeat(REAL_PATH.checked_sub(loaded.real.len()).ok_or(ENAMETOOLONG)?);
+        self.replace_program(text, &(padding + &loaded.real), args, env)?;
+        if self.complete(text, &program, loader.as_ref()).is_err() {
+            // The old program is gone, so Linux does the same.
+            self.end_process(self.pid(), SIGSEGV);
+        }
+        Err(Error::NoReturn)
+    }
+
+    /// Does for a program what Linux could not.
+    fn complete(&mut self, text: &str, program: &Program, loader: Option<&Program>) -> Result<()> {
+        loader.map_or(Ok(()), |loader| self.map_program(program, loader))?;
+        self.note_executable(text, Some(program.path.clone()));
+        self.process().user.execute(program.mode, program.owner);
+        let [users, groups] = self.process().user.ids.map(|ids| ids.map(u64::from));
+        let stack = self.memory().first_stack(self.thread().registers.rsp)?;
+        stack.set(&[
+            (AT_UID, users[0]),
+            (AT_EUID, users[1]),
+            (AT_GID, groups[0]),
+            (AT_EGID, groups[1]),
+        ])?;
+        let mut name = bytes_of(text);
+        name.resize(REAL_PATH, 0);
+        self.memory().write(Address(stack.get(AT_EXECFN)), &name)
+    }
+
+    /// Lets Linux load the file at a path of the host.
+    fn replace_program(
+        &mut self,
+        text: &str,
+        path: &str,
+        args: Address,
+        env: Address,
+    ) -> Result<()> {
         self.memory()
             .write(Address(SCRATCH), format!("{path}\0").as_bytes())
             .or(Err(ENAMETOOLONG))?;
@@ -44,7 +132,7 @@ impl Kernel {
         }
         self.current = pid;
         match self.execute(SYS_execve, [SCRATCH, args.0, env.0, 0, 0, 0]) {
-            Ok(_) => self.host_files.insert(found.path),
+            Ok(_) => {}
             Err(error) if error == Error::NoReturn || !has_threads => return Err(error),
             Err(_) => return Err(self.end(End::Crashed(format!("it could not execute {text:?}")))),
         };
@@ -57,13 +145,14 @@ impl Kernel {
         };
         *self.thread() = Thread { mask, ..Thread::new(real, pid, registers) };
         self.forget_old_program();
-        Err(Error::NoReturn)
+        Ok(())
     }
 
     fn forget_old_program(&mut self) {
         let pid = self.pid();
         let process = self.process();
         process.borrows_memory = false;
+        process.contexts.clear();
         process.breakpoints = Default::default();
         for action in &mut process.actions {
             let handler = if action.has_handler() { SIG_DFL as u64 } else { action.handler };
@@ -74,7 +163,6 @@ impl Kernel {
             let _ = self.close(fd);
         }
         self.timers.retain(|key, _| !matches!(key, TimerKey::Posix(owner, _) if *owner == pid));
-        self.note_executable();
         self.end_vfork(pid);
     }
 }

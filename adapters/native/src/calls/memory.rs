@@ -54,9 +54,11 @@ impl Kernel {
                     false => self.execute(SYS_mmap, args),
                 }
             }
-            Source::Host(_) => {
-                let start =
-                    self.map_read_only(&file.path, [address, length, access, flags, 0, offset])?;
+            Source::Lower(ref lower) if lower.1.is_some() => {
+                let start = self.map_read_only(
+                    &lower.0.data.target,
+                    [address, length, access, flags, 0, offset],
+                )?;
                 if has(access, PROT_EXEC) && !is_shared {
                     self.trap_random_instructions(&file.path, Address(start as u64), length);
                 }
@@ -67,8 +69,17 @@ impl Kernel {
         }
     }
 
+    /// Gives the current process new memory: at this address, which must be free, or else anywhere.
+    pub fn map_zeros(&mut self, at: Option<u64>, length: u64) -> Result<u64> {
+        let flags =
+            MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | at.map_or(0, |_| MAP_FIXED_NOREPLACE);
+        let args =
+            [at.unwrap_or(0), length, (PROT_READ | PROT_WRITE) as u64, flags as u64, u64::MAX, 0];
+        self.execute(SYS_mmap, args).map(|start| start as u64)
+    }
+
     /// The guest has a real descriptor for the file, but runs no instruction of its own meanwhile.
-    fn map_read_only(&mut self, path: &str, mut args: [u64; 6]) -> Result {
+    pub(super) fn map_read_only(&mut self, path: &str, mut args: [u64; 6]) -> Result {
         self.memory().write(Address(SCRATCH), format!("{path}\0").as_bytes())?;
         args[4] = self.execute(SYS_open, [SCRATCH, O_RDONLY as u64, 0, 0, 0, 0])? as u64;
         let result = self.execute(SYS_mmap, args);

@@ -5,7 +5,7 @@ use crate::abi::*;
 use crate::kernel::descriptor::{NamedFile, Source};
 use crate::kernel::paths::{Entry, Found};
 use crate::kernel::status::inode_on_disk;
-use crate::kernel::{Kernel, Result, require, rules};
+use crate::kernel::{Kernel, Result, require};
 use crate::real::bytes_of;
 use sim_core::CompactSort;
 use sim_core::drive::replay::stable_hash;
@@ -39,7 +39,8 @@ impl Kernel {
         require(flags & !AT_REMOVEDIR == 0, EINVAL)?;
         let mut found = self.own_name(PathAt(base, at))?;
         check_removal(self, &found, flags == AT_REMOVEDIR)?;
-        self.copy_up(&mut found, false)?;
+        self.check_no_mount(&found.path)?;
+        self.copy_up(&mut found)?;
         self.check_changeable(&found)?;
         self.files.remove(&found.path).map_err(|error| self.disk_error(error))?;
         self.touch_directory(&found.path);
@@ -53,11 +54,12 @@ impl Kernel {
         require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
         let mut from = self.own_name(from)?;
         let mut to = self.own_name(to)?;
+        self.check_no_mount(&from.path).and(self.check_no_mount(&to.path))?;
         self.check_same_device(&from.path, &to.path)?;
         check_rename(self, [&from, &to], flags == 0)?;
         // As on Linux's overlayfs, programs then move the files of the directory one by one.
-        self.copy_up(&mut from, true).map_err(|it| if it == ENOTEMPTY { EXDEV } else { it })?;
-        self.copy_up(&mut to, true)?;
+        self.copy_up(&mut from).map_err(|it| if it == ENOTEMPTY { EXDEV } else { it })?;
+        self.copy_up(&mut to)?;
         self.check_changeable(&from)?;
         self.check_changeable(&to)?;
         self.files.rename(&from.path, &to.path).map_err(|error| self.disk_error(error))?;
@@ -78,7 +80,7 @@ impl Kernel {
         require(from.entry.is_some(), ENOENT)?;
         let to = self.new_name(to)?;
         self.check_changeable(&to)?;
-        self.copy_up(&mut from, true)?;
+        self.copy_up(&mut from)?;
         let Some(Entry::Disk(id)) = from.entry else { return Err(EXDEV) };
         require(!self.files.is_directory(id), EPERM)?;
         self.check_same_device(&from.path, &to.path)?;
@@ -91,6 +93,24 @@ impl Kernel {
         let target = self.memory().path(target_at)?;
         require(!target.is_empty(), ENOENT)?;
         self.create_special(&self.new_name(name)?, S_IFLNK, &target).map(|_| 0)
+    }
+
+    pub(super) fn mknodat(&mut self, name: PathAt, mode: mode_t) -> Result {
+        let kind = mode & S_IFMT;
+        require(![S_IFCHR, S_IFBLK, S_IFDIR].contains(&kind), EPERM)?;
+        require([0, S_IFREG, S_IFIFO, S_IFSOCK].contains(&kind), EINVAL)?;
+        let found = self.new_name(name)?;
+        self.check_changeable(&found)?;
+        let id = self.create(&found.path, false, mode)?;
+        self.files.change_attributes(id, |it| it.mode = it.mode.map(|mode| kind | mode));
+        Ok(0)
+    }
+
+    pub(super) fn chroot(&mut self, at: Address) -> Result {
+        match self.find(Fd::CWD, at, true)?.path == "/" {
+            true => require(self.process().user.is_privileged(), EPERM).map(|()| 0),
+            false => Err(self.refuse("tried to change its root folder".into(), EPERM)),
+        }
     }
 
     fn new_name(&self, PathAt(base, at): PathAt) -> Result<Found> {
@@ -107,8 +127,10 @@ impl Kernel {
         room: c_int,
     ) -> Result {
         require(room > 0, EINVAL)?;
-        let target =
-            self.target_of(&self.find(base, path_at, false)?.entry.ok_or(ENOENT)?).ok_or(EINVAL)?;
+        let target = match self.find(base, path_at, false)?.entry.ok_or(ENOENT)? {
+            Entry::Descriptor(open_file) => open_file.name_in_proc(),
+            entry => self.target_of(&entry).ok_or(EINVAL)?,
+        };
         let mut bytes = bytes_of(&target);
         bytes.truncate(room as usize);
         self.memory().write(at, &bytes).map(|()| bytes.len() as i64)
@@ -138,34 +160,21 @@ impl Kernel {
             Source::Disk(id) => {
                 let own = on_disk(id)?;
                 let path = self.path_of(file).ok_or(ENOENT)?;
-                if self.overlay.covers(&path) {
-                    entries.extend(self.entries_on_host(&path).unwrap_or_default());
+                if self.overlay.shows(&path) {
+                    entries.extend(self.lower_entries(&path));
                 }
                 entries.extend(own);
             }
-            Source::Host(_) => {
-                entries.extend(self.entries_on_host(&file.path)?);
-                if self.overlay.covers(&file.path)
-                    && let Ok(mirror) = self.files.find(&file.path)
-                {
+            Source::Lower(ref lower) if !lower.0.is(S_IFDIR) => return Err(ENOTDIR),
+            Source::Lower(_) | Source::Directory => {
+                entries.extend(self.lower_entries(&file.path));
+                if let Ok(mirror) = self.files.find(&file.path) {
                     entries.extend(on_disk(mirror)?);
                 }
+                if file.path == "/" {
+                    entries.remove(&crate::SHARED_MEMORY[1..].to_owned());
+                }
             }
-            Source::Directory if file.path == rules::DIRECTORY => {
-                entries.insert(rules::FILE.into(), DT_CHR);
-            }
-            Source::Directory if file.path == "/proc/self/fd" => {
-                entries.extend(
-                    self.processes[&self.pid()]
-                        .descriptors
-                        .keys()
-                        .map(|fd| (fd.0.to_string(), DT_LNK)),
-                );
-            }
-            Source::Directory if file.path == crate::PROVIDED => {
-                entries.extend(self.provided.keys().map(|name| ((*name).into(), DT_REG)));
-            }
-            Source::Directory => {}
             Source::Text(_) | Source::Device(_) => return Err(ENOTDIR),
         }
         Ok(entries.into_iter().collect())
@@ -179,7 +188,8 @@ impl Kernel {
         if position == 0 || file.listing.borrow().is_empty() {
             let mut listing = self.listing(file)?;
             if listing.len() > 3
-                && open_file.on_disk().is_some()
+                && (open_file.on_disk().is_some()
+                    || file.path != "/" && self.files.find(&file.path).is_ok())
                 && self.takes(Choice::UnsortedListings)
             {
                 // As on ext4, the order is that of a hash, whose key differs from disk to disk.

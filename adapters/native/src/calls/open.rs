@@ -35,19 +35,24 @@ impl Kernel {
             0 => flags | LARGE_FILE,
             _ => flags & (O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW),
         };
+        if self.thread().progress > 0 {
+            return self.await_other_end();
+        }
         let has = |flag: c_int| flags & flag == flag;
         // Programs then create a file with a name.
         require(!has(O_TMPFILE), EOPNOTSUPP)?;
         require(!has(O_CREAT | O_DIRECTORY), EINVAL)?;
         let follows = !has(O_NOFOLLOW) && !has(O_CREAT | O_EXCL);
         let mut found = self.find(base, path_at, follows)?;
-        self.free_descriptor(0)?;
+        let fd = self.free_descriptor(0)?;
         let writes = flags & O_ACCMODE != O_RDONLY;
         match &found.entry {
             None if has(O_CREAT) && !found.has_slash => self.check_changeable(&found)?,
             _ if has(O_CREAT | O_EXCL) || has(O_DIRECTORY) => {}
-            Some(Entry::Host(data)) if data.is_file() && (writes || has(O_TRUNC)) => {
-                self.copy_up(&mut found, !has(O_TRUNC))?
+            Some(Entry::Lower(file)) if file.is(S_IFIFO) => self.copy_up(&mut found)?,
+            Some(Entry::Lower(file)) if file.is(S_IFDIR) => {}
+            Some(Entry::Lower(_) | Entry::Text(_)) if writes || has(O_TRUNC) => {
+                self.copy_up(&mut found)?
             }
             _ => {}
         }
@@ -57,7 +62,7 @@ impl Kernel {
             is_on_disk
                 && writes
                 && has(O_CREAT)
-                && matches!(it, Entry::Host(data) if data.is_file())
+                && matches!(it, Entry::Lower(file) if file.is(S_IFREG))
         });
         if let Some(entry) = &entry {
             require(!has(O_CREAT | O_EXCL), EEXIST)?;
@@ -74,6 +79,9 @@ impl Kernel {
             Some(Entry::Disk(id)) if self.kind_of(id) == S_IFSOCK && !has(O_PATH) => {
                 return Err(ENXIO);
             }
+            Some(Entry::Disk(id)) if self.kind_of(id) == S_IFIFO && !has(O_PATH) => {
+                return self.open_named_pipe(id, flags & !ONLY_AT_OPEN);
+            }
             Some(Entry::Disk(id)) if has(O_TRUNC) => {
                 self.resize_file(id, 0)?;
                 Source::Disk(id)
@@ -82,15 +90,18 @@ impl Kernel {
             Some(Entry::Device(device)) => Source::Device(device),
             Some(Entry::Directory) => Source::Directory,
             Some(Entry::Link(_)) => return Err(ELOOP),
-            Some(Entry::Descriptor(fd)) => return self.dup(fd, 0, has(O_CLOEXEC)),
-            Some(Entry::Host(_) | Entry::Text(_)) if writes || has(O_TRUNC) => {
+            Some(Entry::Descriptor(open_file)) => {
+                return Ok(self.install(fd, open_file, has(O_CLOEXEC)));
+            }
+            Some(Entry::Lower(_) | Entry::Text(_)) if writes || has(O_TRUNC) => {
                 return Err(self.read_only(&path));
             }
             Some(Entry::Text(text)) => Source::Text(text),
-            Some(Entry::Host(data)) => {
-                let file = std::fs::File::open(&path).map_err(host_error)?;
-                self.host_files.extend(data.is_file().then(|| path.clone()));
-                Source::Host(file.into())
+            Some(Entry::Lower(file)) => {
+                let real = file.is(S_IFREG).then_some(&file.data.target);
+                let content = real.map(std::fs::File::open).transpose().map_err(host_error)?;
+                self.host_files.extend(real.cloned());
+                Source::Lower((file, content).into())
             }
         };
         let file = NamedFile::new(source, path);

@@ -6,7 +6,7 @@ use crate::abi::*;
 use crate::kernel::mapped::SLOT;
 use crate::kernel::segments::{Segment, place};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{SHARED_FD, USER};
+use crate::real::SHARED_FD;
 
 /// The bit in the mode of a segment that was removed.
 const SHM_DEST: u32 = 0o1000;
@@ -29,6 +29,7 @@ impl Kernel {
             size,
             mode: flags as u32 & 0o777,
             creator: self.pid(),
+            owner: self.processes[&self.pid()].user.effective(),
         });
         Ok(self.segments.len() as i64 - 1)
     }
@@ -55,16 +56,16 @@ impl Kernel {
     }
 
     pub(super) fn shmctl(&mut self, id: usize, command: c_int, at: Address) -> Result {
-        let Segment { key, size, mode, creator } = *self.segment(id)?;
+        let Segment { key, size, mode, creator, owner } = *self.segment(id)?;
         match command {
             IPC_RMID => self.segments[id].key = None,
             IPC_STAT => {
                 let status = encode!(shmid_ds {
                     shm_perm.__key: key.unwrap_or(0),
-                    shm_perm.uid: USER,
-                    shm_perm.gid: USER,
-                    shm_perm.cuid: USER,
-                    shm_perm.cgid: USER,
+                    shm_perm.uid: owner[0],
+                    shm_perm.gid: owner[1],
+                    shm_perm.cuid: owner[0],
+                    shm_perm.cgid: owner[1],
                     shm_perm.mode: key.map_or(mode | SHM_DEST, |_| mode),
                     shm_segsz: size,
                     shm_cpid: creator,

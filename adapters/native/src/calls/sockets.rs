@@ -23,12 +23,12 @@ use crate::Choice;
 use crate::abi::*;
 use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::pipe::Stream;
-use crate::kernel::socket::{Role, Socket, SocketAddress, binding_of};
+use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
 use sim_core::{Rng, Time};
 use sockets::Binding;
 use sockets::ports::Usage;
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 use std::rc::Rc;
 
 const FLAGS: c_int = SOCK_CLOEXEC | SOCK_NONBLOCK;
@@ -44,16 +44,20 @@ impl Kernel {
             (AF_UNIX, SOCK_STREAM | SOCK_SEQPACKET, 0 | PF_UNIX) => Role::Fresh,
             (AF_UNIX, SOCK_DGRAM, 0 | PF_UNIX) => Role::Mailbox(Rc::default()),
             _ if self.network.host.is_none() => return Err(self.not_simulated("socket")),
-            (AF_INET, SOCK_STREAM, 0 | IPPROTO_TCP) | (AF_INET, SOCK_DGRAM, 0 | IPPROTO_UDP) => {
-                Role::Fresh
+            (AF_INET | AF_INET6, SOCK_STREAM, 0 | IPPROTO_TCP)
+            | (AF_INET | AF_INET6, SOCK_DGRAM, 0 | IPPROTO_UDP) => Role::Fresh,
+            (AF_NETLINK, SOCK_RAW | SOCK_DGRAM, NETLINK_ROUTE | NETLINK_SOCK_DIAG) => {
+                Role::Mailbox(Rc::default())
             }
-            (AF_NETLINK, SOCK_RAW | SOCK_DGRAM, NETLINK_ROUTE) => Role::Mailbox(Rc::default()),
-            (AF_INET, SOCK_RAW, _) | (AF_PACKET, ..) => return Err(EPERM),
-            (AF_INET | AF_UNIX | AF_NETLINK, ..) => return Err(EPROTONOSUPPORT),
-            // As on a machine on which IPv6 is switched off.
+            (AF_INET | AF_INET6, SOCK_RAW, _) | (AF_PACKET, ..) => return Err(EPERM),
+            (AF_INET | AF_INET6 | AF_UNIX | AF_NETLINK, ..) => return Err(EPROTONOSUPPORT),
             _ => return Err(EAFNOSUPPORT),
         };
-        self.open(Object::Socket(Socket::new(family, kind, role)), O_RDWR | flags)
+        let socket = Socket::new(family, kind, role);
+        if family == AF_NETLINK {
+            socket.options.borrow_mut().insert((SOL_SOCKET, SO_PROTOCOL), [protocol as u64, 0]);
+        }
+        self.open(Object::Socket(socket), O_RDWR | flags)
     }
 
     pub(super) fn bind(&mut self, fd: Fd, address: Buffer) -> Result {
@@ -64,14 +68,17 @@ impl Kernel {
                 let is_own =
                     self.network.route(address).is_some_and(|(to, _)| self.network.is_own(to));
                 require(is_own, EADDRNOTAVAIL)?;
-                require(socket.inet().port() == 0, EINVAL)?;
-                let usage = Usage { binding: binding_of(address), ..socket.usage() };
+                require(
+                    socket.inet().port() == 0 && !(address.is_ipv4() && socket.is_only_v6()),
+                    EINVAL,
+                )?;
+                let usage = Usage { binding: socket.binding_at(address), ..socket.usage() };
                 let is_held = socket.kind == SOCK_STREAM
                     && self.network.tcp.is_in_time_wait(&usage, Time(self.clock.now));
                 require(!(is_held && self.takes(Choice::TimeWait)), EADDRINUSE)?;
                 self.take_port(&open_file, address)?;
                 self.turn.has_listened |=
-                    socket.kind == SOCK_DGRAM && address.port() != 0 && !address.ip().is_loopback();
+                    socket.kind == SOCK_DGRAM && address.port() != 0 && socket.is_public();
             }
             SocketAddress::Unix(name) => self.bind_unix(&open_file, name)?,
             SocketAddress::Netlink(_) => {
@@ -82,7 +89,7 @@ impl Kernel {
     }
 
     /// Binds a socket unless it has a port. The port 0 stands for a free one.
-    fn take_port(&mut self, open_file: &Rc<OpenFile>, address: SocketAddrV4) -> Result<()> {
+    fn take_port(&mut self, open_file: &Rc<OpenFile>, address: SocketAddr) -> Result<()> {
         let socket = open_file.socket()?;
         if socket.inet().port() != 0 {
             return Ok(());
@@ -90,14 +97,14 @@ impl Kernel {
 
         let rng = &mut Rng::at(self.network.rng.bits());
         let is_used = |binding| self.has_rival(socket, binding, address.port() != 0);
-        let binding = binding_of(address).or_free(rng, &is_used).or(Err(EADDRINUSE))?;
+        let binding = socket.binding_at(address).or_free(rng, &is_used).or(Err(EADDRINUSE))?;
         if socket.kind == SOCK_DGRAM {
             if self.network.udp.get(binding).is_none() {
                 self.network.udp.bind(binding, rng).or(Err(EADDRINUSE))?;
             }
             socket.role.replace(Role::Udp(binding));
         }
-        socket.local.replace(SocketAddress::Inet(SocketAddrV4::new(*address.ip(), binding.port)));
+        socket.local.replace(SocketAddress::Inet(SocketAddr::new(address.ip(), binding.port)));
         self.hold_port(open_file);
         Ok(())
     }
@@ -125,7 +132,7 @@ impl Kernel {
             role if socket.listens() => role,
             Role::Fresh if socket.family == AF_INET => self.listen_tcp(&open_file)?,
             Role::Fresh if *socket.local.borrow() != SocketAddress::Unix(Vec::new()) => {
-                socket.set_peer_process(self.pid());
+                socket.set_peer_process(self.credentials());
                 Role::UnixListener(Rc::default())
             }
             _ => return Err(EINVAL),
@@ -157,13 +164,16 @@ impl Kernel {
             _ => return Err(if listener.kind == SOCK_DGRAM { EOPNOTSUPP } else { EINVAL }),
         };
         let Some((role, local, peer)) = next else { return self.wait_for(&open_file, 0) };
-        let written =
-            if address.at.is_null() { Ok(0) } else { self.write_address(address, Some(&peer)) };
+        let written = if address.at.is_null() {
+            Ok(0)
+        } else {
+            self.write_address(listener, address, Some(&peer))
+        };
         let local = local.into();
         let peer = Some(peer).into();
         let options = listener.options.clone();
         let socket =
-            Socket { local, peer, options, ..Socket::new(listener.family, listener.kind, role) };
+            Socket { local, peer, options, ..Socket::new(listener.domain(), listener.kind, role) };
         written.inspect_err(|_| self.close_socket(&socket))?;
         self.set_timeouts(&socket);
         if let Role::Pair(Stream { reads: Some(pipe), .. }) = socket.role() {
@@ -184,6 +194,7 @@ impl Kernel {
             return self.set_peer(socket, None);
         }
         match self.read_address(socket, address)? {
+            SocketAddress::Inet(to) if to.is_ipv4() && socket.is_only_v6() => Err(ENETUNREACH),
             SocketAddress::Inet(to) if socket.kind == SOCK_DGRAM => {
                 self.connect_udp(&open_file, to)
             }
@@ -193,7 +204,7 @@ impl Kernel {
         }
     }
 
-    fn unreachable(&mut self, to: SocketAddrV4) -> Error {
+    fn unreachable(&mut self, to: SocketAddr) -> Error {
         self.refuse(
             format!("tried to reach {}, which is outside of the simulation", to.ip()),
             ENETUNREACH,
@@ -246,13 +257,14 @@ impl Kernel {
     }
 
     pub(super) fn getsockname(&mut self, fd: Fd, address: ResultBuffer) -> Result {
-        self.write_address(address, Some(&self.open_file(fd)?.socket()?.local.borrow()))
+        let open_file = self.open_file(fd)?;
+        self.write_address(open_file.socket()?, address, Some(&open_file.socket()?.local.borrow()))
     }
 
     pub(super) fn getpeername(&mut self, fd: Fd, address: ResultBuffer) -> Result {
         let open_file = self.open_file(fd)?;
         require(self.is_connected(open_file.socket()?), ENOTCONN)?;
-        self.write_address(address, open_file.socket()?.peer.borrow().as_ref())
+        self.write_address(open_file.socket()?, address, open_file.socket()?.peer.borrow().as_ref())
     }
 
     pub(super) fn socket_ioctl(&mut self, socket: &Socket, request: Ioctl, at: Address) -> Result {

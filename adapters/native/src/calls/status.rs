@@ -4,37 +4,41 @@ use super::has;
 use super::time::Unit;
 use crate::abi::*;
 use crate::kernel::clock::SECOND;
-use crate::kernel::paths::Entry;
-use crate::kernel::pseudo_files::Device;
-use crate::kernel::status::{BLOCK, HOST, Status};
+use crate::kernel::overlay::MIRROR;
+use crate::kernel::paths::{Entry, Found};
+use crate::kernel::status::{BLOCK, Status};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::USER;
 use sim_core::files::FileId;
-use std::os::unix::fs::MetadataExt as _;
 
 const PATH_FLAGS: c_int = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT;
 
 impl Kernel {
-    fn status_at(&mut self, base: Fd, path_at: Address, flags: c_int) -> Result<Status> {
-        let path = if path_at.is_null() && has(flags, AT_EMPTY_PATH) {
+    /// What a path leads to. None if the call means the descriptor itself.
+    fn found_at(&self, base: Fd, path_at: Address, flags: c_int) -> Result<Option<Found>> {
+        let may_be_empty = has(flags, AT_EMPTY_PATH);
+        let path = if path_at.is_null() && may_be_empty {
             String::new()
         } else {
             self.memory().path(path_at)?
         };
-        let entry = match path.as_str() {
-            "" if has(flags, AT_EMPTY_PATH) && base != Fd::CWD => Some(Entry::Descriptor(base)),
-            "" if has(flags, AT_EMPTY_PATH) => self.find_text(base, ".", true)?.entry,
-            _ => self.find_text(base, &path, !has(flags, AT_SYMLINK_NOFOLLOW))?.entry,
+        match path.as_str() {
+            "" if may_be_empty && base != Fd::CWD => Ok(None),
+            "" if may_be_empty => self.find_text(base, ".", true).map(Some),
+            _ => self.find_text(base, &path, !has(flags, AT_SYMLINK_NOFOLLOW)).map(Some),
+        }
+    }
+
+    fn status_at(&mut self, base: Fd, path_at: Address, flags: c_int) -> Result<Status> {
+        let Some(Found { path, entry, .. }) = self.found_at(base, path_at, flags)? else {
+            return Ok(self.status_of(&*self.any_open_file(base)?));
         };
-        Ok(match entry.ok_or(ENOENT)? {
-            Entry::Disk(id) => self.status_on_disk(id),
-            Entry::Host(data) => self.status_on_host(&data),
-            Entry::Link(target) => Status::pseudo_file(S_IFLNK | 0o777, 1, target.len()),
-            Entry::Text(text) => Status::pseudo_file(S_IFREG | 0o444, 1, text.len()),
-            Entry::Device(device) => Status::of_device(device),
-            Entry::Directory => Status::pseudo_file(S_IFDIR | 0o555, 1, 0),
-            Entry::Descriptor(fd) => self.status_of(&*self.any_open_file(fd)?),
-        })
+        let entry = match entry.ok_or(ENOENT)? {
+            Entry::Descriptor(it) if has(flags, AT_SYMLINK_NOFOLLOW) => {
+                Entry::Link(it.name_in_proc())
+            }
+            entry => entry,
+        };
+        Ok(self.status_of_entry(&path, &entry))
     }
 
     fn write_stat(&self, at: Address, it: &Status) -> Result {
@@ -44,8 +48,8 @@ impl Kernel {
             st_ino: it.inode,
             st_nlink: it.links,
             st_mode: it.mode,
-            st_uid: USER,
-            st_gid: USER,
+            st_uid: it.owner[0],
+            st_gid: it.owner[1],
             st_size: it.size,
             st_blksize: BLOCK,
             st_blocks: it.blocks(),
@@ -95,8 +99,8 @@ impl Kernel {
             stx_mask: BASIC_FIELDS,
             stx_blksize: BLOCK,
             stx_nlink: it.links,
-            stx_uid: USER,
-            stx_gid: USER,
+            stx_uid: it.owner[0],
+            stx_gid: it.owner[1],
             stx_mode: it.mode,
             stx_ino: it.inode,
             stx_size: it.size,
@@ -142,55 +146,57 @@ impl Kernel {
             EINVAL,
         )?;
         let status = self.status_at(base, path_at, flags)?;
-        let is_covered =
-            || self.find(base, path_at, true).is_ok_and(|it| self.overlay.covers(&it.path));
-        require(!has(mode, W_OK) || status.device != HOST || is_covered(), EROFS)?;
+        if has(mode, W_OK)
+            && let Some(Found { path, entry: Some(Entry::Lower(_)), .. }) =
+                self.found_at(base, path_at, flags)?
+        {
+            require(self.is_covered(&path), EROFS)?;
+        }
         require(!has(mode, X_OK) || status.mode & 0o111 != 0, EACCES).map(|()| 0)
     }
 
-    /// The file of the disk at a path, or else that of the descriptor. None if a change succeeds without an effect.
+    /// The file of the disk that takes the changes for a path. None if a change succeeds without an effect.
     pub(super) fn changeable(
         &mut self,
         base: Fd,
-        path_at: Option<Address>,
+        path_at: Address,
+        flags: c_int,
     ) -> Result<Option<FileId>> {
-        let mut found = match path_at {
-            Some(at) => self.find(base, at, true)?,
+        let mut found = match self.found_at(base, path_at, flags)? {
+            Some(found) => found,
             None => {
                 let open_file = self.open_file(base)?;
-                if open_file.on_disk().is_some() || open_file.is_for_rules() {
+                let Some(file) = open_file.file().filter(|_| open_file.on_disk().is_none()) else {
                     return Ok(open_file.on_disk());
-                }
-                let file = open_file.file().filter(|file| self.overlay.covers(&file.path));
-                self.find_text(base, &file.ok_or(EROFS)?.path, true)?
+                };
+                self.find_text(base, &file.path, true)?
             }
         };
         if !self.is_directory(found.entry.as_ref().ok_or(ENOENT)?) {
-            self.copy_up(&mut found, true)?;
+            self.copy_up(&mut found)?;
         }
         match found.entry {
             Some(Entry::Disk(id)) => Ok(Some(id)),
-            Some(Entry::Device(Device::Rules)) => Ok(None),
-            Some(Entry::Host(_)) if self.overlay.covers(&found.path) => Ok(None),
+            Some(Entry::Device(_) | Entry::Descriptor(_)) => Ok(None),
+            Some(Entry::Lower(_)) if self.is_covered(&found.path) => {
+                self.mirror(&found.path).map(Some)
+            }
             _ => Err(self.read_only(&found.path)),
         }
     }
 
     pub(super) fn chmod(&mut self, base: Fd, path_at: Option<Address>, mode: mode_t) -> Result {
-        // Scripts repeat `chmod +x`, and a copy on the disk could not be executed.
-        if let Some(Ok(found)) = path_at.map(|at| self.find(base, at, true))
-            && self.overlay.covers(&found.path)
-            && matches!(found.entry, Some(Entry::Host(data)) if (data.mode() ^ mode) & 0o7777 == 0)
+        let (at, flags) = path_at.map_or((Address::NULL, AT_EMPTY_PATH), |at| (at, 0));
+        // Scripts repeat `chmod +x`, and a copy of a program takes much memory.
+        if (self.status_at(base, at, flags)?.mode ^ mode) & 0o7777 != 0
+            && let Some(id) = self.changeable(base, at, flags)?
         {
-            return Ok(0);
+            let kind = self.kind_of(id) | if self.is_mirror(id) { MIRROR } else { 0 };
+            self.files.change_attributes(id, |it| it.mode = Some(kind | mode & 0o7777));
         }
-        let Some(id) = self.changeable(base, path_at)? else { return Ok(0) };
-        let kind = self.kind_of(id);
-        self.files.change_attributes(id, |it| it.mode = Some(kind | mode & 0o7777));
         Ok(0)
     }
 
-    /// There is only one user, so this can change nothing.
     pub(super) fn chown(
         &mut self,
         base: Fd,
@@ -200,8 +206,16 @@ impl Kernel {
         flags: c_int,
     ) -> Result {
         require(!has(flags, !(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)), EINVAL)?;
-        self.status_at(base, path_at, flags)?;
-        super::system::keep_user(&[user, group])
+        let old = self.status_at(base, path_at, flags)?.owner;
+        let new = [(user, old[0]), (group, old[1])]
+            .map(|(new, old)| if new == u32::MAX { old } else { new });
+        if new != old {
+            require(self.process().user.may_give(old, new), EPERM)?;
+            if let Some(id) = self.changeable(base, path_at, flags)? {
+                self.files.change_attributes(id, |it| it.owner = Some(new));
+            }
+        }
+        Ok(0)
     }
 
     pub(super) fn utimensat(
@@ -217,7 +231,8 @@ impl Kernel {
         };
         let (accessed, modified) = times.split_at(size_of::<timespec>());
         require(!has(flags, !PATH_FLAGS), EINVAL)?;
-        let Some(id) = self.changeable(base, path_at.non_null())? else { return Ok(0) };
+        let flags = flags | if path_at.is_null() { AT_EMPTY_PATH } else { 0 };
+        let Some(id) = self.changeable(base, path_at, flags)? else { return Ok(0) };
         let now = self.clock.wall();
         let time = |new: &[u8], old: u64| match field!(new, timespec.tv_nsec) {
             UTIME_NOW => Ok(now),

@@ -9,7 +9,7 @@ use sim_core::files::LARGEST_FILE;
 impl Kernel {
     pub(super) fn truncate(&mut self, path_at: Address, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
-        let id = self.changeable(Fd::CWD, Some(path_at))?;
+        let id = self.changeable(Fd::CWD, path_at, 0)?;
         id.map_or(Ok(0), |id| self.resize_file(id, length as u64))
     }
 
@@ -65,9 +65,13 @@ impl Kernel {
     }
 
     pub(super) fn fsync(&mut self, fd: Fd) -> Result {
-        match self.open_file(fd)?.file().ok_or(EINVAL)?.source {
-            Source::Disk(id) => self.sync_files(&[id], 0),
-            Source::Host(_) | Source::Device(Device::Rules) => Ok(0),
+        match &self.open_file(fd)?.file().ok_or(EINVAL)?.source {
+            Source::Disk(id) => self.sync_files(&[*id], 0),
+            // Its mirror, or a copy that was made after `open`.
+            Source::Lower(file) => {
+                self.sync_files(self.files.find(&file.0.path).ok().as_slice(), 0)
+            }
+            Source::Device(Device::Rules) => Ok(0),
             _ => Err(EINVAL),
         }
     }

@@ -4,18 +4,15 @@ use super::transfer::{Buffers, LARGEST_TRANSFER};
 use crate::MOST_MEMORY;
 use crate::abi::*;
 use crate::kernel::clock::SECOND;
-use crate::kernel::process::MOST_DESCRIPTORS;
+use crate::kernel::user::{BOUNDING_SET, LAST_CAPABILITY};
 use crate::kernel::{Id, Kernel, Result, require};
-use crate::real::{USER, words};
+use crate::real::words;
 use std::mem::offset_of;
 
+/// Linux's `nr_open`. Start scripts ask for far more descriptors than their servers need.
+const HIGHEST_LIMIT: u64 = 1 << 20;
 /// The unit of `times`, in nanoseconds.
 const CLOCK_TICK: u64 = 10_000_000;
-
-/// The result of a call that sets these ids of users or groups.
-pub fn keep_user(ids: &[uid_t]) -> Result {
-    require(ids.iter().all(|id| [USER, u32::MAX].contains(id)), EPERM).map(|()| 0)
-}
 
 impl Kernel {
     pub(super) fn random_bytes(&mut self, count: usize) -> Vec<u8> {
@@ -94,7 +91,7 @@ impl Kernel {
             let soft = field!(new, rlimit.rlim_cur);
             let hard = field!(new, rlimit.rlim_max);
             require(soft <= hard, EINVAL)?;
-            require(resource != RLIMIT_NOFILE || hard <= MOST_DESCRIPTORS, EPERM)?;
+            require(resource != RLIMIT_NOFILE || hard <= HIGHEST_LIMIT, EPERM)?;
             *limit = [soft, hard];
         }
         old.map_or(Ok(()), |at| memory.write(at, &before)).map(|()| 0)
@@ -117,6 +114,27 @@ impl Kernel {
                 self.process().orphan_signal = argument as c_int;
                 Ok(0)
             }
+            PR_SET_CHILD_SUBREAPER | PR_SET_KEEPCAPS | PR_SET_NO_NEW_PRIVS => {
+                let process = self.process();
+                *match option {
+                    PR_SET_CHILD_SUBREAPER => &mut process.is_reaper,
+                    PR_SET_KEEPCAPS => &mut process.user.keeps_capabilities,
+                    _ => &mut process.user.gains_nothing,
+                } = argument != 0;
+                Ok(0)
+            }
+            PR_GET_CHILD_SUBREAPER | PR_GET_PDEATHSIG => {
+                let it = self.process();
+                let value =
+                    if option == PR_GET_PDEATHSIG { it.orphan_signal } else { it.is_reaper.into() };
+                self.fill(&[Address(argument)], value as u32)
+            }
+            PR_GET_KEEPCAPS => Ok(self.process().user.keeps_capabilities.into()),
+            PR_GET_NO_NEW_PRIVS => Ok(self.process().user.gains_nothing.into()),
+            PR_CAPBSET_READ if argument <= LAST_CAPABILITY => {
+                Ok(i64::from(BOUNDING_SET) >> argument & 1)
+            }
+            PR_CAPBSET_DROP | PR_CAP_AMBIENT | PR_GET_SECUREBITS | PR_SET_SECUREBITS => Ok(0),
             PR_GET_DUMPABLE => Ok(1),
             PR_SET_DUMPABLE | PR_SET_THP_DISABLE | PR_SET_TIMERSLACK | PR_SET_VMA => Ok(0),
             // Programs take this for a kernel that lacks the option.

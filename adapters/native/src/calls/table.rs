@@ -4,13 +4,12 @@
 
 use super::Support::*;
 use super::arguments::*;
-use super::system::keep_user;
 use super::time::{Unit, milliseconds};
 use super::transfer::Buffers::{List, One};
 use super::{Call, Group};
 use crate::abi::*;
+use crate::kernel::user::{GROUPS, USERS};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::USER;
 use syscalls::Sysno;
 
 // The notes that several calls share.
@@ -25,7 +24,10 @@ const STAT: &str = "The times of status change and birth equal that of modificat
 const STATFS: &str =
     "Reports an ext4 of 64 GiB. At first half of it is free, and nothing during `full-disk`.";
 const MODE: &str = "Permissions to read and write are stored, but never checked.";
-const ONE_USER: &str = "There is one user and one group. Other ids give `EPERM`.";
+const IDS: &str = "Changes the ids of all threads.";
+const NODE: &str = "Devices give `EPERM`.";
+const CAPABILITIES: &str = "A process has Docker's default capabilities, or none.";
+const FILE_IDS: &str = "New files belong to the effective ids.";
 const ATTRIBUTES: &str = "The file system has no extended attributes.";
 const CACHE: &str = "Reads from the simulated disk never wait.";
 const SEGMENT: &str = "No huge pages. `SHM_EXEC` and `SHM_REMAP` have no effect.";
@@ -71,6 +73,16 @@ pub const TABLE: &[Group] = table! {
             Partial("Moves at most 4096 bytes. A target with `O_DSYNC` gives `EINVAL`.")
             => k.sendfile(to, from, offset, count);
         lseek(fd: Fd, offset: Long, whence: Int) Full => k.lseek(fd, offset, whence);
+        io_setup(capacity: Uint, at: Address) Partial("Events are not in a ring that the process can read.")
+            => k.io_setup(capacity, at);
+        io_destroy(context: Word) Partial("Does not wait for running syncs.") => k.io_destroy(context);
+        io_submit(context: Word, count: Long, list: Address)
+            Partial("Reads and writes happen at once, and only syncs take time. No `IOCB_CMD_POLL`.")
+            => k.io_submit(context, count, list);
+        io_getevents(context: Word, least: Long, most: Long, at: Address, timeout: Time) Full
+            => k.io_getevents(context, least..=most, at, timeout);
+        io_cancel() Refused(EINVAL, "Linux cannot cancel a request for a file either.");
+        io_pgetevents() Refused(ENOSYS, FALLBACK);
         copy_file_range() Refused(ENOSYS, FALLBACK);
         splice() Refused(ENOSYS, FALLBACK);
     }
@@ -105,7 +117,7 @@ pub const TABLE: &[Group] = table! {
     "Sockets" {
         socket(family: Int, kind: Flags, protocol: Int)
             Partial("Unix sockets. Real servers and their clients also get TCP and UDP over IPv4, \
-                and netlink to list interfaces.")
+                IPv6 for `::` and `::1`, and netlink to list interfaces.")
             => k.socket(family, kind, protocol);
         socketpair(family: Int, kind: Flags, protocol: Int, at: Address) Full
             => k.socketpair(family, kind, protocol, at);
@@ -203,13 +215,13 @@ pub const TABLE: &[Group] = table! {
         fchmod(fd: Fd, mode: Mode) Partial(MODE) => k.chmod(fd, None, mode);
         fchmodat(base: Fd, path: Path, mode: Mode) Partial(MODE) => k.chmod(base, Some(path), mode);
         fchmodat2() Refused(ENOSYS, FALLBACK);
-        chown(path: Path, user: Uint, group: Uint) Partial(ONE_USER)
+        chown(path: Path, user: Uint, group: Uint) Partial(MODE)
             => k.chown(Fd::CWD, path, user, group, 0);
-        lchown(path: Path, user: Uint, group: Uint) Partial(ONE_USER)
+        lchown(path: Path, user: Uint, group: Uint) Partial(MODE)
             => k.chown(Fd::CWD, path, user, group, AT_SYMLINK_NOFOLLOW);
-        fchown(fd: Fd, user: Uint, group: Uint) Partial(ONE_USER)
+        fchown(fd: Fd, user: Uint, group: Uint) Partial(MODE)
             => k.chown(fd, Address::NULL, user, group, AT_EMPTY_PATH);
-        fchownat(base: Fd, path: Path, user: Uint, group: Uint, flags: Flags) Partial(ONE_USER)
+        fchownat(base: Fd, path: Path, user: Uint, group: Uint, flags: Flags) Partial(MODE)
             => k.chown(base, path, user, group, flags);
         getxattr(_path: Path) Refused(EOPNOTSUPP, ATTRIBUTES);
         lgetxattr(_path: Path) Refused(EOPNOTSUPP, ATTRIBUTES);
@@ -220,8 +232,10 @@ pub const TABLE: &[Group] = table! {
         setxattr(_path: Path) Refused(EOPNOTSUPP, ATTRIBUTES);
         lsetxattr(_path: Path) Refused(EOPNOTSUPP, ATTRIBUTES);
         fsetxattr(_fd: Fd) Refused(EOPNOTSUPP, ATTRIBUTES);
-        utimensat(base: Fd, path: Path, times: Address, flags: Flags)
-            Partial("Always follows symbolic links.")
+        removexattr(_path: Path) Refused(EOPNOTSUPP, ATTRIBUTES);
+        lremovexattr(_path: Path) Refused(EOPNOTSUPP, ATTRIBUTES);
+        fremovexattr(_fd: Fd) Refused(EOPNOTSUPP, ATTRIBUTES);
+        utimensat(base: Fd, path: Path, times: Address, flags: Flags) Full
             => k.utimensat(base, path, times, flags);
         umask(mask: Mode) Full => Ok(std::mem::replace(&mut k.process().umask, mask & 0o777));
         truncate(path: Path, length: Long) Full => k.truncate(path, length);
@@ -245,6 +259,9 @@ pub const TABLE: &[Group] = table! {
     "Directories and names" {
         mkdir(path: Path, mode: Mode) Full => k.mkdirat(Fd::CWD, path, mode);
         mkdirat(base: Fd, path: Path, mode: Mode) Full => k.mkdirat(base, path, mode);
+        mknod(path: Path, mode: Mode) Partial(NODE) => k.mknodat(PathAt(Fd::CWD, path), mode);
+        mknodat(base: Fd, path: Path, mode: Mode) Partial(NODE) => k.mknodat(PathAt(base, path), mode);
+        chroot(path: Path) Partial("Only for `/`.") => k.chroot(path);
         unlink(path: Path) Full => k.unlinkat(Fd::CWD, path, 0);
         rmdir(path: Path) Full => k.unlinkat(Fd::CWD, path, AT_REMOVEDIR);
         unlinkat(base: Fd, path: Path, flags: Flags) Full => k.unlinkat(base, path, flags);
@@ -266,8 +283,7 @@ pub const TABLE: &[Group] = table! {
         readlinkat(base: Fd, path: Path, at: Filled, size: Int) Full
             => k.readlinkat(base, path, at, size);
         getdents64(fd: Fd, at: Address, size: Uint)
-            Partial("Lists no pseudo-files, except in `/proc/self/fd`. Files of the host have \
-                inode 1.")
+            Partial("Files that are not on the simulated disk have inode 1.")
             => k.getdents(fd, at, size);
         getcwd(at: Filled, size: Size) Full => k.getcwd(at, size);
         chdir(path: Path) Full => k.find(Fd::CWD, path, true).and_then(|found| k.chdir(found));
@@ -355,7 +371,7 @@ pub const TABLE: &[Group] = table! {
         fork() Full => k.fork(0);
         vfork() Full => k.fork(CLONE_VM | CLONE_VFORK);
         execve(path: Path, args: Address, env: Address)
-            Partial("Runs only files of the host, for x86-64. If loading fails in a process with \
+            Partial("Runs only programs for x86-64. If loading fails in a process with \
                 several threads, the machine crashes.")
             => k.execve(path, args, env);
         exit(code: Int) Full => k.exit(code as u8);
@@ -368,7 +384,7 @@ pub const TABLE: &[Group] = table! {
         set_tid_address(at: Address) Full => k.set_tid_address(at);
         gettid() Full => Ok(k.current);
         getpid() Full => Ok(k.pid());
-        getppid() Full => Ok(k.process().parent.unwrap_or(1));
+        getppid() Full => Ok(k.parent_of(k.pid()));
         getpgrp() Full => Ok(k.process().group);
         getpgid(pid: Int) Full => k.process_named(pid).map(|it| it.group);
         getsid(pid: Int) Partial(SESSION) => k.process_named(pid).map(|it| it.group);
@@ -409,29 +425,35 @@ pub const TABLE: &[Group] = table! {
         prlimit64(pid: Int, resource: Uint, new: Address, old: Address) Partial(LIMIT)
             => k.prlimit(pid, resource, new.non_null(), old.non_null());
         prctl(option: Int, argument: Word)
-            Partial("Only thread names and `PR_SET_PDEATHSIG` have an effect. Most other options \
-                give `EINVAL`.")
+            Partial("Only thread names, `PDEATHSIG`, `CHILD_SUBREAPER`, `KEEPCAPS` and `NO_NEW_PRIVS` \
+                have an effect. Most other options give `EINVAL`.")
             => k.prctl(option, argument);
         getcpu(cpu: Address, node: Address) Partial("Always reports processor 0.")
             => k.fill(&[cpu, node], 0);
-        getuid() Full => Ok(USER);
-        geteuid() Full => Ok(USER);
-        getgid() Full => Ok(USER);
-        getegid() Full => Ok(USER);
-        getgroups(_size: Int, _at: Address) Full => Ok(0);
+        getuid() Full => Ok(k.process().user.ids[USERS][0]);
+        geteuid() Full => Ok(k.process().user.effective()[USERS]);
+        getgid() Full => Ok(k.process().user.ids[GROUPS][0]);
+        getegid() Full => Ok(k.process().user.effective()[GROUPS]);
+        getgroups(size: Int, at: Address) Full => k.getgroups(size, at);
+        setgroups(size: Uint, at: Address) Partial(IDS) => k.setgroups(size, at);
         getresuid(real: Address, effective: Address, saved: Address) Full
-            => k.fill(&[real, effective, saved], USER);
+            => k.get_ids(USERS, [real, effective, saved]);
         getresgid(real: Address, effective: Address, saved: Address) Full
-            => k.fill(&[real, effective, saved], USER);
-        setuid(user: Uint) Partial(ONE_USER) => keep_user(&[user]);
-        setgid(group: Uint) Partial(ONE_USER) => keep_user(&[group]);
-        setreuid(real: Uint, effective: Uint) Partial(ONE_USER) => keep_user(&[real, effective]);
-        setregid(real: Uint, effective: Uint) Partial(ONE_USER) => keep_user(&[real, effective]);
-        setresuid(real: Uint, effective: Uint, saved: Uint) Partial(ONE_USER)
-            => keep_user(&[real, effective, saved]);
-        setresgid(real: Uint, effective: Uint, saved: Uint) Partial(ONE_USER)
-            => keep_user(&[real, effective, saved]);
-        capget() Refused(ENOSYS, OPTIONAL);
+            => k.get_ids(GROUPS, [real, effective, saved]);
+        setuid(user: Uint) Partial(IDS) => k.process().user.set(USERS, user);
+        setgid(group: Uint) Partial(IDS) => k.process().user.set(GROUPS, group);
+        setreuid(real: Uint, effective: Uint) Partial(IDS)
+            => k.process().user.set_two(USERS, real, effective);
+        setregid(real: Uint, effective: Uint) Partial(IDS)
+            => k.process().user.set_two(GROUPS, real, effective);
+        setresuid(real: Uint, effective: Uint, saved: Uint) Partial(IDS)
+            => k.process().user.set_all(USERS, [real, effective, saved]);
+        setresgid(real: Uint, effective: Uint, saved: Uint) Partial(IDS)
+            => k.process().user.set_all(GROUPS, [real, effective, saved]);
+        setfsuid(_user: Uint) Ignored(FILE_IDS) => Ok(k.process().user.effective()[USERS]);
+        setfsgid(_group: Uint) Ignored(FILE_IDS) => Ok(k.process().user.effective()[GROUPS]);
+        capget(header: Address, at: Address) Partial(CAPABILITIES) => k.capget(header, at);
+        capset(_header: Address, _at: Address) Ignored(CAPABILITIES) => Ok(0);
         landlock_create_ruleset() Refused(ENOSYS, OPTIONAL);
         sched_getaffinity(id: Int, size: Uint, at: Address) Full
             => k.sched_getaffinity(id, size, at);

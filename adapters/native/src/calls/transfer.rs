@@ -225,10 +225,9 @@ impl Kernel {
                 self.write_back_range(*id, start, most as u64);
                 part_of(self.files.read(*id).or(Err(EISDIR))?)
             }
-            Source::Host(file) => {
-                let data = file.metadata().map_err(host_error)?;
-                require(!data.is_dir(), EISDIR)?;
-                let mut bytes = vec![0; most.min(data.len().saturating_sub(start) as usize)];
+            Source::Lower(lower) => {
+                let file = lower.1.as_ref().ok_or(EISDIR)?;
+                let mut bytes = vec![0; most.min(lower.0.data.size.saturating_sub(start) as usize)];
                 file.read_exact_at(&mut bytes, start).map_err(host_error)?;
                 parts.scatter(&bytes)
             }
@@ -273,6 +272,7 @@ impl Kernel {
             let is_reset = stream
                 .writes
                 .as_ref()
+                .filter(|_| stream.is_socket())
                 .is_some_and(|it| std::mem::take(&mut it.borrow_mut().is_reset));
             require(!is_reset, ECONNRESET)?;
             return if pipe.is_closed { Ok((0, false)) } else { self.wait_for(open_file, flags) };
@@ -338,7 +338,11 @@ impl Kernel {
         )?;
         parts.check_alignment(open_file, start)?;
         let mut bytes = parts.gather(0, parts.length())?;
-        bytes.truncate(self.write_file(id, start, &bytes)?);
+        let count = self.write_file(id, start, &bytes)?;
+        if count < bytes.len() {
+            self.turn.disk_trouble = Some(format!("can write only {count} of {} bytes to {:?}", bytes.len(), file.path));
+        }
+        bytes.truncate(count);
         file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));
         // Linux then stores only the pages that the call has written to.
         let syncs = open_file.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0;
@@ -388,7 +392,7 @@ impl Kernel {
         }
     }
 
-    fn write_output(&mut self, output: Output, bytes: &[u8]) -> Result {
+    pub fn write_output(&mut self, output: Output, bytes: &[u8]) -> Result {
         let turn = &mut self.turn;
         let written = match output {
             Output::Standard => &mut turn.stdout,

@@ -93,12 +93,13 @@ impl Kernel {
         };
         let by_path = |verb, base, place: usize, exists: bool| {
             let found = self.find(base, Address(arguments[place]), false).ok()?;
-            named(verb, &found.path).filter(|_| found.is_on_disk && found.entry.is_some() == exists)
+            let can_change = found.is_on_disk || self.is_covered(&found.path);
+            named(verb, &found.path).filter(|_| can_change && found.entry.is_some() == exists)
         };
         let by_descriptor = |verb| {
-            let open_file =
-                self.open_file(descriptor(0)).ok().filter(|it| it.on_disk().is_some())?;
-            named(verb, &self.path_of(open_file.file()?)?)
+            let open_file = self.open_file(descriptor(0)).ok()?;
+            let path = self.path_of(open_file.file()?)?;
+            named(verb, &path).filter(|_| self.files.find(&path).is_ok())
         };
         let opens = |base, place: usize| {
             let with = |flag, verb, exists| {
@@ -115,6 +116,7 @@ impl Kernel {
                 by_descriptor("write").or_else(|| self.sending(descriptor(0), 0, 0))
             }
             fsync | fdatasync => by_descriptor("sync"),
+            io_submit => Some("asynchronous transfer".into()),
             msync => Some("sync of a mapped file".into()),
             sync | syncfs => Some("sync of all files".into()),
             ftruncate => by_descriptor("truncate"),

@@ -1,6 +1,7 @@
 //! Descriptors, and what they refer to. A guest has none of them for real.
 
 use super::epoll::Epoll;
+use super::lower::LowerFile;
 use super::pipe::Stream;
 use super::process::MOST_DESCRIPTORS;
 use super::pseudo_files::Device;
@@ -77,7 +78,8 @@ impl NamedFile {
 #[derive(Clone)]
 pub enum Source {
     Disk(FileId),
-    Host(Rc<std::fs::File>),
+    /// With its content, unless it is a directory.
+    Lower(Rc<(LowerFile, Option<std::fs::File>)>),
     Text(Vec<u8>),
     Device(Device),
     /// A directory of pseudo-files.
@@ -85,6 +87,11 @@ pub enum Source {
 }
 
 impl OpenFile {
+    /// The inode of what is no file.
+    pub fn inode(&self) -> u64 {
+        16 + self.id
+    }
+
     pub fn has(&self, flag: c_int) -> bool {
         self.flags.get() & flag != 0
     }

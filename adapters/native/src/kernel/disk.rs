@@ -37,10 +37,14 @@ impl Kernel {
     pub(super) fn prepare_disk(&mut self) {
         for path in WRITABLE {
             // Most turns then have no edits.
-            if self.files.find(path).is_err() {
+            if (self.overlay.root.is_none() || path == SHARED_MEMORY)
+                && self.files.find(path).is_err()
+            {
                 self.files.provide_directory(&path[1..]);
                 if let (SHARED_MEMORY, Ok(id)) = (path, self.files.find(path)) {
-                    self.files.change_attributes(id, |it| it.is_in_memory = true);
+                    self.files.change_attributes(id, |it| {
+                        (it.is_in_memory, it.mode) = (true, Some(0o1777))
+                    });
                 }
             }
         }
@@ -50,7 +54,7 @@ impl Kernel {
     fn end_sync(&mut self, sync: u64) {
         let waits = |it: &Thread| matches!(&it.state, State::Waits(Wait::Syncs(all, _)) if all.contains(&sync));
         let Some(id) = self.threads.iter().find(|(_, it)| waits(it)).map(|(id, _)| *id) else {
-            return;
+            return self.end_asynchronous_sync(sync);
         };
         let fails = self.must_report_error(id, sync);
         self.turn.found_disk_full |= fails;
@@ -73,6 +77,7 @@ impl Kernel {
         let failed = self.files.failed_file(sync);
         if let Some(id) = failed {
             self.keep_dirty(id);
+            self.turn.disk_trouble = self.search("", id).map(|path| format!("gets EIO from the sync of {path:?}"));
             let all = self.processes.values().flat_map(|it| it.descriptors.values());
             self.owed_errors.extend(
                 all.filter(|it| it.open_file.on_disk() == failed).map(|it| it.open_file.id),
@@ -107,7 +112,7 @@ impl Kernel {
         if self.files.is_full() { 0 } else { (1 << 23) - self.files.usage().1 / BLOCK }
     }
 
-    fn take_room(&mut self, bytes: u64) -> Result<()> {
+    pub(super) fn take_room(&mut self, bytes: u64) -> Result<()> {
         self.uncounted += bytes + BLOCK;
         if self.uncounted > UNCOUNTED {
             let (files, used) = self.files.usage();
@@ -127,9 +132,10 @@ impl Kernel {
             if is_directory { self.files.create_directory(path) } else { self.files.create(path) };
         let id = made.map_err(|error| self.disk_error(error))?;
         let mode = Some(mode & 0o7777 & !self.process().umask);
-        let now = self.clock.wall();
-        self.files
-            .change_attributes(id, |it| (it.mode, it.accessed, it.modified) = (mode, now, now));
+        let (now, owner) = (self.clock.wall(), Some(self.process().user.effective()));
+        self.files.change_attributes(id, |it| {
+            (it.mode, it.owner, it.accessed, it.modified) = (mode, owner, now, now)
+        });
         self.touch_directory(path);
         Ok(id)
     }
@@ -154,11 +160,12 @@ impl Kernel {
         }
     }
 
-    /// No rename and no link leads from the disk to `/dev/shm`, or back.
+    /// No rename and no link leads from the disk to `/dev/shm`, or from one mount to another.
     pub fn check_same_device(&self, from: &str, to: &str) -> Result<()> {
         let is_in_memory =
             |path| self.directory_of(path).is_some_and(|id| self.files.attributes(id).is_in_memory);
-        require(is_in_memory(from) == is_in_memory(to), EXDEV)
+        let mount = |path| self.overlay.root.as_ref().map(|root| &root.mount_of(path).target);
+        require(is_in_memory(from) == is_in_memory(to) && mount(from) == mount(to), EXDEV)
     }
 
     /// Creates a symbolic link, or the name of a socket. Its content is as safe as its name.

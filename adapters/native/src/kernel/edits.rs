@@ -98,6 +98,8 @@ edits! {
     Create: create(; path: &str) -> Result<FileId>,
     CreateDirectory: create_directory(; path: &str) -> Result<FileId>,
     ProvideDirectory: provide_directory(; name: &str),
+    ProvideFile: provide_file(; path: &str, bytes: &[u8]) -> Result<FileId>,
+    Shadow: shadow(; path: &str),
     Link: link(id: FileId; path: &str) -> Result<()>,
     Rename: rename(; from: &str, to: &str) -> Result<()>,
     Remove: remove(; path: &str) -> Result<()>,

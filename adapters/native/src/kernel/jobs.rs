@@ -15,16 +15,16 @@ impl Kernel {
     pub fn spawn(&mut self, command: &Command, is_main: bool) -> Result<Id, String> {
         let (real, registers) =
             real::launch(command, &self.shared, [self.entropy.bits(), self.entropy.bits()])?;
-        if self.last_id == 0 {
+        if self.last_id == 0 && self.overlay.root.is_none() {
             // Programs put their id into names that must be unique among the nodes.
             self.last_id = 999 + self.entropy.below(4_000_000) as Id;
         }
         let id = self.new_id();
         self.threads.insert(id, Thread::new(real, id, registers));
-        self.processes.insert(id, Process::first(real, id));
+        self.processes.insert(id, Process::first(real, id, self.clock.now));
         self.current = id;
         self.own_folder = self.own_folder.take().or_else(|| paths::own_folder(&command.path));
-        self.note_executable();
+        self.note_executable(&command.path.to_string_lossy(), None);
         let (input, outputs) = if is_main {
             self.main = Some(id);
             (
@@ -66,7 +66,7 @@ impl Kernel {
         let number = match signal {
             Signal::Terminate if targets.contains(&job) => {
                 targets = vec![job];
-                SIGTERM
+                self.service.filter(|it| it.0 == job).map_or(SIGTERM, |it| it.1)
             }
             Signal::Terminate => {
                 targets.retain(|pid| self.processes[pid].parent.is_none());
@@ -94,6 +94,9 @@ impl Kernel {
         }
         if self.tests.remove(&pid) {
             self.turn.exits.push((job, end));
+            if self.service.take_if(|it| it.0 == pid).is_some() {
+                self.end_container();
+            }
             return;
         }
         let Some(failure) = self.jobs.get_mut(&job) else { return };

@@ -9,12 +9,16 @@ use sim_core::files::FileId;
 use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Rng, Time};
 pub use sockets::address::{LOOPBACK, address_of};
-use sockets::address::{ip_of, machine_at};
+use sockets::address::{Route, ip_of, machine_at};
 use sockets::tcp::{Connection, SocketId, Tcp};
 use sockets::udp::Udp;
 use sockets::{Endpoint, Packet, Wire};
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::rc::Weak;
+
+/// That of each IPv6 packet.
+pub const ROUTE_V6: Route =
+    Route { from: IpAddr::V6(Ipv6Addr::LOCALHOST), to: IpAddr::V6(Ipv6Addr::LOCALHOST) };
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UnixName {
@@ -70,14 +74,21 @@ impl Network {
         machine == LOOPBACK || self.host.is_some_and(|host| host.id == machine)
     }
 
-    pub fn route(&self, to: SocketAddrV4) -> Option<Endpoint> {
-        let is_local = to.ip().is_loopback() || to.ip().is_unspecified();
-        Some((if is_local { LOOPBACK } else { machine_at(*to.ip(), self.host?.nodes)? }, to.port()))
+    pub fn route(&self, to: SocketAddr) -> Option<Endpoint> {
+        match to.ip() {
+            ip if ip.is_loopback() || ip.is_unspecified() => Some((LOOPBACK, to.port())),
+            IpAddr::V4(ip) => Some((machine_at(ip, self.host?.nodes)?, to.port())),
+            IpAddr::V6(_) => None,
+        }
     }
 
-    /// Its own address in the packets for this machine.
-    pub fn source(&self, to: NodeId) -> Ipv4Addr {
-        if to == LOOPBACK { Ipv4Addr::LOCALHOST } else { self.ip() }
+    /// Its own address with this port, and that of the peer.
+    pub fn ends(&self, port: u16, peer: Endpoint, is_v6: bool) -> [SocketAddr; 2] {
+        let own = if peer.0 == LOOPBACK { Ipv4Addr::LOCALHOST } else { self.ip() };
+        match is_v6 {
+            true => [port, peer.1].map(|port| (ROUTE_V6.to, port).into()),
+            false => [(own, port).into(), address_of(peer).into()],
+        }
     }
 
     fn receive(&mut self, from: NodeId, packet: &Packet, wire: &mut Wire<'_>) {

@@ -1,27 +1,33 @@
-//! Directories of the host that guests can change. The changes go to the simulated disk, under the same path.
+//! Changes of [lower files](super::lower) go to the simulated disk, under the same path.
 //!
-//! A file is copied before its first change, and the host's file is hidden from then on. A directory of the host stays
-//! one. Its new entries lie in a *mirror* on the disk, which no path leads to.
+//! A file is copied before its first change, and the disk shadows the lower file from then on. A lower directory stays
+//! one. Its new entries and its attributes lie in a *mirror* on the disk, which no path leads to. Copies and mirrors
+//! are safe at once, so a crash can undo only what the guest itself has done.
 
-use super::paths::{Entry, Found, host_error, is_within};
+use super::lower::{LowerFile, Root};
+use super::paths::{Entry, Found, RUNTIME, WRITABLE, host_error, is_within};
 use super::pseudo_files::is_hidden;
 use super::{Kernel, Result, require};
 use crate::abi::*;
+use crate::real::bytes_of;
+use crate::{Content, PROVIDED};
 use sim_core::files::{FileId, LARGEST_FILE};
-use std::collections::BTreeSet;
-use std::fs::Metadata;
+use sim_core::sorted::VecSet;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
-/// The mode of a mirror. It has a bit that no guest can set.
-const MIRROR: u32 = 1 << 16 | S_IFDIR | 0o755;
+/// Marks the mode of a mirror. No guest can set this bit.
+pub const MIRROR: u32 = 1 << 16;
 
 #[derive(Clone, Default)]
 pub struct Overlay {
-    /// Without a final slash, so the root is empty.
-    directories: BTreeSet<String>,
+    /// None if guests see the files of the host.
+    pub root: Option<Rc<Root>>,
+    /// The directories of the host that show even below `/data` and `/tmp`. They have no final slash.
+    directories: VecSet<String>,
     /// The paths of the host that do not exist for guests, with all below them.
-    hidden: BTreeSet<String>,
+    hidden: VecSet<String>,
 }
 
 /// The directories on the way to a path, from the top, without the root.
@@ -37,7 +43,7 @@ impl Overlay {
         match path.to_str() {
             None => Err(cannot("its path is not UTF-8")),
             Some(_) if !path.is_dir() => Err(cannot("it is a file")),
-            Some(path) if is_hidden(path) || self.hides(path) => {
+            Some(path) if is_hidden(path) || is_within(path, RUNTIME) || self.hides(path) => {
                 Err(cannot("simulated machines do not see it. Use another folder"))
             }
             Some(path) => {
@@ -61,8 +67,8 @@ impl Overlay {
         !self.hidden.is_empty() && parents(path).chain([path]).any(|it| self.hidden.contains(it))
     }
 
-    /// Whether guests can change this path.
-    pub fn covers(&self, path: &str) -> bool {
+    /// Whether this path lies in one of the directories.
+    pub fn shows(&self, path: &str) -> bool {
         self.directories.iter().any(|directory| is_within(path, directory)) && !is_hidden(path)
     }
 
@@ -73,65 +79,103 @@ impl Overlay {
 }
 
 impl Kernel {
+    /// Whether guests can change a lower file at this path, or create one there.
+    pub fn is_covered(&self, path: &str) -> bool {
+        let parent = path.rsplit_once('/').map_or("", |(parent, _)| parent);
+        match &self.overlay.root {
+            _ if is_hidden(path) || is_within(path, PROVIDED) => false,
+            Some(root) => !root.mount_of(path).is_read_only,
+            None => {
+                self.overlay.shows(path)
+                    || self.network.host.is_some() && !WRITABLE.contains(&parent)
+            }
+        }
+    }
+
+    pub fn is_mirror(&self, id: FileId) -> bool {
+        self.files.attributes(id).mode.is_some_and(|mode| mode & MIRROR != 0)
+    }
+
     /// What the disk has at a path, unless it is a mirror.
     pub(super) fn on_disk(&self, path: &str) -> Option<FileId> {
-        self.files.find(path).ok().filter(|id| self.files.attributes(*id).mode != Some(MIRROR))
+        self.files.find(path).ok().filter(|id| !self.is_mirror(*id))
+    }
+
+    /// Makes sure that the disk has a directory that guests see.
+    pub fn mirror(&mut self, directory: &str) -> Result<FileId> {
+        for path in ["/"].into_iter().chain(parents(directory)).chain([directory]) {
+            let known = self.files.find(path).ok().filter(|id| path != "/" || self.is_mirror(*id));
+            if known.is_none()
+                && let Some(entry) = self.lower(path)?
+            {
+                self.take_room(0)?;
+                let status = self.status_of_entry(path, &entry);
+                self.files.provide_directory(path);
+                let is_in_memory = match &self.overlay.root {
+                    Some(root) => matches!(root.mount_of(path).content, Content::Memory),
+                    None => path == RUNTIME,
+                };
+                self.files.change_attributes(self.files.find(path).or(Err(ENOENT))?, |it| {
+                    (it.mode, it.owner) = (Some(MIRROR | status.mode), Some(status.owner));
+                    ([it.accessed, it.modified], it.is_in_memory) = (status.times, is_in_memory);
+                });
+            }
+        }
+        self.files.find(directory).or(Err(ENOENT))
     }
 
     pub(super) fn mirror_parents(&mut self, path: &str) -> Result<()> {
-        for parent in parents(path) {
-            if self.files.find(parent).is_err() {
-                let id = self.create(parent, true, 0)?;
-                self.files.change_attributes(id, |it| it.mode = Some(MIRROR));
-            }
-        }
-        Ok(())
+        self.mirror(parents(path).last().unwrap_or("/")).map(drop)
     }
 
-    /// Moves a covered entry of the host to the disk, so that a call can change it. A directory must be empty.
-    pub fn copy_up(&mut self, found: &mut Found, needs_content: bool) -> Result<()> {
+    /// A mount cannot be removed or replaced.
+    pub fn check_no_mount(&self, path: &str) -> Result<()> {
+        require(
+            self.overlay.root.as_ref().is_none_or(|root| root.mount_of(path).target != path),
+            EBUSY,
+        )
+    }
+
+    /// Moves a covered entry to the disk, so that a call can change it. A directory must have no lower entries.
+    pub fn copy_up(&mut self, found: &mut Found) -> Result<()> {
         let path = &found.path;
-        let id = match &found.entry {
-            _ if !self.overlay.covers(path) => return Ok(()),
-            Some(Entry::Link(target)) => {
-                let free = Found { path: path.clone(), entry: None, name: String::new(), ..*found };
-                self.create_special(&free, S_IFLNK, target)?
-            }
-            Some(Entry::Host(data)) => self.copy_from_host(path, data, needs_content)?,
-            _ => return Ok(()),
+        let Some(entry @ (Entry::Link(_) | Entry::Text(_) | Entry::Lower(_))) = &found.entry else {
+            return Ok(());
         };
-        self.overlay.hidden.insert(path.clone());
+        if !self.is_covered(path) {
+            return Ok(());
+        }
+        let status = self.status_of_entry(path, entry);
+        let id = match entry {
+            Entry::Link(target) => self.provide(path, &bytes_of(target))?,
+            Entry::Text(text) => self.provide(path, text)?,
+            Entry::Lower(file) if file.is(S_IFREG) => self.copy_content(file)?,
+            _ if status.is(S_IFDIR) => {
+                require(self.lower_entries(path).is_empty(), ENOTEMPTY)?;
+                self.mirror(path)?
+            }
+            _ => self.provide(path, &[])?,
+        };
+        self.files.change_attributes(id, |it| {
+            (it.mode, it.owner, [it.accessed, it.modified]) =
+                (Some(status.mode), Some(status.owner), status.times);
+        });
+        self.files.shadow(path);
         found.entry = Some(Entry::Disk(id));
         Ok(())
     }
 
-    fn copy_from_host(
-        &mut self,
-        path: &str,
-        data: &Metadata,
-        needs_content: bool,
-    ) -> Result<FileId> {
-        let mut content = Vec::new();
-        if data.is_dir() {
-            require(self.entries_on_host(path)?.is_empty(), ENOTEMPTY)?;
-        } else if needs_content && data.len() > LARGEST_FILE {
+    fn copy_content(&mut self, LowerFile { path, data, .. }: &LowerFile) -> Result<FileId> {
+        if data.size > LARGEST_FILE {
             return Err(self.disk_error(ErrorKind::FileTooLarge));
-        } else if needs_content {
-            content = std::fs::read(path).map_err(host_error)?;
-            self.host_files.insert(path.to_owned());
         }
+        self.host_files.insert(data.target.clone());
+        self.provide(path, &std::fs::read(&data.target).map_err(host_error)?)
+    }
+
+    fn provide(&mut self, path: &str, bytes: &[u8]) -> Result<FileId> {
         self.mirror_parents(path)?;
-        let id = self.files.find(path).or_else(|_| self.create(path, data.is_dir(), 0))?;
-        if !content.is_empty() {
-            // An empty copy must not stay in the place of the file.
-            self.write_file(id, 0, &content).inspect_err(|_| _ = self.files.remove(path))?;
-            self.files.store(id);
-        }
-        let status = self.status_on_host(data);
-        self.files.change_attributes(id, |attributes| {
-            attributes.mode = Some(status.mode);
-            [attributes.accessed, attributes.modified] = status.times;
-        });
-        Ok(id)
+        self.take_room(bytes.len() as u64)?;
+        self.files.provide_file(path, bytes).map_err(|error| self.disk_error(error))
     }
 }

@@ -1,36 +1,40 @@
-//! What a path leads to. `/data` and `/tmp` are on the simulated disk. All else is the host's and read-only, or
-//! a [pseudo-file](super::pseudo_files), or part of an [overlay](super::overlay).
+//! What a path leads to: a file of the simulated disk, a [pseudo-file](super::pseudo_files), or a
+//! [lower file](super::lower), in this order. Outside of a container, `/data` and `/tmp` are only on the disk.
 //!
 //! We follow each link ourselves, so that none leads to a hidden file.
 
-use super::descriptor::{NamedFile, Source};
+use super::descriptor::{NamedFile, OpenFile, Source};
 use super::disk::errno;
+use super::lower::{LowerFile, empty_directory, names_on_host, on_host};
 use super::pseudo_files::{Device, is_hidden};
 use super::{Kernel, Result, require};
 use crate::HOME;
+pub use crate::SHARED_MEMORY;
 use crate::abi::*;
+use crate::real::USER;
 use sim_core::files::FileId;
 use sim_core::files::path::{self, Tree};
-use std::fs::Metadata;
 use std::io::ErrorKind;
 use std::path::Path;
+use std::rc::Rc;
 
 /// The directories of the simulated disk.
 pub const WRITABLE: [&str; 3] = [HOME, "/tmp", SHARED_MEMORY];
-/// Where `/dev/shm` leads.
-pub const SHARED_MEMORY: &str = "/shm";
+/// Outside of a container, it is an empty directory in memory.
+pub const RUNTIME: &str = "/run";
+/// These would make runs differ between hosts.
+const OF_THE_HOST: [&str; 3] = [RUNTIME, "/etc/localtime", "/etc/machine-id"];
 
 pub enum Entry {
     Disk(FileId),
-    /// A regular file or a directory.
-    Host(Metadata),
+    Lower(LowerFile),
     Link(String),
     Text(Vec<u8>),
     Device(Device),
     /// A directory of pseudo-files.
     Directory,
-    /// A descriptor of the process that is no file.
-    Descriptor(Fd),
+    /// A descriptor of a process that is no file.
+    Descriptor(Rc<OpenFile>),
 }
 
 pub type Found = path::Found<Entry>;
@@ -49,19 +53,6 @@ pub fn host_error(error: std::io::Error) -> Error {
     error.raw_os_error().map_or(EIO, Error::Number)
 }
 
-fn on_host(path: &str) -> Result<Option<Entry>> {
-    match std::fs::symlink_metadata(path).map_err(host_error) {
-        Err(ENOENT) => Ok(None),
-        Err(error) => Err(error),
-        Ok(data) if data.is_symlink() => {
-            let target = std::fs::read_link(path).map_err(host_error)?;
-            Ok(target.to_str().map(|target| Entry::Link(target.to_owned())))
-        }
-        // A socket, a pipe or a device would lead out of the simulation.
-        Ok(data) => Ok((data.is_file() || data.is_dir()).then_some(Entry::Host(data))),
-    }
-}
-
 impl Tree for Kernel {
     type Entry = Entry;
     type Error = Error;
@@ -70,7 +61,7 @@ impl Tree for Kernel {
         errno(kind)
     }
     fn root(&self) -> Result<Entry> {
-        on_host("/")?.ok_or(ENOENT)
+        self.lower("/")?.ok_or(ENOENT)
     }
     fn child(&self, parent: &Entry, path: &str) -> Result<Option<Entry>> {
         self.entry(path, Self::is_on_disk(parent))
@@ -103,44 +94,62 @@ impl Kernel {
     }
 
     fn entry(&self, path: &str, is_on_disk: bool) -> Result<Option<Entry>> {
-        let from_host = || if self.overlay.hides(path) { Ok(None) } else { on_host(path) };
-        let is_writable = is_on_disk || WRITABLE.contains(&path);
-        let is_covered = self.overlay.covers(path);
-        if (is_writable || is_covered)
-            && let Some(id) = self.on_disk(path)
-        {
+        if let Some(id) = self.on_disk(path) {
             return Ok(Some(Entry::Disk(id)));
         }
-        if !is_writable {
-            return match self.pseudo_file(path) {
-                None if !is_hidden(path) => from_host(),
-                entry => Ok(entry),
-            };
-        }
-        match path.strip_prefix("/tmp/").filter(|name| !name.contains('/')) {
+        let shows_lower = match path.strip_prefix("/tmp/").filter(|name| !name.contains('/')) {
             // Java would find the counters of real processes here. It runs without this directory.
-            Some(name) if name.starts_with("hsperfdata_") => Err(EACCES),
+            Some(name) if name.starts_with("hsperfdata_") => return Err(EACCES),
+            _ if !is_on_disk || self.overlay.root.is_some() => !is_on_disk,
             // The program itself may lie here.
-            Some(_) => from_host(),
-            _ if self.own_folder.as_deref() == Some(path) => from_host(),
-            _ if is_covered || self.overlay.lies_within(path) => from_host(),
-            _ => Ok(None),
-        }
+            Some(_) => true,
+            None => {
+                self.own_folder.as_deref() == Some(path)
+                    || self.overlay.shows(path)
+                    || self.overlay.lies_within(path)
+            }
+        };
+        if shows_lower { self.lower(path) } else { Ok(None) }
     }
 
-    /// The names in a directory of the host that are not hidden, with their types.
-    pub fn entries_on_host(&self, directory: &str) -> Result<Vec<(String, u8)>> {
-        let entries = std::fs::read_dir(directory).map_err(host_error)?.flatten();
-        let visible = entries.filter_map(|entry| {
-            let kind = match entry.file_type().ok()? {
-                it if it.is_symlink() => DT_LNK,
-                it if it.is_dir() => DT_DIR,
-                _ => DT_REG,
-            };
-            let name = entry.file_name().into_string().ok()?;
-            (!self.overlay.hides(entry.path().to_str()?)).then_some((name, kind))
-        });
-        Ok(visible.collect())
+    /// What is at a path, apart from the disk.
+    pub(super) fn lower(&self, path: &str) -> Result<Option<Entry>> {
+        if self.files.shadows(path) {
+            return Ok(None);
+        }
+        let entry = match (self.pseudo_file(path), &self.overlay.root) {
+            (Some(entry), _) => Some(entry),
+            _ if is_hidden(path) => None,
+            (_, Some(root)) => root.entry(path)?,
+            _ if path == RUNTIME => Some(empty_directory(path, 0o755)),
+            _ if OF_THE_HOST.iter().any(|it| is_within(path, it)) => None,
+            _ => on_host(path, path, &|_| [USER; 2])?,
+        };
+        Ok(entry.filter(
+            |it| !matches!(it, Entry::Lower(file) if self.overlay.hides(&file.data.target)),
+        ))
+    }
+
+    /// The entries of a directory that are not on the disk, with their types. A name can occur twice.
+    pub fn lower_entries(&self, directory: &str) -> Vec<(String, u8)> {
+        let mut names = self.pseudo_names(directory);
+        match &self.overlay.root {
+            _ if is_hidden(directory) => {}
+            Some(root) => names.extend(root.names(directory)),
+            None => names.extend(names_on_host(directory)),
+        }
+        let with_type = |name: String| {
+            let kind =
+                match self.lower(&format!("{}/{name}", directory.trim_end_matches('/'))).ok()?? {
+                    Entry::Lower(file) => (file.data.mode >> 12) as u8,
+                    Entry::Link(_) | Entry::Descriptor(_) => DT_LNK,
+                    Entry::Device(_) => DT_CHR,
+                    Entry::Directory => DT_DIR,
+                    Entry::Text(_) | Entry::Disk(_) => DT_REG,
+                };
+            Some((name, kind))
+        };
+        names.into_iter().filter_map(with_type).collect()
     }
 
     /// Where it leads, if it is a symbolic link.
@@ -155,7 +164,7 @@ impl Kernel {
     pub fn is_directory(&self, entry: &Entry) -> bool {
         match entry {
             Entry::Disk(id) => self.files.is_directory(*id),
-            Entry::Host(data) => data.is_dir(),
+            Entry::Lower(file) => file.is(S_IFDIR),
             other => matches!(other, Entry::Directory),
         }
     }
@@ -168,7 +177,7 @@ impl Kernel {
         }
     }
 
-    fn search(&self, directory: &str, wanted: FileId) -> Option<String> {
+    pub(super) fn search(&self, directory: &str, wanted: FileId) -> Option<String> {
         let id = self.files.find(&format!("{directory}/")).ok()?;
         self.files.list(id).ok()?.find_map(|(name, id)| match id == wanted {
             true => Some(format!("{directory}/{name}")),
@@ -181,6 +190,10 @@ impl Kernel {
 
     /// Refuses a change outside of the simulated disk.
     pub fn read_only(&mut self, path: &str) -> Error {
+        // A real container gets the same error.
+        if self.overlay.root.is_some() {
+            return EROFS;
+        }
         let what = format!("tried to change {path:?}, which is not on the simulated disk");
         self.refuse(what, EROFS)
     }
@@ -189,7 +202,7 @@ impl Kernel {
     pub fn check_changeable(&mut self, found: &Found) -> Result<()> {
         match found.entry {
             None | Some(Entry::Disk(_)) if found.is_on_disk => Ok(()),
-            None | Some(Entry::Disk(_)) if self.overlay.covers(&found.path) => {
+            None | Some(Entry::Disk(_)) if self.is_covered(&found.path) => {
                 self.mirror_parents(&found.path)
             }
             _ => Err(self.read_only(&found.path)),

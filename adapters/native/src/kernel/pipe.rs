@@ -29,8 +29,18 @@ pub struct Pipe {
     /// The number of bytes that it ever got, and the descriptors that travel with some of them.
     pub written: u64,
     pub passed: VecDeque<(Range<u64>, Rc<OpenFile>)>,
-    /// The process that has made the connection, for `SO_PEERCRED`.
-    pub connector: super::Id,
+    /// The process that has made the connection, with its user and group, for `SO_PEERCRED`.
+    pub connector: (super::Id, [u32; 2]),
+    pub name: Option<Name>,
+}
+
+/// What only a named pipe has. Each pair is for readers, and for writers.
+#[derive(Clone, Copy)]
+pub struct Name {
+    pub file: sim_core::files::FileId,
+    /// The ends that are open, and those that were ever opened.
+    pub open: [u32; 2],
+    pub opened: [u32; 2],
 }
 
 impl Pipe {
@@ -44,7 +54,8 @@ impl Pipe {
             for_reader: 0,
             for_writer: 0,
             written: 0,
-            connector: 0,
+            connector: (0, [0; 2]),
+            name: None,
             passed: VecDeque::new(),
         }))
     }
@@ -107,7 +118,29 @@ pub struct Stream {
 
 impl Stream {
     pub fn is_socket(&self) -> bool {
-        self.reads.is_some() && self.writes.is_some()
+        self.reads
+            .as_ref()
+            .zip(self.writes.as_ref())
+            .is_some_and(|(reads, writes)| !Rc::ptr_eq(reads, writes))
+    }
+
+    /// Its pipe, unless it is a socket.
+    pub fn pipe(&self) -> Option<&Rc<RefCell<Pipe>>> {
+        self.reads.as_ref().or(self.writes.as_ref()).filter(|_| !self.is_socket())
+    }
+
+    /// Counts its ends when it is opened or closed. False if its pipe has no name.
+    pub fn count_ends(&self, change: i32) -> bool {
+        let Some(mut pipe) = self.pipe().map(|it| it.borrow_mut()) else { return false };
+        let Some(name) = &mut pipe.name else { return false };
+        for (side, _) in
+            [&self.reads, &self.writes].iter().enumerate().filter(|(_, end)| end.is_some())
+        {
+            name.open[side] = name.open[side].saturating_add_signed(change);
+            name.opened[side] += u32::from(change > 0);
+        }
+        pipe.is_closed = name.open.contains(&0);
+        true
     }
 
     pub fn stamps(&self) -> [u64; 2] {
@@ -131,14 +164,18 @@ impl Stream {
                         | when(reads.is_closed && writes.is_closed, POLLHUP | POLLOUT)
                         | when(writes.is_reset, POLLERR)
                 }
-                (Some(reads), None) => when(reads.is_closed, POLLHUP),
+                (Some(reads), None) => {
+                    when(reads.is_closed && reads.name.is_none_or(|it| it.opened[1] > 0), POLLHUP)
+                }
                 (None, writes) => when(writes.is_some_and(|it| it.is_closed), POLLERR),
             }
     }
 
     pub fn close(&self, stamp: u64) {
         self.writes.iter().chain(&self.reads).for_each(|pipe| pipe.borrow_mut().close(stamp));
-        if let Some(mut reads) = self.reads.as_ref().map(|pipe| pipe.borrow_mut()) {
+        if !self.count_ends(-1)
+            && let Some(mut reads) = self.reads.as_ref().map(|pipe| pipe.borrow_mut())
+        {
             reads.is_reset = self.is_socket() && reads.available().is_some();
             reads.bytes.clear();
         }

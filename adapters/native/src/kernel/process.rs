@@ -1,13 +1,15 @@
 //! A process, and its end.
 
+use super::aio::Context;
 use super::breakpoints::Breakpoints;
 use super::descriptor::Descriptor;
 use super::signals::{Action, Pending, Signal};
 use super::thread::{State, Wait};
+use super::user::User;
 use super::{Id, Kernel};
 use crate::HOME;
 use crate::abi::*;
-use crate::real::Tracee;
+use crate::real::{Tracee, USER};
 use sim_core::sorted::VecMap;
 
 /// The most descriptors of a process.
@@ -23,6 +25,15 @@ pub struct Process {
     pub job: Id,
     /// The signal that it gets at the end of its parent, or 0.
     pub orphan_signal: c_int,
+    /// Whether it becomes the parent of the orphans among its descendants.
+    pub is_reaper: bool,
+    pub user: User,
+    /// The time of its start.
+    pub start: u64,
+    /// The addresses at which its arguments start, its environment starts, and that ends.
+    pub texts: [u64; 3],
+    /// Those of Linux AIO, by their addresses.
+    pub contexts: VecMap<u64, Context>,
     pub executable: String,
     pub directory: String,
     pub umask: u32,
@@ -49,7 +60,7 @@ pub struct Process {
 }
 
 impl Process {
-    pub fn first(real: Tracee, pid: Id) -> Process {
+    pub fn first(real: Tracee, pid: Id, start: u64) -> Process {
         let mut limits = [[RLIM_INFINITY; 2]; 16];
         limits[RLIMIT_STACK as usize] = [8 << 20, RLIM_INFINITY];
         limits[RLIMIT_CORE as usize] = [0, RLIM_INFINITY];
@@ -60,6 +71,12 @@ impl Process {
             group: pid,
             job: pid,
             orphan_signal: 0,
+            is_reaper: pid == 1,
+            // Many servers refuse to run as root, but their start scripts change users and owners.
+            user: User::new([USER; 2], Vec::new(), true),
+            start,
+            texts: [0; 3],
+            contexts: VecMap::new(),
             executable: String::new(),
             directory: HOME.to_owned(),
             umask: 0o022,
@@ -86,10 +103,18 @@ impl Kernel {
         own.filter(|(_, it)| it.state != State::Ended).map(|(id, _)| *id)
     }
 
-    /// Takes over the name of the program that the current process has just loaded.
-    pub fn note_executable(&mut self) {
-        let path = self.memory().executable().unwrap_or_default();
-        let name = path.rsplit('/').next().unwrap_or_default().as_bytes();
+    /// As in a container, a parent outside has the id 0.
+    pub fn parent_of(&self, pid: Id) -> Id {
+        self.processes[&pid].parent.unwrap_or((pid != 1).into())
+    }
+
+    /// Takes over the program that the current process has just loaded by this name. Linux knows its `path`, unless
+    /// we have loaded it.
+    pub fn note_executable(&mut self, name: &str, path: Option<String>) {
+        let path = path.or_else(|| self.memory().executable()).unwrap_or_default();
+        let name = name.rsplit('/').next().unwrap_or_default().as_bytes();
+        let stack = self.thread().registers.rsp;
+        self.process().texts = self.memory().first_stack(stack).map_or([0; 3], |it| it.texts);
         self.thread().name =
             std::array::from_fn(|at| *name.get(at).filter(|_| at < 15).unwrap_or(&0));
         self.host_files.insert(path.clone());
@@ -121,11 +146,22 @@ impl Kernel {
         self.timers.retain(|key, _| key.process() != Some(pid));
         self.end_vfork(pid);
         self.wake_waiters();
-        // Its children have no parent now, and nothing will wait for those that have ended.
-        self.processes.retain(|_, it| it.parent != Some(pid) || it.status.is_none());
-        let orphans = Vec::from_iter(self.processes.iter_mut().filter_map(|(id, it)| {
-            it.parent.take_if(|parent| *parent == pid).map(|_| (*id, it.orphan_signal))
-        }));
+        let mut ancestors = std::iter::successors(parent, |id| self.processes[id].parent);
+        let reaper = ancestors.find(|id| self.processes[id].is_reaper);
+        // Without one, nothing will wait for its children.
+        self.processes
+            .retain(|_, it| it.parent != Some(pid) || it.status.is_none() || reaper.is_some());
+        let mut orphans = Vec::new();
+        for (id, child) in self.processes.iter_mut().filter(|(_, it)| it.parent == Some(pid)) {
+            child.parent = reaper;
+            orphans.push(match reaper.zip(child.status) {
+                Some((reaper, status)) => (reaper, Signal::of_child(*id, status)),
+                None => (
+                    *id,
+                    Signal { number: child.orphan_signal, code: SI_USER, source: pid, value: 0 },
+                ),
+            });
+        }
         let action = parent.map(|parent| self.processes[&parent].actions[SIGCHLD as usize]);
         if action.is_none_or(|it| it.handler == SIG_IGN as u64 || it.has(SA_NOCLDWAIT)) {
             self.processes.remove(&pid);
@@ -135,8 +171,8 @@ impl Kernel {
         } else {
             self.consider_end(job, pid, status);
         }
-        for (orphan, number) in orphans.into_iter().filter(|(_, number)| *number != 0) {
-            self.send_signal(orphan, None, Signal { number, code: SI_USER, source: pid, value: 0 });
+        for (target, signal) in orphans.into_iter().filter(|(_, it)| it.number != 0) {
+            self.send_signal(target, None, signal);
         }
     }
 

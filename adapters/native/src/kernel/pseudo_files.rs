@@ -1,40 +1,40 @@
 //! The files that would describe the host. A guest sees pseudo-files, and nothing else of these directories.
 
 mod figures;
+mod processes;
+mod socket_tables;
 
-use super::network::host_name;
+use super::lower::name_below;
 use super::paths::{Entry, is_within};
 use super::{Kernel, rules};
-use crate::abi::{Fd, FromWord as _};
 use crate::real::USER;
-use crate::{HOME, Host, MOST_MEMORY, PROVIDED};
-use sim_core::NodeId;
-use sockets::address::ip_of;
+use crate::{HOME, MOST_MEMORY, PROVIDED};
 
 /// Below these paths, only pseudo-files exist.
-const HIDDEN: [&str; 8] = [
+const HIDDEN: [&str; 4] = [
     "/dev",
     "/proc",
-    "/run",
     "/sys",
-    "/etc/localtime",
-    "/etc/machine-id",
-    "/etc/resolv.conf",
     // The Antithesis SDKs would report to this library, and not to the device for rules.
     "/usr/lib/libvoidstar.so",
 ];
 
-const DIRECTORIES: [&str; 10] = [
-    "/dev",
-    rules::DIRECTORY,
-    "/proc",
-    "/proc/self",
-    "/proc/self/fd",
-    "/run",
-    "/sys",
-    "/sys/devices",
-    "/sys/devices/system",
-    "/sys/devices/system/cpu",
+/// The directories with fixed paths, and the files that their listings show.
+const DIRECTORIES: [(&str, &str); 11] = [
+    ("/dev", "fd full null random shm stderr stdin stdout urandom zero"),
+    (rules::DIRECTORY, rules::FILE),
+    (PROVIDED, ""),
+    (
+        "/proc",
+        "cpuinfo filesystems loadavg meminfo mounts self stat thread-self uptime version vmstat",
+    ),
+    ("/proc/net", "dev if_inet6 route tcp tcp6 udp udp6 unix"),
+    ("/proc/sys/fs", "aio-max-nr file-max nr_open"),
+    ("/proc/sys/kernel", "cap_last_cap hostname osrelease pid_max"),
+    ("/proc/sys/kernel/random", "uuid"),
+    ("/proc/sys/net/core", "somaxconn"),
+    ("/proc/sys/vm", "max_map_count overcommit_memory"),
+    ("/sys/devices/system/cpu", "online possible"),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,32 +51,30 @@ pub fn is_hidden(path: &str) -> bool {
 }
 
 impl Kernel {
-    fn hosts(&self) -> String {
-        let Some(Host { nodes, clients, .. }) = self.network.host else {
-            return format!("127.0.0.1 localhost {}\n", self.name);
-        };
-        let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
-        // Like a name server, it changes the order. Otherwise clients would ask only the first node of a service.
-        let mut aliases = self.network.aliases.clone();
-        aliases.sort_by_cached_key(|(_, id)| {
-            (
-                !self.network.preferred.contains(id),
-                sim_core::Rng::named(self.clock.now, id.0.into()).bits(),
-            )
-        });
-        let names = all.map(|id| (host_name(id), id)).chain(aliases);
-        names.fold("127.0.0.1 localhost\n".into(), |text, (name, id)| {
-            text + &format!("{} {name}\n", ip_of(id))
-        })
+    /// The pseudo-files that may exist in a directory.
+    pub(super) fn pseudo_names(&self, directory: &str) -> Vec<String> {
+        let own = DIRECTORIES
+            .iter()
+            .filter(|it| it.0 == directory)
+            .flat_map(|it| it.1.split_whitespace());
+        let mut names = Vec::from_iter(own.map(String::from));
+        names.extend(DIRECTORIES.iter().filter_map(|it| name_below(directory, it.0)));
+        names.extend(
+            self.provided.keys().filter(|_| directory == PROVIDED).map(|name| (*name).into()),
+        );
+        names.extend(self.names_of_processes(directory));
+        names
     }
 
     pub(super) fn pseudo_file(&self, path: &str) -> Option<Entry> {
-        let name = &self.name;
-        let process = &self.processes[&self.pid()];
+        if !is_hidden(path) && !path.starts_with("/etc/") && !is_within(path, PROVIDED) {
+            return None;
+        }
+        let (name, is_container) = (&self.name, self.overlay.root.is_some());
         let text = |it: String| Entry::Text(it.into());
         let link = |it: &str| Entry::Link(it.into());
-        if let Some(entry) = self.network.host.and_then(|_| self.figures(path)) {
-            return Some(entry);
+        if let Some(entry) = self.figures(path) {
+            return Some(text(entry + "\n"));
         }
         Some(match path {
             "/dev/null" => Entry::Device(Device::Null),
@@ -88,24 +86,28 @@ impl Kernel {
             "/dev/stdin" => link("/proc/self/fd/0"),
             "/dev/stdout" => link("/proc/self/fd/1"),
             "/dev/stderr" => link("/proc/self/fd/2"),
-            "/etc/group" => text(format!("user:x:{USER}:\n")),
+            "/etc/group" if !is_container => {
+                text(format!("user:x:{USER}:\nroot:x:0:\nnogroup:x:65534:\n"))
+            }
             // Without it, the C library returns only the first address of a name.
             "/etc/host.conf" if !self.network.aliases.is_empty() => text("multi on\n".into()),
             "/etc/hostname" => text(format!("{name}\n")),
             "/etc/hosts" => text(self.hosts()),
-            "/etc/nsswitch.conf" => text("passwd: files\ngroup: files\nhosts: files\n".into()),
-            "/etc/passwd" => text(format!("user:x:{USER}:{USER}::{HOME}:/bin/sh\n")),
+            "/etc/resolv.conf" => text("nameserver 127.0.0.1\n".into()),
+            "/etc/nsswitch.conf" if !is_container => {
+                text("passwd: files\ngroup: files\nhosts: files\n".into())
+            }
+            "/etc/passwd" if !is_container => text(format!(
+                "user:x:{USER}:{USER}::{HOME}:/bin/sh\nroot:x:0:0::{HOME}:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n"
+            )),
             "/proc/meminfo" => {
-                let line = |key| format!("{key}: {} kB\n", MOST_MEMORY >> 10);
-                text(["MemTotal", "MemFree", "MemAvailable"].map(line).concat())
+                let all = ["MemTotal", "MemFree", "MemAvailable"]
+                    .map(|key| format!("{key}: {} kB\n", MOST_MEMORY >> 10));
+                let none = "Buffers: Cached: Active: Inactive: SwapTotal: SwapFree: Shmem: Slab: SReclaimable: ";
+                text(all.concat() + &none.replace(' ', " 0 kB\n"))
             }
-            "/proc/self/cwd" => link(&process.directory),
-            "/proc/self/exe" => link(&process.executable),
-            // The C library finds the stack of the first thread here.
-            "/proc/self/maps" => {
-                let stack = self.memory().mappings().into_iter().find(|it| it.is_stack)?.addresses;
-                text(format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", stack.start, stack.end))
-            }
+            "/proc/self" => link(&self.pid().to_string()),
+            "/proc/thread-self" => link(&format!("{}/task/{}", self.pid(), self.current)),
             "/sys/devices/system/cpu/online" | "/sys/devices/system/cpu/possible" => {
                 text(format!("0-{}\n", self.processors() - 1))
             }
@@ -113,16 +115,9 @@ impl Kernel {
             _ if is_within(path, PROVIDED) => {
                 text((*self.provided.get(&path[PROVIDED.len() + 1..])?).into())
             }
-            _ if DIRECTORIES.contains(&path) => Entry::Directory,
+            _ if DIRECTORIES.iter().any(|it| is_within(it.0, path)) => Entry::Directory,
             _ if is_within(path, rules::DIRECTORY) => Entry::Device(Device::Rules),
-            _ if path.strip_prefix("/proc/").is_some_and(|id| id.parse() == Ok(self.pid())) => {
-                link("self")
-            }
-            _ => {
-                let fd = Fd::from_word(path.strip_prefix("/proc/self/fd/")?.parse().ok()?);
-                let open_file = self.any_open_file(fd).ok()?;
-                open_file.file().map_or(Entry::Descriptor(fd), |file| link(&file.path))
-            }
+            _ => self.file_of_process(path)?,
         })
     }
 }

@@ -12,6 +12,7 @@ pub struct Segment {
     pub size: u64,
     pub mode: u32,
     pub creator: pid_t,
+    pub owner: [u32; 2],
 }
 
 /// The segments lie before the first mapped file.

@@ -107,9 +107,13 @@ impl Kernel {
                 && (number < FIRST_QUEUED
                     || signal.code == SI_TIMER && it.signal.source == signal.source)
         };
+        // See pid_namespaces(7). `abort` would end the process in another way.
+        let action = process.actions[number as usize];
+        let is_ignored =
+            action.ignores(number) || pid == 1 && !action.has_handler() && number != SIGABRT;
         if number == SIGKILL {
             self.end_process(pid, SIGKILL);
-        } else if (is_blocked || !process.actions[number as usize].ignores(number))
+        } else if (is_blocked || !is_ignored)
             && !process.pending.iter().any(merges)
             && process.pending.len() < MOST_PENDING
         {

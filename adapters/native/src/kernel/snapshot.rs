@@ -102,6 +102,7 @@ impl Kernel {
             threads: VecMap::new(),
             processes: self.processes.clone(),
             jobs: self.jobs.clone(),
+            unloaded: self.unloaded.clone(),
             tests: self.tests.clone(),
             job_signals: self.job_signals.clone(),
             timers: self.timers.clone(),

@@ -11,12 +11,13 @@ use sockets::{Binding, Scope};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::io::ErrorKind;
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::rc::Rc;
 
 #[derive(Clone, PartialEq, Eq)]
 pub enum SocketAddress {
-    Inet(SocketAddrV4),
+    /// An IPv4 address has its own form, even for an IPv6 socket.
+    Inet(SocketAddr),
     /// A path, or a zero byte and an abstract name. It is empty for a socket without a name.
     Unix(Vec<u8>),
     Netlink(u32),
@@ -41,7 +42,9 @@ pub enum Role {
 
 #[derive(Clone)]
 pub struct Socket {
+    /// It is `AF_INET` for IPv6, too.
     pub family: c_int,
+    pub is_v6: bool,
     pub kind: c_int,
     pub role: RefCell<Role>,
     pub local: RefCell<SocketAddress>,
@@ -62,27 +65,28 @@ pub struct Socket {
     pub backlog: Cell<usize>,
 }
 
-pub fn binding_of(address: SocketAddrV4) -> Binding {
-    let scope = match address.ip() {
-        ip if ip.is_unspecified() => Scope::Any,
-        ip if ip.is_loopback() => Scope::Loopback,
-        _ => Scope::External,
-    };
-    Binding { port: address.port(), scope }
+pub fn as_v6(ip: IpAddr) -> Ipv6Addr {
+    match ip {
+        IpAddr::V4(ip) => ip.to_ipv6_mapped(),
+        IpAddr::V6(ip) => ip,
+    }
 }
 
-pub const ANYWHERE: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
+const ANYWHERE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0);
+const ANYWHERE_V6: SocketAddr = SocketAddr::new(IpAddr::V6(Ipv6Addr::UNSPECIFIED), 0);
 
 impl Socket {
     pub fn new(family: c_int, kind: c_int, role: Role) -> Socket {
         let local = RefCell::new(match family {
             AF_INET => SocketAddress::Inet(ANYWHERE),
+            AF_INET6 => SocketAddress::Inet(ANYWHERE_V6),
             AF_UNIX => SocketAddress::Unix(Vec::new()),
             _ => SocketAddress::Netlink(0),
         });
         let (peer, options, is_connecting, is_refused, is_shut, changed) = Default::default();
         Socket {
-            family,
+            family: if family == AF_INET6 { AF_INET } else { family },
+            is_v6: family == AF_INET6,
             kind,
             role: role.into(),
             local,
@@ -105,8 +109,36 @@ impl Socket {
         matches!(*self.role.borrow(), Role::TcpListener(_) | Role::UnixListener(_))
     }
 
+    /// The family that the program sees.
+    pub fn domain(&self) -> c_int {
+        if self.is_v6 { AF_INET6 } else { self.family }
+    }
+
+    pub fn anywhere(&self) -> SocketAddr {
+        if self.is_v6 { ANYWHERE_V6 } else { ANYWHERE }
+    }
+
+    pub fn is_only_v6(&self) -> bool {
+        self.option(SOL_IPV6, IPV6_V6ONLY)[0] != 0
+    }
+
+    /// `::1` is the only IPv6 address of a machine.
+    pub fn binding_at(&self, address: SocketAddr) -> Binding {
+        let scope = match address.ip() {
+            IpAddr::V6(_) if self.is_only_v6() => Scope::of(Ipv6Addr::LOCALHOST.into()),
+            IpAddr::V4(ip) if ip.is_loopback() => Scope::Loopback,
+            ip => Scope::of(ip),
+        };
+        Binding { port: address.port(), scope }
+    }
+
+    /// Whether other machines can reach its address.
+    pub fn is_public(&self) -> bool {
+        !self.inet().ip().is_loopback() && !self.is_only_v6()
+    }
+
     /// Its own IP address and port.
-    pub fn inet(&self) -> SocketAddrV4 {
+    pub fn inet(&self) -> SocketAddr {
         if let SocketAddress::Inet(address) = *self.local.borrow() { address } else { ANYWHERE }
     }
 
@@ -117,7 +149,7 @@ impl Socket {
 
     pub fn usage(&self) -> Usage {
         Usage {
-            binding: binding_of(self.inet()),
+            binding: self.binding_at(self.inet()),
             reuses_address: self.has(SO_REUSEADDR),
             reuses_port: self.has(SO_REUSEPORT),
             listens: self.listens(),

@@ -1,13 +1,16 @@
-//! The status of a file, as `stat` shows it. For a file of the host, it has only what is the same on each copy.
+//! The status of a file, as `stat` shows it. For a lower file, it has only what is the same on each copy.
 
 use super::Kernel;
 use super::clock::{FOR_EVER, SECOND};
 use super::descriptor::{Object, OpenFile, Source};
+use super::lower::LowerFile;
+use super::overlay::MIRROR;
+use super::paths::Entry;
 use super::pseudo_files::Device;
 use crate::abi::*;
+use crate::real::USER;
+use sim_core::drive::replay::stable_hash;
 use sim_core::files::FileId;
-use std::fs::Metadata;
-use std::os::unix::fs::MetadataExt as _;
 
 pub const BLOCK: u64 = 4_096;
 
@@ -16,12 +19,15 @@ pub const HOST: u64 = 1;
 const DISK: u64 = 2;
 /// MariaDB syncs no log that is on the same device as `/dev/shm`.
 const MEMORY: u64 = 3;
+/// The first inode of lower files.
+const LOWER: u64 = 1 << 31;
 
 #[derive(Default)]
 pub struct Status {
     pub device: u64,
     pub inode: u64,
     pub mode: u32,
+    pub owner: [u32; 2],
     pub links: u64,
     pub size: u64,
     /// The bytes of its blocks.
@@ -59,7 +65,7 @@ impl Kernel {
             true => (S_IFDIR, 0o755, BLOCK),
             false => (self.kind_of(id), 0o644, self.length_of(id)),
         };
-        let mode = kind | attributes.mode.unwrap_or(usual);
+        let mode = kind | attributes.mode.unwrap_or(usual) & !MIRROR;
         let times = [attributes.accessed, attributes.modified];
         let links = if attributes.was_linked { self.files.links(id) as u64 } else { 1 };
         let device = if attributes.is_in_memory { MEMORY } else { DISK };
@@ -67,6 +73,7 @@ impl Kernel {
             device,
             inode: inode_on_disk(id),
             mode,
+            owner: attributes.owner.unwrap_or([USER; 2]),
             links,
             size,
             allocated: self.files.allocated(id),
@@ -75,36 +82,68 @@ impl Kernel {
     }
 
     /// The loader tells libraries apart by their inodes. Python and Java compare the time with that of their caches.
-    pub fn status_on_host(&mut self, data: &Metadata) -> Status {
-        let next = self.inodes.len() as u64 + 2;
-        let inode = *self.inodes.entry((data.dev(), data.ino())).or_insert(next);
-        let modified = (data.mtime().max(0) as u64).saturating_mul(SECOND).min(FOR_EVER);
-        let (size, modified) = if data.is_dir() { (BLOCK, 0) } else { (data.len(), modified) };
+    fn status_of_lower(&mut self, file @ LowerFile { path, data, .. }: &LowerFile) -> Status {
+        let next = LOWER + self.inodes.len() as u64;
+        let inode = *self.inodes.entry((file.device, data.inode)).or_insert(next);
+        // `find -xdev` must not stop at a new directory.
+        let device = if self.overlay.root.is_some() { DISK } else { HOST };
+        if let Some(mirror) = self.files.find(path).ok().filter(|id| self.is_mirror(*id)) {
+            return Status { device, inode, ..self.status_on_disk(mirror) };
+        }
+        let size = if file.is(S_IFDIR) { BLOCK } else { data.size };
+        let times = [data.modified.saturating_mul(SECOND).min(FOR_EVER); 2];
         Status {
-            device: HOST,
+            device,
             inode,
-            mode: data.mode(),
+            mode: data.mode,
+            owner: data.owner,
             links: 1,
             size,
             allocated: size,
-            times: [modified; 2],
+            times,
+        }
+    }
+
+    fn status_of_pseudo_file(&self, path: &str, mode: mode_t, size: usize) -> Status {
+        let usual = if self.overlay.root.is_some() { [0; 2] } else { [USER; 2] };
+        let owner =
+            self.process_at(path).map_or(usual, |(pid, ..)| self.processes[&pid].user.effective());
+        Status { owner, ..Status::pseudo_file(mode, stable_hash(&path) >> 33, size) }
+    }
+
+    pub fn status_of_entry(&mut self, path: &str, entry: &Entry) -> Status {
+        match entry {
+            Entry::Disk(id) => self.status_on_disk(*id),
+            Entry::Lower(file) => self.status_of_lower(file),
+            Entry::Link(target) => self.status_of_pseudo_file(path, S_IFLNK | 0o777, target.len()),
+            Entry::Text(text) => self.status_of_pseudo_file(path, S_IFREG | 0o444, text.len()),
+            Entry::Device(device) => Status::of_device(*device),
+            Entry::Directory => self.status_of_pseudo_file(path, S_IFDIR | 0o555, 0),
+            Entry::Descriptor(open_file) => self.status_of(open_file),
         }
     }
 
     pub fn status_of(&mut self, open_file: &OpenFile) -> Status {
-        let own = |kind: mode_t| Status::pseudo_file(kind | 0o600, 16 + open_file.id, 0);
+        let owner = self
+            .threads
+            .get(&self.current)
+            .map_or([USER; 2], |it| self.processes[&it.pid].user.effective());
+        let own = |kind: mode_t| Status {
+            owner,
+            ..Status::pseudo_file(kind | 0o600, open_file.inode(), 0)
+        };
         match &open_file.object {
             Object::File(file) => match &file.source {
                 Source::Disk(id) if self.path_of(file).is_none() => {
                     Status { links: 0, ..self.status_on_disk(*id) }
                 }
                 Source::Disk(id) => self.status_on_disk(*id),
-                Source::Host(file) => {
-                    file.metadata().map(|data| self.status_on_host(&data)).unwrap_or_default()
+                Source::Lower(file) => self.status_of_lower(&file.0),
+                Source::Text(text) => {
+                    self.status_of_pseudo_file(&file.path, S_IFREG | 0o444, text.len())
                 }
-                Source::Text(text) => Status::pseudo_file(S_IFREG | 0o444, 1, text.len()),
                 Source::Device(device) => Status::of_device(*device),
-                Source::Directory => Status::pseudo_file(S_IFDIR | 0o555, 1, 0),
+                Source::Directory => self.status_of_entry(&file.path, &Entry::Directory),
             },
             Object::Socket(_) => own(S_IFSOCK | 0o777),
             Object::Stream(_) | Object::Output(_) => own(S_IFIFO),

@@ -14,7 +14,7 @@ use std::ffi::{CString, OsStr};
 use std::os::fd::AsFd as _;
 use std::os::unix::ffi::OsStrExt as _;
 
-/// The id of the user and of the group of each guest.
+/// The id of the user and of the group with which a guest starts outside of a container.
 pub const USER: u32 = 1000;
 
 /// A guest stops with `SIGSTOP` each time that it has really worked for this many nanoseconds.
@@ -97,26 +97,11 @@ pub fn prepare(tracee: Tracee, random: [u64; 2]) -> Option<Registers> {
     Some(first)
 }
 
-/// See getauxval(3). The vector follows the arguments and the environment on the stack.
 fn replace_auxiliary_vector(memory: Memory, stack: u64, random: [u64; 2]) -> Result<(), Error> {
-    let [count] = memory.words(Address(stack))?;
-    let mut at = stack + 8 * (count + 2);
-    while memory.words(Address(at))? != [0] {
-        at += 8;
-    }
-    loop {
-        let [key, value] = memory.words(Address(at + 8))?;
-        at += 16;
-        match key {
-            AT_NULL => return Ok(()),
-            AT_SYSINFO_EHDR => memory.write(Address(at), &words(&[VDSO]))?,
-            AT_RANDOM => memory.write(Address(value), &words(&random))?,
-            AT_UID | AT_EUID | AT_GID | AT_EGID => {
-                memory.write(Address(at), &words(&[USER.into()]))?
-            }
-            _ => {}
-        }
-    }
+    let stack = memory.first_stack(stack)?;
+    memory.write(Address(stack.get(AT_RANDOM)), &words(&random))?;
+    stack.set(&[AT_UID, AT_EUID, AT_GID, AT_EGID].map(|key| (key, USER.into())))?;
+    stack.set(&[(AT_SYSINFO_EHDR, VDSO)])
 }
 
 /// The gate does not exist yet, so two `syscall` instructions replace the first ones of the program for a moment.

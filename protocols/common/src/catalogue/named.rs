@@ -193,7 +193,7 @@ where
         self.name
     }
     fn is_shipped(&self) -> bool {
-        SHIPPED
+        SHIPPED && !is_foreign::<P>()
     }
     fn about(&self) -> &'static str {
         self.form.as_ref().map_or_else(P::about, |form| form.about)
@@ -236,7 +236,7 @@ where
     }
     fn claims_roles(&self) -> bool {
         let elects = || run::safety::<P>().contains(&checkers::properties::SINGLE_LEADER.name);
-        SHIPPED || fixed::<P>().has_own_roles || elects()
+        self.is_shipped() || fixed::<P>().has_own_roles || elects()
     }
     fn events(&self) -> Vec<String> {
         events(P::KINDS)

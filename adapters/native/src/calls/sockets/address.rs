@@ -1,10 +1,11 @@
 //! The forms of `sockaddr`.
 
 use crate::abi::*;
-use crate::kernel::socket::{Socket, SocketAddress};
+use crate::kernel::socket::{Socket, SocketAddress, as_v6};
 use crate::kernel::{Kernel, Result, require};
 use crate::real::Memory;
-use std::net::SocketAddrV4;
+use std::mem::offset_of;
+use std::net::{IpAddr, SocketAddr};
 
 impl SocketAddress {
     /// Reads the `sockaddr` for a socket of this family.
@@ -19,7 +20,15 @@ impl SocketAddress {
                 require(fits, EAFNOSUPPORT)?;
                 let ip = u32::from_be(field!(bytes, sockaddr_in.sin_addr.s_addr));
                 let port = u16::from_be(field!(bytes, sockaddr_in.sin_port));
-                Ok(SocketAddress::Inet(SocketAddrV4::new(ip.into(), port)))
+                Ok(SocketAddress::Inet((ip.to_be_bytes(), port).into()))
+            }
+            AF_INET6 if length >= offset_of!(sockaddr_in6, sin6_scope_id) => {
+                require(fits, EAFNOSUPPORT)?;
+                let ip = *bytes[offset_of!(sockaddr_in6, sin6_addr)..]
+                    .first_chunk::<16>()
+                    .ok_or(EINVAL)?;
+                let port = u16::from_be(field!(bytes, sockaddr_in6.sin6_port));
+                Ok(SocketAddress::Inet((IpAddr::from(ip).to_canonical(), port).into()))
             }
             AF_UNIX if fits && length <= size_of::<sockaddr_un>() => {
                 let end = rest.iter().position(|byte| *byte == 0).filter(|end| *end > 0);
@@ -30,14 +39,21 @@ impl SocketAddress {
         }
     }
 
-    pub(super) fn bytes(&self) -> Vec<u8> {
+    pub(super) fn bytes(&self, is_v6: bool) -> Vec<u8> {
         match self {
-            SocketAddress::Inet(it) => {
+            SocketAddress::Inet(SocketAddr::V4(it)) if !is_v6 => {
                 let address = encode!(sockaddr_in {
                     sin_family: AF_INET,
                     sin_port: it.port().to_be(),
                     sin_addr: it.ip().to_bits().to_be()
                 });
+                address.to_vec()
+            }
+            SocketAddress::Inet(it) => {
+                let mut address =
+                    encode!(sockaddr_in6 { sin6_family: AF_INET6, sin6_port: it.port().to_be() });
+                address[offset_of!(sockaddr_in6, sin6_addr)..][..16]
+                    .copy_from_slice(&as_v6(it.ip()).octets());
                 address.to_vec()
             }
             SocketAddress::Unix(name) => {
@@ -53,16 +69,21 @@ impl SocketAddress {
 
 impl Kernel {
     pub(super) fn read_address(&self, socket: &Socket, from: Buffer) -> Result<SocketAddress> {
-        SocketAddress::read(self.memory(), socket.family, from)
+        // The C library sorts addresses with one IPv6 socket for both families.
+        let takes_v4 = socket.is_v6
+            && socket.kind == SOCK_DGRAM
+            && self.memory().read(from.at, 2)? == [AF_INET as u8, 0];
+        SocketAddress::read(self.memory(), if takes_v4 { AF_INET } else { socket.domain() }, from)
     }
 
     /// Writes as much of it as fits, and its whole length.
     pub(super) fn write_address(
         &self,
+        socket: &Socket,
         ResultBuffer { at, length_at }: ResultBuffer,
         address: Option<&SocketAddress>,
     ) -> Result {
-        let bytes = address.map(SocketAddress::bytes).unwrap_or_default();
+        let bytes = address.map(|it| it.bytes(socket.is_v6)).unwrap_or_default();
         let room = self.room_at(length_at)?;
         self.memory().write(at, &bytes[..room.min(bytes.len())])?;
         self.memory().write(length_at, &(bytes.len() as u32).to_le_bytes()).map(|()| 0)

@@ -3,7 +3,7 @@
 use crate::abi::*;
 use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result};
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::Ipv4Addr;
 
 /// Both networks have 8 fixed bits.
 const PREFIX: u8 = 8;
@@ -27,7 +27,7 @@ fn attribute(kind: u16, value: &[u8]) -> Vec<u8> {
 }
 
 fn address(ip: Ipv4Addr) -> Vec<u8> {
-    SocketAddress::Inet(SocketAddrV4::new(ip, 0)).bytes()
+    SocketAddress::Inet((ip, 0).into()).bytes(false)
 }
 
 impl Interface {
@@ -42,7 +42,14 @@ impl Interface {
             encode!(LinkMessage { hardware: self.hardware, index: self.index, flags: self.flags });
         let name = attribute(IFLA_IFNAME, self.name);
         let mac = attribute(IFLA_ADDRESS, &self.mac());
-        [head.to_vec(), name, mac, attribute(IFLA_MTU, &MTU.to_le_bytes())].concat()
+        [
+            head.to_vec(),
+            name,
+            mac,
+            attribute(IFLA_TXQLEN, &[0; 4]),
+            attribute(IFLA_MTU, &MTU.to_le_bytes()),
+        ]
+        .concat()
     }
 
     /// An `ifaddrmsg` with its attributes.
@@ -104,7 +111,14 @@ impl Kernel {
             (RTM_GETADDR, AF_UNSPEC | AF_INET) => message(RTM_NEWADDR, &it.address()),
             _ => Vec::new(),
         });
-        let answer = [list.concat(), message(NLMSG_DONE as u16, &[0; 4])].concat();
+        let answer = match socket.option(SOL_SOCKET, SO_PROTOCOL)[0] as c_int {
+            NETLINK_ROUTE => [list.concat(), message(NLMSG_DONE as u16, &[0; 4])].concat(),
+            // As without the modules of sock_diag(7). `ss` then reads `/proc/net`.
+            _ => message(
+                NLMSG_ERROR as u16,
+                &[&(-libc::ENOENT).to_le_bytes(), &request[..16]].concat(),
+            ),
+        };
         queue.borrow_mut().0.push_back((SocketAddress::Netlink(0), answer));
         queue.borrow_mut().1 = self.wake_waiters();
     }

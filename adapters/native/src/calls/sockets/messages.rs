@@ -3,7 +3,6 @@
 use crate::abi::*;
 use crate::calls::transfer::{Buffers, Parts};
 use crate::kernel::descriptor::OpenFile;
-use crate::kernel::network::address_of;
 use crate::kernel::pipe::{SOCKET_CAPACITY, Stream};
 use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
@@ -102,10 +101,7 @@ impl Kernel {
                 let waiting = &mut self.network.udp.socket(binding).ok()?.waiting;
                 let (from, datagram) =
                     if peeks { waiting.front().cloned() } else { waiting.pop_front() }?;
-                Some((
-                    SocketAddress::Inet(address_of((from, datagram.from_port))),
-                    datagram.bytes.0.to_vec(),
-                ))
+                Some((SocketAddress::Inet(datagram.sender(from)), datagram.bytes.0.to_vec()))
             }
             Role::Mailbox(queue) if peeks => queue.borrow().0.front().cloned(),
             Role::Mailbox(queue) => {
@@ -171,7 +167,7 @@ impl Kernel {
         if address.at.is_null() {
             Ok(count)
         } else {
-            self.write_address(address, from.as_ref()).map(|_| count)
+            self.write_address(open_file.socket()?, address, from.as_ref()).map(|_| count)
         }
     }
 
@@ -206,6 +202,7 @@ impl Kernel {
         let (control, lacks) = self.take_rights(open_file.socket()?, room.length, flags);
         if !name.at.is_null() {
             self.write_address(
+                open_file.socket()?,
                 ResultBuffer { at: name.at, length_at: at + NAME_LENGTH },
                 from.as_ref(),
             )?;

@@ -6,7 +6,7 @@ use crate::calls::time::Unit;
 use crate::kernel::pipe::SOCKET_CAPACITY;
 use crate::kernel::socket::{Role, Socket};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{USER, words};
+use crate::real::words;
 use sim_core::Span;
 use sockets::tcp::{Keepalive, Timeouts};
 
@@ -27,6 +27,7 @@ fn size(socket: &Socket, name: Name) -> Result<usize> {
         (SOL_SOCKET, SO_ZEROCOPY) | (SOL_UDP, _) | (SOL_TCP, TCP_INQ | TCP_ULP) => Err(ENOPROTOOPT),
         (SOL_SOCKET, 1..=LAST_NAME) => Ok(4),
         (level, _) if level != SOL_SOCKET && socket.family == AF_UNIX => Err(EOPNOTSUPP),
+        (SOL_IPV6, 1..=LAST_NAME) if socket.is_v6 => Ok(4),
         (SOL_IP, IP_OPTIONS) => Ok(0),
         (SOL_TCP, _) if socket.kind != SOCK_STREAM => Err(ENOPROTOOPT),
         (SOL_TCP, TCP_INFO) => Ok(104),
@@ -61,10 +62,10 @@ fn value(socket: &Socket, name: Name) -> [u64; 2] {
 
 impl Socket {
     /// Sets what `SO_PEERCRED` reports. As on Linux, a listener stores its own process for its clients.
-    pub(super) fn set_peer_process(&self, pid: pid_t) {
+    pub(super) fn set_peer_process(&self, (pid, [user, group]): (pid_t, [u32; 2])) {
         self.options.borrow_mut().insert(
             (SOL_SOCKET, SO_PEERCRED),
-            stored(&encode!(ucred { pid: pid, uid: USER, gid: USER })),
+            stored(&encode!(ucred { pid: pid, uid: user, gid: group })),
         );
     }
 
@@ -76,6 +77,11 @@ impl Socket {
 }
 
 impl Kernel {
+    /// The current process, with its user and its group.
+    pub(super) fn credentials(&mut self) -> (pid_t, [u32; 2]) {
+        (self.pid(), self.process().user.effective())
+    }
+
     pub fn setsockopt(&mut self, fd: Fd, name: Name, at: Address, length: c_int) -> Result {
         let open_file = self.open_file(fd)?;
         let socket = open_file.socket()?;
@@ -100,7 +106,8 @@ impl Kernel {
             }
             (SOL_TCP, TCP_KEEPCNT) if first > 127 => return Err(EINVAL),
             (SOL_TCP, TCP_USER_TIMEOUT) if (first as c_int) < 0 => return Err(EINVAL),
-            (SOL_IP, IP_ADD_MEMBERSHIP) => {
+            (SOL_IPV6, IPV6_V6ONLY) if socket.inet().port() != 0 => return Err(EINVAL),
+            (SOL_IP, IP_ADD_MEMBERSHIP) | (SOL_IPV6, IPV6_ADD_MEMBERSHIP) => {
                 return Err(self.not_simulated("setsockopt(IP_ADD_MEMBERSHIP)"));
             }
             _ => first,
@@ -125,7 +132,7 @@ impl Kernel {
         let length = self.room_at(length_at)?.min(size(socket, name)?);
         let mut bytes = words(&match name {
             (SOL_SOCKET, SO_TYPE) => number(socket.kind),
-            (SOL_SOCKET, SO_DOMAIN) => number(socket.family),
+            (SOL_SOCKET, SO_DOMAIN) => number(socket.domain()),
             (SOL_SOCKET, SO_PROTOCOL) if socket.family == AF_INET => {
                 number(if socket.kind == SOCK_STREAM { IPPROTO_TCP } else { IPPROTO_UDP })
             }

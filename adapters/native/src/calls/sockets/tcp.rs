@@ -3,23 +3,23 @@
 use crate::abi::*;
 use crate::calls::transfer::Parts;
 use crate::kernel::descriptor::OpenFile;
-use crate::kernel::network::address_of;
-use crate::kernel::socket::{ANYWHERE, Role, SocketAddress, binding_of};
+use crate::kernel::network::ROUTE_V6;
+use crate::kernel::socket::{Role, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
+use sockets::Binding;
 use sockets::tcp::SocketId;
-use sockets::{Binding, Scope};
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 use std::rc::Rc;
 use std::task::{Poll, Waker};
 
 impl Kernel {
     pub(super) fn listen_tcp(&mut self, open_file: &Rc<OpenFile>) -> Result<Role> {
-        self.take_port(open_file, ANYWHERE)?;
         let socket = open_file.socket()?;
-        let binding = binding_of(socket.inet());
+        self.take_port(open_file, socket.anywhere())?;
+        let binding = socket.binding_at(socket.inet());
         require(!self.has_rival(socket, binding, true), EADDRINUSE)?;
         self.network.tcp.listen(binding, None).or(Err(EADDRINUSE))?;
-        self.turn.has_listened |= binding.scope != Scope::Loopback;
+        self.turn.has_listened |= socket.is_public();
         Ok(Role::TcpListener(binding))
     }
 
@@ -31,25 +31,23 @@ impl Kernel {
         let Poll::Ready(Ok(ends)) = self.network.tcp.poll_accept(binding, Waker::noop()) else {
             return None;
         };
-        let local = SocketAddrV4::new(self.network.source(ends.peer), ends.port);
-        Some((
-            Role::Tcp(ends.id),
-            SocketAddress::Inet(local),
-            SocketAddress::Inet(address_of((ends.peer, ends.peer_port))),
-        ))
+        let [local, peer] =
+            self.network.ends(ends.port, (ends.peer, ends.peer_port), ends.route.is_some());
+        Some((Role::Tcp(ends.id), SocketAddress::Inet(local), SocketAddress::Inet(peer)))
     }
 
-    pub(super) fn connect_tcp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddrV4) -> Result {
+    pub(super) fn connect_tcp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddr) -> Result {
         let socket = open_file.socket()?;
         if let Role::Fresh = socket.role() {
             let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
-            self.take_port(open_file, ANYWHERE)?;
-            let local = SocketAddrV4::new(self.network.source(peer.0), socket.inet().port());
+            self.take_port(open_file, socket.anywhere())?;
+            let [local, remote] = self.network.ends(socket.inet().port(), peer, to.is_ipv6());
+            let route = to.is_ipv6().then_some(ROUTE_V6);
             let ends =
-                self.on_wire(|network, wire| network.tcp.connect(local.port(), peer, None, wire));
+                self.on_wire(|network, wire| network.tcp.connect(local.port(), peer, route, wire));
             socket.role.replace(Role::Tcp(ends.id));
             socket.local.replace(SocketAddress::Inet(local));
-            socket.peer.replace(Some(SocketAddress::Inet(address_of(peer))));
+            socket.peer.replace(Some(SocketAddress::Inet(remote)));
             socket.is_connecting.set(true);
             self.set_timeouts(socket);
             require(!open_file.has(O_NONBLOCK), EINPROGRESS)?;

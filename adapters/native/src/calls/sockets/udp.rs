@@ -2,29 +2,39 @@
 
 use crate::abi::*;
 use crate::kernel::descriptor::OpenFile;
-use crate::kernel::network::{LOOPBACK, address_of};
-use crate::kernel::socket::{ANYWHERE, Role, Socket, SocketAddress};
+use crate::kernel::network::{LOOPBACK, ROUTE_V6};
+use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
-use std::net::SocketAddrV4;
+use sockets::Endpoint;
+use sockets::udp::Header;
+use std::net::SocketAddr;
 use std::rc::Rc;
 
+/// It answers at each loopback address, so also at Docker's 127.0.0.11.
+const NAME_SERVER: Endpoint = (LOOPBACK, 53);
+
 impl Kernel {
-    /// Any address is accepted: programs find their own one in this way, and send nothing.
-    pub(super) fn connect_udp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddrV4) -> Result {
-        self.take_port(open_file, ANYWHERE)?;
-        let socket = open_file.socket()?;
-        let source =
-            self.network.route(to).map_or(self.network.ip(), |(to, _)| self.network.source(to));
-        socket.local.replace(SocketAddress::Inet(SocketAddrV4::new(source, socket.inet().port())));
+    /// Any IPv4 address is accepted: programs find their own one in this way, and send nothing.
+    pub(super) fn connect_udp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddr) -> Result {
+        let (socket, peer) = (open_file.socket()?, self.network.route(to));
+        require(peer.is_some() || to.is_ipv4(), ENETUNREACH)?;
+        self.take_port(open_file, socket.anywhere())?;
+        let port = socket.inet().port();
+        let own = peer.map_or((self.network.ip(), port).into(), |peer| {
+            self.network.ends(port, peer, to.is_ipv6())[0]
+        });
+        socket.local.replace(SocketAddress::Inet(own));
         self.set_peer(socket, Some(to))
     }
 
-    pub(super) fn set_peer(&mut self, socket: &Socket, peer: Option<SocketAddrV4>) -> Result {
-        let only = peer.map(|peer| self.network.route(peer).unwrap_or((LOOPBACK, 0)));
+    pub(super) fn set_peer(&mut self, socket: &Socket, peer: Option<SocketAddr>) -> Result {
+        let only = peer.map(|to| {
+            self.network.ends(0, self.network.route(to).unwrap_or((LOOPBACK, 0)), to.is_ipv6())[1]
+        });
         if let Role::Udp(binding) = socket.role()
             && let Ok(queue) = self.network.udp.socket(binding)
         {
-            queue.peer = only.map(|it| address_of(it).into());
+            queue.peer = only;
         }
         socket.peer.replace(peer.map(SocketAddress::Inet));
         Ok(0)
@@ -33,22 +43,28 @@ impl Kernel {
     pub(super) fn send_udp(
         &mut self,
         open_file: &Rc<OpenFile>,
-        to: SocketAddrV4,
+        to: SocketAddr,
         bytes: &[u8],
     ) -> Result<()> {
         let socket = open_file.socket()?;
         require(to.port() != 0, EINVAL)?;
-        self.take_port(open_file, ANYWHERE)?;
-        let packet =
-            sockets::udp::packet(socket.inet().port(), to.port(), None, bytes).or(Err(EMSGSIZE))?;
+        self.take_port(open_file, socket.anywhere())?;
+        let (port, header) = (
+            socket.inet().port(),
+            to.is_ipv6().then_some(Header { route: ROUTE_V6, wants_refusal: false }),
+        );
+        let packet = sockets::udp::packet(port, to.port(), header, bytes).or(Err(EMSGSIZE))?;
         let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
         self.take_error(socket).map_or(Ok(()), Err)?;
-        // Resolvers learn from this that the machine has no name server.
-        let from = (peer.0, socket.inet().port());
-        if self.is_connected(socket)
+        let is_closed = to.is_ipv4()
             && self.network.is_own(peer.0)
-            && !self.network.udp.accepts(from, peer.0 == LOOPBACK, peer.1)
-        {
+            && !self.network.udp.accepts((peer.0, port), peer.0 == LOOPBACK, peer.1);
+        if is_closed && peer == NAME_SERVER {
+            let answer = self
+                .answer_query(bytes)
+                .and_then(|it| sockets::udp::packet(peer.1, port, None, &it).ok());
+            answer.into_iter().for_each(|answer| self.send_packet(LOOPBACK, answer));
+        } else if is_closed && self.is_connected(socket) {
             socket.is_refused.set(true);
             socket.changed.set(self.wake_waiters());
         }

@@ -35,11 +35,11 @@ impl Kernel {
         require([SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].contains(&kind), EINVAL)?;
         require(family == AF_UNIX, EOPNOTSUPP)?;
         require([0, PF_UNIX].contains(&protocol), EPROTONOSUPPORT)?;
-        let pid = self.pid();
+        let own = self.credentials();
         let socket = |end| {
             let socket = Socket::new(family, kind, Role::Pair(end));
             socket.peer.replace(Some(SocketAddress::Unix(Vec::new())));
-            socket.set_peer_process(pid);
+            socket.set_peer_process(own);
             socket
         };
         self.open_pair(at, ends(kind).map(|end| (Object::Socket(socket(end)), O_RDWR | flags)))
@@ -93,9 +93,12 @@ impl Kernel {
                 queue.0.push_back((socket.local.borrow().clone(), other));
                 queue.1 = self.wake_waiters();
                 if let Some(mut pipe) = own.writes.as_ref().map(|pipe| pipe.borrow_mut()) {
-                    (pipe.for_writer, pipe.connector) = (queue.1, self.pid());
+                    (pipe.for_writer, pipe.connector) = (queue.1, self.credentials());
                 }
-                socket.set_peer_process(target.option(SOL_SOCKET, SO_PEERCRED)[0] as pid_t);
+                socket
+                    .options
+                    .borrow_mut()
+                    .insert((SOL_SOCKET, SO_PEERCRED), target.option(SOL_SOCKET, SO_PEERCRED));
                 socket.role.replace(Role::Pair(own));
                 target.local.borrow().clone()
             }

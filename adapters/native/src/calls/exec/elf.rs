@@ -1,0 +1,171 @@
+//! Reads the head of a program, and maps it beside its loader, as Linux does. See elf(5).
+
+use crate::abi::*;
+use crate::kernel::paths::{Entry, host_error};
+use crate::kernel::{Kernel, Result, require};
+use crate::real::text_of;
+use rustix::fs::{MemfdFlags, memfd_create};
+use std::fs::File;
+use std::os::fd::AsRawFd as _;
+use std::os::unix::fs::FileExt as _;
+
+const PAGE: u64 = 4_096;
+/// Linux reads this many bytes to find the kind of a program.
+const HEAD: usize = 256;
+/// No part of a program lies above this address.
+const END: u64 = 1 << 46;
+/// The stack has 8 MiB, and Linux keeps a gap below it.
+const BELOW_STACK: u64 = 12 << 20;
+
+/// A file that may be executed.
+pub struct Program {
+    /// As guests see it, and as Linux can open it while this value exists.
+    pub path: String,
+    pub real: String,
+    pub mode: mode_t,
+    pub owner: [u32; 2],
+    pub is_on_disk: bool,
+    file: File,
+    head: [u8; HEAD],
+}
+
+pub struct Segment {
+    kind: u32,
+    flags: u32,
+    offset: u64,
+    address: u64,
+    in_file: u64,
+    in_memory: u64,
+}
+
+impl Program {
+    /// For a script: its interpreter, and the argument for that.
+    pub fn interpreter(&self) -> Option<Vec<String>> {
+        let line =
+            text_of(self.head.strip_prefix(b"#!")?.split(|byte| b"\n\0".contains(byte)).next()?);
+        let blank = [' ', '\t'];
+        let words = Vec::from_iter(
+            line.trim_matches(blank).splitn(2, blank).map(|it| it.trim_matches(blank).to_owned()),
+        );
+        Some(words).filter(|words| !words[0].is_empty())
+    }
+
+    fn read(&self, offset: u64, length: usize) -> Result<Vec<u8>> {
+        let mut bytes = vec![0; length];
+        self.file.read_exact_at(&mut bytes, offset).map(|()| bytes).or(Err(ENOEXEC))
+    }
+
+    pub fn segments(&self) -> Result<Vec<Segment>> {
+        let (head, size) = (self.head, size_of::<Elf64_Phdr>());
+        require(
+            head.starts_with(b"\x7fELF\x02") && field!(head, Elf64_Ehdr.e_machine) == EM_X86_64,
+            ENOEXEC,
+        )?;
+        let bytes = self.read(
+            field!(head, Elf64_Ehdr.e_phoff),
+            size * usize::from(field!(head, Elf64_Ehdr.e_phnum)),
+        )?;
+        let all = Vec::from_iter(bytes.chunks(size).map(|it| Segment {
+            kind: field!(it, Elf64_Phdr.p_type),
+            flags: field!(it, Elf64_Phdr.p_flags),
+            offset: field!(it, Elf64_Phdr.p_offset),
+            address: field!(it, Elf64_Phdr.p_vaddr),
+            in_file: field!(it, Elf64_Phdr.p_filesz),
+            in_memory: field!(it, Elf64_Phdr.p_memsz),
+        }));
+        let is_valid = |it: &Segment| {
+            it.address | it.in_memory | it.offset < END
+                && it.in_file <= it.in_memory
+                && it.offset % PAGE == it.address % PAGE
+        };
+        require(all.iter().all(|it| it.kind != PT_LOAD || is_valid(it)), ENOEXEC).map(|()| all)
+    }
+
+    /// The path of its dynamic loader.
+    pub fn loader(&self) -> Result<Option<String>> {
+        let Some(it) = self.segments()?.into_iter().find(|it| it.kind == PT_INTERP) else {
+            return Ok(None);
+        };
+        Ok(Some(
+            text_of(&self.read(it.offset, it.in_file.min(PAGE) as usize)?)
+                .trim_end_matches('\0')
+                .into(),
+        ))
+    }
+}
+
+impl Kernel {
+    pub(super) fn program(&mut self, text: &str) -> Result<Program> {
+        let found = self.find_text(Fd::CWD, text, true)?;
+        let entry = found.entry.ok_or(ENOENT)?;
+        let status = self.status_of_entry(&found.path, &entry);
+        require(status.is(S_IFREG) && status.mode & 0o111 != 0, EACCES)?;
+        let (file, real) = match &entry {
+            Entry::Lower(it) => {
+                (File::open(&it.data.target).map_err(host_error)?, it.data.target.clone())
+            }
+            Entry::Disk(id) => {
+                self.write_back_range(*id, 0, status.size);
+                let file =
+                    File::from(memfd_create("program", MemfdFlags::CLOEXEC).or(Err(ENOMEM))?);
+                file.write_all_at(self.files.read(*id).unwrap_or_default(), 0)
+                    .map_err(host_error)?;
+                let real = format!("/proc/{}/fd/{}", std::process::id(), file.as_raw_fd());
+                (file, real)
+            }
+            _ => return Err(EACCES),
+        };
+        let (mut head, is_on_disk) = ([0; HEAD], matches!(entry, Entry::Disk(_)));
+        file.read_at(&mut head, 0).map_err(host_error)?;
+        Ok(Program {
+            path: found.path,
+            real,
+            mode: status.mode,
+            owner: status.owner,
+            is_on_disk,
+            file,
+            head,
+        })
+    }
+
+    /// Linux has loaded only the loader. This adds the program, and lets the loader find it.
+    pub(super) fn map_program(&mut self, program: &Program, loader: &Program) -> Result<()> {
+        let (head, memory, top) = (program.head, self.memory(), self.thread().registers.rsp);
+        let mut loads = program.segments()?;
+        loads.retain(|it| it.kind == PT_LOAD);
+        let low = loads.iter().map(|it| it.address / PAGE * PAGE).min().ok_or(ENOEXEC)?;
+        let high = loads.iter().map(|it| it.address + it.in_memory).fold(low, u64::max);
+        let is_fixed = field!(head, Elf64_Ehdr.e_type) == ET_EXEC;
+        let base = self.map_zeros(is_fixed.then_some(low), high - low)?.wrapping_sub(low);
+        let (table, mut table_at) = (field!(head, Elf64_Ehdr.e_phoff), 0);
+        for it in loads.iter().filter(|it| it.in_file > 0) {
+            let (start, skipped) = (base.wrapping_add(it.address), it.address % PAGE);
+            let rights = [(PF_R, PROT_READ), (PF_W, PROT_WRITE), (PF_X, PROT_EXEC)];
+            let access =
+                rights.iter().filter(|(flag, _)| it.flags & flag != 0).map(|it| it.1 as u64).sum();
+            let flags = (MAP_PRIVATE | MAP_FIXED) as u64;
+            let args =
+                [start - skipped, it.in_file + skipped, access, flags, 0, it.offset - skipped];
+            self.map_read_only(&program.real, args)?;
+            if it.in_memory > it.in_file {
+                let end = start + it.in_file;
+                memory.write_some(
+                    Address(end),
+                    &vec![0; (end.next_multiple_of(PAGE) - end) as usize],
+                );
+            }
+            if (it.offset..it.offset + it.in_file).contains(&table) {
+                table_at = start + table - it.offset;
+            }
+        }
+        // The heap can start behind the loader. It must not grow into the room of the stack.
+        let _ = self.map_zeros(Some(top / PAGE * PAGE - BELOW_STACK), PAGE);
+        let stack = memory.first_stack(top)?;
+        stack.set(&[
+            (AT_PHDR, table_at),
+            (AT_PHNUM, field!(head, Elf64_Ehdr.e_phnum).into()),
+            (AT_BASE, stack.get(AT_ENTRY).wrapping_sub(field!(loader.head, Elf64_Ehdr.e_entry))),
+            (AT_ENTRY, base.wrapping_add(field!(head, Elf64_Ehdr.e_entry))),
+        ])
+    }
+}

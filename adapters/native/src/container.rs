@@ -1,0 +1,99 @@
+//! What a machine needs to be a container: its own files, and commands that start among them.
+
+use std::sync::Arc;
+
+/// The files of an image. Paths are absolute, and their directories are no links.
+pub trait Image: Send + Sync {
+    /// What is at a path.
+    fn file(&self, path: &str) -> Option<ImageFile>;
+    /// The names in a directory.
+    fn names(&self, directory: &str) -> Vec<String>;
+}
+
+/// A file, directory or link of an image.
+#[non_exhaustive]
+#[derive(Clone, Debug, Default)]
+pub struct ImageFile {
+    /// With the bits of its type.
+    pub mode: u32,
+    /// Its user and its group.
+    pub owner: [u32; 2],
+    /// In bytes.
+    pub size: u64,
+    /// In seconds since 1970.
+    pub modified: u64,
+    /// Hard links have the same one.
+    pub inode: u64,
+    /// The file of the host that has its content, or where a link leads.
+    pub target: String,
+}
+
+/// What a container finds at a path before it changes something there.
+#[non_exhaustive]
+#[derive(Clone, Default)]
+pub enum Content {
+    /// For the root.
+    Image(Arc<dyn Image>),
+    /// A file or folder of the host, by its path without links.
+    Host(String),
+    /// What the root has there, or else an empty directory.
+    #[default]
+    Volume,
+    /// A directory that is empty at each start.
+    Memory,
+    /// A file with this text.
+    Text(String),
+}
+
+/// A part of the files of a container.
+#[non_exhaustive]
+#[derive(Clone, Default)]
+pub struct Mount {
+    /// Its absolute path in the container.
+    pub target: String,
+    /// What it has at first.
+    pub content: Content,
+    /// Whether changes fail. Otherwise they go to the simulated disk.
+    pub is_read_only: bool,
+}
+
+impl Mount {
+    /// The arguments are the fields.
+    pub fn new(target: &str, content: Content, is_read_only: bool) -> Mount {
+        Mount { target: target.into(), content, is_read_only }
+    }
+}
+
+/// The files and the names of a container.
+#[non_exhaustive]
+#[derive(Clone, Default)]
+pub struct Container {
+    /// The first one is the root.
+    pub mounts: Vec<Mount>,
+    /// Its host name.
+    pub name: String,
+    /// Further lines of `/etc/hosts`.
+    pub hosts: String,
+}
+
+/// A command in a container. Its job ends with its first process.
+#[non_exhaustive]
+#[derive(Clone, Debug, Default, Hash)]
+pub struct Exec {
+    /// The program, which may be on the `PATH`, and its arguments.
+    pub args: Vec<String>,
+    /// As `NAME=VALUE`. The default of `HOME` comes from `/etc/passwd`.
+    pub env: Vec<String>,
+    /// `USER` or `USER:GROUP`, as names or numbers. Empty for root.
+    pub user: String,
+    /// The directory in which it starts. A missing one is created.
+    pub directory: String,
+    /// Whether all processes of the container end with it.
+    pub is_service: bool,
+    /// Whether a service gets signals as usual. Otherwise it is process 1, which gets only those that it handles.
+    pub has_init: bool,
+    /// The signal that asks a service to stop, such as `SIGINT`. Empty for `SIGTERM`.
+    pub stop_signal: String,
+    /// Whether a read of its input waits. Otherwise it finds the end.
+    pub keeps_input_open: bool,
+}

@@ -1,0 +1,190 @@
+//! Starts and ends the commands of a container, as Docker does.
+
+use super::descriptor::{Object, Output};
+use super::lower::Root;
+use super::paths::{Entry, SHARED_MEMORY};
+use super::pipe::Stream;
+use super::user::User;
+use super::{Id, Kernel, Result};
+use crate::abi::*;
+use crate::{Command, Container, Content, Exec};
+
+/// The ids up to this one belong to the runtime of the container.
+const RESERVED_IDS: Id = 6;
+
+/// The exit code of a command that cannot start, and the cause.
+type Failure = (c_int, String);
+
+fn signal_named(name: &str) -> Option<c_int> {
+    let name = name.to_uppercase();
+    match name.trim_start_matches("SIG") {
+        "" => Some(SIGTERM),
+        name => match name.strip_prefix("RTMIN+") {
+            Some(offset) => offset.parse::<u8>().ok().map(|it| SIGRTMIN() + c_int::from(it)),
+            None => {
+                format!("SIG{name}").parse::<nix::sys::signal::Signal>().ok().map(|it| it as c_int)
+            }
+        }
+        .or(name.parse().ok())
+        .filter(|number| (1..=64).contains(number)),
+    }
+}
+
+fn cause(error: Error) -> String {
+    nix::errno::Errno::from_raw(error.number().unwrap_or(0)).desc().to_lowercase()
+}
+
+impl Kernel {
+    pub fn contain(&mut self, container: &Container) {
+        self.overlay.root = Some(Root::new(&container.mounts, &container.hosts).into());
+        self.name.clone_from(&container.name);
+    }
+
+    /// The program may lie on the disk, which only a turn has. Until then, the process has one that never runs.
+    pub fn spawn_in_container(&mut self, command: &Exec) -> std::result::Result<Id, String> {
+        let signal = signal_named(&command.stop_signal).ok_or_else(|| {
+            format!("there is no signal {:?}; write a name such as SIGINT", command.stop_signal)
+        })?;
+        // A restarted container has the same ids again, which matters to programs that store theirs.
+        self.last_id = match (command.is_service, command.has_init) {
+            (true, false) => 0,
+            (true, true) => RESERVED_IDS,
+            (false, _) => self.last_id.max(RESERVED_IDS),
+        };
+        let job = self.spawn(
+            &Command { path: "/proc/self/exe".into(), args: Vec::new(), env: Vec::new() },
+            false,
+        )?;
+        self.last_id = self.last_id.max(RESERVED_IDS);
+        self.jobs.remove(&job);
+        self.tests.insert(job);
+        if command.is_service {
+            self.service = Some((job, signal));
+        }
+        self.unloaded.push((job, command.clone()));
+        Ok(job)
+    }
+
+    pub(super) fn end_container(&mut self) {
+        while let Some((pid, _)) = self.processes.iter().find(|(_, it)| it.status.is_none()) {
+            self.end_process(*pid, SIGKILL);
+        }
+        self.segments.iter_mut().for_each(|it| it.key = None);
+    }
+
+    pub(super) fn load_commands(&mut self) {
+        for (job, command) in std::mem::take(&mut self.unloaded) {
+            self.current = job;
+            if self.threads.contains_key(&job)
+                && let Err((code, why)) = self.load_command(&command)
+            {
+                let _ = self.write_output(Output::Log(job), format!("error: {why}\n").as_bytes());
+                self.end_process(job, code << 8);
+            }
+        }
+    }
+
+    fn load_command(&mut self, command: &Exec) -> std::result::Result<(), Failure> {
+        let Exec { args, directory, .. } = command;
+        if let Some(root) = self.overlay.root.clone().filter(|_| command.is_service) {
+            let mounts = root.mounts.iter().filter(|it| matches!(it.content, Content::Memory));
+            mounts.map(|it| &*it.target).chain([SHARED_MEMORY]).for_each(|path| self.empty(path));
+        }
+        if command.keeps_input_open {
+            self.process().descriptors.remove(&Fd(0));
+            self.stdin.borrow_mut().is_closed = false;
+            let _ = self.open(
+                Object::Stream(Stream { reads: Some(self.stdin.clone()), writes: None }),
+                O_RDONLY,
+            );
+        }
+        let (user, home) = self.user_named(&command.user).map_err(|why| (126, why))?;
+        (self.process().user, self.process().start) = (user, self.clock.now);
+        self.enter(directory)
+            .map_err(|why| (126, format!("cannot start in {directory}: {}", cause(why))))?;
+
+        let variable = |name| command.env.iter().find_map(|it| it.strip_prefix(name));
+        let mut env = command.env.clone();
+        env.extend(variable("HOME=").is_none().then(|| format!("HOME={home}")));
+        let name = args.first().map_or("", |it| it);
+        let folders = variable("PATH=").unwrap_or_default();
+        let candidates = match name.contains('/') {
+            true => vec![name.to_owned()],
+            false => folders.split(':').map(|folder| format!("{folder}/{name}")).collect(),
+        };
+        let mut failure =
+            (127, format!("the image has no program {name:?}; its PATH is {folders}"));
+        for path in candidates {
+            if self.find_text(Fd::CWD, &path, true).is_ok_and(|it| it.entry.is_some()) {
+                let why = match self.execute_texts(&path, args, &env) {
+                    Ok(_) | Err(Error::NoReturn) => return Ok(()),
+                    Err(ENOENT) => "the image lacks its loader or its interpreter, or its first line ends with CR LF".into(),
+                    Err(ENOEXEC) => "it is no program for x86-64, and no script that starts with #!".into(),
+                    Err(error) => cause(error),
+                };
+                failure = (126, format!("cannot execute {path}: {why}"));
+            }
+        }
+        Err(failure)
+    }
+
+    /// Removes all that the disk has in a directory.
+    fn empty(&mut self, directory: &str) {
+        let entries =
+            self.files.find(directory).and_then(|id| self.files.list(id)).into_iter().flatten();
+        let own = entries.filter(|(_, id)| self.files.attributes(*id).is_in_memory);
+        for path in Vec::from_iter(own.map(|(name, _)| format!("{directory}/{name}"))) {
+            self.empty(&path);
+            let _ = self.files.remove(&path);
+        }
+    }
+
+    /// Changes the directory, and creates what is missing of it.
+    fn enter(&mut self, directory: &str) -> Result<()> {
+        self.process().directory = "/".into();
+        for name in directory.split('/').filter(|name| !name.is_empty()) {
+            let found = self.find_text(Fd::CWD, &format!("{name}/"), true)?;
+            if found.entry.is_none() {
+                self.mirror_parents(&found.path)?;
+                self.create(&found.path, true, 0o755)?;
+            }
+            self.process().directory = found.path;
+        }
+        Ok(())
+    }
+
+    /// The lines of a file like `/etc/passwd`, split into their fields. Each has at least four.
+    fn table(&self, path: &str) -> Vec<Vec<String>> {
+        let bytes = match self.find_text(Fd::CWD, path, true).ok().and_then(|it| it.entry) {
+            Some(Entry::Disk(id)) => self.files.read(id).unwrap_or_default().to_vec(),
+            Some(Entry::Lower(file)) => std::fs::read(file.data.target).unwrap_or_default(),
+            _ => Vec::new(),
+        };
+        let fields = |line: &str| Vec::from_iter(line.split(':').map(String::from));
+        String::from_utf8_lossy(&bytes).lines().map(fields).filter(|it| it.len() >= 4).collect()
+    }
+
+    /// The ids for `USER` or `USER:GROUP`, and the home directory.
+    fn user_named(&self, text: &str) -> std::result::Result<(User, String), String> {
+        let (name, group) = text.split_once(':').unwrap_or((text, ""));
+        let name = if name.is_empty() { "0" } else { name };
+        let (users, groups) = (self.table("/etc/passwd"), self.table("/etc/group"));
+        let id_in = |table: &[Vec<String>], kind: &str, name: &str| {
+            let number = table.iter().find(|it| it[0] == name).map_or(name, |it| &it[2]);
+            let number = if number == "root" { "0" } else { number };
+            number.parse::<u32>().map_err(|_| format!("the image has no {kind} {name:?}"))
+        };
+        let line = users.iter().find(|it| it[0] == name || it[2] == name);
+        let own = if group.is_empty() { line.map_or("0", |it| &it[3]) } else { group };
+        let ids = [id_in(&users, "user", name)?, id_in(&groups, "group", own)?];
+        let is_member = |it: &&Vec<String>| {
+            line.is_some_and(|user| it[3].split(',').any(|name| name == user[0]))
+        };
+        let further = groups
+            .iter()
+            .filter(|it| group.is_empty() && is_member(it))
+            .flat_map(|it| it[2].parse::<u32>());
+        let home = line.and_then(|it| it.get(5)).map_or("/", |it| it);
+        Ok((User::new(ids, [ids[1]].into_iter().chain(further).collect(), false), home.into()))
+    }
+}

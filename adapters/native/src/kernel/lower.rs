@@ -1,0 +1,207 @@
+//! The files below the simulated disk: those of the host, or the mounts of a container. Nothing writes to them.
+
+use super::Result;
+use super::disk::errno;
+use super::paths::{Entry, host_error, is_within};
+use crate::abi::*;
+use crate::real::USER;
+use crate::{Content, ImageFile, Mount};
+use sim_core::drive::replay::stable_hash;
+use sim_core::files::path::{self, Tree};
+use std::os::unix::fs::MetadataExt as _;
+
+/// The devices of files that have none on the host.
+const IMAGE: u64 = u64::MAX;
+const INVENTED: u64 = u64::MAX - 1;
+
+/// A regular file, a directory, or a named pipe of an image.
+#[derive(Clone)]
+pub struct LowerFile {
+    /// As guests see it.
+    pub path: String,
+    pub device: u64,
+    pub data: ImageFile,
+}
+
+impl LowerFile {
+    pub fn is(&self, kind: mode_t) -> bool {
+        self.data.mode & S_IFMT == kind
+    }
+}
+
+pub fn empty_directory(path: &str, mode: mode_t) -> Entry {
+    let data =
+        ImageFile { mode: S_IFDIR | mode, inode: stable_hash(&path), ..ImageFile::default() };
+    Entry::Lower(LowerFile { path: path.into(), device: INVENTED, data })
+}
+
+/// The entry at `real`, which guests see at `path`. `owner` translates its ids, which differ between hosts.
+pub fn on_host(
+    real: &str,
+    path: &str,
+    owner: &dyn Fn([u32; 2]) -> [u32; 2],
+) -> Result<Option<Entry>> {
+    match std::fs::symlink_metadata(real).map_err(host_error) {
+        Err(ENOENT | ENOTDIR) => Ok(None),
+        Err(error) => Err(error),
+        Ok(it) if it.is_symlink() => {
+            let target = std::fs::read_link(real).map_err(host_error)?;
+            Ok(target.to_str().map(|target| Entry::Link(target.to_owned())))
+        }
+        // A socket, a pipe or a device would lead out of the simulation.
+        Ok(it) if !it.is_file() && !it.is_dir() => Ok(None),
+        Ok(it) => {
+            let data = ImageFile {
+                mode: it.mode(),
+                owner: owner([it.uid(), it.gid()]),
+                size: it.len(),
+                modified: if it.is_dir() { 0 } else { it.mtime().max(0) as u64 },
+                inode: it.ino(),
+                target: real.into(),
+            };
+            Ok(Some(Entry::Lower(LowerFile { path: path.into(), device: it.dev(), data })))
+        }
+    }
+}
+
+pub fn names_on_host(directory: &str) -> Vec<String> {
+    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().into_string().ok()).collect()
+}
+
+/// The mounts of a container.
+pub struct Root {
+    /// Their targets have no links and no final slash, so that of the first one is empty.
+    pub mounts: Vec<Mount>,
+    /// The ids that stand for root in a root folder: a user without privileges may have unpacked it.
+    owner: [u32; 2],
+    /// Further lines of `/etc/hosts`.
+    pub hosts: String,
+}
+
+impl Root {
+    pub fn new(mounts: &[Mount], hosts: &str) -> Root {
+        let first = Mount { target: String::new(), ..mounts.first().cloned().unwrap_or_default() };
+        let owner = match &first.content {
+            Content::Host(folder) => {
+                std::fs::metadata(folder).map_or([0; 2], |it| [it.uid(), it.gid()])
+            }
+            _ => [0; 2],
+        };
+        let mut root = Root { mounts: vec![first], owner, hosts: hosts.into() };
+        for mount in mounts.iter().skip(1) {
+            // Such as `/var/run/app`, where `/var/run` is a link.
+            let target = path::resolve(&root, &mount.target, true)
+                .map_or(mount.target.clone(), |it| it.path);
+            root.mounts.push(Mount { target, ..mount.clone() });
+        }
+        root
+    }
+
+    pub fn mount_of(&self, path: &str) -> &Mount {
+        let around = self.mounts.iter().filter(|it| is_within(path, &it.target));
+        around.max_by_key(|it| it.target.len()).unwrap_or(&self.mounts[0])
+    }
+
+    /// The mount that has the content for a path.
+    fn source_of(&self, path: &str) -> &Mount {
+        Some(self.mount_of(path))
+            .filter(|it| !matches!(it.content, Content::Volume))
+            .unwrap_or(&self.mounts[0])
+    }
+
+    /// The paths that exist even if the image lacks them. Some pseudo-files lie in the last two.
+    fn fixed_paths(&self) -> impl Iterator<Item = &str> {
+        self.mounts.iter().map(|it| &*it.target).chain(["/etc", "/run"])
+    }
+
+    pub fn entry(&self, path: &str) -> Result<Option<Entry>> {
+        let Mount { target, content, .. } = self.source_of(path);
+        let rest = &path[target.len()..];
+        let found = match content {
+            Content::Image(image) => image.file(path).map(|data| match data.mode & S_IFMT {
+                S_IFLNK => Entry::Link(data.target),
+                _ => Entry::Lower(LowerFile { path: path.into(), device: IMAGE, data }),
+            }),
+            Content::Host(folder) => {
+                let real = format!("{}{rest}", folder.trim_end_matches('/'));
+                let real = if real.is_empty() { "/" } else { &real };
+                let owner = |ids: [u32; 2]| match target.is_empty() {
+                    true => [0, 1].map(|at| if ids[at] == self.owner[at] { 0 } else { ids[at] }),
+                    false => [USER; 2],
+                };
+                // Linux must not follow a link that an image or a mount has covered with a directory.
+                let is_plain =
+                    !self.has_link_above(real, rest) && !["/dev", "/proc", "/sys"].contains(&real);
+                if is_plain { on_host(real, path, &owner)? } else { None }
+            }
+            Content::Text(text) if rest.is_empty() => Some(Entry::Text(text.clone().into())),
+            Content::Memory if rest.is_empty() => Some(empty_directory(path, 0o1777)),
+            _ => None,
+        };
+        let is_fixed = || self.fixed_paths().any(|it| is_within(it, path.trim_end_matches('/')));
+        Ok(found.or_else(|| is_fixed().then(|| empty_directory(path, 0o755))))
+    }
+
+    /// A volume shows the root, although the way to it may have led through another mount.
+    fn has_link_above(&self, real: &str, rest: &str) -> bool {
+        let (mount, start) = (self.mount_of(rest), real.len().saturating_sub(rest.len()));
+        let ends = mount.target.match_indices('/').skip(1).map(|(end, _)| start + end);
+        matches!(mount.content, Content::Volume)
+            && ends.into_iter().any(|end| std::path::Path::new(&real[..end]).is_symlink())
+    }
+
+    /// The names that may exist in a directory.
+    pub fn names(&self, directory: &str) -> Vec<String> {
+        let Mount { target, content, .. } = self.source_of(directory);
+        let mut names = match content {
+            Content::Image(image) => image.names(directory),
+            Content::Host(folder) => {
+                names_on_host(&format!("{folder}{}", &directory[target.len()..]))
+            }
+            _ => Vec::new(),
+        };
+        names.extend(self.fixed_paths().filter_map(|path| name_below(directory, path)));
+        names
+    }
+}
+
+/// The entry of a directory that leads to a path.
+pub fn name_below(directory: &str, path: &str) -> Option<String> {
+    Some(
+        path.strip_prefix(directory.trim_end_matches('/'))?
+            .strip_prefix('/')?
+            .split('/')
+            .next()?
+            .into(),
+    )
+}
+
+/// Only for the targets of mounts: what is missing counts as a directory. An entry is where a link leads.
+impl Tree for Root {
+    type Entry = Option<String>;
+    type Error = Error;
+
+    fn error(kind: std::io::ErrorKind) -> Error {
+        errno(kind)
+    }
+    fn root(&self) -> Result<Self::Entry> {
+        Ok(None)
+    }
+    fn child(&self, _: &Self::Entry, path: &str) -> Result<Option<Self::Entry>> {
+        Ok(Some(if let Some(Entry::Link(target)) = self.entry(path)? {
+            Some(target)
+        } else {
+            None
+        }))
+    }
+    fn can_enter(&self, _: &Self::Entry) -> bool {
+        true
+    }
+    fn is_on_disk(_: &Self::Entry) -> bool {
+        false
+    }
+    fn leads_to(&self, entry: &Self::Entry) -> Option<String> {
+        entry.clone()
+    }
+}

@@ -1,0 +1,98 @@
+//! The names of the machines, as `/etc/hosts` and as the answers of a name server (RFC 1035).
+
+use super::Kernel;
+use super::network::host_name;
+use crate::Host;
+use sim_core::{CompactSort, NodeId, Rng};
+use sockets::address::ip_of;
+use std::net::Ipv4Addr;
+
+const HEADER: usize = 12;
+/// The types of records.
+const ADDRESS: u8 = 1;
+const POINTER: u8 = 12;
+const NO_SUCH_NAME: u8 = 3;
+/// The size of an answer that each resolver takes.
+const LARGEST: usize = 512;
+
+impl Kernel {
+    fn host_names(&self) -> Vec<(String, Ipv4Addr)> {
+        let local = |name: &str| (name.to_owned(), Ipv4Addr::LOCALHOST);
+        let Some(Host { nodes, clients, .. }) = self.network.host else {
+            return vec![local("localhost"), local(&self.name)];
+        };
+        let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
+        // The order changes. Otherwise clients would ask only the first node of a service.
+        let mut aliases = self.network.aliases.clone();
+        aliases.compact_sort_by_key(|(_, id)| {
+            (!self.network.preferred.contains(id), Rng::named(self.clock.now, id.0.into()).bits())
+        });
+        // A service can have the usual name of another machine.
+        let all = all.filter(|id| self.network.aliases.iter().all(|it| it.0 != host_name(*id)));
+        let mut names = vec![local("localhost")];
+        // The first name of an address is the one that a program takes for its own.
+        let own = self.overlay.root.as_ref().map(|_| (self.name.clone(), self.network.ip()));
+        let others =
+            all.map(|id| (host_name(id), id)).chain(aliases).map(|(name, id)| (name, ip_of(id)));
+        names.extend(own.clone().into_iter().chain(others.filter(|it| Some(it) != own.as_ref())));
+        names
+    }
+
+    pub(super) fn hosts(&self) -> String {
+        let lines =
+            String::from_iter(self.host_names().iter().map(|(name, ip)| format!("{ip} {name}\n")));
+        lines + self.overlay.root.as_ref().map_or("", |root| &root.hosts)
+    }
+
+    /// None if it is no query.
+    pub fn answer_query(&self, query: &[u8]) -> Option<Vec<u8>> {
+        let (mut labels, mut at) = (Vec::new(), HEADER);
+        while let length @ 1.. = usize::from(*query.get(at)?) {
+            labels.push(String::from_utf8_lossy(query.get(at + 1..at + 1 + length)?));
+            at += 1 + length;
+        }
+        let mut answer =
+            query.get(..at + 5).filter(|it| it[2] & 0xf8 == 0 && it[4..6] == [0, 1])?.to_vec();
+        let (wanted, mut code, mut count) = (labels.join("."), NO_SUCH_NAME, 0);
+        for (name, ip) in self.host_names() {
+            let reverse =
+                format!("{}.in-addr.arpa", Ipv4Addr::from_bits(ip.to_bits().swap_bytes()));
+            let (kind, data) = if wanted.eq_ignore_ascii_case(&name) {
+                (ADDRESS, ip.octets().to_vec())
+            } else if wanted.eq_ignore_ascii_case(&reverse) && count == 0 {
+                (
+                    POINTER,
+                    name.split('.')
+                        .chain([""])
+                        .flat_map(|it| [&[it.len() as u8], it.as_bytes()].concat())
+                        .collect(),
+                )
+            } else {
+                continue;
+            };
+            code = 0;
+            // The name of the question, the type, the class, and Docker's lifetime of 600 s.
+            let record =
+                [&[0xc0, HEADER as u8, 0, kind, 0, 1, 0, 0, 2, 88, 0, data.len() as u8], &data[..]]
+                    .concat();
+            if query[at + 1..at + 3] == [0, kind] && answer.len() + record.len() <= LARGEST {
+                answer.extend(record);
+                count += 1;
+            }
+        }
+        // It is an authoritative answer of a recursive server.
+        answer[2..HEADER].copy_from_slice(&[
+            0x84 | query[2] & 1,
+            0x80 | code,
+            0,
+            1,
+            0,
+            count,
+            0,
+            0,
+            0,
+            0,
+        ]);
+        Some(answer)
+    }
+}

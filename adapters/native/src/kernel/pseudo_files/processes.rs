@@ -1,0 +1,158 @@
+//! The directory of each process in `/proc`; see proc_pid(5).
+
+use crate::abi::*;
+use crate::kernel::clock::SECOND;
+use crate::kernel::descriptor::{Object, OpenFile};
+use crate::kernel::paths::Entry;
+use crate::kernel::thread::State;
+use crate::kernel::user::BOUNDING_SET;
+use crate::kernel::{Id, Kernel};
+use crate::real::Memory;
+
+/// The memory that each process seems to use, in pages. The real figure would differ between runs.
+const PAGES: u64 = 16_384;
+const TICK: u64 = SECOND / 100;
+
+const FILES: &str = "cmdline comm cwd environ exe fd fdinfo io limits maps mountinfo mounts net root stat statm status";
+
+impl OpenFile {
+    /// Where its link in `/proc` leads, if it is no file.
+    pub fn name_in_proc(&self) -> String {
+        match self.object {
+            Object::Socket(_) => format!("socket:[{}]", self.inode()),
+            Object::Epoll(_) => "anon_inode:[eventpoll]".into(),
+            Object::Counter(_) => "anon_inode:[eventfd]".into(),
+            Object::Timer => "anon_inode:[timerfd]".into(),
+            Object::Signals(_) => "anon_inode:[signalfd]".into(),
+            _ => format!("pipe:[{}]", self.inode()),
+        }
+    }
+}
+
+/// The number at the start of a path, and the rest.
+fn numbered(path: &str) -> Option<(Id, &str)> {
+    let (number, rest) = path.split_once('/').unwrap_or((path, ""));
+    Some((number.parse().ok()?, rest))
+}
+
+impl Kernel {
+    /// The process and the thread that a path describes, and the rest of the path.
+    pub fn process_at<'a>(&self, path: &'a str) -> Option<(Id, Id, &'a str)> {
+        let (pid, rest) = numbered(path.strip_prefix("/proc/")?)
+            .filter(|it| self.processes.contains_key(&it.0))?;
+        let (id, rest) = rest.strip_prefix("task/").map_or(Some((pid, rest)), numbered)?;
+        (id == pid || self.threads.get(&id)?.pid == pid).then_some((pid, id, rest))
+    }
+
+    pub(super) fn names_of_processes(&self, directory: &str) -> Vec<String> {
+        let numbers: Vec<Id> = match self.process_at(directory) {
+            None if directory == "/proc" => self.processes.keys().copied().collect(),
+            Some((pid, _, "task")) if !directory.contains("/task/") => {
+                self.threads_of(pid).collect()
+            }
+            Some((pid, _, "fd" | "fdinfo")) => {
+                self.processes[&pid].descriptors.keys().map(|fd| fd.0).collect()
+            }
+            Some((.., "")) => return FILES.split(' ').chain(["task"]).map(String::from).collect(),
+            _ => Vec::new(),
+        };
+        numbers.iter().map(Id::to_string).collect()
+    }
+
+    pub(super) fn file_of_process(&self, path: &str) -> Option<Entry> {
+        let (pid, id, name) = self.process_at(path)?;
+        let process = &self.processes[&pid];
+        let memory = process.status.is_none().then_some(Memory(process.real));
+        let between = |from: u64, to: u64| {
+            memory
+                .and_then(|it| it.read(Address(from), to.saturating_sub(from) as usize).ok())
+                .unwrap_or_default()
+        };
+        let open_file = |prefix| {
+            Some(&process.descriptors.get(&Fd(name.strip_prefix(prefix)?.parse().ok()?))?.open_file)
+        };
+        let [arguments, env, end] = process.texts;
+        Some(match name {
+            "" | "fd" | "fdinfo" | "task" => Entry::Directory,
+            "cwd" => Entry::Link(process.directory.clone()),
+            "exe" => Entry::Link(memory.map(|_| process.executable.clone())?),
+            "root" => Entry::Link("/".into()),
+            "net" | "mounts" => Entry::Link(format!("/proc/{name}")),
+            "environ" => Entry::Text(between(env, end)),
+            "cmdline" => Entry::Text(match between(arguments, env) {
+                // A new title can continue in the place of the environment.
+                own if own.last().is_some_and(|byte| *byte != 0) => {
+                    between(arguments, end).into_iter().take_while(|byte| *byte != 0).collect()
+                }
+                own => own,
+            }),
+            // The C library finds the stack of the first thread here.
+            "maps" => {
+                let stack = memory?.mappings().into_iter().find(|it| it.is_stack)?.addresses;
+                Entry::Text(
+                    format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", stack.start, stack.end)
+                        .into(),
+                )
+            }
+            _ => match (open_file("fd/"), open_file("fdinfo/")) {
+                (Some(it), _) => it
+                    .file()
+                    .map_or(Entry::Descriptor(it.clone()), |file| Entry::Link(file.path.clone())),
+                (_, Some(it)) => {
+                    let position = it.file().map_or(0, |file| file.position.get());
+                    Entry::Text(format!("pos:\t{position}\nflags:\t0{:o}\n", it.flags.get()).into())
+                }
+                _ => Entry::Text((self.figures_of_process(pid, id, name)? + "\n").into()),
+            },
+        })
+    }
+
+    fn figures_of_process(&self, pid: Id, id: Id, file: &str) -> Option<String> {
+        let (process, thread) = (&self.processes[&pid], self.threads.get(&id));
+        let (parent, group, threads) =
+            (self.parent_of(pid), process.group, self.threads_of(pid).count().max(1));
+        let name = thread.map(|it| it.printable_name()).or(process
+            .executable
+            .rsplit('/')
+            .next()
+            .map(String::from))?;
+        let state = match thread.map(|it| &it.state) {
+            None | Some(State::Ended) => "Z (zombie)",
+            _ if process.is_stopped => "T (stopped)",
+            Some(State::Waits(_)) => "S (sleeping)",
+            Some(_) => "R (running)",
+        };
+        Some(match file {
+            "comm" => name,
+            "io" => "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0".into(),
+            "limits" => {
+                let [soft, hard] = process.limits[RLIMIT_NOFILE as usize];
+                format!(
+                    "{:26}{:21}{:21}Units\n{:26}{soft:<21}{hard:<21}files",
+                    "Limit", "Soft Limit", "Hard Limit", "Max open files"
+                )
+            }
+            "mountinfo" => "1 0 0:2 / / rw - ext4 /dev/vda rw".into(),
+            "stat" => {
+                let (work, start, bytes, rest) = (process.work / TICK, process.start / TICK, PAGES << 12, " 0".repeat(28));
+                format!(
+                    "{id} ({name:.15}) {state:.1} {parent} {group} {group} 0 -1 0 0 0 0 0 {work} 0 0 0 20 0 {threads} \
+                     0 {start} {bytes} {PAGES}{rest}"
+                )
+            }
+            "statm" => format!("{PAGES} {PAGES} 0 0 0 {PAGES} 0"),
+            "status" => {
+                let [users, groups] = process.user.ids.map(|[real, used, saved]| format!("{real}\t{used}\t{saved}\t{used}"));
+                let further = String::from_iter(process.user.groups.iter().map(|id| format!("{id} ")));
+                let (size, set) = (4 * PAGES, process.user.capabilities());
+                format!(
+                    "Name:\t{name:.15}\nState:\t{state}\nTgid:\t{pid}\nPid:\t{id}\nPPid:\t{parent}\nTracerPid:\t0\n\
+                     Uid:\t{users}\nGid:\t{groups}\nGroups:\t{further}\nVmSize:\t{size} kB\nVmRSS:\t{size} kB\n\
+                     Threads:\t{threads}\nCapPrm:\t{set:016x}\nCapEff:\t{set:016x}\nCapBnd:\t{BOUNDING_SET:016x}\n\
+                     CapAmb:\t0000000000000000\nvoluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0"
+                )
+            }
+            _ => return None,
+        })
+    }
+}
