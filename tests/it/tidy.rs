@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 33] = [
+const MAY_USE: [(&str, &[&str]); 34] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -48,6 +48,7 @@ const MAY_USE: [(&str, &[&str]); 33] = [
     ("adapters/native", &["sim-core", "sockets"]),
     ("adapters/sockets", &["sim-core"]),
     ("adapters/shims", &[]),
+    ("adapters/containers", &[]),
     ("adapters/wasi", &["sim-core"]),
     ("adapters/tokio", &["sim-core", "checkers", "common", "linked", "shims", "sockets"]),
     ("adapters/sans-io", &["sim-core", "checkers", "common", "linked", "shims"]),

@@ -1,0 +1,155 @@
+//! Reads compose files, by the Compose specification.
+//!
+//! `load` parses each file, fills in the variables, writes the keys in their long forms, and merges the files.
+//! `project` then selects the services, and only those are checked.
+
+mod dotenv;
+mod forms;
+mod keys;
+mod load;
+mod mounts;
+mod node;
+mod project;
+mod reader;
+mod scalars;
+mod service;
+mod variables;
+mod yaml;
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+pub use crate::health::Health;
+
+/// Reads a project. Later files override earlier ones, and `without` names services to leave out.
+///
+/// `variables` override those of `.env`. The error has one line for each problem.
+pub fn read(
+    files: &[PathBuf],
+    variables: &[(String, String)],
+    profiles: &[String],
+    without: &[String],
+) -> Result<Project, String> {
+    let mut reader = reader::Reader::default();
+    let model = load::project(&mut reader, files, variables)?;
+    let services = project::services(&mut reader, &model, profiles, without);
+    reader.finish(model.name, services)
+}
+
+/// The services of one or more compose files.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Project {
+    /// The key `name`, or the name of the folder.
+    pub name: String,
+    /// The absolute paths of all files that were read.
+    pub files: Vec<PathBuf>,
+    /// The selected services, in the order of the files.
+    pub services: Vec<Service>,
+    /// The sorted keys that have no effect on a simulation.
+    pub ignored: Vec<String>,
+    /// What may surprise the user, each with its file and line.
+    pub notes: Vec<String>,
+}
+
+/// A service. `None` keeps the value of the image, or the default.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Service {
+    /// Its key under `services`.
+    pub name: String,
+    /// Where it is defined, such as `compose.yaml:12`.
+    pub place: String,
+    /// The name of the image. It is `PROJECT-SERVICE` if the service only has `build`.
+    pub image: String,
+    /// Whether it has `build`.
+    pub is_built: bool,
+    /// If this is set, the command of the image does not apply either.
+    pub entrypoint: Option<Vec<String>>,
+    /// The arguments after the entrypoint.
+    pub command: Option<Vec<String>>,
+    /// `environment` and `env_file`, sorted by name.
+    pub env: Vec<(String, String)>,
+    /// A name or a number, optionally with `:GROUP`.
+    pub user: Option<String>,
+    /// `working_dir`.
+    pub directory: Option<String>,
+    /// `hostname`.
+    pub host_name: Option<String>,
+    /// Its other names in the network, sorted. Several services can share one.
+    pub aliases: Vec<String>,
+    /// Host names, each with an IP address.
+    pub extra_hosts: Vec<(String, String)>,
+    /// The number of copies, which can be 0.
+    pub replicas: u32,
+    /// The services that it waits for. Each is in the project and has at least one replica.
+    pub depends_on: Vec<(String, Condition)>,
+    /// `healthcheck`.
+    pub health: Option<Health>,
+    /// When it restarts after an exit.
+    pub restart: Restart,
+    /// The signal as it is written, such as `SIGINT`.
+    pub stop_signal: Option<String>,
+    /// `stop_grace_period`.
+    pub stop_grace: Option<Duration>,
+    /// `init`.
+    pub has_init: bool,
+    /// `read_only`.
+    pub is_read_only: bool,
+    /// `stdin_open` or `tty`.
+    pub keeps_input_open: bool,
+    /// The sorted TCP ports of `ports` and `expose`, on the side of the container.
+    pub ports: Vec<u16>,
+    /// Sorted by target, so a folder comes before the mounts inside it.
+    pub mounts: Vec<Mount>,
+}
+
+/// The state of another service that a service waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Condition {
+    /// It has started.
+    Started,
+    /// Its health check has passed.
+    Healthy,
+    /// It has exited with status 0.
+    Completed,
+}
+
+/// When a service restarts after an exit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Restart {
+    /// Never.
+    No,
+    /// After every exit.
+    Always,
+    /// Unless the status is 0.
+    OnFailure,
+}
+
+/// A file or a folder that is placed over the image.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Mount {
+    /// An absolute, normalised path other than `/`.
+    pub target: String,
+    /// What the service finds there.
+    pub source: Source,
+    /// Whether writes fail.
+    pub is_read_only: bool,
+}
+
+/// The content of a mount.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Source {
+    /// A folder on the disk of the service.
+    Volume,
+    /// A tmpfs.
+    Memory,
+    /// The absolute path of a file or a folder of the host. It may not exist.
+    Host(PathBuf),
+    /// A file with this content.
+    Text(String),
+}

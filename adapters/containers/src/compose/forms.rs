@@ -1,0 +1,214 @@
+//! Writes short forms as long ones, and makes paths absolute. After that, one rule merges all keys.
+
+use std::path::{Path, PathBuf};
+
+use super::node::{self, Node, Tag, Value};
+use super::reader::tidy;
+use super::variables::{Variables, WHERE_TO_SET};
+use crate::paths;
+
+/// What the values of a file refer to.
+#[derive(Clone, Copy)]
+pub(super) struct Scope<'a> {
+    pub(super) folder: &'a Path,
+    pub(super) variables: &'a Variables,
+}
+
+/// An item of a list, as the key and the value in a mapping.
+type Keyed = Result<(String, Node), String>;
+
+impl Scope<'_> {
+    pub(super) fn path(self, text: &str) -> Result<PathBuf, String> {
+        if text.contains("://") || text.starts_with("git@") {
+            return Err(format!("`{text}` is not a local file. Download it, and write its path"));
+        }
+        let Some(rest) = text.strip_prefix('~') else { return Ok(tidy(&self.folder.join(text))) };
+        let home = self.variables.get("HOME");
+        let home =
+            home.ok_or_else(|| format!("`{text}` needs the variable `HOME`. {WHERE_TO_SET}"))?;
+        Ok(tidy(&self.folder.join(home).join(rest.trim_start_matches('/'))))
+    }
+
+    fn make_absolute(self, map: &mut Node, key: &str) {
+        if let Some(node) = map.find_mut(key)
+            && let Some(text) = node.text().filter(|it| !it.is_empty())
+        {
+            node.value = self
+                .path(text)
+                .map_or_else(Value::Invalid, |it| Value::Text(it.display().to_string()));
+        }
+    }
+
+    pub(super) fn document(self, document: &mut Node) {
+        for (section, entries) in document.entries_mut() {
+            for (_, node) in entries.entries_mut() {
+                match section.as_str() {
+                    "services" => self.service(node),
+                    "configs" | "secrets" => self.make_absolute(node, "file"),
+                    "volumes" if is_bound(node) => {
+                        if let Some(options) = node.find_mut("driver_opts") {
+                            self.make_absolute(options, "device");
+                        }
+                    }
+                    _ => {}
+                }
+            }
+        }
+    }
+
+    fn service(self, service: &mut Node) {
+        for (key, node) in service.entries_mut() {
+            match key.as_str() {
+                "command" | "entrypoint" => replaces(node),
+                "healthcheck" => node.find_mut("test").into_iter().for_each(replaces),
+                "environment" => {
+                    to_map(node, &variable);
+                    node.entries_mut().iter_mut().for_each(|it| replaces(&mut it.1));
+                }
+                "depends_on" => to_map(node, &|it| {
+                    Ok((
+                        name(it)?,
+                        it.with_fields(&[("condition", "service_started"), ("required", "true")]),
+                    ))
+                }),
+                "networks" => to_map(node, &|it| Ok((name(it)?, it.with(Value::Null)))),
+                "volumes" | "configs" | "secrets"
+                    if matches!(node.value, Value::Map(_) | Value::Text(_)) =>
+                {
+                    node.value = Value::Invalid(format!(
+                        "`{key}` must be a list. Start each item with `- `"
+                    ));
+                }
+                "volumes" => to_map(node, &|it| self.volume(it)),
+                "configs" => to_map(node, &|it| file_mount(it, "")),
+                "secrets" => to_map(node, &|it| file_mount(it, "/run/secrets")),
+                "tmpfs" | "profiles" => node.value = Value::List(node.items().to_vec()),
+                "env_file" => {
+                    node.value =
+                        Value::List(node.items().iter().map(|it| self.env_file(it)).collect())
+                }
+                "extra_hosts" if matches!(node.value, Value::Map(_)) => node.value = hosts(node),
+                _ => {}
+            }
+        }
+    }
+
+    fn env_file(self, item: &Node) -> Node {
+        let mut long = long(item, "path");
+        self.make_absolute(&mut long, "path");
+        long
+    }
+
+    fn volume(self, item: &Node) -> Keyed {
+        let mut long = item.text().map_or_else(|| Ok(item.clone()), |it| short_volume(item, it))?;
+        if long.text_at("type") == Some("bind") {
+            self.make_absolute(&mut long, "source");
+        }
+        replaces(&mut long);
+        let target = long
+            .get("target")
+            .ok_or("the volume has no target. Write `SOURCE:TARGET` without spaces")?;
+        Ok((paths::clean(&name(target)?), long))
+    }
+}
+
+/// Whether a named volume stands for a folder of the host.
+pub(super) fn is_bound(volume: &Node) -> bool {
+    volume
+        .text_at("driver_opts.o")
+        .is_some_and(|it| it.split(',').any(|it| matches!(it, "bind" | "rbind")))
+}
+
+/// The long form of a value whose short form is the text of one key.
+pub(super) fn long(node: &Node, key: &str) -> Node {
+    node.text().map_or_else(|| node.clone(), |text| node.with_fields(&[(key, text)]))
+}
+
+/// Makes a value replace that of an earlier file.
+fn replaces(node: &mut Node) {
+    if node.tag == Tag::Merge {
+        node.tag = Tag::Override;
+    }
+}
+
+fn to_map(node: &mut Node, keyed: &dyn Fn(&Node) -> Keyed) {
+    let Value::List(items) = &node.value else { return };
+    let mut entries = Vec::new();
+    for item in items.iter().filter(|it| it.tag != Tag::Reset) {
+        let entry =
+            if let Value::Invalid(error) = &item.value { Err(error.clone()) } else { keyed(item) };
+        entries
+            .push(entry.unwrap_or_else(|error| {
+                (item.place.to_string(), item.with(Value::Invalid(error)))
+            }));
+    }
+    node.value = Value::Map(node::unique(entries, |first, later| *first = later));
+}
+
+fn name(node: &Node) -> Result<String, String> {
+    match &node.value {
+        Value::Text(text) => Ok(text.clone()),
+        Value::Invalid(error) => Err(error.clone()),
+        _ => Err("this item is not text. Put it in quotes, or write a mapping without `- `".into()),
+    }
+}
+
+fn variable(item: &Node) -> Keyed {
+    let text = name(item)?;
+    Ok(match text.split_once('=') {
+        Some((name, value)) => (name.to_owned(), item.with(Value::Text(value.to_owned()))),
+        None => (text, item.with(Value::Null)),
+    })
+}
+
+fn hosts(map: &Node) -> Value {
+    let mut list = Vec::new();
+    for (host, addresses) in map.entries() {
+        for item in addresses.items() {
+            list.push(
+                item.text().map_or_else(
+                    || item.clone(),
+                    |it| item.with(Value::Text(format!("{host}={it}"))),
+                ),
+            );
+        }
+    }
+    Value::List(list)
+}
+
+fn short_volume(item: &Node, text: &str) -> Result<Node, String> {
+    let mut parts = Vec::from_iter(text.split(':'));
+    // The first colon of `C:\data:/data` belongs to the drive.
+    let has_drive =
+        matches!(parts[..], [drive, _, target, ..] if drive.len() == 1 && target.starts_with('/'));
+    if has_drive {
+        parts[0] = &text[..2 + parts.remove(1).len()];
+    }
+    if parts.contains(&"") || parts.len() > 3 {
+        return Err(format!(
+            "the volume `{text}` is not valid. Write `SOURCE:TARGET` or `SOURCE:TARGET:ro`, and set its variables"
+        ));
+    }
+    let [source, target, ref options @ ..] = parts[..] else {
+        return Ok(item.with_fields(&[("type", "volume"), ("target", text)]));
+    };
+    let kind =
+        if has_drive || source.starts_with(['.', '/', '~', '\\']) { "bind" } else { "volume" };
+    let is_read_only = options.iter().any(|it| it.split(',').any(|it| it == "ro")).to_string();
+    Ok(item.with_fields(&[
+        ("type", kind),
+        ("source", source),
+        ("target", target),
+        ("read_only", &is_read_only),
+    ]))
+}
+
+/// A config or a secret. A relative target is inside `folder`.
+fn file_mount(item: &Node, folder: &str) -> Keyed {
+    let mut long = long(item, "source");
+    replaces(&mut long);
+    let source = long.get("source").ok_or("this item has no source. Add `source: NAME`")?;
+    let target = name(long.get("target").unwrap_or(source))?;
+    let folder = if target.starts_with('/') { "" } else { folder };
+    Ok((paths::clean(&format!("{folder}/{target}")), long))
+}

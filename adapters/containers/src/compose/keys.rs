@@ -1,0 +1,186 @@
+//! The keys of the Compose specification: which ones are read, ignored or refused.
+
+use super::node::{Node, Value};
+use super::reader::Reader;
+
+/// The keys of a mapping, separated by spaces.
+pub(super) struct Keys {
+    read: &'static str,
+    ignored: &'static str,
+}
+
+pub(super) const FILE: Keys = Keys {
+    read: "configs include name secrets services version volumes",
+    ignored: "models networks",
+};
+pub(super) const INCLUDE: Keys = Keys { read: "env_file path project_directory", ignored: "" };
+pub(super) const DEPENDENCY: Keys = Keys { read: "condition required", ignored: "restart" };
+pub(super) const ENV_FILE: Keys = Keys { read: "format path required", ignored: "" };
+pub(super) const PORT: Keys =
+    Keys { read: "app_protocol host_ip mode name protocol published target", ignored: "" };
+const NETWORK: Keys = Keys {
+    read: "aliases ipv4_address ipv6_address link_local_ips",
+    ignored: "driver_opts gw_priority interface_name mac_address priority",
+};
+pub(super) const MOUNT: Keys =
+    Keys { read: "image read_only source target type volume", ignored: "bind consistency tmpfs" };
+pub(super) const MOUNT_OPTIONS: Keys = Keys { read: "subpath", ignored: "labels nocopy" };
+pub(super) const VOLUME: Keys =
+    Keys { read: "driver_opts external name", ignored: "driver labels" };
+pub(super) const FILE_MOUNT: Keys = Keys { read: "source target", ignored: "gid mode uid" };
+pub(super) const FILE_SOURCE: Keys = Keys {
+    read: "content environment external file name",
+    ignored: "driver driver_opts labels template_driver",
+};
+
+const SERVICE: Keys = Keys {
+    read: "build command configs container_name depends_on deploy devices domainname entrypoint env_file environment \
+           expose extends external_links extra_hosts gpus healthcheck hostname image init ipc links models \
+           network_mode pid platform post_start pre_start pre_stop profiles provider read_only restart scale secrets \
+           stdin_open stop_grace_period stop_signal tmpfs tty use_api_socket user volumes volumes_from working_dir",
+    ignored: "annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period \
+              cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec develop \
+              device_cgroup_rules dns dns_opt dns_search group_add isolation label_file labels logging mac_address \
+              mem_limit mem_reservation mem_swappiness memswap_limit networks oom_kill_disable oom_score_adj \
+              pids_limit ports privileged pull_policy pull_refresh_after runtime security_opt shm_size storage_opt \
+              sysctls ulimits userns_mode uts",
+};
+
+const INSIDE_SERVICE: [(&str, Keys); 4] = [
+    ("extends", Keys { read: "file service", ignored: "" }),
+    (
+        "healthcheck",
+        Keys {
+            read: "disable interval retries start_period test timeout",
+            ignored: "start_interval",
+        },
+    ),
+    (
+        "deploy",
+        Keys {
+            read: "replicas restart_policy",
+            ignored: "endpoint_mode labels mode placement resources rollback_config update_config",
+        },
+    ),
+    ("deploy.restart_policy", Keys { read: "condition", ignored: "delay max_attempts window" }),
+];
+
+/// Keys that are refused with any value, and the reason.
+const REFUSED: [(&str, &str); 4] = [
+    (
+        "devices gpus deploy.resources.reservations.devices",
+        "a simulated machine has no devices of the host",
+    ),
+    (
+        "external_links models provider use_api_socket",
+        "a service can only reach the services of this project",
+    ),
+    ("post_start pre_start pre_stop", "splitbrain runs only the entrypoint and the health check"),
+    ("volumes_from", "each service has its own disk"),
+];
+
+/// Checks that a value is a mapping with known keys. `path` is its name in messages.
+pub(super) fn check(reader: &mut Reader, map: &Node, path: &str, keys: &Keys) {
+    if !matches!(map.value, Value::Map(_) | Value::Null) {
+        reader.expected(
+            map,
+            if path.is_empty() { "services.NAME" } else { path },
+            "lines of `KEY: VALUE` below it",
+        );
+    }
+    let known = Vec::from_iter(keys.read.split(' ').chain(keys.ignored.split_terminator(' ')));
+    let read = keys.read.split(' ').count();
+    for (key, node) in map.entries().iter().filter(|it| !it.0.starts_with("x-")) {
+        let full = if path.is_empty() { key.clone() } else { format!("{path}.{key}") };
+        match known.iter().position(|it| it == key) {
+            Some(at) if at < read => {}
+            Some(_) => reader.ignored.push(full),
+            // Suggestions are slow, so they count towards the limit.
+            None if reader.budget.charge(1 << 16).is_err() => {
+                return reader.error(node, &format!("unknown key `{full}`"));
+            }
+            None => {
+                let fix = suggest(key, &known)
+                    .unwrap_or_else(|| "Check its indentation, or remove it".into());
+                reader.error(node, &format!("unknown key `{full}`. {fix}"));
+            }
+        }
+    }
+}
+
+/// The valid entries of a mapping whose keys are names.
+pub(super) fn entries<'a>(
+    reader: &mut Reader,
+    map: &'a Node,
+    key: &str,
+) -> Vec<&'a (String, Node)> {
+    if let Some(node) = map.get(key).filter(|it| !matches!(it.value, Value::Map(_))) {
+        reader.expected(node, key, "a line with `NAME:` below it for each entry");
+    }
+    map.entries_at(key).iter().filter(|it| !matches!(it.1.value, Value::Invalid(_))).collect()
+}
+
+pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
+    reader.report_invalid(service);
+    check(reader, service, "", &SERVICE);
+    for (path, keys) in &INSIDE_SERVICE {
+        if let Some(node) = service.get(path) {
+            check(reader, node, path, keys);
+        }
+    }
+    for (keys, reason) in REFUSED {
+        keys.split(' ').for_each(|key| refuse(reader, name, service, key, reason));
+    }
+    for key in ["network_mode", "pid", "ipc"] {
+        let Some(mode) = reader.text(service, key) else { continue };
+        if mode == "host" || mode.contains(':') || (key, mode.as_str()) == ("network_mode", "none")
+        {
+            refuse(reader, name, service, key, "each service is a separate machine on one network");
+        } else {
+            reader.ignored.push(key.to_owned());
+        }
+    }
+    if let Some(platform) = reader.text(service, "platform") {
+        let processor = platform.split('/').find(|it| *it != "linux");
+        if !matches!(processor, None | Some("amd64" | "x86_64" | "x86-64")) {
+            refuse(reader, name, service, "platform", "the simulated machines are linux/amd64");
+        }
+    }
+    for (_, network) in entries(reader, service, "networks") {
+        check(reader, network, "networks", &NETWORK);
+        for key in ["ipv4_address", "ipv6_address", "link_local_ips"] {
+            refuse(
+                reader,
+                name,
+                network,
+                key,
+                "splitbrain assigns the addresses, and services must use host names",
+            );
+        }
+    }
+}
+
+/// Refuses a key if it has a value.
+fn refuse(reader: &mut Reader, service: &str, map: &Node, path: &str, reason: &str) {
+    let Some(node) = map.get(path).filter(|it| !it.is_empty() && it.text() != Some("false")) else {
+        return;
+    };
+    let shown = node.text().map_or_else(|| path.to_owned(), |it| format!("{path}: {it}"));
+    let fix = format!("Write `{}: !reset null`", path.rsplit('.').next().unwrap_or(path));
+    reader.refuse(node, service, &format!("`{shown}` is not supported, because {reason}"), &fix);
+}
+
+fn suggest(word: &str, known: &[&str]) -> Option<String> {
+    let word = Some(word.to_lowercase()).filter(|it| it.len() <= 64)?;
+    let known = known.iter().filter(|it| it.len().abs_diff(word.len()) <= 4);
+    let (distance, best) = known.map(|it| (strsim::osa_distance(&word, it), it)).min()?;
+    (distance <= word.len().div_ceil(4)).then(|| format!("Did you mean `{best}`?"))
+}
+
+/// The error for a name that is not in its section.
+pub(super) fn undefined(kind: &str, name: &str, section: &[(String, Node)]) -> String {
+    let fix = suggest(name, &Vec::from_iter(section.iter().map(|it| it.0.as_str())));
+    let fix =
+        fix.unwrap_or_else(|| format!("Correct the name, or add it to `{kind}s` at the top level"));
+    format!("the {kind} `{name}` is not defined. {fix}")
+}

@@ -1,0 +1,252 @@
+//! Reads volumes, tmpfs, configs and secrets, and finds those that several machines would have to share.
+
+use std::path::{Path, PathBuf};
+
+use super::load::Model;
+use super::node::Node;
+use super::reader::Reader;
+use super::variables::WHERE_TO_SET;
+use super::{Mount, Service, Source, forms, keys};
+
+const FIX: &str = "List other volumes under `volumes: !override`";
+
+/// A mount of a named volume or of a path of the host.
+struct Use<'a> {
+    /// The name of the volume, or `None` for the host.
+    volume: Option<String>,
+    path: PathBuf,
+    service: String,
+    replicas: u32,
+    is_read_only: bool,
+    node: &'a Node,
+}
+
+pub(super) struct Mounts<'a> {
+    reader: &'a mut Reader,
+    model: &'a Model,
+    uses: Vec<Use<'a>>,
+}
+
+impl<'a> Mounts<'a> {
+    pub(super) fn new(reader: &'a mut Reader, model: &'a Model) -> Mounts<'a> {
+        Mounts { reader, model, uses: Vec::new() }
+    }
+
+    pub(super) fn read(&mut self, service: &Service, node: &'a Node) -> Vec<Mount> {
+        let mut found = Vec::new();
+        for (target, item) in keys::entries(self.reader, node, "volumes") {
+            let is_read_only = self.reader.flag(item, "read_only") == Some(true);
+            if let Some(source) = self.volume(service, item, is_read_only) {
+                found.push((item, Mount { target: target.clone(), source, is_read_only }));
+            }
+        }
+        for (text, item) in self.reader.texts(node, "tmpfs").iter().zip(node.items_at("tmpfs")) {
+            let (target, options) = text.split_once(':').unwrap_or((text, ""));
+            let is_read_only = options.split(',').any(|it| it == "ro");
+            found.push((
+                item,
+                Mount { target: crate::paths::clean(target), source: Source::Memory, is_read_only },
+            ));
+        }
+        for kind in ["config", "secret"] {
+            for (target, item) in keys::entries(self.reader, node, &format!("{kind}s")) {
+                if let Some(source) = self.file(&service.name, kind, item) {
+                    found
+                        .push((item, Mount { target: target.clone(), source, is_read_only: true }));
+                }
+            }
+        }
+        let mut mounts: Vec<Mount> = Vec::new();
+        for (item, mount) in found {
+            match mounts.binary_search_by(|it| it.target.cmp(&mount.target)) {
+                _ if mount.target == "/" => {
+                    self.reader.error(item, "the target cannot be `/`. Write a path below it")
+                }
+                Ok(at) if mounts[at].source == mount.source => mounts[at] = mount,
+                Ok(_) => self
+                    .reader
+                    .error(item, &format!("`{}` has two mounts. Remove one", mount.target)),
+                Err(at) => mounts.insert(at, mount),
+            }
+        }
+        mounts
+    }
+
+    /// The entry at the top level that a mount names.
+    fn definition(
+        &mut self,
+        kind: &str,
+        name: &str,
+        item: &Node,
+        known: &keys::Keys,
+    ) -> Option<&'a Node> {
+        let section = format!("{kind}s");
+        let entries = self.model.root.entries_at(&section);
+        let Some((_, node)) = entries.iter().find(|it| it.0 == name) else {
+            self.reader.error(item, &keys::undefined(kind, name, entries));
+            return None;
+        };
+        self.reader.report_invalid(node);
+        keys::check(self.reader, node, &section, known);
+        Some(node)
+    }
+
+    fn volume(&mut self, service: &Service, item: &'a Node, is_read_only: bool) -> Option<Source> {
+        keys::check(self.reader, item, "volumes", &keys::MOUNT);
+        if let Some(options) = item.get("volume") {
+            keys::check(self.reader, options, "volumes.volume", &keys::MOUNT_OPTIONS);
+        }
+        let kind = self.reader.text(item, "type");
+        let (source, volume, path) =
+            match (kind.as_deref().unwrap_or("volume"), self.reader.text(item, "source")) {
+                ("tmpfs", _) => return Some(Source::Memory),
+                ("volume", None) => return Some(Source::Volume),
+                ("volume", Some(name)) => {
+                    let volume = self.definition("volume", &name, item, &keys::VOLUME)?;
+                    let name = self.reader.text(volume, "name").unwrap_or(name);
+                    let path =
+                        crate::paths::clean(item.text_at("volume.subpath").unwrap_or_default());
+                    (self.named(&service.name, &name, volume, &path)?, Some(name), path)
+                }
+                ("bind", Some(path)) => {
+                    (self.host(&service.name, item, Path::new(&path))?, None, path)
+                }
+                ("bind", None) => {
+                    self.reader.expected(
+                        item.get("source").unwrap_or(item),
+                        "source",
+                        "`source: PATH` in a bind mount",
+                    );
+                    return None;
+                }
+                (other, _) => {
+                    let cause = format!(
+                        "`type: {other}` is not supported, only `volume`, `bind` and `tmpfs` are"
+                    );
+                    self.reader.refuse(item, &service.name, &cause, FIX);
+                    return None;
+                }
+            };
+        let (service, replicas) = (service.name.clone(), service.replicas);
+        if replicas > 0 {
+            self.uses.push(Use {
+                volume,
+                path: path.into(),
+                service,
+                replicas,
+                is_read_only,
+                node: item,
+            });
+        }
+        Some(source)
+    }
+
+    fn named(&mut self, service: &str, name: &str, volume: &Node, subpath: &str) -> Option<Source> {
+        let device = volume.text_at("driver_opts.device");
+        if let Some(device) = device.filter(|_| forms::is_bound(volume)) {
+            return self.host(
+                service,
+                volume,
+                Path::new(&format!("{device}{}", subpath.trim_end_matches('/'))),
+            );
+        }
+        if volume.text_at("driver_opts.type") == Some("tmpfs") {
+            return Some(Source::Memory);
+        }
+        if device.is_some() || volume.get("external").is_some_and(|it| it.text() != Some("false")) {
+            self.reader.note(
+                &volume.place,
+                format!("the volume `{name}` starts without its external data"),
+            );
+        }
+        Some(Source::Volume)
+    }
+
+    fn host(&mut self, service: &str, node: &Node, path: &Path) -> Option<Source> {
+        let is_any = |paths: &[&str]| paths.iter().any(|it| path == Path::new(it));
+        let is_kernel = ["/proc", "/sys", "/dev"].iter().any(|it| path.starts_with(it));
+        let reason = if is_any(&["/dev/null"]) {
+            // This is the usual way to hide a file of the image.
+            return Some(Source::Text(String::new()));
+        } else if path.extension().is_some_and(|it| it == "sock") || is_any(&["/run", "/var/run"]) {
+            "a service cannot reach Docker's socket or any other socket of the host"
+        } else if is_kernel && !path.starts_with(&self.reader.folder) || is_any(&["/"]) {
+            "a service cannot see the processes and devices of the host"
+        } else {
+            return Some(Source::Host(path.to_owned()));
+        };
+        let cause = format!("mounting `{}` is not supported, because {reason}", path.display());
+        self.reader.refuse(node, service, &cause, FIX);
+        None
+    }
+
+    /// The content of a config or a secret.
+    fn file(&mut self, service: &str, kind: &str, item: &Node) -> Option<Source> {
+        keys::check(self.reader, item, &format!("{kind}s"), &keys::FILE_MOUNT);
+        let name = self.reader.text(item, "source").unwrap_or_default();
+        let node = self.definition(kind, &name, item, &keys::FILE_SOURCE)?;
+        let text = if node.get("file").is_some_and(|it| !it.is_empty()) {
+            let path = self.reader.text(node, "file")?;
+            return self.host(service, node, Path::new(&path));
+        } else if node.get("content").is_some() {
+            Ok(self.reader.text(node, "content").unwrap_or_default())
+        } else if let Some(variable) = self.reader.text(node, "environment") {
+            let value = self.model.variables_of(service).get(&variable).cloned();
+            value.ok_or_else(|| {
+                format!("the {kind} `{name}` needs the variable `{variable}`. {WHERE_TO_SET}")
+            })
+        } else {
+            let cause = format!("the {kind} `{name}` is external or has no content");
+            self.reader.refuse(node, service, &cause, "Give it `file: PATH`");
+            return None;
+        };
+        let text = text.and_then(|text| self.reader.budget.charge(text.len()).map(|()| text));
+        text.map(Source::Text).map_err(|error| self.reader.error(node, &error)).ok()
+    }
+
+    /// Reports the data that one mount writes and another one expects to see.
+    pub(super) fn check_sharing(self) {
+        let mut reported = Vec::new();
+        for writer in self.uses.iter().filter(|it| !it.is_read_only) {
+            let key = (&writer.volume, writer.path.as_os_str());
+            if reported.contains(&key) {
+                continue;
+            }
+            reported.push(key);
+            let shares = |other: &&Use<'_>| match writer.volume {
+                _ if other.volume != writer.volume => false,
+                Some(_) => {
+                    other.path.starts_with(&writer.path) || writer.path.starts_with(&other.path)
+                }
+                None => other.path.as_os_str() == key.1,
+            };
+            let mut users = Vec::from_iter(
+                self.uses.iter().filter(shares).map(|it| format!("`{}`", it.service)),
+            );
+            let mounts = users.len();
+            users.dedup();
+            let users = match &users[..] {
+                [one] if writer.replicas > 1 => {
+                    format!("the {} replicas of {one}", writer.replicas)
+                }
+                [one] if mounts > 1 => format!("{mounts} mounts of {one}"),
+                [_] | [] => continue,
+                [first @ .., last] => format!("{} and {last}", first.join(", ")),
+            };
+            if let Some(name) = &writer.volume {
+                let cause = format!(
+                    "{users} share the writable volume `{name}`, but each would see only its own changes"
+                );
+                let fix = "If that is enough, list the target without a source under `volumes`";
+                self.reader.refuse(writer.node, &writer.service, &cause, fix);
+            } else if !writer.path.is_file() {
+                let path = self.reader.shown(&writer.path);
+                let path = if path.is_empty() { "." } else { &path };
+                let note = format!(
+                    "{users} share the folder `{path}`, but each sees only its own changes"
+                );
+                self.reader.note(&writer.node.place, note);
+            }
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! Selects the services of a project, and resolves the references between them.
+
+use super::load::Model;
+use super::mounts::Mounts;
+use super::node::Node;
+use super::reader::Reader;
+use super::{Condition, Service, keys, service};
+
+pub(super) fn services(
+    reader: &mut Reader,
+    model: &Model,
+    profiles: &[String],
+    without: &[String],
+) -> Vec<Service> {
+    let selected = select(reader, model, profiles, without);
+    let mut services = Vec::from_iter(
+        selected.iter().map(|(name, node)| service::read(reader, model, name, node)),
+    );
+    let mut mounts = Mounts::new(reader, model);
+    for (service, (_, node)) in services.iter_mut().zip(&selected) {
+        service.mounts = mounts.read(service, node);
+    }
+    mounts.check_sharing();
+    let mut edges = vec![Vec::new(); services.len()];
+    for (at, (_, node)) in selected.iter().enumerate() {
+        for need in needs(reader, node) {
+            let Some(other) = services.iter().position(|it| it.name == need.name) else {
+                if need.is_required && !without.contains(&need.name) {
+                    let error = missing(model, &need.name);
+                    reader.error(need.node, &error);
+                }
+                continue;
+            };
+            services[other].aliases.extend(need.alias);
+            if services[other].replicas > 0 && !edges[at].contains(&other) {
+                edges[at].push(other);
+                services[at].depends_on.push((need.name, need.condition));
+            }
+        }
+    }
+    if let Some(cycle) = cycle(&edges) {
+        let names = Vec::from_iter(cycle.iter().map(|it| services[*it].name.as_str())).join(" -> ");
+        let node = &selected[cycle[0]].1;
+        let error =
+            format!("the services wait for each other in a cycle: {names}. Remove one dependency");
+        reader.error(node.get("depends_on").unwrap_or(node), &error);
+    }
+    for service in &mut services {
+        service.aliases.retain(|it| *it != service.name && !it.is_empty());
+        service.aliases.sort();
+        service.aliases.dedup();
+    }
+    services
+}
+
+fn select<'a>(
+    reader: &mut Reader,
+    model: &'a Model,
+    profiles: &[String],
+    without: &[String],
+) -> Vec<&'a (String, Node)> {
+    let section = model.root.get("services").unwrap_or(&model.root);
+    let all = model.root.entries_at("services");
+    for name in without.iter().filter(|it| section.find(it).is_none()) {
+        reader.error(
+            section,
+            &format!("`server.without`: {}", keys::undefined("service", name, all)),
+        );
+    }
+    let mut active = profiles.to_vec();
+    if let ([], Some(list)) = (profiles, model.variables.get("COMPOSE_PROFILES")) {
+        active.extend(list.split(',').map(|it| it.trim().to_owned()));
+    }
+    let has = |node: &Node, profile: &str| {
+        profile == "*" || node.items_at("profiles").iter().any(|it| it.text() == Some(profile))
+    };
+    for profile in profiles.iter().filter(|profile| !all.iter().any(|it| has(&it.1, profile))) {
+        reader.note(
+            &section.place,
+            format!("no service has the profile `{profile}`. Check its spelling"),
+        );
+    }
+    let selected = Vec::from_iter(all.iter().filter(|(name, node)| {
+        !without.contains(name)
+            && (reader.texts(node, "profiles").is_empty() || active.iter().any(|it| has(node, it)))
+    }));
+    if all.is_empty() {
+        reader.error(section, "the project has no services. List them under `services:`");
+    } else if selected.is_empty() {
+        reader.error(
+            section,
+            "no service is selected. Enable a profile, or shorten `server.without`",
+        );
+    }
+    selected
+}
+
+/// An item of `depends_on` or `links`.
+struct Need<'a> {
+    name: String,
+    alias: Option<String>,
+    condition: Condition,
+    is_required: bool,
+    node: &'a Node,
+}
+
+fn needs<'a>(reader: &mut Reader, service: &'a Node) -> Vec<Need<'a>> {
+    let mut needs = Vec::new();
+    for (name, node) in keys::entries(reader, service, "depends_on") {
+        keys::check(reader, node, "depends_on", &keys::DEPENDENCY);
+        let form = "`service_started`, `service_healthy` or `service_completed_successfully`";
+        let condition = reader.parse(node, "condition", form, |text| match text {
+            "service_started" => Some(Condition::Started),
+            "service_healthy" => Some(Condition::Healthy),
+            "service_completed_successfully" => Some(Condition::Completed),
+            _ => None,
+        });
+        let condition = condition.unwrap_or(Condition::Started);
+        let is_required = reader.flag(node, "required") != Some(false);
+        needs.push(Need { name: name.clone(), alias: None, condition, is_required, node });
+    }
+    for (link, node) in reader.texts(service, "links").iter().zip(service.items_at("links")) {
+        let (name, alias) = link.split_once(':').unwrap_or((link, link));
+        let (name, alias) = (name.to_owned(), Some(alias.to_owned()));
+        needs.push(Need { name, alias, condition: Condition::Started, is_required: true, node });
+    }
+    needs
+}
+
+/// The error for a dependency that is not selected.
+fn missing(model: &Model, name: &str) -> String {
+    let all = model.root.entries_at("services");
+    let profile =
+        all.iter().find(|it| it.0 == name).and_then(|it| it.1.items_at("profiles").first()?.text());
+    let Some(profile) = profile else { return keys::undefined("service", name, all) };
+    format!(
+        "the service `{name}` needs the profile `{profile}`. Enable it, or write `server.without = \"{name}\"`"
+    )
+}
+
+/// A path that ends where it starts.
+fn cycle(edges: &[Vec<usize>]) -> Option<Vec<usize>> {
+    // Each edge is followed once.
+    let mut open = Vec::from_iter(edges.iter().map(|it| it.iter()));
+    for start in 0..edges.len() {
+        let mut path = vec![start];
+        while let Some(&last) = path.last() {
+            let Some(&next) = open[last].next() else {
+                path.pop();
+                continue;
+            };
+            let seen = path.iter().position(|it| *it == next);
+            path.push(next);
+            if let Some(at) = seen {
+                return Some(path.split_off(at));
+            }
+        }
+    }
+    None
+}

@@ -1,0 +1,196 @@
+//! The state of reading one project: its files, its errors and notes, and its limits.
+
+use std::io::Read;
+use std::path::{Component, Path, PathBuf};
+use std::rc::Rc;
+
+use super::node::{Node, Place, Value};
+use super::{Project, Service, scalars};
+
+/// The deepest nesting of values, variables, `extends` and `include`.
+pub(super) const DEPTH: usize = 32;
+const FILE_BYTES: u64 = 1 << 20;
+const SHOWN_ERRORS: usize = 50;
+
+/// Counts all copies, because a few aliases or variables can expand to gigabytes.
+#[derive(Default)]
+pub(super) struct Budget(usize);
+
+impl Budget {
+    pub(super) fn charge(&mut self, bytes: usize) -> Result<(), String> {
+        self.0 += bytes;
+        if self.0 <= 32 << 20 {
+            return Ok(());
+        }
+        Err("the project expands beyond the limit of 32 MiB. Use fewer aliases, variables and files".into())
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Reader {
+    /// The folder of the first file. Messages show paths relative to it.
+    pub(super) folder: PathBuf,
+    pub(super) budget: Budget,
+    pub(super) ignored: Vec<String>,
+    files: Vec<PathBuf>,
+    errors: Vec<(Place, String)>,
+    notes: Vec<(Place, String)>,
+}
+
+impl Reader {
+    pub(super) fn error(&mut self, node: &Node, message: &str) {
+        self.errors.push((node.place.clone(), message.to_owned()));
+    }
+
+    /// Reports what a simulation cannot do, with the ways around it.
+    pub(super) fn refuse(&mut self, node: &Node, service: &str, cause: &str, fix: &str) {
+        let message = format!(
+            "service `{service}`: {cause}. {fix} in an override file (`server.compose = [\"{}\", \"test.yaml\"]`), \
+             or leave the service out (`server.without = \"{service}\"`)",
+            self.shown(&self.files[0])
+        );
+        self.error(node, &message);
+    }
+
+    pub(super) fn note(&mut self, place: &Place, message: String) {
+        if self.notes.len() < 1000 && !self.notes.iter().any(|it| it.1 == message) {
+            self.notes.push((place.clone(), message));
+        }
+    }
+
+    pub(super) fn shown(&self, path: &Path) -> Rc<str> {
+        path.strip_prefix(&self.folder).unwrap_or(path).to_string_lossy().into()
+    }
+
+    /// The text of a file, with `\n` as its line end.
+    pub(super) fn file(&mut self, path: &Path) -> Result<String, String> {
+        let failed = |cause: &str| format!("cannot read {}: {cause}", path.display());
+        if path.exists() && !path.is_file() {
+            return Err(failed("it is not a regular file. Write the path of a file"));
+        }
+        let mut bytes = Vec::new();
+        std::fs::File::open(path)
+            .and_then(|file| file.take(FILE_BYTES + 1).read_to_end(&mut bytes))
+            .map_err(|error| failed(&format!("{error}. Create the file, or correct the path")))?;
+        if bytes.len() as u64 > FILE_BYTES {
+            return Err(failed("it exceeds the limit of 1 MiB. Split it into several files"));
+        }
+        self.budget.charge(bytes.len().max(4096))?;
+        if !self.files.iter().any(|it| it == path) {
+            self.files.push(path.to_owned());
+        }
+        let text = decode(bytes).filter(|it| !it.contains('\0'));
+        let text =
+            text.ok_or_else(|| failed("it is neither UTF-8 nor UTF-16 text. Save it as UTF-8"))?;
+        Ok(text.trim_start_matches('\u{FEFF}').replace("\r\n", "\n").replace('\r', "\n"))
+    }
+
+    /// Reports the errors that are stored in a tree.
+    pub(super) fn report_invalid(&mut self, node: &Node) {
+        match &node.value {
+            Value::Invalid(error) => self.error(node, error),
+            Value::List(items) => items.iter().for_each(|it| self.report_invalid(it)),
+            _ => node.entries().iter().for_each(|it| self.report_invalid(&it.1)),
+        }
+    }
+
+    /// Reports that a value has the wrong form, or the error that it stores.
+    pub(super) fn expected(&mut self, node: &Node, key: &str, form: &str) {
+        let found = match &node.value {
+            Value::Invalid(error) => return self.error(node, error),
+            Value::Text(text) if !text.is_empty() => &format!("`{}`", text.replace('\n', "\\n")),
+            Value::Text(_) | Value::Null => "empty",
+            Value::List(_) => "a list",
+            Value::Map(_) => "a mapping",
+        };
+        self.error(node, &format!("`{key}` cannot be {found}. Write {form}"));
+    }
+
+    /// The scalar at a path. `form` describes what `parse` accepts.
+    pub(super) fn parse<T>(
+        &mut self,
+        map: &Node,
+        path: &str,
+        form: &str,
+        parse: fn(&str) -> Option<T>,
+    ) -> Option<T> {
+        let node = map.get(path)?;
+        let value = node.text().and_then(parse);
+        if value.is_none() {
+            self.expected(node, path, form);
+        }
+        value
+    }
+
+    /// The text at a path, unless it is empty.
+    pub(super) fn text(&mut self, map: &Node, path: &str) -> Option<String> {
+        self.parse(map, path, "a single value", |it| Some(it.to_owned()))
+            .filter(|it| !it.is_empty())
+    }
+
+    pub(super) fn flag(&mut self, map: &Node, path: &str) -> Option<bool> {
+        self.parse(map, path, "`true` or `false`", scalars::flag)
+    }
+
+    pub(super) fn texts(&mut self, map: &Node, path: &str) -> Vec<String> {
+        let mut texts = Vec::new();
+        for item in map.items_at(path) {
+            match item.text() {
+                Some(text) => texts.push(text.to_owned()),
+                None => self.expected(item, path, "a list of values in quotes"),
+            }
+        }
+        texts
+    }
+
+    pub(super) fn finish(
+        mut self,
+        name: String,
+        services: Vec<Service>,
+    ) -> Result<Project, String> {
+        let lines = |mut list: Vec<(Place, String)>| {
+            list.sort();
+            list.dedup();
+            Vec::from_iter(list.iter().map(|(place, message)| format!("{place}: {message}")))
+        };
+        let mut errors = lines(self.errors);
+        if errors.len() > SHOWN_ERRORS {
+            let more = errors.split_off(SHOWN_ERRORS).len();
+            errors.push(format!("and {more} more"));
+        }
+        if !errors.is_empty() {
+            return Err(errors.join("\n"));
+        }
+        self.ignored.sort();
+        self.ignored.dedup();
+        Ok(Project {
+            name,
+            files: self.files,
+            services,
+            ignored: self.ignored,
+            notes: lines(self.notes),
+        })
+    }
+}
+
+fn decode(bytes: Vec<u8>) -> Option<String> {
+    let unit = match bytes[..] {
+        [0xFF, 0xFE, ..] | [1..=0xFF, 0, ..] => u16::from_le_bytes,
+        [0xFE, 0xFF, ..] | [0, 1..=0xFF, ..] => u16::from_be_bytes,
+        _ => return String::from_utf8(bytes).ok(),
+    };
+    String::from_utf16(&Vec::from_iter(bytes.as_chunks().0.iter().copied().map(unit))).ok()
+}
+
+/// A path of the host without `.` and `..`. It does not have to exist.
+pub(super) fn tidy(path: &Path) -> PathBuf {
+    let mut tidy = PathBuf::new();
+    for part in path.components() {
+        if part == Component::ParentDir {
+            tidy.pop();
+        } else {
+            tidy.push(part);
+        }
+    }
+    tidy
+}

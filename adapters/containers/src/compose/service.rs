@@ -1,0 +1,234 @@
+//! Reads the keys of a service that do not concern other services.
+
+use std::net::IpAddr;
+use std::path::Path;
+
+use super::load::Model;
+use super::node::{Node, Value};
+use super::reader::Reader;
+use super::variables::{Variables, WHERE_TO_SET};
+use super::{Health, Restart, Service, dotenv, keys, scalars};
+
+const TIME: &str = "a time such as `500ms`, `10s` or `1m30s`";
+const NUMBER: &str = "a whole number, such as `3`";
+
+/// A service, still without its dependencies and mounts.
+pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) -> Service {
+    keys::check_service(reader, name, node);
+    if name.is_empty() || !name.chars().all(|it| it.is_ascii_alphanumeric() || "._-".contains(it)) {
+        reader.error(
+            node,
+            &format!("`{name}` cannot name a service. Use letters, digits, `.`, `_` and `-`"),
+        );
+    }
+    let is_built = node.get("build").is_some();
+    let is_invalid = |node: &Node| matches!(node.value, Value::Invalid(_));
+    let is_reported = is_invalid(node) || node.get("extends").is_some_and(is_invalid);
+    if !is_built && !is_reported && node.get("image").is_none_or(Node::is_empty) {
+        reader.error(node, &format!("service `{name}` has no image. Add `image: NAME`"));
+    }
+    Service {
+        name: name.to_owned(),
+        place: node.place.to_string(),
+        image: reader.text(node, "image").unwrap_or_else(|| format!("{}-{name}", model.name)),
+        is_built,
+        entrypoint: command(reader, node, "entrypoint"),
+        command: command(reader, node, "command"),
+        env: env(reader, node, model.variables_of(name)),
+        user: reader.text(node, "user"),
+        directory: reader.text(node, "working_dir"),
+        host_name: reader.text(node, "hostname"),
+        aliases: aliases(reader, node),
+        extra_hosts: extra_hosts(reader, node),
+        replicas: replicas(reader, node),
+        depends_on: Vec::new(),
+        health: node.get("healthcheck").map(|it| health(reader, it)),
+        restart: restart(reader, node),
+        stop_signal: reader.text(node, "stop_signal"),
+        stop_grace: reader.parse(node, "stop_grace_period", TIME, scalars::duration),
+        has_init: reader.flag(node, "init") == Some(true),
+        is_read_only: reader.flag(node, "read_only") == Some(true),
+        keeps_input_open: [reader.flag(node, "stdin_open"), reader.flag(node, "tty")]
+            .contains(&Some(true)),
+        ports: ports(reader, node),
+        mounts: Vec::new(),
+    }
+}
+
+fn command(reader: &mut Reader, service: &Node, key: &str) -> Option<Vec<String>> {
+    let node = service.get(key)?;
+    if node.text().is_none() {
+        return Some(reader.texts(service, key));
+    }
+    let (words, operator) =
+        reader.parse(service, key, "a list, or close all quotes", scalars::words)?;
+    if let Some(operator) = operator {
+        let note = format!(
+            "`{key}` ends before `{operator}`, as in Docker Compose. Use `sh -c '…'` to run all of it"
+        );
+        reader.note(&node.place, note);
+    }
+    Some(words)
+}
+
+fn env(reader: &mut Reader, service: &Node, variables: &Variables) -> Vec<(String, String)> {
+    let own = keys::entries(reader, service, "environment");
+    let mut outer = Variables::new();
+    outer.extend(
+        own.iter().filter_map(|(name, node)| Some((name.clone(), node.text()?.to_owned()))),
+    );
+    outer.extend(variables.clone());
+    let mut env = Variables::new();
+    for item in service.items_at("env_file") {
+        keys::check(reader, item, "env_file", &keys::ENV_FILE);
+        let is_raw =
+            reader.parse(item, "format", "`raw`", |it| (it == "raw").then_some(true)).is_some();
+        let is_required = reader.flag(item, "required") != Some(false);
+        let Some(path) = reader.text(item, "path") else {
+            reader.expected(item.get("path").unwrap_or(item), "env_file", "`path: FILE`");
+            continue;
+        };
+        let path = Path::new(&path);
+        if (is_required || path.exists())
+            && let Err(error) = dotenv::read(reader, path, is_raw, &outer, &mut env)
+        {
+            reader.error(item, &error);
+        }
+    }
+    for (name, node) in own.into_iter().filter(|it| !it.0.is_empty()) {
+        match (&node.value, variables.get(name)) {
+            (Value::Text(value), _) | (Value::Null, Some(value)) => {
+                _ = env.insert(name.clone(), value.clone())
+            }
+            (Value::Null, None) => {
+                env.remove(name);
+                reader.note(
+                    &node.place,
+                    format!("the variable `{name}` is not set, so it is left out. {WHERE_TO_SET}"),
+                );
+            }
+            _ => reader.expected(node, name, "its value in quotes"),
+        }
+    }
+    env.into_iter().collect()
+}
+
+fn aliases(reader: &mut Reader, service: &Node) -> Vec<String> {
+    let mut aliases = Vec::from_iter(reader.text(service, "container_name"));
+    if let Some(host) = reader.text(service, "hostname") {
+        aliases.extend(reader.text(service, "domainname").map(|domain| format!("{host}.{domain}")));
+        aliases.push(host);
+    }
+    for (_, network) in service.entries_at("networks") {
+        aliases.extend(reader.texts(network, "aliases"));
+    }
+    aliases
+}
+
+fn extra_hosts(reader: &mut Reader, service: &Node) -> Vec<(String, String)> {
+    let mut hosts = Vec::new();
+    for item in service.items_at("extra_hosts") {
+        let (host, addresses) =
+            item.text().and_then(|it| it.split_once(['=', ':'])).unwrap_or_default();
+        for address in addresses.split(',').map(|it| it.trim_matches(['[', ']', ' '])) {
+            let pair = (host.to_owned(), address.to_owned());
+            if address == "host-gateway" {
+                reader.note(
+                    &item.place,
+                    format!("`{host}` has no address, because services cannot reach the host"),
+                );
+            } else if host.is_empty() || address.parse::<IpAddr>().is_err() {
+                reader.expected(item, "extra_hosts", "`NAME=ADDRESS`");
+            } else if !hosts.contains(&pair) {
+                hosts.push(pair);
+            }
+        }
+    }
+    hosts
+}
+
+fn replicas(reader: &mut Reader, service: &Node) -> u32 {
+    let [scale, replicas] = ["scale", "deploy.replicas"]
+        .map(|key| reader.parse(service, key, NUMBER, |it| it.parse().ok()));
+    if let Some(node) =
+        service.get("scale").filter(|_| scale.zip(replicas).is_some_and(|it| it.0 != it.1))
+    {
+        reader.error(node, "`scale` and `deploy.replicas` differ. Remove one of them");
+    }
+    let count = scale.or(replicas).unwrap_or(1);
+    if let Some(node) = service.get("container_name").filter(|it| count > 1 && !it.is_empty()) {
+        reader.error(
+            node,
+            &format!("{count} replicas cannot have the same `container_name`. Remove it"),
+        );
+    }
+    count
+}
+
+fn health(reader: &mut Reader, check: &Node) -> Health {
+    let mut test = reader.texts(check, "test");
+    if reader.flag(check, "disable") == Some(true) {
+        test = vec!["NONE".to_owned()];
+    } else if check.text_at("test").is_some() {
+        test.insert(0, "CMD-SHELL".to_owned());
+    }
+    let command = crate::health::command(&test, &[]).unwrap_or_else(|error| {
+        reader.error(check.get("test").unwrap_or(check), &error);
+        None
+    });
+    // For Docker, zero keeps the value of the image.
+    let mut time =
+        |key| reader.parse(check, key, TIME, scalars::duration).filter(|it| !it.is_zero());
+    Health {
+        command,
+        interval: time("interval"),
+        timeout: time("timeout"),
+        start_period: time("start_period"),
+        retries: reader.parse(check, "retries", NUMBER, |it| it.parse().ok()).filter(|it| *it > 0),
+    }
+}
+
+fn restart(reader: &mut Reader, service: &Node) -> Restart {
+    let parse = |text: &str| match text.split_once(':').unwrap_or((text, "0")) {
+        ("" | "no" | "none" | "false", "0") => Some(Restart::No),
+        ("always" | "unless-stopped" | "any", "0") => Some(Restart::Always),
+        ("on-failure", attempts) => attempts.parse::<u32>().ok().map(|_| Restart::OnFailure),
+        _ => None,
+    };
+    let short =
+        reader.parse(service, "restart", "`no`, `always`, `unless-stopped` or `on-failure`", parse);
+    match service.get("deploy.restart_policy") {
+        Some(policy) => reader
+            .parse(policy, "condition", "`none`, `any` or `on-failure`", parse)
+            .unwrap_or(Restart::Always),
+        None => short.unwrap_or(Restart::No),
+    }
+}
+
+fn ports(reader: &mut Reader, service: &Node) -> Vec<u16> {
+    let mut ports = Vec::new();
+    for key in ["ports", "expose"] {
+        for item in service.items_at(key) {
+            let long = item.text_at("target").map(|target| {
+                keys::check(reader, item, key, &keys::PORT);
+                format!("{target}/{}", item.text_at("protocol").unwrap_or("tcp"))
+            });
+            let Some(found) = long.as_deref().or(item.text()).and_then(scalars::ports) else {
+                reader.expected(
+                    item,
+                    key,
+                    "ports such as \"80\" or \"8080:80\", and set their variables",
+                );
+                continue;
+            };
+            if let Err(error) = reader.budget.charge(16 * found.len()) {
+                reader.error(item, &error);
+                return Vec::new();
+            }
+            ports.extend(found);
+        }
+    }
+    ports.sort_unstable();
+    ports.dedup();
+    ports
+}

@@ -1,0 +1,113 @@
+//! Replaces `$NAME` and all forms of `${NAME}` in a text.
+
+use std::collections::BTreeMap;
+
+use super::node::Place;
+use super::reader::{DEPTH, Reader};
+
+pub(super) type Variables = BTreeMap<String, String>;
+
+pub(super) const WHERE_TO_SET: &str = "Set it in `server.values` or in `.env`";
+
+/// Fills in the variables. The first of `sources` that has a name decides.
+pub(super) fn expand(
+    reader: &mut Reader,
+    place: &Place,
+    sources: &[&Variables],
+    text: &str,
+) -> Result<String, String> {
+    Expansion { reader, place, sources }.text(text, 0)
+}
+
+struct Expansion<'a> {
+    reader: &'a mut Reader,
+    place: &'a Place,
+    sources: &'a [&'a Variables],
+}
+
+impl Expansion<'_> {
+    fn text(&mut self, mut text: &str, depth: usize) -> Result<String, String> {
+        if depth > DEPTH {
+            return Err(format!("the variables are nested too deeply. Use at most {DEPTH} levels"));
+        }
+        let mut result = String::new();
+        while let Some((before, rest)) = text.split_once('$') {
+            result += before;
+            let (name, after) = split_name(rest);
+            if let Some(inner) = rest.strip_prefix('{') {
+                let end = closing(inner)
+                    .ok_or("`${` is not closed. Add `}`, or write `$$` for a dollar sign")?;
+                result += &self.variable(&inner[..end], depth)?;
+                text = &inner[end + 1..];
+            } else if name.is_empty() {
+                result.push('$');
+                text = rest.strip_prefix('$').unwrap_or(rest);
+            } else {
+                result += &self.variable(name, depth)?;
+                text = after;
+            }
+        }
+        Ok(result + text)
+    }
+
+    /// The value for the text between two braces.
+    fn variable(&mut self, inner: &str, depth: usize) -> Result<String, String> {
+        let invalid = || {
+            let inner = inner.escape_debug();
+            format!(
+                "`${{{inner}}}` is not valid. Write `${{NAME}}`, `${{NAME:-DEFAULT}}`, or `$$` for a dollar sign"
+            )
+        };
+        let (name, rest) = split_name(inner);
+        if name.is_empty() {
+            return Err(invalid());
+        }
+        let value = self.sources.iter().find_map(|it| it.get(name));
+        self.reader.budget.charge(value.map_or(0, String::len))?;
+        if rest.is_empty() {
+            if value.is_none() {
+                self.reader.note(
+                    self.place,
+                    format!("the variable `{name}` is not set, so it is empty. {WHERE_TO_SET}"),
+                );
+            }
+            return Ok(value.cloned().unwrap_or_default());
+        }
+        let value = value.filter(|it| !it.is_empty() || !rest.starts_with(':'));
+        let (operator, word) =
+            rest.strip_prefix(':').unwrap_or(rest).split_at_checked(1).ok_or_else(invalid)?;
+        match (operator, value) {
+            ("-" | "?", Some(value)) => Ok(value.clone()),
+            ("-", None) | ("+", Some(_)) => self.text(word, depth + 1),
+            ("+", None) => Ok(String::new()),
+            ("?", None) => {
+                let reason = self.text(word, depth + 1)?;
+                let reason =
+                    if reason.is_empty() { reason } else { format!(" ({})", reason.trim()) };
+                Err(format!("the variable `{name}` needs a value{reason}. {WHERE_TO_SET}"))
+            }
+            _ => Err(invalid()),
+        }
+    }
+}
+
+fn split_name(text: &str) -> (&str, &str) {
+    let is_part = |(at, byte): &(usize, u8)| {
+        byte.is_ascii_alphabetic() || *byte == b'_' || *at > 0 && byte.is_ascii_digit()
+    };
+    text.split_at(text.bytes().enumerate().take_while(is_part).count())
+}
+
+/// The position of the brace that closes a variable. A default can contain pairs of braces.
+fn closing(text: &str) -> Option<usize> {
+    let mut open = 0;
+    for (at, byte) in text.bytes().enumerate() {
+        match byte {
+            b'}' if open == 0 => return Some(at),
+            b'}' => open -= 1,
+            b'{' => open += 1,
+            _ => {}
+        }
+    }
+    text.rfind('}')
+}

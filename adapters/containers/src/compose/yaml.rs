@@ -1,0 +1,166 @@
+//! Turns YAML into trees, with anchors, `<<` and the tags of Compose.
+
+use std::rc::Rc;
+
+use yaml_rust2::parser::{Event, Parser};
+use yaml_rust2::scanner::TScalarStyle;
+
+use super::node::{self, Node, Place, Tag, Value};
+use super::reader::{Budget, DEPTH};
+
+/// The documents of a file.
+pub(super) fn parse(text: &str, file: &Rc<str>, budget: &mut Budget) -> Result<Vec<Node>, String> {
+    let mut builder =
+        Builder { parser: Parser::new_from_str(text), file, budget, anchors: Vec::new() };
+    let mut documents = Vec::new();
+    while let Some(document) = builder.node(0, false)? {
+        documents.push(document);
+    }
+    Ok(documents)
+}
+
+struct Builder<'a> {
+    parser: Parser<std::str::Chars<'a>>,
+    file: &'a Rc<str>,
+    budget: &'a mut Budget,
+    anchors: Vec<Option<Node>>,
+}
+
+impl Builder<'_> {
+    fn event(&mut self) -> Result<(Event, Place), String> {
+        loop {
+            match self.parser.next_token() {
+                Ok((Event::StreamStart | Event::DocumentStart | Event::DocumentEnd, _)) => {}
+                Ok((event, mark)) => {
+                    return Ok((event, Place { file: self.file.clone(), line: mark.line() }));
+                }
+                Err(error) => {
+                    let (file, line, cause) = (self.file, error.marker().line(), error.info());
+                    return Err(format!(
+                        "{file}:{line}: this is not valid YAML: {cause}. Check the indentation and the quotes"
+                    ));
+                }
+            }
+        }
+    }
+
+    /// The next value, or `None` at the end of a list, a mapping or the file.
+    fn node(&mut self, depth: usize, is_key: bool) -> Result<Option<Node>, String> {
+        let (event, place) = self.event()?;
+        self.charge(&place, (64, 0), depth)?;
+        let (value, anchor, tag) = match event {
+            Event::Alias(anchor) => {
+                let node = self.anchors.get(anchor).cloned().flatten();
+                let node = node.ok_or_else(|| {
+                    format!("{place}: this alias is inside its own anchor. Remove it")
+                })?;
+                self.charge(&place, node.measure(), depth)?;
+                return Ok(Some(node));
+            }
+            Event::Scalar(text, style, anchor, tag) => {
+                let is_text = is_key
+                    || style != TScalarStyle::Plain
+                    || tag.as_ref().is_some_and(|it| it.suffix == "str");
+                (if is_text { Value::Text(text) } else { plain(text) }, anchor, tag)
+            }
+            Event::SequenceStart(anchor, tag) => {
+                let mut items = Vec::new();
+                while let Some(item) = self.node(depth + 1, false)? {
+                    items.push(item);
+                }
+                (Value::List(items), anchor, tag)
+            }
+            Event::MappingStart(anchor, tag) => (self.mapping(depth + 1)?, anchor, tag),
+            _ => return Ok(None),
+        };
+        let node = match tag.as_ref().filter(|it| it.handle == "!").map(|it| it.suffix.as_str()) {
+            None => Node { value, place, tag: Tag::Merge },
+            Some("override") => Node { value, place, tag: Tag::Override },
+            Some("reset") => Node { value: Value::Null, place, tag: Tag::Reset },
+            Some(other) => {
+                let error = format!(
+                    "unknown tag `!{other}`. Write `!reset` or `!override`, or quote the value"
+                );
+                Node { value: Value::Invalid(error), place, tag: Tag::Merge }
+            }
+        };
+        if anchor > 0 {
+            self.charge(&node.place, node.measure(), depth)?;
+            self.anchors.resize(self.anchors.len().max(anchor + 1), None);
+            self.anchors[anchor] = Some(node.clone());
+        }
+        Ok(Some(node))
+    }
+
+    fn charge(
+        &mut self,
+        place: &Place,
+        (bytes, height): (usize, usize),
+        depth: usize,
+    ) -> Result<(), String> {
+        if depth + height > DEPTH {
+            return Err(format!(
+                "{place}: the values are nested too deeply. Use at most {DEPTH} levels"
+            ));
+        }
+        self.budget.charge(bytes).map_err(|error| format!("{place}: {error}"))
+    }
+
+    fn mapping(&mut self, depth: usize) -> Result<Value, String> {
+        let (mut entries, mut inherited) = (Vec::new(), Vec::new());
+        while let Some(Node { value: key, place, .. }) = self.node(depth, true)? {
+            let (Value::Text(key), Some(node)) = (key, self.node(depth, false)?) else {
+                return Err(format!(
+                    "{place}: a key must be text. Quote values that start with a bracket"
+                ));
+            };
+            if key != "<<" {
+                entries.push((key, Node { place, ..node }));
+                continue;
+            }
+            for item in node.items() {
+                let Value::Map(more) = &item.value else {
+                    return Err(format!(
+                        "{place}: `<<` needs mappings. Write `<<: *NAME` or `<<: [*ONE, *TWO]`"
+                    ));
+                };
+                inherited.extend_from_slice(more);
+            }
+        }
+        let mut entries = node::unique(entries, |first, later| {
+            let error =
+                format!("this key is already in line {}. Remove one of them", first.place.line);
+            *first = later.with(Value::Invalid(error));
+        });
+        entries.extend(inherited);
+        Ok(Value::Map(node::unique(entries, |_, _| {})))
+    }
+}
+
+/// A scalar without quotes, as Docker Compose passes it on: `True` is `true`, `010` is `8`, and `1.10` is `1.1`.
+fn plain(text: String) -> Value {
+    match text.as_str() {
+        "" | "~" | "null" | "Null" | "NULL" => Value::Null,
+        "True" | "TRUE" | "False" | "FALSE" => Value::Text(text.to_lowercase()),
+        _ => Value::Text(number(&text).unwrap_or(text)),
+    }
+}
+
+fn number(text: &str) -> Option<String> {
+    if !matches!(text.as_bytes(), [b'0'..=b'9' | b'+' | b'-' | b'.', ..]) {
+        return None;
+    }
+    let text = text.replace('_', "");
+    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(&text);
+    let (digits, radix) = match unsigned.as_bytes() {
+        [b'0', b'x' | b'X', ..] => (&unsigned[2..], 16),
+        [b'0', b'o' | b'O', ..] => (&unsigned[2..], 8),
+        [b'0', b'b' | b'B', ..] => (&unsigned[2..], 2),
+        [b'0', ..] => (unsigned, 8),
+        _ => (unsigned, 10),
+    };
+    if let (Ok(whole), false) = (u64::from_str_radix(digits, radix), digits.starts_with('+')) {
+        return Some((i128::from(whole) * if text.starts_with('-') { -1 } else { 1 }).to_string());
+    }
+    text.parse::<f64>().ok().filter(|it| it.is_finite() && it.abs() < 1e21).map(|it| it.to_string())
+}

@@ -1,0 +1,181 @@
+//! Finds an image in an archive, and unpacks it into a cache.
+//!
+//! Names, links, owners and modes are only stored in an index. The contents of files are stored under numbers.
+//! So no name from an archive becomes a path in the cache.
+
+mod cache;
+mod config;
+mod digest;
+mod index;
+mod inflate;
+mod layer;
+mod limits;
+mod manifest;
+mod merge;
+mod reference;
+mod store;
+
+use std::path::{Path, PathBuf};
+
+pub use self::config::Config;
+use self::index::Index;
+use self::manifest::{Listed, Manifest};
+use self::store::Store;
+pub use crate::health::Health;
+
+/// Receives what is being done, the bytes that are done, and the total.
+type Progress<'a> = &'a dyn Fn(&str, u64, u64);
+
+const KIND: u32 = 0o170_000;
+const PIPE: u32 = 0o010_000;
+const DEVICE: u32 = 0o020_000;
+const DIRECTORY: u32 = 0o040_000;
+const FILE: u32 = 0o100_000;
+const LINK: u32 = 0o120_000;
+
+const SAVE: &str = "Write a new archive with `docker save -o FILE IMAGE`";
+
+/// The error for an archive that cannot be repaired.
+fn damaged(cause: &dyn std::fmt::Display) -> String {
+    // Libraries quote the bytes that they could not read.
+    let cause = cause.to_string().replace(char::is_control, "?");
+    format!("the archive is cut off or damaged: {cause}. {SAVE}")
+}
+
+/// An archive of `docker save`, an OCI archive, or an OCI folder.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Archive {
+    path: PathBuf,
+    cache: PathBuf,
+    store: Store,
+    images: Vec<Listed>,
+}
+
+impl Archive {
+    /// Reads the list of images. An archive that is compressed as a whole is decompressed into `cache` once.
+    pub fn open(
+        path: &Path,
+        cache: &Path,
+        progress: &dyn Fn(&str, u64, u64),
+    ) -> Result<Archive, String> {
+        let placed = |error: String| format!("{}: {error}", path.display());
+        let cache = cache::root(cache)?;
+        let store = Store::open(path, &cache, progress).map_err(placed)?;
+        let images = manifest::list(&store, &reference::stem(path)).map_err(placed)?;
+        Ok(Archive { path: path.to_owned(), cache, store, images })
+    }
+
+    /// The sorted names of the images, in the short form that `docker images` shows.
+    pub fn tags(&self) -> Vec<String> {
+        let mut tags = Vec::from_iter(self.images.iter().filter_map(|it| it.tags.first().cloned()));
+        tags.sort();
+        tags.dedup();
+        tags
+    }
+
+    /// The image with this name, or `None` if the archive does not have it. Unpacks the layers that the cache lacks.
+    ///
+    /// `progress` receives what is being done, the bytes that are done, and the total.
+    pub fn image(
+        &self,
+        reference: &str,
+        progress: &dyn Fn(&str, u64, u64),
+    ) -> Result<Option<Image>, String> {
+        manifest::find(&self.store, &self.images, reference)
+            .and_then(|found| found.map(|it| self.unpack(&it, reference, progress)).transpose())
+            .map_err(|error| format!("{}: image `{reference}`: {error}", self.path.display()))
+    }
+
+    fn unpack(
+        &self,
+        manifest: &Manifest,
+        name: &str,
+        progress: Progress<'_>,
+    ) -> Result<Image, String> {
+        let config = Config::read(&manifest.config["config"])?;
+        let layers = self.cache.join("layers");
+        let folders =
+            Vec::from_iter(manifest.layers.iter().map(|it| layers.join(it.content.hex())));
+        let index = cache::get(
+            &self.cache.join("images").join(manifest.digest.hex()),
+            &|folder| {
+                let has_layers = folders.iter().all(|it| cache::has_index(it));
+                Index::new(cache::read_index(folder).filter(|_| has_layers)?, &folders)
+            },
+            &|folder| {
+                let tree =
+                    self.merge(manifest, &folders, &format!("Unpacking {name}"), progress)?;
+                cache::write_index(folder, index::encode(&tree)?)
+            },
+        )?;
+        Ok(Image { digest: manifest.digest.to_string(), config, index })
+    }
+
+    fn merge(
+        &self,
+        manifest: &Manifest,
+        folders: &[PathBuf],
+        what: &str,
+        progress: Progress<'_>,
+    ) -> Result<merge::Tree, String> {
+        let mut sizes = Vec::new();
+        for layer in &manifest.layers {
+            sizes.push(self.store.member(&layer.blob.name)?.limit());
+        }
+        let (mut done, total) = (0, sizes.iter().sum());
+        let mut tree = merge::Tree::new();
+        progress(what, 0, total);
+        for (at, layer) in manifest.layers.iter().enumerate() {
+            let report = |bytes| progress(what, done + bytes, total);
+            let unpack = |folder: &Path| layer::unpack(&self.store, layer, folder, &report);
+            cache::get(&folders[at], &layer::load, &unpack)
+                .and_then(|changes| tree.apply(at, &changes))
+                .map_err(|error| format!("layer {}: {error}", at + 1))?;
+            done += sizes[at];
+            progress(what, done, total);
+        }
+        Ok(tree)
+    }
+}
+
+/// An unpacked image.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Image {
+    /// The digest of the configuration, as `sha256:…`. It also identifies all files.
+    pub digest: String,
+    /// How the image starts.
+    pub config: Config,
+    index: Index,
+}
+
+impl Image {
+    /// The entry at an absolute, normalised path that has no links in its parents.
+    pub fn entry(&self, path: &str) -> Option<Entry> {
+        self.index.entry(path)
+    }
+
+    /// The sorted names in a directory. The list is empty for any other path.
+    pub fn names(&self, directory: &str) -> Vec<String> {
+        self.index.names(directory)
+    }
+}
+
+/// A file, a directory, a symbolic link or a named pipe.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Entry {
+    /// The kind and the permissions, as in `st_mode` of Linux.
+    pub mode: u32,
+    /// The user and the group.
+    pub owner: [u32; 2],
+    /// The length of a file or of the text of a link. Otherwise 0.
+    pub size: u64,
+    /// Seconds since 1970.
+    pub modified: u64,
+    /// A number from 1 up, which only hard links share within an image.
+    pub inode: u64,
+    /// For a file, the absolute path of its content in the cache. For a link, its text.
+    pub target: String,
+}

@@ -1,0 +1,73 @@
+//! The part of an image's configuration that says how it starts.
+
+use std::time::Duration;
+
+use serde_json::Value;
+
+use crate::health::{self, Health};
+
+/// The defaults that the Dockerfile of an image has set.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Config {
+    /// `ENTRYPOINT`.
+    pub entrypoint: Vec<String>,
+    /// `CMD`.
+    pub command: Vec<String>,
+    /// `ENV`.
+    pub env: Vec<(String, String)>,
+    /// `USER`: a name or a number, optionally with `:GROUP`.
+    pub user: Option<String>,
+    /// `WORKDIR`.
+    pub directory: Option<String>,
+    /// `VOLUME`.
+    pub volumes: Vec<String>,
+    /// The sorted TCP ports of `EXPOSE`.
+    pub ports: Vec<u16>,
+    /// `HEALTHCHECK`.
+    pub health: Option<Health>,
+    /// `STOPSIGNAL`.
+    pub stop_signal: Option<String>,
+}
+
+impl Config {
+    pub(super) fn read(config: &Value) -> Result<Config, String> {
+        let text = |key: &str| config[key].as_str().filter(|it| !it.is_empty()).map(str::to_owned);
+        let port = |it: &String| it.trim_end_matches("/tcp").parse().ok();
+        let mut ports = Vec::from_iter(texts(&config["ExposedPorts"]).iter().filter_map(port));
+        ports.sort_unstable();
+        ports.dedup();
+        let pair =
+            |it: &String| it.split_once('=').map(|(name, value)| (name.into(), value.into()));
+        let check = &config["Healthcheck"];
+        let number = |key: &str| check[key].as_u64().filter(|it| *it > 0);
+        let health = Health {
+            command: health::command(&texts(&check["Test"]), &texts(&config["Shell"]))?,
+            interval: number("Interval").map(Duration::from_nanos),
+            timeout: number("Timeout").map(Duration::from_nanos),
+            start_period: number("StartPeriod").map(Duration::from_nanos),
+            retries: number("Retries").map(|it| it.try_into().unwrap_or(u32::MAX)),
+        };
+        Ok(Config {
+            entrypoint: texts(&config["Entrypoint"]),
+            command: texts(&config["Cmd"]),
+            env: texts(&config["Env"]).iter().filter_map(pair).collect(),
+            user: text("User"),
+            directory: text("WorkingDir"),
+            volumes: texts(&config["Volumes"]).iter().map(|it| crate::paths::clean(it)).collect(),
+            ports,
+            health: check.is_object().then_some(health),
+            stop_signal: text("StopSignal"),
+        })
+    }
+}
+
+/// A single text, the texts of a list, or the keys of an object.
+pub(super) fn texts(value: &Value) -> Vec<String> {
+    match value {
+        Value::String(text) => vec![text.clone()],
+        Value::Array(list) => list.iter().filter_map(Value::as_str).map(str::to_owned).collect(),
+        Value::Object(map) => map.keys().cloned().collect(),
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,239 @@
+//! Unpacks one layer into numbered files and a list of changes.
+
+use std::cell::Cell;
+use std::fs::File;
+use std::io::{BufReader, Read, Seek, SeekFrom, Write};
+use std::path::Path;
+
+use sha2::{Digest as _, Sha256};
+use tar::EntryType;
+
+use super::digest::Digest;
+use super::inflate::{BUFFER, Format, Watched, drain, unreadable};
+use super::manifest::Layer;
+use super::store::{self, Store};
+use super::{DEVICE, DIRECTORY, FILE, KIND, LINK, PIPE, cache, damaged, limits};
+
+/// The kind of a change that gives an existing entry another name.
+pub(super) const HARD_LINK: u32 = 0;
+
+/// An entry of a layer. The content of a file is stored under its position in the list.
+#[derive(Clone, Default)]
+pub(super) struct Change {
+    pub(super) path: String,
+    pub(super) link: String,
+    pub(super) mode: u32,
+    pub(super) owner: [u32; 2],
+    pub(super) size: u64,
+    pub(super) modified: u64,
+}
+
+/// The changes of a layer in the cache.
+pub(super) fn load(folder: &Path) -> Option<Vec<Change>> {
+    let text = String::from_utf8(cache::read_index(folder)?).ok()?;
+    let mut fields = text.split_terminator('\0');
+    let mut changes = Vec::new();
+    while let Some(path) = fields.next() {
+        changes.push(Change {
+            path: path.to_owned(),
+            link: fields.next()?.to_owned(),
+            mode: fields.next()?.parse().ok()?,
+            owner: [fields.next()?.parse().ok()?, fields.next()?.parse().ok()?],
+            size: fields.next()?.parse().ok()?,
+            modified: fields.next()?.parse().ok()?,
+        });
+    }
+    Some(changes)
+}
+
+/// Fills `folder`, and checks the digests of the layer before and after decompression.
+pub(super) fn unpack(
+    store: &Store,
+    layer: &Layer,
+    folder: &Path,
+    progress: &dyn Fn(u64),
+) -> Result<(), String> {
+    let format = Format::of(&store::head(&mut store.member(&layer.blob.name)?)?)?;
+    let (mut packed, mut plain) = (Sha256::new(), Sha256::new());
+    let (mut done, mut size) = (0, 0);
+    let mut on_packed = |bytes: &[u8]| {
+        packed.update(bytes);
+        done += bytes.len() as u64;
+        progress(done);
+        Ok(())
+    };
+    let mut on_plain = |bytes: &[u8]| {
+        if format != Format::Plain {
+            plain.update(bytes);
+        }
+        size += bytes.len() as u64;
+        limits::BYTES.check(size)
+    };
+    let mut source = Watched(store.member(&layer.blob.name)?, &mut on_packed);
+    let mut stream =
+        BufReader::with_capacity(BUFFER, Watched(format.decode(&mut source), &mut on_plain));
+    let index = extract(&mut stream, folder)?;
+    drain(&mut stream).map_err(unreadable)?;
+    drop(stream);
+    let (packed, plain) = (Digest::finish(packed), Digest::finish(plain));
+    if let Some(digest) = &layer.blob.digest {
+        digest.check(&packed, "the layer")?;
+    }
+    layer.content.check(
+        if format == Format::Plain { &packed } else { &plain },
+        "the content of the layer",
+    )?;
+    cache::write_index(folder, index.into_bytes())
+}
+
+/// Writes the contents of all files, and returns the text of the index.
+fn extract(stream: &mut dyn Read, folder: &Path) -> Result<String, String> {
+    // The tar reader keeps headers of any size in memory. This counts them; it is `None` during a content.
+    let header = Cell::new(Some(0));
+    let mut count = |bytes: &[u8]| {
+        header.set(header.get().map(|it| it + bytes.len() as u64));
+        limits::HEADER.check(header.get().unwrap_or(0))
+    };
+    // Some tools omit the padding after the last file. The digest still detects a cut-off layer.
+    let mut stream = Watched(stream.chain(&[0; 1024][..]), &mut count);
+    let mut archive = tar::Archive::new(&mut stream as &mut dyn Read);
+    let (mut index, mut number, mut total) = (String::new(), 0, 0_u64);
+    let mut buffer = vec![0; BUFFER];
+    for entry in archive.entries().map_err(unreadable)? {
+        let mut entry = entry.map_err(unreadable)?;
+        if let Some((change, pieces)) = describe(&mut entry)? {
+            let Change { path, link, mode, owner: [user, group], size, modified } = change;
+            if path.contains('\0') || link.contains('\0') {
+                return Err(damaged(&"a name contains a zero byte"));
+            }
+            index += &format!("{path}\0{link}\0{mode}\0{user}\0{group}\0{size}\0{modified}\0");
+            total = total.saturating_add(size);
+            limits::PATH.check(path.len().max(link.len()) as u64)?;
+            limits::NAMES.check(index.len() as u64)?;
+            limits::BYTES.check(total)?;
+            limits::ENTRIES.check(number + 1)?;
+            if mode & KIND == FILE {
+                header.set(None);
+                write(&mut entry, &pieces, size, &folder.join(number.to_string()), &mut buffer)?;
+            }
+            number += 1;
+        }
+        header.set(Some(0));
+    }
+    Ok(index)
+}
+
+/// The change of an entry, with the position and the length of each piece of its content.
+fn describe(
+    entry: &mut tar::Entry<'_, &mut dyn Read>,
+) -> Result<Option<(Change, Vec<u64>)>, String> {
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    let (header, path) = (entry.header(), text(&entry.path_bytes()));
+    let kind = match header.entry_type() {
+        EntryType::Directory => DIRECTORY,
+        EntryType::Regular if path.ends_with('/') => DIRECTORY,
+        EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => FILE,
+        EntryType::Symlink => LINK | 0o777,
+        EntryType::Link => HARD_LINK,
+        EntryType::Fifo => PIPE,
+        EntryType::Char | EntryType::Block => DEVICE,
+        _ => return Ok(None),
+    };
+    let mut change = Change {
+        path,
+        link: text(&entry.link_name_bytes().unwrap_or_default()),
+        mode: kind | header.mode().unwrap_or(0) & 0o7777,
+        owner: [header.uid().unwrap_or(0) as u32, header.gid().unwrap_or(0) as u32],
+        size: entry.size(),
+        modified: header.mtime().ok().filter(|it| i64::try_from(*it).is_ok()).unwrap_or(0),
+    };
+    let (mut pieces, mut has_map) = (Vec::new(), false);
+    for record in entry.pax_extensions().map_err(unreadable)?.into_iter().flatten().flatten() {
+        let value = text(record.value_bytes());
+        match record.key().unwrap_or_default() {
+            "mtime" => change.modified = number(value.split('.').next().unwrap_or("")).unwrap_or(0),
+            "GNU.sparse.name" => change.path = value,
+            "GNU.sparse.size" | "GNU.sparse.realsize" => change.size = number(&value)?,
+            "GNU.sparse.major" => has_map = value == "1",
+            "GNU.sparse.map" | "GNU.sparse.offset" | "GNU.sparse.numbytes" => {
+                for part in value.split_terminator(',') {
+                    pieces.push(number(part)?);
+                }
+            }
+            _ => {}
+        }
+    }
+    if has_map {
+        pieces = sparse_map(entry)?;
+    } else if pieces.is_empty() {
+        pieces = vec![0, entry.size()];
+    }
+    change.path = crate::paths::clean(&change.path);
+    change.size = match kind & KIND {
+        FILE => change.size,
+        LINK => change.link.len() as u64,
+        _ => 0,
+    };
+    Ok(Some((change, pieces)))
+}
+
+fn bad_map() -> String {
+    damaged(&"the map of a sparse file is not valid")
+}
+
+fn number(text: &str) -> Result<u64, String> {
+    text.parse().map_err(|_| bad_map())
+}
+
+/// Reads the blocks before the data of a sparse file: a line with the number of pieces, and two lines for each.
+fn sparse_map(source: &mut dyn Read) -> Result<Vec<u64>, String> {
+    let (mut numbers, mut line, mut block) = (Vec::new(), String::new(), [0; 512]);
+    loop {
+        source.read_exact(&mut block).map_err(unreadable)?;
+        for byte in block {
+            if byte != b'\n' {
+                line.push(byte.into());
+                continue;
+            }
+            numbers.push(number(&std::mem::take(&mut line))?);
+            if (numbers.len() as u64 - 1) / 2 == numbers[0] {
+                return Ok(numbers.split_off(1));
+            }
+        }
+    }
+}
+
+fn write(
+    source: &mut dyn Read,
+    pieces: &[u64],
+    size: u64,
+    path: &Path,
+    buffer: &mut [u8],
+) -> Result<(), String> {
+    let unwritable = |error| cache::unwritable(path, &error);
+    let mut file = File::create_new(path).map_err(unwritable)?;
+    let mut written = 0;
+    for &[mut at, length] in pieces.as_chunks().0 {
+        let end = at.checked_add(length).filter(|it| *it <= size).ok_or_else(bad_map)?;
+        while at < end {
+            let part = &mut buffer[..(end - at).min(BUFFER as u64) as usize];
+            source.read_exact(part).map_err(unreadable)?;
+            // Zeros become a hole. Comparing two slices is fast even without optimisation.
+            if part[0] != 0 || part[1..] != part[..part.len() - 1] {
+                if at != written {
+                    file.seek(SeekFrom::Start(at)).map_err(unwritable)?;
+                }
+                file.write_all(part).map_err(unwritable)?;
+                written = at + part.len() as u64;
+            }
+            at += part.len() as u64;
+        }
+    }
+    if written != size {
+        file.set_len(size).map_err(unwritable)?;
+    }
+    #[cfg(unix)]
+    file.set_permissions(std::os::unix::fs::PermissionsExt::from_mode(0o555))
+        .map_err(unwritable)?;
+    Ok(())
+}

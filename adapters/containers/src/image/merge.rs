@@ -1,0 +1,177 @@
+//! Applies layers to a tree in memory, by the rules of the OCI image specification.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::layer::{Change, HARD_LINK};
+use super::{DIRECTORY, KIND, LINK, limits};
+use crate::paths;
+
+/// A name with this prefix deletes the entry of a lower layer.
+const WHITEOUT: &str = ".wh.";
+/// This name deletes all that lower layers have in its directory.
+const OPAQUE: &str = ".wh..wh..opq";
+
+pub(super) struct Node {
+    pub(super) change: Change,
+    /// The layer, and the number of the content in it.
+    pub(super) content: [usize; 2],
+    pub(super) children: BTreeMap<String, usize>,
+}
+
+/// Node 0 is the root. Hard links share a node.
+pub(super) struct Tree {
+    pub(super) nodes: Vec<Node>,
+    bytes: u64,
+    names: u64,
+}
+
+/// A directory that a layer uses but does not list.
+fn implied() -> Node {
+    let change = Change { mode: DIRECTORY | 0o755, ..Change::default() };
+    Node { change, content: [0, 0], children: BTreeMap::new() }
+}
+
+fn invalid(path: &str, cause: &str) -> String {
+    format!("`{}` {cause}. Build the image again", path.escape_debug())
+}
+
+impl Tree {
+    pub(super) fn new() -> Tree {
+        Tree { nodes: vec![implied()], bytes: 0, names: 0 }
+    }
+
+    pub(super) fn kind(&self, node: usize) -> u32 {
+        self.nodes[node].change.mode & KIND
+    }
+
+    pub(super) fn apply(&mut self, layer: usize, changes: &[Change]) -> Result<(), String> {
+        self.delete(changes);
+        // Most entries follow another one of the same directory.
+        let mut last = ("", 0);
+        for (number, change) in changes.iter().enumerate() {
+            self.bytes += change.size;
+            self.names += (change.path.len() + change.link.len()) as u64;
+            limits::BYTES.check(self.bytes)?;
+            limits::NAMES.check(self.names)?;
+            limits::ENTRIES.check(self.nodes.len() as u64)?;
+            let (parent, name) = paths::split(&change.path);
+            if name.starts_with(WHITEOUT) {
+                continue;
+            }
+            if parent != last.0 {
+                if parent.contains("/.wh.") {
+                    continue;
+                }
+                let found = self.directory(parent, true);
+                last =
+                    (parent, found.ok_or_else(|| invalid(parent, "is a loop of symbolic links"))?);
+            }
+            self.put(last.1, name, change, [layer, number])?;
+        }
+        Ok(())
+    }
+
+    /// Applies the whiteouts. They come first, because they only affect lower layers.
+    fn delete(&mut self, changes: &[Change]) {
+        let whiteouts = changes.iter().map(|it| paths::split(&it.path));
+        let whiteouts = Vec::from_iter(whiteouts.filter(|it| it.1.starts_with(WHITEOUT)));
+        if whiteouts.is_empty() {
+            return;
+        }
+        let mut listed = BTreeSet::new();
+        listed.extend(changes.iter().map(|it| it.path.as_str()));
+        let mut found = Vec::new();
+        for (parent, name) in whiteouts {
+            // If this layer replaces a link, a whiteout must not follow the old link.
+            let (mut path, mut is_replaced) = (parent, false);
+            while !path.is_empty() {
+                is_replaced |= listed.contains(path)
+                    && self.find(path).is_some_and(|it| self.kind(it) == LINK);
+                path = paths::split(path).0;
+            }
+            if !is_replaced && let Some(directory) = self.directory(parent, false) {
+                found.push((directory, name));
+            }
+        }
+        for (directory, name) in found {
+            let children = &mut self.nodes[directory].children;
+            if name == OPAQUE {
+                children.clear();
+            } else {
+                children.remove(&name[WHITEOUT.len()..]);
+            }
+        }
+    }
+
+    fn put(
+        &mut self,
+        parent: usize,
+        name: &str,
+        change: &Change,
+        content: [usize; 2],
+    ) -> Result<(), String> {
+        let old = || {
+            if name.is_empty() { Some(0) } else { self.nodes[parent].children.get(name).copied() }
+        };
+        if change.mode & KIND == DIRECTORY
+            && let Some(old) = old().filter(|it| self.kind(*it) == DIRECTORY)
+        {
+            self.nodes[old].change = change.clone();
+        } else if name.is_empty() {
+            return Err(invalid("/", "is not a directory"));
+        } else if change.mode & KIND == HARD_LINK {
+            let node =
+                self.find(&paths::clean(&change.link)).filter(|it| self.kind(*it) != DIRECTORY);
+            let node = node.ok_or_else(|| {
+                invalid(&change.path, "is a hard link to a file that the image lacks")
+            })?;
+            self.nodes[parent].children.insert(name.to_owned(), node);
+        } else {
+            let node = Node { change: change.clone(), content, children: BTreeMap::new() };
+            self.add(parent, name.to_owned(), node);
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, parent: usize, name: String, node: Node) -> usize {
+        let number = self.nodes.len();
+        self.nodes.push(node);
+        self.nodes[parent].children.insert(name, number);
+        number
+    }
+
+    /// The node at a path. Only links in its parents are followed.
+    fn find(&mut self, path: &str) -> Option<usize> {
+        let (parent, name) = paths::split(path);
+        let parent = self.directory(parent, false)?;
+        self.nodes[parent].children.get(name).copied()
+    }
+
+    /// The directory at a path. Links are followed inside the tree.
+    fn directory(&mut self, path: &str, creates: bool) -> Option<usize> {
+        let mut rest = Vec::from_iter(path.rsplit('/').map(str::to_owned));
+        let (mut trail, mut links) = (Vec::new(), 0);
+        while let Some(name) = rest.pop() {
+            let here = trail.last().copied().unwrap_or(0);
+            match (name.as_str(), self.nodes[here].children.get(&name).copied()) {
+                ("" | ".", _) => {}
+                ("..", _) => _ = trail.pop(),
+                (_, Some(node)) if self.kind(node) == DIRECTORY => trail.push(node),
+                (_, Some(node)) if self.kind(node) == LINK => {
+                    links += 1;
+                    if links > limits::LINKS {
+                        return None;
+                    }
+                    let link = &self.nodes[node].change.link;
+                    if link.starts_with('/') {
+                        trail.clear();
+                    }
+                    rest.extend(link.rsplit('/').map(str::to_owned));
+                }
+                _ if creates => trail.push(self.add(here, name, implied())),
+                _ => return None,
+            }
+        }
+        Some(trail.last().copied().unwrap_or(0))
+    }
+}

@@ -1,0 +1,187 @@
+//! Finds the members of a tar file or a folder by name. No name leads outside of it.
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Read, Seek, SeekFrom, Take, Write};
+use std::path::{Path, PathBuf};
+
+use tar::EntryType;
+
+use super::digest::Digest;
+use super::inflate::{BUFFER, Format, Watched, unreadable};
+use super::{Progress, SAVE, cache, damaged, limits};
+use crate::paths;
+
+#[derive(Debug)]
+pub(super) enum Store {
+    Folder(PathBuf),
+    Tar(PathBuf, BTreeMap<String, Member>),
+}
+
+#[derive(Debug)]
+pub(super) enum Member {
+    Data { start: u64, size: u64 },
+    Link(String),
+}
+
+fn cannot_open(error: io::Error) -> String {
+    format!(
+        "cannot read the archive: {error}. Check the path, or write it with `docker save -o FILE IMAGE`"
+    )
+}
+
+/// The first bytes of a stream.
+pub(super) fn head(source: &mut dyn Read) -> Result<Vec<u8>, String> {
+    let mut bytes = Vec::new();
+    source.take(4096).read_to_end(&mut bytes).map_err(cannot_open)?;
+    Ok(bytes)
+}
+
+impl Store {
+    pub(super) fn open(path: &Path, cache: &Path, progress: Progress<'_>) -> Result<Store, String> {
+        let mut path = fs::canonicalize(path).map_err(cannot_open)?;
+        if path.is_dir() {
+            return Ok(Store::Folder(path));
+        }
+        if !path.is_file() {
+            return Err(format!("this is neither a regular file nor a folder. {SAVE}"));
+        }
+        let format = Format::of(&head(&mut File::open(&path).map_err(cannot_open)?)?)?;
+        if format != Format::Plain {
+            path = decompressed(&path, format, cache, progress)?;
+        }
+        let members = members(&path)?;
+        Ok(Store::Tar(path, members))
+    }
+
+    /// The file, the position and the size of a member.
+    fn locate(&self, name: &str) -> Option<(PathBuf, u64, u64)> {
+        let mut name = &paths::clean(name);
+        match self {
+            Store::Folder(root) => {
+                // On Windows, these characters could name a drive or a server.
+                let name = Some(&name[1..]).filter(|it| !it.contains(['\\', ':']))?;
+                let path =
+                    fs::canonicalize(root.join(name)).ok().filter(|it| it.starts_with(root))?;
+                let size = path.metadata().ok().filter(fs::Metadata::is_file)?.len();
+                Some((path, 0, size))
+            }
+            Store::Tar(path, members) => {
+                for _ in 0..limits::LINKS {
+                    match members.get(name)? {
+                        Member::Data { start, size } => return Some((path.clone(), *start, *size)),
+                        Member::Link(target) => name = target,
+                    }
+                }
+                None
+            }
+        }
+    }
+
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.locate(name).is_some()
+    }
+
+    pub(super) fn member(&self, name: &str) -> Result<Take<File>, String> {
+        let missing = || damaged(&format!("`{name}` is not inside it"));
+        let (path, start, size) = self.locate(name).ok_or_else(missing)?;
+        limits::BYTES.check(size)?;
+        let mut file = File::open(path).map_err(cannot_open)?;
+        file.seek(SeekFrom::Start(start)).map_err(cannot_open)?;
+        Ok(file.take(size))
+    }
+
+    /// Whether this looks like the files of one container.
+    pub(super) fn is_file_system(&self) -> bool {
+        ["/.dockerenv", "/etc/hosts", "/etc/passwd", "/bin/sh"].iter().any(|it| self.has(it))
+    }
+}
+
+fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
+    let mut file = File::open(path).map_err(cannot_open)?;
+    let length = file.metadata().map_err(cannot_open)?.len();
+    match &head(&mut file)?[..] {
+        [] => return Err(format!("the archive is empty. {SAVE}")),
+        [0xFF, 0xFE, ..] => {
+            return Err(damaged(&"it is UTF-16 text, as `>` in PowerShell writes it"));
+        }
+        start if start.get(257..262) == Some(b"ustar") => file.rewind().map_err(cannot_open)?,
+        _ => return Err(format!("the file is not a tar archive. {SAVE}")),
+    }
+    let header = Cell::new(0);
+    let mut count = |bytes: &[u8]| {
+        header.set(header.get() + bytes.len() as u64);
+        limits::HEADER.check(header.get())
+    };
+    let mut archive = tar::Archive::new(Watched(file, &mut count));
+    let (mut members, mut names) = (BTreeMap::new(), 0);
+    for entry in archive.entries_with_seek().map_err(unreadable)? {
+        let entry = entry.map_err(unreadable)?;
+        header.set(0);
+        let name = paths::clean(&String::from_utf8_lossy(&entry.path_bytes()));
+        let link =
+            String::from_utf8_lossy(&entry.link_name_bytes().unwrap_or_default()).into_owned();
+        names += name.len() + link.len();
+        limits::NAMES.check(names as u64)?;
+        let (start, size) = (entry.raw_file_position(), entry.size());
+        let member = match entry.header().entry_type() {
+            EntryType::Regular if start.saturating_add(size) > length => {
+                return Err(damaged(&format!("it ends in the middle of `{}`", &name[1..])));
+            }
+            EntryType::Regular => Member::Data { start, size },
+            EntryType::Symlink if !link.starts_with('/') => {
+                Member::Link(paths::clean(&format!("{name}/../{link}")))
+            }
+            EntryType::Symlink | EntryType::Link => Member::Link(paths::clean(&link)),
+            _ => continue,
+        };
+        members.insert(name, member);
+        limits::ENTRIES.check(members.len() as u64)?;
+    }
+    Ok(members)
+}
+
+/// A plain copy of a compressed archive. The cache keeps one copy for each path.
+fn decompressed(
+    path: &Path,
+    format: Format,
+    cache: &Path,
+    progress: Progress<'_>,
+) -> Result<PathBuf, String> {
+    let mut file = &File::open(path).map_err(cannot_open)?;
+    let metadata = file.metadata().map_err(cannot_open)?;
+    let total = metadata.len();
+    // Some build tools give all files the same time. But both formats usually end with a checksum.
+    file.seek(SeekFrom::Start(total.saturating_sub(4096))).map_err(cannot_open)?;
+    let end = Digest::of(&head(&mut file)?);
+    let stamp =
+        |size: u64| format!("{total} {:?} {end} {size}", metadata.modified().ok()).into_bytes();
+    let load = |folder: &Path| {
+        let copy = folder.join("tar");
+        (cache::read_index(folder)? == stamp(copy.metadata().ok()?.len())).then_some(copy)
+    };
+    let make = |folder: &Path| {
+        let what = format!("Decompressing {}", path.file_name().unwrap_or_default().display());
+        let (mut done, mut size) = (0, 0);
+        let mut report = |bytes: &[u8]| {
+            done += bytes.len() as u64;
+            progress(&what, done, total);
+            Ok(())
+        };
+        let mut source = Watched(file, &mut report);
+        source.rewind().map_err(cannot_open)?;
+        let mut source = format.decode(&mut source);
+        let unwritable = |error| cache::unwritable(folder, &error);
+        let mut copy = File::create(folder.join("tar")).map_err(unwritable)?;
+        let mut buffer = vec![0; BUFFER];
+        while let length @ 1.. = source.read(&mut buffer).map_err(unreadable)? {
+            size += length as u64;
+            limits::BYTES.check(size)?;
+            copy.write_all(&buffer[..length]).map_err(unwritable)?;
+        }
+        cache::write_index(folder, stamp(size))
+    };
+    let name = Digest::of(path.as_os_str().as_encoded_bytes());
+    cache::get(&cache.join("archives").join(name.hex()), &load, &make)
+}
