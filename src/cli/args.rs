@@ -422,6 +422,9 @@ pub struct New {
     /// Protocol of the scenario [default: the first one in `splitbrain list protocols`]
     #[arg(long, value_name = "P")]
     pub protocol: Option<String>,
+    /// Write a scenario for the services of this compose file [default FILE: compose.toml]
+    #[arg(long, value_name = "COMPOSE_FILE", conflicts_with = "protocol")]
+    pub from: Option<String>,
 }
 
 /// Arguments of `list`.

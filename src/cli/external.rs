@@ -40,6 +40,19 @@ pub fn allow(cli: &Cli) {
     crate::cli::program::repeat_allowed(&allowed);
 }
 
+/// Shows how far an image is unpacked.
+#[cfg(feature = "programs")]
+pub fn show_unpacking(quiet: bool) {
+    let counter = std::sync::OnceLock::new();
+    programs::watch_unpacking(Box::new(move |what, done, all| {
+        let counter = counter.get_or_init(|| crate::cli::progress::Counter::new(quiet));
+        match done < all {
+            true => counter.show(|| format!("{what}: {} of {} MiB", done >> 20, all >> 20)),
+            false => counter.clear(),
+        }
+    }));
+}
+
 /// Whether a protocol cannot run with its default options.
 pub fn needs_path(entry: &dyn protocols::Entry) -> bool {
     !entry.adapter().first_files.is_empty()
@@ -79,13 +92,18 @@ pub fn has_packets(options: &protocols::Options) -> bool {
 
 #[cfg(feature = "programs")]
 pub use programs::{
-    capture_packets, dump_calls, dump_files, free_copies, is_building, is_stuck, seal, take_costs,
+    capture_packets, dump_calls, dump_files, free_copies, is_building, is_stuck, scenario_for,
+    seal, take_costs,
 };
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn show_unpacking(_: bool) {}
+    pub fn scenario_for(_: &str) -> (String, Result<String, String>) {
+        (String::new(), Err("this program was built without the feature `programs`".into()))
+    }
     pub fn free_copies() {}
     pub fn take_costs() -> Option<String> {
         None

@@ -43,7 +43,16 @@ const MAY_USE: [(&str, &[&str]); 34] = [
     ),
     (
         "adapters/programs",
-        &["sim-core", "checkers", "histories", "common", "native", "sockets", "wasi-host"],
+        &[
+            "sim-core",
+            "checkers",
+            "histories",
+            "common",
+            "containers",
+            "native",
+            "sockets",
+            "wasi-host",
+        ],
     ),
     ("adapters/native", &["sim-core", "sockets"]),
     ("adapters/sockets", &["sim-core"]),

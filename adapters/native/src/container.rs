@@ -39,6 +39,8 @@ pub enum Content {
     /// What the root has there, or else an empty directory.
     #[default]
     Volume,
+    /// An empty directory.
+    Empty,
     /// A directory that is empty at each start.
     Memory,
     /// A file with this text.
@@ -70,6 +72,8 @@ impl Mount {
 pub struct Container {
     /// The first one is the root.
     pub mounts: Vec<Mount>,
+    /// Further files, each with its absolute path and its text.
+    pub files: Vec<(String, String)>,
     /// Its host name.
     pub name: String,
     /// Further lines of `/etc/hosts`.

@@ -31,7 +31,10 @@ pub use workload::operations::{Consistency, Topology, Workload};
 #[doc(hidden)]
 pub use workload::operations::{Delivery, Load};
 #[doc(hidden)]
-pub use {launch::tape::free_copies, server::take_costs};
+pub use {
+    launch::tape::free_copies,
+    server::{scenario_for, take_costs, watch_unpacking},
+};
 
 /// The name of the protocol in scenario files.
 pub const NAME: &str = "program";

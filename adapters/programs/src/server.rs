@@ -6,6 +6,7 @@
 //! | this file | what splitbrain demands of a server |
 //! | `options` `groups` `placeholders` | the section `[server]`; the nodes of its services; the names in its texts |
 //! | `installed` `roles` `steps` | its programs on the host; what each machine runs; the commands of its tests |
+//! | `compose` `images` `containers` | the services of a compose file; their images; what runs in them |
 //! | `process` `computer` `log` | the events of the world; the machine that gets them; the output of a program |
 //! | `supervisor` `client` `tester` | what runs on the machine of a node; of a client; of the tests |
 //! | `choices` `lives` | which of Linux's legal answers a run gets; what a machine keeps after a kill |
@@ -16,9 +17,12 @@
 
 mod choices;
 mod client;
+mod compose;
 mod computer;
+mod containers;
 mod cost;
 mod groups;
+mod images;
 mod installed;
 mod lives;
 mod log;
@@ -35,7 +39,9 @@ mod steps;
 mod supervisor;
 mod tester;
 
+pub use compose::scenario_for;
 pub use cost::take_costs;
+pub use images::watch_unpacking;
 pub use installed::is_allowed;
 pub use process::Server;
 

@@ -31,6 +31,7 @@ use std::sync::atomic::Ordering;
 /// Runs the command that the user has typed.
 pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
     external::allow(&cli);
+    external::show_unpacking(cli.manner.quiet);
     let Cli { mut command, manner, .. } = cli;
     let catalogue = external::catalogue(catalogue, &command);
     let outputs = outputs(&command);

@@ -3,7 +3,7 @@
 use crate::cli::app::{App, Exit};
 use crate::cli::args::New;
 use crate::cli::files::{is_standard, write_whole};
-use crate::cli::{names, program};
+use crate::cli::{external, names, program};
 use protocols::Entry;
 use scenarios::near;
 use sim_core::fault::FaultKind;
@@ -11,7 +11,37 @@ use std::path::{Path, PathBuf};
 
 /// Writes a scenario to a new file, or prints it.
 pub fn run(app: &App, args: &New) -> Exit {
-    write(app, args).unwrap_or_else(|why| app.complain(why))
+    let written = match &args.from {
+        Some(compose) => {
+            write_for(app, compose, args.file.as_deref().unwrap_or("compose.toml".as_ref()))
+        }
+        None => write(app, args),
+    };
+    written.unwrap_or_else(|why| app.complain(why))
+}
+
+fn write_for(app: &App, compose: &str, file: &Path) -> Result<Exit, String> {
+    let ((text, save), program) = (external::scenario_for(compose), program::typed());
+    if text.is_empty() || !Path::new(compose).is_file() {
+        return save.map(|_| Exit::Held);
+    }
+    let [compose, path, free] =
+        [compose.as_ref(), file, &free_name(file)].map(|it| program::quoted(&it.to_string_lossy()));
+    if is_standard(file) {
+        app.say(&text);
+        return save.map(|_| Exit::Held);
+    } else if file.exists() || file.is_symlink() {
+        return Err(format!(
+            "{path} exists already; to write another file: {program} new {free} --from {compose}"
+        ));
+    }
+    write_whole(file, text.as_bytes())?;
+    let save = save.map_err(|why| format!("wrote {path}, but it cannot run yet:\n{why}"))?;
+    app.say(&format!(
+        "Wrote {path}, a scenario for the services of {compose}\nSave their images:  {save}\n\
+         Run it:  {program} --allow {compose} run {path}"
+    ));
+    Ok(Exit::Held)
 }
 
 fn write(app: &App, args: &New) -> Result<Exit, String> {

@@ -340,7 +340,8 @@ impl Kernel {
         let mut bytes = parts.gather(0, parts.length())?;
         let count = self.write_file(id, start, &bytes)?;
         if count < bytes.len() {
-            self.turn.disk_trouble = Some(format!("can write only {count} of {} bytes to {:?}", bytes.len(), file.path));
+            self.turn.disk_trouble =
+                Some(format!("can write only {count} of {} bytes to {:?}", bytes.len(), file.path));
         }
         bytes.truncate(count);
         file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));

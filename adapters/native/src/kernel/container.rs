@@ -36,7 +36,7 @@ fn cause(error: Error) -> String {
 
 impl Kernel {
     pub fn contain(&mut self, container: &Container) {
-        self.overlay.root = Some(Root::new(&container.mounts, &container.hosts).into());
+        self.overlay.root = Some(Root::new(container).into());
         self.name.clone_from(&container.name);
     }
 

@@ -77,7 +77,8 @@ impl Kernel {
         let failed = self.files.failed_file(sync);
         if let Some(id) = failed {
             self.keep_dirty(id);
-            self.turn.disk_trouble = self.search("", id).map(|path| format!("gets EIO from the sync of {path:?}"));
+            self.turn.disk_trouble =
+                self.search("", id).map(|path| format!("gets EIO from the sync of {path:?}"));
             let all = self.processes.values().flat_map(|it| it.descriptors.values());
             self.owed_errors.extend(
                 all.filter(|it| it.open_file.on_disk() == failed).map(|it| it.open_file.id),

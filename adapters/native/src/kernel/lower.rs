@@ -5,7 +5,7 @@ use super::disk::errno;
 use super::paths::{Entry, host_error, is_within};
 use crate::abi::*;
 use crate::real::USER;
-use crate::{Content, ImageFile, Mount};
+use crate::{Container, Content, ImageFile, Mount};
 use sim_core::drive::replay::stable_hash;
 use sim_core::files::path::{self, Tree};
 use std::os::unix::fs::MetadataExt as _;
@@ -73,6 +73,7 @@ pub fn names_on_host(directory: &str) -> Vec<String> {
 pub struct Root {
     /// Their targets have no links and no final slash, so that of the first one is empty.
     pub mounts: Vec<Mount>,
+    files: Vec<(String, String)>,
     /// The ids that stand for root in a root folder: a user without privileges may have unpacked it.
     owner: [u32; 2],
     /// Further lines of `/etc/hosts`.
@@ -80,7 +81,7 @@ pub struct Root {
 }
 
 impl Root {
-    pub fn new(mounts: &[Mount], hosts: &str) -> Root {
+    pub fn new(Container { mounts, files, hosts, .. }: &Container) -> Root {
         let first = Mount { target: String::new(), ..mounts.first().cloned().unwrap_or_default() };
         let owner = match &first.content {
             Content::Host(folder) => {
@@ -88,7 +89,8 @@ impl Root {
             }
             _ => [0; 2],
         };
-        let mut root = Root { mounts: vec![first], owner, hosts: hosts.into() };
+        let mut root =
+            Root { mounts: vec![first], files: files.clone(), owner, hosts: hosts.into() };
         for mount in mounts.iter().skip(1) {
             // Such as `/var/run/app`, where `/var/run` is a link.
             let target = path::resolve(&root, &mount.target, true)
@@ -112,10 +114,17 @@ impl Root {
 
     /// The paths that exist even if the image lacks them. Some pseudo-files lie in the last two.
     fn fixed_paths(&self) -> impl Iterator<Item = &str> {
-        self.mounts.iter().map(|it| &*it.target).chain(["/etc", "/run"])
+        self.mounts
+            .iter()
+            .map(|it| &*it.target)
+            .chain(self.files.iter().map(|it| &*it.0))
+            .chain(["/etc", "/run"])
     }
 
     pub fn entry(&self, path: &str) -> Result<Option<Entry>> {
+        if let Some((_, text)) = self.files.iter().find(|it| it.0 == path) {
+            return Ok(Some(Entry::Text(text.clone().into())));
+        }
         let Mount { target, content, .. } = self.source_of(path);
         let rest = &path[target.len()..];
         let found = match content {

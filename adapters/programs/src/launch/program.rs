@@ -10,7 +10,7 @@
 mod cargo;
 mod compiler;
 mod go;
-mod hash;
+pub mod hash;
 mod kind;
 pub mod permission;
 pub mod surroundings;

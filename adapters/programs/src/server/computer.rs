@@ -9,7 +9,7 @@ use super::start::Phase;
 use crate::launch::tape::Taped;
 use crate::launch::{capture, dump, loops};
 use crate::workload::run;
-use native::{Choice, Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME};
+use native::{Choice, Clocks, Container, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME};
 use sim_core::{Highlight, NodeId, Rng, Span, Time};
 use sockets::Packet;
 
@@ -21,6 +21,8 @@ const PYTHON_MODULE: &str = include_str!("../../client/splitbrain.py");
 pub struct Computer {
     id: NodeId,
     pub machine: Taped,
+    /// That of its container.
+    host_name: String,
     /// The phase from whose seed it draws.
     phase: Phase,
     cost: Cost,
@@ -44,6 +46,19 @@ fn choices_of(id: NodeId, progress: &Progress) -> Vec<Choice> {
     progress.choices.of_machine(!id.is_client() && progress.tester != Some(id))
 }
 
+fn container_of(id: NodeId, Progress { roles, installed, .. }: &Progress) -> Option<Container> {
+    let (start, here) = match roles.nodes.get(id.index()) {
+        _ if id.is_client() => return None,
+        Some(role) => (&role.server, None),
+        None => (&roles.test.as_ref()?.surroundings, Some(&*installed.here)),
+    };
+    Some(installed.containers.groups.get(start.container.as_ref()?)?.container(
+        &id.to_string(),
+        start,
+        here,
+    ))
+}
+
 impl Computer {
     pub fn new(processors: Option<u32>, ctx: &mut Ctx) -> Result<Computer, Stop> {
         progress::with(|it| {
@@ -53,10 +68,12 @@ impl Computer {
             // Each life of a machine has its own numbers.
             let key = if phase == Phase::Own { ctx.rng().bits() } else { it.start.seed(phase) };
             let (seed, ahead) = draw(key, id);
+            let container = container_of(id, it);
             let machine = Taped::new(&(host, seed, awaits_lines), || {
                 let mut machine = Machine::on_network(host, seed)?;
                 machine.log_calls(dump::wants_calls());
                 machine.provide("splitbrain.py", PYTHON_MODULE);
+                container.iter().for_each(|it| machine.contain(it));
                 machine.name_hosts(&it.hosts);
                 machine.end_turns_at_lines(awaits_lines);
                 it.installed.hidden.iter().for_each(|path| machine.hide(path));
@@ -85,6 +102,7 @@ impl Computer {
             Ok(Computer {
                 id,
                 machine,
+                host_name: container.map(|it| it.name).unwrap_or_default(),
                 phase,
                 cost,
                 loops: 0,
@@ -119,13 +137,26 @@ impl Computer {
         self.machine.threads(!progress::with(|it| it.is_attempt))
     }
 
+    /// The machine of a client ends with its main program, and so does the container of a node.
     pub fn spawn(&mut self, start: &Start, is_main: bool) -> Result<Job, Stop> {
         self.follow_phase();
-        Ok(self.machine.spawn(&progress::with(|it| it.installed.command(start)), is_main)?)
+        let installed = progress::with(|it| it.installed.clone());
+        Ok(match installed.exec(start, &self.host_name, is_main) {
+            Some(command) => self.machine.exec(&command)?,
+            None => {
+                self.machine.spawn(&installed.command(start), is_main && self.id.is_client())?
+            }
+        })
     }
 
     pub fn spawn_test(&mut self, start: &Start) -> Result<Job, Stop> {
         let installed = progress::with(|it| it.installed.clone());
+        if let Some(mut command) = installed.exec(start, &self.host_name, false) {
+            if !installed.template.is_empty() {
+                command.directory = super::containers::HERE.into();
+            }
+            return Ok(self.machine.exec(&command)?);
+        }
         Ok(self.machine.spawn_test(&installed.command(start), &installed.here)?)
     }
 

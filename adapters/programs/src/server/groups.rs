@@ -1,5 +1,6 @@
 //! Which nodes a service has, and what they are called.
 
+use super::compose;
 use super::options::Options;
 use crate::workload::MOST_NODES;
 use common::Services;
@@ -12,8 +13,22 @@ pub const ORIGINAL: &str = "original";
 /// They already mean something as a target or a host.
 const RESERVED: &str = "all rest random clients majority minority doer leader a-follower followers candidate localhost";
 
-fn words(text: &str) -> impl Iterator<Item = &str> {
+pub fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split([' ', ',']).filter(|word| !word.is_empty())
+}
+
+fn has_other_meaning(name: &str) -> bool {
+    words(RESERVED).any(|word| word == name)
+        || name.strip_prefix(['n', 'c']).is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+/// The name of the group for a service of a compose file, which allows more names.
+pub fn name_for(service: &str) -> String {
+    let name = service.to_lowercase().replace('.', "-");
+    let is_free = name.starts_with(char::is_lowercase)
+        && !has_other_meaning(&name)
+        && name != Services::TESTER;
+    format!("{:.40}", if is_free { name } else { format!("service-{name}") })
 }
 
 fn numbered(name: &str, count: u32) -> Result<Vec<NodeId>, String> {
@@ -84,8 +99,6 @@ pub fn check(options: &Options) -> Result<(), String> {
         let is_letter = |letter: char| {
             letter.is_ascii_lowercase() || letter.is_ascii_digit() || "-_".contains(letter)
         };
-        let is_node =
-            name.strip_prefix(['n', 'c']).is_some_and(|number| number.parse::<u32>().is_ok());
         let why = match (&group.nodes, group.count) {
             _ if name == Services::TESTER && options.test.is_some() => {
                 "has the name of the tests; choose another"
@@ -101,9 +114,7 @@ pub fn check(options: &Options) -> Result<(), String> {
             {
                 "is no host name; start with a letter, and use at most 40 small letters, digits and hyphens"
             }
-            _ if is_node || words(RESERVED).any(|word| word == name) => {
-                "has a name with another meaning; rename it"
-            }
+            _ if has_other_meaning(name) => "has a name with another meaning; rename it",
             _ => continue,
         };
         return Err(format!("the group {name:?} {why}"));
@@ -121,7 +132,7 @@ pub fn check(options: &Options) -> Result<(), String> {
 
 /// What the rest of a scenario needs to know.
 pub fn services(options: &Options) -> Services {
-    let mut all = Services::default();
+    let (mut all, options) = (Services::default(), &*compose::expand(options).unwrap_or_default());
     // The size of a group of all nodes is not known here.
     for (name, group) in
         options.groups.iter().filter(|(_, group)| group.nodes.as_deref() != Some("all"))
@@ -141,7 +152,7 @@ pub fn services(options: &Options) -> Services {
 }
 
 /// The further names of the machines.
-pub fn hosts(services: &Services, count: u32) -> Vec<(String, NodeId)> {
+pub fn hosts(services: &Services, options: &Options, count: u32) -> Vec<(String, NodeId)> {
     let mut all = Vec::from_iter(services.labels.iter().map(|(node, name)| (name.clone(), *node)));
     for (name, nodes) in &services.groups {
         let is_free = numbered(name, count).is_err() && !name.contains(char::is_whitespace);
@@ -149,6 +160,25 @@ pub fn hosts(services: &Services, count: u32) -> Vec<(String, NodeId)> {
             all.extend(nodes.iter().map(|node| (name.clone(), *node)));
         }
     }
-    all.extend(services.tester(count).map(|node| (Services::TESTER.into(), node)));
+    if let Ok(Some(project)) = compose::project(options) {
+        for (group, service) in compose::services(&project) {
+            for (number, node) in (1..).zip(nodes_named(&group, options, count).unwrap_or_default())
+            {
+                let container = format!("{}-{}-{number}", project.name, service.name);
+                for entry in service
+                    .aliases
+                    .iter()
+                    .chain([&service.name, &container])
+                    .map(|it| (it.clone(), node))
+                {
+                    all.extend((!all.contains(&entry)).then_some(entry));
+                }
+            }
+        }
+    }
+    let is_free = all.iter().all(|(name, _)| name != Services::TESTER);
+    all.extend(
+        services.tester(count).filter(|_| is_free).map(|node| (Services::TESTER.into(), node)),
+    );
     all
 }

@@ -2,6 +2,8 @@
 
 #![allow(clippy::disallowed_methods)] // Python finds its libraries through the environment
 
+use super::compose;
+use super::containers::{self, Containers};
 use super::options::{Options, Test, Texts};
 use super::roles::{Roles, Start};
 use super::steps::{self, TestCommand};
@@ -9,7 +11,7 @@ use crate::launch::guest::native::files_at_start;
 use crate::launch::program::{self, Launch, permission, surroundings};
 use crate::workload::MOST_NODES;
 use common::External;
-use native::{Command, HOME, Host, Machine, PROVIDED};
+use native::{Command, Exec, HOME, Host, Machine, PROVIDED};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sim_core::sorted::VecMap;
@@ -17,6 +19,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 const SYSTEM_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+/// The variables that containers get, too.
+const EVERYWHERE: [(&str, &str); 3] = [
+    ("ANTITHESIS_OUTPUT_DIR", "/dev/rules"),
+    ("ANTITHESIS_SDK_LOCAL_OUTPUT", "/dev/rules/sdk.jsonl"),
+    ("PYTHONUNBUFFERED", "1"),
+];
 
 static LOADED: Mutex<Vec<(Options, Arc<Installed>)>> = Mutex::new(Vec::new());
 
@@ -27,6 +35,7 @@ pub struct Installed {
     /// The variables of all machines. Those of the host would make runs differ, and could name a proxy.
     env: Texts,
     versions: Vec<(String, String)>,
+    pub containers: Containers,
     pub proofs: super::proof::Proofs,
     /// The commands of the template, and a note on its other files.
     pub template: Vec<TestCommand>,
@@ -39,7 +48,19 @@ pub struct Installed {
 
 /// Whether the command line allows all programs of these options.
 pub fn is_allowed(options: &Options) -> bool {
-    options.programs().into_iter().all(permission::allows_any_arguments)
+    compose::expand(options).is_ok_and(|options| not_allowed(&options).is_empty())
+}
+
+fn not_allowed(options: &Options) -> Vec<&str> {
+    let mut all = Vec::new();
+    // A missing file gets a better message later.
+    let sources = containers::sources(options).filter(|path| Path::new(path).exists());
+    for name in options.programs().into_iter().chain(sources) {
+        all.extend(
+            (!permission::allows_any_arguments(name) && !all.contains(&name)).then_some(name),
+        );
+    }
+    all
 }
 
 pub fn load(options: &Options) -> Result<Arc<Installed>, String> {
@@ -54,7 +75,7 @@ pub fn load(options: &Options) -> Result<Arc<Installed>, String> {
 }
 
 /// The user decides with this text, so it leaves out nothing that the programs get.
-fn refusal(options: &Options) -> String {
+fn refusal(options: &Options, missing: &[&str]) -> String {
     fn list(key: &str, value: &serde_json::Value) -> String {
         match value {
             serde_json::Value::Object(table) => {
@@ -64,17 +85,19 @@ fn refusal(options: &Options) -> String {
             _ => format!("\n  {}", crate::json::printable(&format!("{key} = {value}"), usize::MAX)),
         }
     }
-    let missing =
-        options.programs().into_iter().filter(|name| !permission::allows_any_arguments(name));
     format!(
-        "this file would start programs, which can read all that you can:{}\nIf you trust it, add:{}",
+        "this file would start programs, which can read all that you can:{}{}\nIf you trust it, add:{}",
         list("server", &serde_json::to_value(options).unwrap_or_default()),
-        String::from_iter(missing.map(|name| format!(" --allow {}", permission::as_word(name))))
+        containers::describe(options),
+        String::from_iter(
+            missing.iter().map(|name| format!(" --allow {}", permission::as_word(name)))
+        )
     )
 }
 
 impl Installed {
-    fn new(options: &Options) -> Result<Installed, String> {
+    fn new(written: &Options) -> Result<Installed, String> {
+        let options = &*compose::expand(written)?;
         native::check()
             .map_err(|why| format!("servers run only inside the simulation, and {why}"))?;
         if let Some(name) =
@@ -84,13 +107,21 @@ impl Installed {
                 "cannot find the program {name:?} of [server]; install it, or write its path from the current directory"
             ));
         }
-        if !is_allowed(options) {
-            return Err(refusal(options));
+        if let missing @ [_, ..] = &*not_allowed(options) {
+            return Err(refusal(written, missing));
         }
         crate::launch::guest::allow_many_pipes();
         let (mut installed, mut path) = (Installed::default(), String::new());
-        if let Some(test) = &options.test {
-            path = installed.prepare_tests(test)?;
+        installed.containers = Containers::new(options)?;
+        installed.versions = std::mem::take(&mut installed.containers.versions);
+        if options.test.is_some() || !installed.containers.groups.is_empty() {
+            installed.find_folders()?;
+        }
+        if let Some(folder) = options.test.as_ref().and_then(|test| test.template.as_deref()) {
+            (installed.template, installed.unused) = steps::read_template(folder)?;
+        }
+        if let Some(test) = options.test.as_ref().filter(|test| test.from.is_none()) {
+            path = installed.path_of_tests(test);
             installed
                 .versions
                 .push(("the PATH of its tests".into(), path.trim_end_matches(':').into()));
@@ -103,14 +134,14 @@ impl Installed {
             installed.programs.insert(name.to_owned(), launch);
         }
         installed.env = environment(&(path + SYSTEM_PATH));
-        let env = Vec::from_iter(installed.env.values().map(Into::into));
+        let env = Vec::from_iter(
+            installed.env.values().filter(|_| !installed.programs.is_empty()).map(Into::into),
+        );
         installed.versions.extend(surroundings::versions(&installed.libraries(options)?, &env));
         Ok(installed)
     }
 
-    /// Returns the start of `PATH`: tests must find the same programs as in the user's shell.
-    fn prepare_tests(&mut self, test: &Test) -> Result<String, String> {
-        let text = |path: &Path| path.to_string_lossy().into_owned();
+    fn find_folders(&mut self) -> Result<(), String> {
         let here = std::env::current_dir()
             .map_err(|why| format!("cannot find the current directory: {why}"))?;
         let failures =
@@ -121,8 +152,11 @@ impl Installed {
             .map(|it| text(&it))
             .collect();
         self.here = text(&here);
-        (self.template, self.unused) =
-            test.template.as_deref().map_or(Ok(Default::default()), steps::read_template)?;
+        Ok(())
+    }
+
+    /// The start of `PATH`: tests must find the same programs as in the user's shell.
+    fn path_of_tests(&self, test: &Test) -> String {
         // Other folders of the host's `PATH` would only make runs differ between shells.
         let words = test.commands().flat_map(|(_, command)| command.split([' ', '\n', ';', '(']));
         let names = Vec::from_iter(
@@ -139,9 +173,9 @@ impl Installed {
         // A manager of versions has only slow scripts there, which need the user's home.
         let real = |folder: &PathBuf| match folder.ends_with("shims") {
             true => program::interpreters_behind(folder),
-            false => vec![here.join(folder)],
+            false => vec![Path::new(&self.here).join(folder)],
         };
-        Ok(folders.iter().flat_map(real).map(|folder| text(&folder) + ":").collect())
+        folders.iter().flat_map(real).map(|folder| text(&folder) + ":").collect()
     }
 
     /// The files of the host that the programs load at their start.
@@ -153,7 +187,12 @@ impl Installed {
         )?;
         let (host, mut all) =
             (Host { id: NodeId(0), nodes: MOST_NODES, clients: 0, processors: None }, Vec::new());
-        let starts = roles.nodes.iter().map(|role| &role.server).chain(&roles.clients);
+        let starts = roles
+            .nodes
+            .iter()
+            .map(|role| &role.server)
+            .chain(&roles.clients)
+            .filter(|it| it.container.is_none());
         for start in
             self.programs.keys().filter_map(|name| starts.clone().find(|start| start.bin == *name))
         {
@@ -180,11 +219,26 @@ impl Installed {
         Command { path: path.clone(), args: [&args[..], &start.args].concat(), env }
     }
 
+    /// None if it runs on the files of the host.
+    pub fn exec(&self, start: &Start, host_name: &str, is_service: bool) -> Option<Exec> {
+        let contained = self.containers.groups.get(start.container.as_ref()?)?;
+        let own =
+            [("HOSTNAME", host_name), ("PATH", SYSTEM_PATH), ("PYTHONDONTWRITEBYTECODE", "1")];
+        let mut env = Texts::new();
+        env.extend(EVERYWHERE.iter().chain(&own).map(|&(name, value)| (name.into(), value.into())));
+        Some(contained.exec(start, env, is_service))
+    }
+
     /// A shell that runs a command, and then becomes the server.
     pub fn after(&self, command: &str, server: &Start) -> Start {
         let mut shell = server.shell(r#"sh -c "$0" || true; exec "$@""#);
-        let Command { path, args, .. } = self.command(server);
-        shell.args.extend([command.into(), path.to_string_lossy().into()].into_iter().chain(args));
+        shell.args.push(command.into());
+        if let Some(group) = &server.container {
+            shell.args.extend(self.containers.groups[group].arguments(server));
+        } else {
+            let Command { path, args, .. } = self.command(server);
+            shell.args.extend([text(&path)].into_iter().chain(args));
+        }
         shell
     }
 
@@ -193,19 +247,19 @@ impl Installed {
     }
 }
 
+fn text(path: &Path) -> String {
+    path.to_string_lossy().into_owned()
+}
+
 fn environment(path: &str) -> Texts {
-    let fixed = [
-        ("ANTITHESIS_OUTPUT_DIR", "/dev/rules"),
-        ("ANTITHESIS_SDK_LOCAL_OUTPUT", "/dev/rules/sdk.jsonl"),
-        ("HOME", HOME),
-        ("LANG", "C.UTF-8"),
-        ("PATH", path),
-        ("PYTHONUNBUFFERED", "1"),
-        ("USER", "user"),
-    ];
+    let fixed = [("HOME", HOME), ("LANG", "C.UTF-8"), ("PATH", path), ("USER", "user")];
     let mut env = Texts::new();
     env.extend(
-        fixed.iter().chain(&surroundings::FIXED).map(|&(name, value)| (name.into(), value.into())),
+        fixed
+            .iter()
+            .chain(&EVERYWHERE)
+            .chain(&surroundings::FIXED)
+            .map(|&(name, value)| (name.into(), value.into())),
     );
     // `pip install --user` puts libraries there.
     let local = std::env::var("HOME").map(|home| home + "/.local").ok();

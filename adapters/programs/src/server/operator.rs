@@ -6,11 +6,14 @@ use sim_core::{FaultStep, NodeId, SpanRange};
 use std::collections::VecDeque;
 
 /// The time between SIGTERM and SIGKILL, as in Docker.
-const GRACE: SpanRange = SpanRange::millis(10_000, 10_000);
+pub const GRACE: SpanRange = SpanRange::millis(10_000, 10_000);
+
+/// None: that of the service.
+pub type Grace = Option<SpanRange>;
 
 #[derive(Default)]
 pub struct Operator {
-    stops: Vec<(FaultId, NodeId, SpanRange)>,
+    stops: Vec<(FaultId, NodeId, Grace)>,
     freezes: Vec<(FaultId, NodeId)>,
     actions: Vec<(NodeId, String)>,
     upgrades: Vec<Upgrade>,
@@ -20,7 +23,7 @@ pub struct Upgrade {
     /// The nodes that are left. It is the turn of the first one.
     pub nodes: VecDeque<NodeId>,
     pub to: Option<String>,
-    pub grace: SpanRange,
+    pub grace: Grace,
     /// How often that node had started when its turn began.
     pub starts: Option<u32>,
 }
@@ -37,13 +40,11 @@ impl Operator {
         let hit = step.hit.iter().copied();
         match fault {
             _ if !strikes => {}
-            Fault::Stop { grace, .. } => {
-                self.stops.extend(hit.map(|node| (step.id, node, grace.unwrap_or(GRACE))))
-            }
+            Fault::Stop { grace, .. } => self.stops.extend(hit.map(|node| (step.id, node, *grace))),
             Fault::Freeze { .. } => self.freezes.extend(hit.map(|node| (step.id, node))),
             Fault::Command { run, .. } => self.actions.extend(hit.map(|node| (node, run.clone()))),
             Fault::Upgrade { to, grace, .. } => {
-                let (to, grace) = (to.clone(), grace.unwrap_or(GRACE));
+                let (to, grace) = (to.clone(), *grace);
                 self.upgrades.push(Upgrade { nodes: hit.collect(), to, grace, starts: None });
             }
             _ => {}
@@ -51,7 +52,7 @@ impl Operator {
     }
 
     /// If the server of a node must be down: the time that it gets to exit.
-    pub fn stop(&self, node: NodeId) -> Option<SpanRange> {
+    pub fn stop(&self, node: NodeId) -> Option<Grace> {
         self.stops.iter().find(|stop| stop.1 == node).map(|stop| stop.2)
     }
 

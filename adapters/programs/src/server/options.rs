@@ -14,8 +14,21 @@ pub type Texts = BTreeMap<String, String>;
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Options {
     /// The server: a path from the current directory, or a name on the `PATH`. It is an executable, a script, or a
-    /// package of Go or Cargo. Required.
+    /// package of Go or Cargo. Required without `compose`.
     pub bin: Option<String>,
+    /// A [compose file](compose.md), or a list of them. Each of its services becomes a group.
+    pub compose: Option<Paths>,
+    /// The archives of `docker save`, or OCI folders, that have the images.
+    pub images: Option<Paths>,
+    /// The services of the compose file that do not run, such as `"proxy mail"`.
+    pub without: Option<String>,
+    /// The profiles of the compose file that are on, such as `"workers debug"`.
+    pub profiles: Option<String>,
+    /// A folder that the server sees as `/`, in place of the files of the host. `bin` is then a program in it.
+    pub root: Option<String>,
+    /// A command of the shell that succeeds if the server is healthy. It replaces `ready`, and must succeed again
+    /// after the faults. Default: the health check of its service or image.
+    pub health: Option<String>,
     /// Its arguments. They do not pass through a shell.
     pub args: Vec<String>,
     /// The variables of its environment, by name.
@@ -63,7 +76,8 @@ pub struct Options {
     pub client_nodes: Option<String>,
     /// Whether each node that has served clients must serve a read again after the faults. Otherwise it may refuse.
     pub all_serve: bool,
-    /// Your own placeholders, by name. Variants can then change a part of a text.
+    /// Your own placeholders, by name. Variants can then change a part of a text. They are also the variables of a
+    /// compose file.
     pub values: Texts,
     /// The services: groups of nodes that run something else, by name.
     pub groups: BTreeMap<String, Group>,
@@ -89,6 +103,9 @@ pub enum FileSystem {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Test {
+    /// The service in whose image they run, with its variables and mounts. The current directory is `/here` there.
+    /// Default: they use the files of the host.
+    pub from: Option<String>,
     /// Runs once, when all services are ready. Random faults wait for it.
     pub first: Option<Commands>,
     /// Run again and again during the faults.
@@ -128,6 +145,22 @@ impl Commands {
     }
 }
 
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "expected a path as text, or a list of paths")]
+#[schemars(inline)]
+pub enum Paths {
+    One(String),
+    Several(Vec<String>),
+}
+
+pub fn paths(key: &Option<Paths>) -> &[String] {
+    match key {
+        None => &[],
+        Some(Paths::One(one)) => std::slice::from_ref(one),
+        Some(Paths::Several(all)) => all,
+    }
+}
+
 /// Another form of a server. A key that is left out has the value of its node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
@@ -154,6 +187,16 @@ pub struct Group {
     pub at: Option<Span>,
     /// The nodes or groups that must be ready before their first start.
     pub after: Option<String>,
+    /// The image that it runs, by its tag in `images`. `bin` and `args` replace its entry point and its command.
+    pub image: Option<String>,
+    /// The folder that it sees as `/`.
+    pub root: Option<String>,
+    /// With an image or a root: further files and folders of the host, such as `{ "/app" = "src" }`.
+    pub mounts: Texts,
+    /// With an image or a root: its user, such as `"postgres"` or `"999:999"`. Default: that of the image, or root.
+    pub user: Option<String>,
+    /// The command that succeeds if it is healthy.
+    pub health: Option<String>,
     /// The server.
     pub bin: Option<String>,
     /// Its arguments.
@@ -202,8 +245,14 @@ pub const SHELL: &str = "/bin/sh";
 impl Options {
     /// Finds the mistakes that do not depend on the number of nodes.
     pub fn check(&self) -> Result<(), String> {
+        super::compose::expand(self)?.check_expanded()
+    }
+
+    fn check_expanded(&self) -> Result<(), String> {
+        super::containers::check(self)?;
         if self.bin.is_none()
-            && (self.groups.is_empty() || self.groups.values().any(|group| group.bin.is_none()))
+            && (self.groups.is_empty()
+                || self.groups.values().any(|group| group.bin.is_none() && group.image.is_none()))
         {
             return Err("`bin` is missing; name the server, such as bin = \"etcd\"".into());
         }
@@ -244,21 +293,29 @@ impl Options {
         self.leads.is_some() || self.groups.values().any(|group| group.leads.is_some())
     }
 
-    /// The programs that it starts.
+    pub fn is_contained(&self, group: &Group) -> bool {
+        group.image.is_some() || group.root.is_some() || self.root.is_some()
+    }
+
+    /// The programs of the host that it starts.
     pub fn programs(&self) -> Vec<&str> {
-        let mut setups = self
-            .groups
-            .values()
-            .flat_map(|it| [&it.setup, &it.repair])
-            .chain([&self.setup, &self.repair]);
+        let groups = || self.groups.values().filter(|group| !self.is_contained(group));
+        let has_own = self.root.is_none() && self.bin.is_some() || groups().next().is_some();
+        let mut commands = groups().flat_map(|it| [&it.setup, &it.repair, &it.health]).chain([
+            &self.setup,
+            &self.repair,
+            &self.health,
+        ]);
         let has_commands =
-            !self.commands.is_empty() || !self.actions.is_empty() || self.test.is_some();
-        let shell = (has_commands || setups.any(Option::is_some)).then_some(SHELL);
+            !self.commands.is_empty() || !self.actions.is_empty() || commands.any(Option::is_some);
+        let has_tests = self.test.as_ref().is_some_and(|test| test.from.is_none());
+        let shell = (has_own && has_commands || has_tests).then_some(SHELL);
         let named = self
             .bin
             .iter()
-            .chain(self.groups.values().flat_map(|group| &group.bin))
+            .chain(groups().flat_map(|group| &group.bin))
             .chain(self.versions.values().flat_map(|version| &version.bin))
+            .filter(|_| has_own)
             .chain(&self.client);
         let mut all = Vec::new();
         for program in named.map(String::as_str).chain(shell) {

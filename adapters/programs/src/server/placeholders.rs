@@ -77,6 +77,12 @@ impl Placeholders<'_> {
             (_, "ip") => ip_of(self.own).to_string(),
             (_, "number") => (self.own.index() + 1).to_string(),
             (_, "count") => self.listed.len().to_string(),
+            (_, "here")
+                if self.own == NodeId(self.count)
+                    && self.options.test.iter().any(|it| it.from.is_some()) =>
+            {
+                super::containers::HERE.into()
+            }
             (_, "here") => std::env::current_dir().unwrap_or_default().display().to_string(),
             _ => {
                 let own = String::from_iter(

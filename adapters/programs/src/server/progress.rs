@@ -75,6 +75,8 @@ pub struct Progress {
     disturbances: Vec<(FaultId, FaultKind, Time, String)>,
     pub(super) settle: Span,
     pub(super) healed: Time,
+    /// The last time at which a server has started.
+    pub(super) last_start: Time,
     pub(super) has_faults: bool,
     /// The faults from this id on occur only after the start.
     first_random: Option<FirstRandom>,
@@ -102,6 +104,8 @@ pub(super) struct Past {
     pub is_set_up: bool,
     pub starts: u32,
     pub first_start: Option<Time>,
+    /// Whether its server has opened a port before it was first ready.
+    pub has_listened: bool,
     pub was_ready: bool,
     pub is_ready: bool,
     /// The name of the version that its next start runs.
@@ -196,7 +200,9 @@ impl Progress {
                     "`client` is missing; name its program, or write clients.count = 0".into()
                 );
             }
-            let roles = Roles::new(options, job.settings.nodes, clients)?;
+            let (written, options) = (options, &*super::compose::expand(options)?);
+            let mut roles = Roles::new(options, job.settings.nodes, clients)?;
+            roles.complete(&installed.containers, options, written);
             let nodes = roles.nodes.iter().map(|_| Past::default()).collect();
             let services = groups::services(options);
             services.label_nodes(job.settings.nodes);
@@ -212,7 +218,7 @@ impl Progress {
                 } else {
                     options.disk_rules(job.seed)
                 },
-                hosts: groups::hosts(&services, job.settings.nodes),
+                hosts: groups::hosts(&services, options, job.settings.nodes),
                 must_all_serve: options.all_serve,
                 is_application: services.is_application(),
                 tester: services.tester(job.settings.nodes),

@@ -1,9 +1,11 @@
 //! What each machine of a run starts: the options, with their groups and placeholders resolved.
 
+use super::containers::{Containers, HealthCheck};
 use super::groups::{name_of, nodes_named};
 use super::options::{Group, OnExit, Options, SHELL, Texts};
 use super::placeholders::Placeholders;
 use super::steps::Steps;
+use containers::compose::Restart;
 use native::HOME;
 use regex_lite::Regex;
 use sim_core::files::FileSystem;
@@ -26,6 +28,9 @@ pub struct Roles {
 /// A program as the scenario names it, with what it finds.
 #[derive(Clone, Default)]
 pub struct Start {
+    /// The group whose image or root it runs in.
+    pub container: Option<String>,
+    /// Empty for the entry point of an image.
     pub bin: String,
     pub args: Vec<String>,
     pub env: Texts,
@@ -40,6 +45,9 @@ pub struct Role {
     pub on_exit: OnExit,
     pub setup: Option<String>,
     pub repair: Option<String>,
+    pub health: Option<HealthCheck>,
+    /// What only a service of a compose file or an image has.
+    pub docker: Option<Docker>,
     pub at: Time,
     pub after: Vec<NodeId>,
     pub ready: Option<Regex>,
@@ -50,14 +58,26 @@ pub struct Role {
     pub commands: Vec<(Option<Span>, String)>,
 }
 
+pub struct Docker {
+    /// The nodes that must have started before it.
+    pub after_start: Vec<NodeId>,
+    pub has_ports: bool,
+    pub grace: Option<Span>,
+    /// None if the scenario decides.
+    pub restart: Option<Restart>,
+}
+
 impl Start {
     /// A command of the shell in the same surroundings.
     pub fn shell(&self, command: &str) -> Start {
         Start { bin: SHELL.into(), args: vec!["-ec".into(), command.into()], ..self.clone() }
     }
 
-    /// Gives an empty disk its first files.
+    /// Gives an empty disk its first files. A container has them below the disk.
     pub fn provide(&self, disk: &mut FileSystem) -> Result<(), String> {
+        if self.container.is_some() {
+            return Ok(());
+        }
         disk.provide_directory(&HOME[1..]);
         for (name, text) in &self.files {
             let path = format!("{HOME}/{name}");
@@ -106,18 +126,24 @@ impl Role {
         self.ready.as_ref().is_some_and(|pattern| pattern.as_str() == AT_ONCE)
     }
 
-    fn new(group: &Group, names: Placeholders<'_>) -> Result<Role, String> {
+    fn new(name: &str, group: &Group, names: Placeholders<'_>) -> Result<Role, String> {
         let Placeholders { options, own, count, .. } = names;
         let either = |own: &Option<String>, common: &Option<String>| own.clone().or(common.clone());
         let pattern = |key, own, common| {
             let text = either(own, common).filter(|text| !text.is_empty());
             in_key(key, text.map(|text| pattern(&text, names)).transpose())
         };
+        let (bin, args) =
+            match group.image.is_some() || options.compose.is_some() && group.root.is_some() {
+                true => (&Some(String::new()), &Vec::new()),
+                false => (&options.bin, &options.args),
+            };
         let server = Start {
-            bin: either(&group.bin, &options.bin).ok_or_else(|| {
+            container: options.is_contained(group).then(|| name.into()),
+            bin: either(&group.bin, bin).ok_or_else(|| {
                 format!("{} is in no group, and `bin` is missing", name_of(own, options))
             })?,
-            args: in_key("args", arguments(group.args.as_ref().unwrap_or(&options.args), names))?,
+            args: in_key("args", arguments(group.args.as_ref().unwrap_or(args), names))?,
             env: in_key("env", table(&[&options.env, &group.env], names))?,
             files: in_key("files", table(&[&options.files, &group.files], names))?,
         };
@@ -156,7 +182,12 @@ impl Role {
         let command = |key, own, common| {
             in_key(key, either(own, common).map(|text| names.fill(&text)).transpose())
         };
+        let health = command("health", &group.health, &options.health)?;
         Ok(Role {
+            health: health
+                .filter(|it| !it.is_empty())
+                .map(|it| HealthCheck::new(server.shell(&it))),
+            docker: None,
             server,
             versions,
             actions: in_key("actions", table(&[&options.actions], names))?,
@@ -181,6 +212,37 @@ impl Role {
 }
 
 impl Roles {
+    /// Adds what images and the compose file say. `written` are the options without the groups of that file.
+    pub fn complete(&mut self, containers: &Containers, options: &Options, written: &Options) {
+        let count = self.nodes.len() as u32;
+        for role in self.nodes.iter_mut().filter_map(Rc::get_mut) {
+            let Some(name) = &role.server.container else { continue };
+            let Some(it) = containers.groups.get(name).filter(|it| it.is_like_docker) else {
+                continue;
+            };
+            let group = written.groups.get(name).cloned().unwrap_or_default();
+            if group.health.is_none() && options.health.is_none() {
+                role.health =
+                    it.health_check(&role.server).filter(|_| role.on_exit != OnExit::Done);
+            }
+            let mut after_start = Vec::new();
+            for (other, needs_more) in it.dependencies() {
+                let list = if needs_more { &mut role.after } else { &mut after_start };
+                list.extend(nodes_named(&other, options, count).unwrap_or_default());
+            }
+            let restart = it.restart().filter(|_| group.on_exit.is_none());
+            role.docker =
+                Some(Docker { after_start, has_ports: it.has_ports(), grace: it.grace(), restart });
+        }
+        if let Some(Start { container: group @ Some(_), env, .. }) =
+            self.test.as_mut().map(|it| &mut it.surroundings)
+            && let Some(role) = self.nodes.iter().find(|role| role.server.container == *group)
+        {
+            let own = std::mem::replace(env, role.server.env.clone());
+            env.extend(own);
+        }
+    }
+
     pub fn new(options: &Options, count: u32, clients: u32) -> Result<Roles, String> {
         let mut groups = vec![None; count as usize];
         for name in options.groups.keys() {
@@ -199,16 +261,17 @@ impl Roles {
         let (all, no_group) = ((0..count).map(NodeId), Group::default());
         for (own, group) in all.clone().zip(&groups) {
             let listed = &Vec::from_iter(all.clone().filter(|node| groups[node.index()] == *group));
-            let group = group.map_or(&no_group, |name| &options.groups[name]);
+            let (name, group) = group.map_or(("", &no_group), |name| (name, &options.groups[name]));
             roles
                 .nodes
-                .push(Role::new(group, Placeholders { options, count, own, listed })?.into());
+                .push(Role::new(name, group, Placeholders { options, count, own, listed })?.into());
         }
         for own in (0..clients).map(NodeId::client) {
             let Some(bin) = options.client.clone() else { break };
             let names = Placeholders { options, count, own, listed: &roles.asked };
             let nodes = Texts::from([("SPLITBRAIN_NODES".into(), "{each:{name}}".into())]);
             roles.clients.push(Start {
+                container: None,
                 bin,
                 args: in_key("client-args", arguments(&options.client_args, names))?,
                 env: in_key("client-env", table(&[&nodes, &options.client_env], names))?,

@@ -136,6 +136,7 @@ impl Steps {
             commands,
             surroundings: Start {
                 env: in_key("test.env", table(&[&test.env], names))?,
+                container: test.from.as_deref().map(super::groups::name_for),
                 ..Start::default()
             },
             count: count as usize,

@@ -1,5 +1,6 @@
 //! Runs the programs of a node, as systemd and an operator would: the setup, the server, and commands beside it.
 
+mod health;
 mod orders;
 
 use super::computer::{Computer, describe, highlight};
@@ -10,7 +11,8 @@ use super::progress::{self, Past};
 use super::roles::Role;
 use crate::json::{printable, quoted};
 use crate::workload::run;
-use native::{End, HOME, Job};
+use containers::compose::Restart;
+use native::{End, HOME, Job, SHARED_MEMORY};
 use sim_core::{Fact, Highlight, NodeId, Span, Time, logs};
 use std::rc::Rc;
 
@@ -28,6 +30,9 @@ pub struct Supervisor {
     pub id: NodeId,
     role: Rc<Role>,
     orders: orders::Orders,
+    health: health::Health,
+    /// Whether its first start is under test.
+    has_faults_at_start: bool,
     sees_crash_points: bool,
     has_one_processor: bool,
     /// The setup, and after it the server.
@@ -76,6 +81,8 @@ impl Supervisor {
         let supervisor = Supervisor {
             id: ctx.id(),
             orders: Default::default(),
+            health: Default::default(),
+            has_faults_at_start: options.faults_at_start,
             sees_crash_points: false,
             has_one_processor: options.processors == Some(1),
             service: Task { start: role.at, ..Task::default() },
@@ -88,7 +95,7 @@ impl Supervisor {
         };
         supervisor.past(|past| {
             past.unwritten.take().iter().for_each(|pages| pages.write_to(ctx.files()));
-            past.is_set_up &= ctx.files().find(HOME).is_ok();
+            past.is_set_up &= [HOME, SHARED_MEMORY].iter().any(|it| ctx.files().find(it).is_ok());
         });
         supervisor
     }
@@ -111,7 +118,11 @@ impl Supervisor {
         if turn.found_disk_full && progress::with(|it| it.see_disk_error(self.id)) {
             highlight(
                 "errors of disks",
-                format!("a call of {} meets the fault of its disk", self.id),
+                format!(
+                    "{} {}",
+                    self.id,
+                    turn.disk_trouble.as_deref().unwrap_or("meets the fault of its disk")
+                ),
                 ctx,
             );
         }
@@ -123,6 +134,9 @@ impl Supervisor {
             let is_service = Some(*job) == self.service.job;
             let lines = match self.orders.actions.get_mut(job) {
                 Some((_, log)) => log.add(bytes, ctx),
+                None if Some(*job) == self.health.check.job => {
+                    self.health.check.log.add(bytes, ctx)
+                }
                 None => if is_service { &mut self.service } else { &mut self.command }
                     .log
                     .add(bytes, ctx),
@@ -137,10 +151,13 @@ impl Supervisor {
         }
         let has_begun =
             (turn.has_listened || computer.has_reported_setup) && self.role.on_exit != OnExit::Done;
-        self.is_ready |=
-            serves && (has_begun && self.role.ready.is_none() || self.role.is_ready_at_once());
+        self.health.has_listened |= serves && has_begun;
+        self.past(|past| past.has_listened |= serves && has_begun && !past.was_ready);
+        self.is_ready |= serves
+            && self.role.health.is_none()
+            && (has_begun && self.role.ready.is_none() || self.role.is_ready_at_once());
         self.is_ready &= self.orders.kill_at.is_none();
-        self.past(|past| past.was_ready |= self.is_ready);
+        self.note_readiness(ctx);
         // A service that may exit is not always ready.
         self.has_recovered |= self.is_ready
             && ctx.true_now() >= progress::with(|it| it.healed)
@@ -153,10 +170,12 @@ impl Supervisor {
                 true if serves => self.server_ended(end, ctx)?,
                 true => self.setup_ended(end, computer, ctx)?,
                 false if Some(*job) == self.command.job => self.command_ended(end, ctx),
+                false if Some(*job) == self.health.check.job => self.check_ended(end, ctx)?,
                 false => self.action_ended(*job, end, ctx)?,
             }
         }
-        self.past(|past| past.is_ready = self.is_ready);
+        let next_check = self.watch_health(computer, ctx)?;
+        self.note_readiness(ctx);
         let point = turn.crash_point.filter(|_| serves).map(|point| self.name_crash_point(point));
         progress::with(|it| {
             it.crash_points.reach((self.id, it.group_of(self.id)), ctx.true_now(), point)
@@ -165,8 +184,20 @@ impl Supervisor {
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)
             .min(self.watch_start(ctx)?);
-        computer.wake_at(next, ctx);
+        computer.wake_at(next.min(next_check), ctx);
         Ok(())
+    }
+
+    fn note_readiness(&self, ctx: &mut Ctx) {
+        // The first start of an image is its setup. Entry scripts sync little, and rely on a minute without a crash.
+        let is_set_up =
+            self.is_ready && self.role.docker.is_some() && !self.past(|past| past.was_ready);
+        if is_set_up && !self.has_faults_at_start {
+            ctx.files().store_all();
+        }
+        self.past(|past| {
+            (past.is_ready, past.was_ready) = (self.is_ready, past.was_ready || self.is_ready)
+        });
     }
 
     /// The same call is another point in another service, and in the code that recovers or shuts down.
@@ -190,8 +221,9 @@ impl Supervisor {
                 it.highlights.push(Highlight { at: ctx.true_now(), text, kind: "log lines" })
             });
         }
-        self.is_ready =
-            self.is_ready || ready.as_ref().is_some_and(|pattern| pattern.is_match(line));
+        self.is_ready = self.is_ready
+            || self.role.health.is_none()
+                && ready.as_ref().is_some_and(|pattern| pattern.is_match(line));
         if let Some(found) = leads.as_ref().and_then(|pattern| pattern.captures(line)) {
             let (named, highest) = (
                 found.name("epoch").and_then(|it| it.as_str().parse().ok()),
@@ -217,8 +249,25 @@ impl Supervisor {
     /// A node that must be ready before this one starts.
     fn awaited(&self) -> Option<NodeId> {
         progress::with(|it| {
-            self.role.after.iter().copied().find(|node| !it.nodes[node.index()].was_ready)
+            let is_new = |node: &&NodeId| it.nodes[node.index()].starts == 0;
+            let unstarted = self.role.docker.iter().flat_map(|it| &it.after_start).filter(is_new);
+            self.role
+                .after
+                .iter()
+                .chain(unstarted)
+                .copied()
+                .find(|node| !it.nodes[node.index()].was_ready)
         })
+    }
+
+    /// Docker would not wait here, but real programs take longer to start. The other service may need this one.
+    fn gives_head_start(&self, now: Time) -> bool {
+        let is_starting = |it: &Past| {
+            !it.was_ready && it.first_start.is_some_and(|at| now < at + health::PORT_TIME)
+        };
+        let mut others = self.role.docker.iter().flat_map(|it| &it.after_start);
+        !self.has_faults_at_start
+            && progress::with(|it| others.any(|node| is_starting(&it.nodes[node.index()])))
     }
 
     /// Starts the setup or the server if it is due. Returns when it needs the next step.
@@ -228,7 +277,9 @@ impl Supervisor {
                 return Ok(Time::NEVER);
             }
             () if self.service.start > ctx.now() => return Ok(self.service.start),
-            () if self.awaited().is_some() => return Ok(ctx.now() + POLL),
+            () if self.awaited().is_some() || self.gives_head_start(ctx.true_now()) => {
+                return Ok(ctx.now() + POLL);
+            }
             () => {}
         }
         let Role { server, setup, .. } = &*self.role;
@@ -252,7 +303,9 @@ impl Supervisor {
         let repair = self.role.repair.as_ref().filter(|_| self.past(|past| past.starts > 1));
         let repaired =
             repair.map(|command| progress::with(|it| it.installed.after(command, server)));
-        self.service.begin(computer.spawn(repaired.as_ref().unwrap_or(server), false)?, ctx.now());
+        self.service.begin(computer.spawn(repaired.as_ref().unwrap_or(server), true)?, ctx.now());
+        self.health.has_listened = false;
+        progress::with(|it| it.last_start = ctx.true_now());
         Ok(ctx.now())
     }
 
@@ -343,7 +396,22 @@ impl Supervisor {
             return Ok(());
         }
         let is_job = self.role.on_exit == OnExit::Done;
-        if is_job && has_succeeded {
+        // Docker does not start it again. A compose file does not say whether that is the end of a job.
+        let restart = self.role.docker.as_ref().and_then(|it| it.restart);
+        let is_over = has_succeeded && restart.is_some_and(|it| it != Restart::Always);
+        let was_job = is_over
+            && !progress::with(|it| it.has_faults)
+            && !self.past(|past| past.has_listened)
+            && self.role.health.is_none();
+        if was_job && !is_job {
+            run::with(|run| {
+                run.notes.add(
+                    "exited with code 0 before the faults, and counted as a job",
+                    [self.id.to_string()],
+                )
+            });
+        }
+        if is_job && has_succeeded || was_job {
             self.past(|past| (past.stays_down, past.was_ready) = (true, true));
             return Ok(());
         }
@@ -352,7 +420,8 @@ impl Supervisor {
         let is_excused = self.excused_until.take().is_some_and(|until| ctx.now() <= until)
             && (!describe(end).contains("SIGSEGV") || self.past(|past| past.damage.is_some()));
         if !is_excused
-            && (is_job
+            && (is_job && restart.is_none_or(|it| it == Restart::No)
+                || is_over && restart == Some(Restart::OnFailure)
                 || self.role.on_exit == OnExit::Fail
                 || is_starting && self.role.on_exit != OnExit::Restart)
         {
@@ -373,6 +442,8 @@ impl Supervisor {
             ctx,
         );
         (self.service.start, self.is_ready) = (ctx.now() + RETRY, false);
+        self.has_recovered &= self.role.docker.is_none()
+            || ctx.true_now() > progress::with(|it| it.healed + Span(it.settle.0 / 2));
         self.step_down(ctx);
         Ok(())
     }
@@ -387,6 +458,17 @@ impl Supervisor {
     pub fn unready(&self) -> Option<String> {
         if self.role.on_exit == OnExit::Done && self.is_up() && self.past(|past| past.starts > 1) {
             return Some(format!("the job of {} started again, but did not end", self.id));
+        }
+        if self.past(|past| past.was_ready) && self.is_up() && self.role.on_exit != OnExit::Done {
+            if self.role.health.is_some() {
+                return self.unhealthy();
+            } else if self.role.docker.is_some() && !self.has_recovered {
+                return Some(format!(
+                    "{} did not become ready again, and {}",
+                    self.id,
+                    self.service.state()
+                ));
+            }
         }
         let has_served = self.role.ready.is_some()
             && self.orders.kill_at.is_none()
@@ -424,6 +506,7 @@ impl Supervisor {
             _ if self.service.failure.is_some() => {
                 format!("{id} never became ready, and {}", self.service.state())
             }
+            _ if self.role.health.is_some() => format!("{id} never passed {}", self.last_check()),
             (_, Some(_)) => format!("{id} wrote no line that matches `ready`{output}"),
             (_, None) => format!(
                 "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0. For a worker, write \

@@ -329,7 +329,11 @@ impl ClientCheck<Requests> for Check {
             ("unanswered", Some(self.served.unanswered())),
             ("service-calls", (1_000 * calls).checked_div(succeeded).filter(|_| calls > 0)),
             ("availability", (1_000 * self.in_time.succeeded).checked_div(self.in_time.ended)),
-            ("lost-writes", figure("lost")),
+            (
+                "lost-writes",
+                figure("lost")
+                    .map(|all| all.saturating_sub(figure("lost-unacknowledged").unwrap_or(0))),
+            ),
             ("stable-median", figure("stable-latency.p50")),
             ("stable-max", figure("stable-latency.max").or(figure("stable-latency"))),
         ];

@@ -19,6 +19,7 @@ struct Element {
     streak: usize,
     /// The last read that was found to contain it.
     seen_by: Option<usize>,
+    is_acknowledged: bool,
     is_lost: bool,
 }
 
@@ -26,6 +27,8 @@ struct Element {
 struct Counts {
     elements: u64,
     lost: u64,
+    /// The lost elements that only a read has made known.
+    only_read: u64,
     stale: u64,
     unread: u64,
     /// For each stable element, the time from known to stable.
@@ -43,8 +46,11 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     if found.verdict == Verdict::Holds && counts.elements == counts.unread {
         return Ok(Finding::nothing_to_judge());
     }
-    let Counts { elements, lost, stale, unread, mut latencies } = counts;
+    let Counts { elements, lost, only_read, stale, unread, mut latencies } = counts;
     task.count(&[("elements", elements), ("lost", lost), ("stale", stale), ("never-read", unread)]);
+    if only_read > 0 {
+        task.count(&[("lost-unacknowledged", only_read)]);
+    }
     latencies.sort_unstable();
     for (name, percent) in [("p50", 50), ("p95", 95), ("p99", 99), ("max", 100)] {
         if let Some(latency) = latencies.get(latencies.len() * percent / 100).or(latencies.last()) {
@@ -63,9 +69,17 @@ fn one_set(history: &History, indices: &[usize], counts: &mut Counts) -> Finding
         }
     };
     for &added in indices.iter().filter(|at| all[**at].verb == Verb::Add) {
-        let new = Element { added, known: None, streak: 0, seen_by: None, is_lost: false };
+        let new = Element {
+            added,
+            known: None,
+            streak: 0,
+            seen_by: None,
+            is_acknowledged: false,
+            is_lost: false,
+        };
         let element = elements.entry(&all[added].value).or_insert(new);
         if all[added].is_ok() {
+            element.is_acknowledged = true;
             learn(element, added);
         }
     }
@@ -143,6 +157,7 @@ fn count(
     let mut is_settled = !phases.reads.is_empty() || elements.is_empty();
     for element in elements.values() {
         counts.elements += 1;
+        counts.only_read += u64::from(element.is_lost && !element.is_acknowledged);
         let last_absent = phases.reads.iter().rev().nth(element.streak).map(|read| &all[*read]);
         let delay = last_absent
             .zip(element.known.map(|known| &all[known]))

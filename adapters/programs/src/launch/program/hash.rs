@@ -31,6 +31,17 @@ pub fn of_file(path: &Path) -> String {
 pub fn of_sources(path: &Path, language: Language) -> String {
     let endings: &[&str] =
         if language == Language::Python { &["py"] } else { &["js", "mjs", "cjs"] };
+    of_tree(path, endings)
+}
+
+/// The same for what a container mounts. Reports and archives in a folder do not count.
+pub fn of_mount(path: &Path) -> String {
+    const ENDINGS: [&str; 13] =
+        ["cjs", "cnf", "conf", "jar", "js", "mjs", "php", "py", "rb", "sh", "sql", "ts", "yaml"];
+    if path.is_dir() { of_tree(path, &ENDINGS) } else { of_file(path) }
+}
+
+fn of_tree(path: &Path, endings: &[&str]) -> String {
     let (mut hashes, root) = match path.is_dir() {
         true => (String::new(), path),
         false => (of_file(path), path.parent().unwrap_or(path)),

@@ -45,7 +45,7 @@ pub(crate) fn locate(name: &Path) -> PathBuf {
 
 /// A path as one word of a shell.
 pub(crate) fn as_word(path: &str) -> String {
-    let is_plain = path.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
+    let is_plain = path.chars().all(|c| c.is_alphanumeric() || "-_./:@".contains(c));
     if is_plain { path.to_owned() } else { format!("'{}'", shown(path).replace('\'', r"'\''")) }
 }
 

@@ -2,7 +2,7 @@
 
 use super::{Answer, PLAYER, Slot, State, Tape, store};
 use crate::launch::{dump, threads};
-use native::{Choice, Clocks, Command, Job, Loop, Machine, Signal, Turn, Unwritten};
+use native::{Choice, Clocks, Command, Exec, Job, Loop, Machine, Signal, Turn, Unwritten};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -60,6 +60,10 @@ impl Taped {
         job(self.ask(("test", command, directory), |it| {
             Some(Answer::Job(it.spawn_test(command, directory)))
         }))
+    }
+
+    pub fn exec(&self, command: &Exec) -> Result<Job, String> {
+        job(self.ask(("exec", command), |it| Some(Answer::Job(it.exec(command)))))
     }
 
     pub fn receive(&self, from: NodeId, packet: &Packet) {

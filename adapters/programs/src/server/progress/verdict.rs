@@ -19,6 +19,20 @@ impl Progress {
                 .findings
                 .retain(|one| ["no-panic", NODES_RECOVER.name].contains(&&*one.property));
         }
+        self.installed.containers.notes.iter().for_each(|note| outcome.notes.add(note, None));
+        for ((node, role), past) in (0..).map(NodeId).zip(&self.roles.nodes).zip(&self.nodes) {
+            if role.docker.is_some()
+                && role.health.is_none()
+                && role.ready.is_none()
+                && !past.stays_down
+            {
+                let what = if past.has_listened { "open a port" } else { "keep running" };
+                outcome.notes.add(
+                    &format!("had no health check, and only had to {what}"),
+                    [node.to_string()],
+                );
+            }
+        }
         std::mem::take(&mut self.crash_points).report(outcome);
         for (id, kind, _) in std::mem::take(&mut self.unfelt) {
             let why = match kind {

@@ -3,13 +3,14 @@
 use super::{POLL, START, Supervisor};
 use crate::server::computer::{Computer, describe, highlight};
 use crate::server::log::Log;
+use crate::server::operator::{GRACE, Grace};
 use crate::server::process::{Ctx, Step};
 use crate::server::progress;
 use crate::workload::run;
 use native::{End, Job, Signal};
 use sim_core::outcome::{Rule, RuleKind};
 use sim_core::sorted::VecMap;
-use sim_core::{Span, SpanRange, Time};
+use sim_core::{Span, Time};
 
 /// The most actions that run on a node at once. Further ones wait.
 const MOST_ACTIONS: usize = 4;
@@ -64,7 +65,7 @@ impl Supervisor {
     fn terminate(
         &mut self,
         job: Job,
-        grace: Option<SpanRange>,
+        grace: Option<Grace>,
         computer: &mut Computer,
         ctx: &mut Ctx,
     ) {
@@ -73,7 +74,10 @@ impl Supervisor {
                 // A slow exit must leave time for the recovery.
                 let left =
                     progress::with(|it| it.healed.since(ctx.true_now()) + Span(it.settle.0 / 3));
-                self.orders.kill_at = Some(ctx.now() + grace.draw(ctx.rng()).min(left));
+                let own =
+                    self.role.docker.as_ref().and_then(|it| it.grace).filter(|_| grace.is_none());
+                let grace = own.unwrap_or_else(|| grace.unwrap_or(GRACE).draw(ctx.rng()));
+                self.orders.kill_at = Some(ctx.now() + grace.min(left));
                 self.has_recovered = false;
                 computer.machine.signal(job, Signal::Terminate);
             }
@@ -92,11 +96,7 @@ impl Supervisor {
     }
 
     /// Follows a rolling upgrade. When the turn of this node begins, it returns the time that its server gets to exit.
-    fn upgrade(
-        &mut self,
-        computer: &mut Computer,
-        ctx: &mut Ctx,
-    ) -> Result<Option<SpanRange>, String> {
+    fn upgrade(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Result<Option<Grace>, String> {
         let (id, is_back) = (self.id, self.is_ready && ctx.now() >= self.service.start + START);
         let begun = progress::with(|it| {
             let (upgrade, past) = (it.operator.upgrade(id)?, &mut it.nodes[id.index()]);

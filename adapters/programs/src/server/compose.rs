@@ -1,0 +1,123 @@
+//! Turns the services of a compose file into groups.
+
+use super::groups;
+use super::options::{OnExit, Options, Paths, paths};
+use crate::launch::program::permission;
+use containers::compose::{self, Condition, Project, Restart, Service};
+use std::borrow::Cow;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// By all that their reading depends on. A file that changes during a search must not change its runs.
+static READ: Mutex<Vec<(String, Arc<Project>)>> = Mutex::new(Vec::new());
+
+pub fn project(options: &Options) -> Result<Option<Arc<Project>>, String> {
+    let Options { compose: files @ Some(_), values, profiles, without, .. } = options else {
+        return Ok(None);
+    };
+    let (key, mut read) = (
+        format!("{files:?} {values:?} {profiles:?} {without:?}"),
+        READ.lock().unwrap_or_else(PoisonError::into_inner),
+    );
+    if let Some((_, project)) = read.iter().find(|it| it.0 == key) {
+        return Ok(Some(project.clone()));
+    }
+    permission::check_unsealed()?;
+    let [profiles, without] = [profiles, without]
+        .map(|it| Vec::from_iter(groups::words(it.as_deref().unwrap_or("")).map(String::from)));
+    let files = Vec::from_iter(paths(files).iter().map(PathBuf::from));
+    let project =
+        Arc::new(compose::read(&files, &Vec::from_iter(values.clone()), &profiles, &without)?);
+    read.push((key, project.clone()));
+    Ok(Some(project))
+}
+
+/// The services that run, each with the name of its group.
+pub fn services(project: &Project) -> impl Iterator<Item = (String, &Service)> {
+    project.services.iter().filter(|it| it.replicas > 0).map(|it| (groups::name_for(&it.name), it))
+}
+
+/// The same options with a group for each service. What the scenario says about such a group stays.
+pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
+    let Some(project) = project(options)? else { return Ok(Cow::Borrowed(options)) };
+    let mut all = options.clone();
+    for (name, service) in services(&project) {
+        if let Some((_, other)) =
+            services(&project).find(|it| it.0 == name && it.1.name != service.name)
+        {
+            return Err(format!(
+                "{}: two services would have the name {name:?}; rename one",
+                other.place
+            ));
+        }
+        let group = all.groups.entry(name).or_default();
+        if group.root.is_none() {
+            group.image.get_or_insert_with(|| service.image.clone());
+        }
+        if group.nodes.is_none() {
+            group.count.get_or_insert(service.replicas);
+        }
+        let is_job =
+            project.services.iter().flat_map(|it| &it.depends_on).any(|(other, condition)| {
+                *other == service.name && *condition == Condition::Completed
+            });
+        let restarts = (service.restart != Restart::No).then_some(OnExit::Restart);
+        group.on_exit = group.on_exit.or(is_job.then_some(OnExit::Done)).or(restarts);
+    }
+    let names = Vec::from_iter(services(&project).map(|(name, _)| name)).join(", ");
+    match all
+        .groups
+        .iter()
+        .find(|(_, it)| it.image.is_none() && it.root.is_none() && it.bin.is_none())
+    {
+        Some((name, _)) => {
+            Err(format!("the group {name:?} has no `bin`, and is none of the services {names}"))
+        }
+        None => Ok(Cow::Owned(all)),
+    }
+}
+
+/// The commands that write the archive of all images.
+pub fn save_command(options: &Options) -> String {
+    let flags = |flag: &str, all: &mut dyn Iterator<Item = &str>| {
+        String::from_iter(all.map(|it| format!(" {flag} {}", permission::as_word(it))))
+    };
+    let mut tags = Vec::new();
+    for tag in
+        options.groups.values().flat_map(|group| &group.image).map(|it| permission::as_word(it))
+    {
+        tags.extend((!tags.contains(&tag)).then_some(tag));
+    }
+    let archive = permission::as_word(
+        paths(&options.images).iter().find(|it| it.ends_with(".tar")).map_or("images.tar", |it| it),
+    );
+    let save = format!("docker save -o {archive} {}", tags.join(" "));
+    let files = match paths(&options.compose) {
+        [] => return save,
+        // With `-f`, Docker would leave out the override file.
+        [one] if ["compose.yaml", "compose.yml"].contains(&one.trim_start_matches("docker-")) => {
+            String::new()
+        }
+        all => flags("-f", &mut all.iter().map(String::as_str)),
+    };
+    let profiles =
+        flags("--profile", &mut groups::words(options.profiles.as_deref().unwrap_or("")));
+    format!(
+        "docker compose{files}{profiles} pull --ignore-buildable && docker compose{files}{profiles} build && {save}"
+    )
+}
+
+/// A scenario for a compose file, and the command that saves its images. If the file cannot run as it is, the scenario
+/// comes with the reason, because its keys can often help.
+pub fn scenario_for(file: &str) -> (String, Result<String, String>) {
+    let options = Options { compose: Some(Paths::One(file.into())), ..Options::default() };
+    let project = project(&options).unwrap_or_default();
+    let all = Vec::from_iter(project.iter().flat_map(|it| services(it)));
+    let own = all.iter().find(|(_, it)| it.is_built).or(all.last());
+    let port = own.and_then(|(_, it)| it.ports.first()).unwrap_or(&80);
+    let text = include_str!("../../templates/compose.toml")
+        .replace("PORT", &port.to_string())
+        .replace("SERVICE", own.map_or("web", |(name, _)| name))
+        .replace("\"FILE\"", &serde_json::Value::from(file).to_string());
+    (text, expand(&options).map(|it| save_command(&it)))
+}

@@ -1,0 +1,325 @@
+//! The groups that have their own files. What they run comes from the scenario, else from the compose file, else from
+//! the image.
+
+use super::options::{Group, Options, Texts, paths};
+use super::roles::Start;
+use super::{compose, groups, images};
+use crate::json::printable;
+use crate::launch::program::hash;
+use containers::compose::{Condition, Restart, Service, Source};
+use containers::image::Config;
+use native::{Container, Content, Exec, HOME, Mount};
+use sim_core::Span;
+use sim_core::sorted::VecMap;
+use std::path::Path;
+
+/// Where tests in an image find the current directory.
+pub const HERE: &str = "/here";
+/// Docker's default for both times of a health check.
+const HEALTH_TIME: Span = Span::secs(30);
+
+#[derive(Default)]
+pub struct Containers {
+    /// By their groups. The nodes without a group have the empty name.
+    pub groups: VecMap<String, Contained>,
+    pub notes: Vec<String>,
+    /// What a failure records, by name.
+    pub versions: Vec<(String, String)>,
+}
+
+pub struct Contained {
+    mounts: Vec<Mount>,
+    config: Config,
+    pub service: Option<Service>,
+    /// Whether Docker's rules for its start apply. A mere root folder has those of the host.
+    pub is_like_docker: bool,
+}
+
+/// How a supervisor learns that a server works.
+#[derive(Clone)]
+pub struct HealthCheck {
+    pub command: Start,
+    pub interval: Span,
+    pub timeout: Span,
+}
+
+impl HealthCheck {
+    pub fn new(command: Start) -> HealthCheck {
+        HealthCheck { command, interval: HEALTH_TIME, timeout: HEALTH_TIME }
+    }
+}
+
+fn span(time: std::time::Duration) -> Span {
+    Span(time.as_nanos().min(1 << 60) as u64)
+}
+
+pub fn check(options: &Options) -> Result<(), String> {
+    for (name, group) in &options.groups {
+        let why = match () {
+            () if group.image.is_some() && group.root.is_some() => {
+                "has both `image` and `root`; keep one"
+            }
+            () if !options.is_contained(group)
+                && (group.user.is_some() || !group.mounts.is_empty()) =>
+            {
+                "needs `image` or `root` for its `user` and its `mounts`"
+            }
+            () if group.mounts.keys().any(|path| !path.starts_with('/') || path == "/") => {
+                "has a wrong path in `mounts`; write the path in the container first, such as { \"/app\" = \"src\" }"
+            }
+            () => continue,
+        };
+        return Err(format!("the group {name:?} {why}"));
+    }
+    let contained = Vec::from_iter(
+        options.groups.iter().filter(|it| options.is_contained(it.1)).map(|it| it.0),
+    );
+    match options.test.as_ref().and_then(|test| test.from.as_deref()) {
+        Some(name) if !contained.contains(&&groups::name_for(name)) => Err(format!(
+            "in `test.from`, {name:?} is none of the services with an image or a root: {contained:?}"
+        )),
+        _ if options.compose.is_none()
+            && (options.without.is_some() || options.profiles.is_some()) =>
+        {
+            Err("`without` and `profiles` are only for `compose`; add that key, or remove them"
+                .into())
+        }
+        _ => Ok(()),
+    }
+}
+
+/// The files and folders that stand for their programs after `--allow`.
+pub fn sources(options: &Options) -> impl Iterator<Item = &str> {
+    let files = paths(if options.compose.is_some() { &options.compose } else { &options.images });
+    files
+        .iter()
+        .chain(&options.root)
+        .chain(options.groups.values().flat_map(|it| &it.root))
+        .map(String::as_str)
+}
+
+/// What a compose file asks for, in lines that each start with a line end.
+pub fn describe(options: &Options) -> String {
+    let Ok(Some(project)) = compose::project(options) else { return String::new() };
+    let mut lines = Vec::new();
+    for (name, it) in compose::services(&project) {
+        lines.push(format!("{name} ({}) runs the image {}", it.place, it.image));
+        let health = it.health.as_ref().and_then(|it| it.command.clone());
+        for (what, words) in
+            [("entry point", &it.entrypoint), ("command", &it.command), ("health check", &health)]
+        {
+            lines.extend(words.as_ref().map(|words| format!("  its {what} is {words:?}")));
+        }
+        for mount in &it.mounts {
+            if let Source::Host(path) = &mount.source {
+                let path = path.canonicalize().unwrap_or(path.clone());
+                lines.push(format!(
+                    "  it reads {} of the host as {}",
+                    path.display(),
+                    mount.target
+                ));
+            }
+        }
+    }
+    lines.extend(project.files.iter().map(|path| format!("settings come from {}", path.display())));
+    lines.iter().map(|line| format!("\n  {}", printable(line, usize::MAX))).collect()
+}
+
+fn on_host(path: &Path) -> Result<Content, String> {
+    let real =
+        path.canonicalize().map_err(|why| format!("cannot find {}: {why}", path.display()))?;
+    match ["/dev", "/proc", "/sys"].iter().any(|it| real.starts_with(it))
+        || !real.is_dir() && !real.is_file()
+    {
+        true => Err(format!(
+            "{} is no ordinary file or folder, so it cannot be simulated",
+            path.display()
+        )),
+        false => Ok(Content::Host(real.to_string_lossy().into())),
+    }
+}
+
+impl Containers {
+    pub fn new(options: &Options) -> Result<Containers, String> {
+        let (mut all, project) = (Containers::default(), compose::project(options)?);
+        if let Some(project) = &project {
+            let ignored = project.ignored.join(", ");
+            all.notes.extend(
+                (!ignored.is_empty())
+                    .then(|| format!("these keys of the compose file have no effect: {ignored}")),
+            );
+            all.notes.extend(project.notes.clone());
+            let hashes = String::from_iter(project.files.iter().map(|path| hash::of_file(path)));
+            all.versions
+                .push(("the hash of the compose file".into(), hash::of_bytes(hashes.as_bytes())));
+        }
+        let rest = (&String::new(), &Group::default());
+        for (name, group) in
+            options.groups.iter().chain([rest]).filter(|it| options.is_contained(it.1))
+        {
+            let service = project
+                .as_ref()
+                .and_then(|it| compose::services(it).find(|it| it.0 == *name))
+                .map(|it| it.1);
+            let contained = all.prepare(group, service, options)?;
+            all.groups.insert(name.clone(), contained);
+        }
+        let mounts = all.groups.values().flat_map(|it| &it.mounts);
+        let hashes = String::from_iter(mounts.map(|it| match &it.content {
+            Content::Host(path) if it.target != "/" => hash::of_mount(path.as_ref()),
+            _ => String::new(),
+        }));
+        all.versions.extend(
+            (!hashes.is_empty())
+                .then(|| ("the hash of the mounts".into(), hash::of_bytes(hashes.as_bytes()))),
+        );
+        Ok(all)
+    }
+
+    fn prepare(
+        &mut self,
+        group: &Group,
+        service: Option<&Service>,
+        options: &Options,
+    ) -> Result<Contained, String> {
+        let mut config = Config::default();
+        let root = if let Some(tag) = &group.image {
+            let image = images::find(tag, options)?;
+            let version = (format!("the digest of {tag}"), image.0.digest.clone());
+            self.versions.extend((!self.versions.contains(&version)).then_some(version));
+            config = image.0.config.clone();
+            Content::Image(image)
+        } else {
+            config.directory = Some(HOME.into());
+            config.volumes.push(HOME.into());
+            let folder =
+                Path::new(group.root.as_ref().or(options.root.as_ref()).map_or("", |it| it));
+            if !folder.is_dir() {
+                return Err(format!(
+                    "in `root`, {} is no folder; an archive belongs into `images`",
+                    folder.display()
+                ));
+            }
+            on_host(folder)?
+        };
+        // Of two mounts at one path, the later one counts.
+        let mut mounts = vec![Mount::new("/", root, service.is_some_and(|it| it.is_read_only))];
+        mounts.extend(config.volumes.iter().map(|path| Mount::new(path, Content::Volume, false)));
+        for mount in service.iter().flat_map(|it| &it.mounts) {
+            let content = match &mount.source {
+                Source::Host(path) if !path.exists() => {
+                    self.notes.push(format!(
+                        "the host lacks the source of the mount {}, so it was an empty folder",
+                        mount.target
+                    ));
+                    Content::Empty
+                }
+                Source::Host(path) => on_host(path)?,
+                Source::Memory => Content::Memory,
+                Source::Text(text) => Content::Text(text.clone()),
+                _ => Content::Volume,
+            };
+            mounts.push(Mount::new(&mount.target, content, mount.is_read_only));
+        }
+        for (target, path) in &group.mounts {
+            mounts.push(Mount::new(target, on_host(path.as_ref())?, false));
+        }
+        if let Some(it) = service.cloned() {
+            if let Some(entrypoint) = it.entrypoint {
+                (config.entrypoint, config.command) = (entrypoint, Vec::new());
+            }
+            config.entrypoint.retain(|word| !word.is_empty());
+            config.command = it.command.unwrap_or(config.command);
+            config.env.extend(it.env);
+            config.ports.extend(it.ports);
+            config.user = it.user.or(config.user);
+            config.directory = it.directory.or(config.directory);
+            config.stop_signal = it.stop_signal.or(config.stop_signal);
+        }
+        config.user = group.user.clone().or(config.user);
+        let is_like_docker = group.image.is_some() || service.is_some();
+        Ok(Contained { mounts, config, service: service.cloned(), is_like_docker })
+    }
+}
+
+impl Contained {
+    /// The files and names of a node, or of the tests, which also get the folder `here`.
+    pub fn container(&self, node: &str, start: &Start, here: Option<&str>) -> Container {
+        let mut it = Container::default();
+        let own =
+            self.service.as_ref().and_then(|it| it.host_name.clone()).filter(|_| here.is_none());
+        it.name = own.unwrap_or(node.into());
+        it.hosts = self
+            .service
+            .iter()
+            .flat_map(|it| &it.extra_hosts)
+            .map(|(name, ip)| format!("{ip} {name}\n"))
+            .collect();
+        it.mounts = self.mounts.clone();
+        it.mounts.extend(here.map(|path| Mount::new(HERE, Content::Host(path.into()), false)));
+        it.files = start
+            .files
+            .iter()
+            .map(|(name, text)| (format!("{HOME}/{name}"), text.clone()))
+            .collect();
+        it
+    }
+
+    pub fn arguments(&self, start: &Start) -> Vec<String> {
+        let Config { entrypoint, command, .. } = &self.config;
+        match start.bin.is_empty() {
+            true => [&entrypoint[..], if start.args.is_empty() { command } else { &start.args }]
+                .concat(),
+            false => [std::slice::from_ref(&start.bin), &start.args].concat(),
+        }
+    }
+
+    /// `env` has the defaults.
+    pub fn exec(&self, start: &Start, mut env: Texts, is_service: bool) -> Exec {
+        env.extend(self.config.env.iter().cloned().chain(start.env.clone()));
+        // The last folder has the module `splitbrain`.
+        let path = env.entry("PYTHONPATH".into()).or_default();
+        path.extend([if path.is_empty() { "" } else { ":" }, native::PROVIDED]);
+        let (mut it, config) = (Exec::default(), &self.config);
+        (it.args, it.is_service) = (self.arguments(start), is_service);
+        it.env = env.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        [it.user, it.directory, it.stop_signal] =
+            [&config.user, &config.directory, &config.stop_signal]
+                .map(|text| text.clone().unwrap_or_default());
+        it.has_init = self.service.as_ref().map_or(!self.is_like_docker, |it| it.has_init);
+        it.keeps_input_open =
+            is_service && self.service.as_ref().is_some_and(|it| it.keeps_input_open);
+        it
+    }
+
+    pub fn health_check(&self, server: &Start) -> Option<HealthCheck> {
+        let both = || self.service.iter().flat_map(|it| &it.health).chain(&self.config.health);
+        let (bin, args) = both().find_map(|it| it.command.as_ref())?.split_first()?;
+        let [interval, timeout] =
+            [both().find_map(|it| it.interval), both().find_map(|it| it.timeout)]
+                .map(|time| time.filter(|it| !it.is_zero()).map_or(HEALTH_TIME, span));
+        Some(HealthCheck {
+            command: Start { bin: bin.clone(), args: args.into(), ..server.clone() },
+            interval,
+            timeout,
+        })
+    }
+
+    pub fn has_ports(&self) -> bool {
+        !self.config.ports.is_empty()
+    }
+
+    pub fn grace(&self) -> Option<Span> {
+        self.service.as_ref()?.stop_grace.map(span)
+    }
+
+    pub fn restart(&self) -> Option<Restart> {
+        self.service.as_ref().map(|it| it.restart)
+    }
+
+    /// The groups for which it waits, and whether it needs more than their start.
+    pub fn dependencies(&self) -> impl Iterator<Item = (String, bool)> {
+        let all = self.service.iter().flat_map(|it| &it.depends_on);
+        all.map(|(name, condition)| (groups::name_for(name), *condition != Condition::Started))
+    }
+}

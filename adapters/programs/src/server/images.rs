@@ -1,0 +1,79 @@
+//! Finds images in the archives of a scenario, once for all variants.
+
+#![allow(clippy::disallowed_methods)] // the environment names the cache
+
+use super::compose::save_command;
+use super::options::{Options, paths};
+use containers::image::{Archive, Image};
+use native::ImageFile;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+/// It gets what is unpacked, the bytes that are done, and all bytes.
+type Watcher = Box<dyn Fn(&str, u64, u64) + Send + Sync>;
+
+static WATCHER: OnceLock<Watcher> = OnceLock::new();
+static OPENED: Mutex<Vec<(String, Arc<Unpacked>)>> = Mutex::new(Vec::new());
+
+/// Sets what shows the progress of unpacking.
+pub fn watch_unpacking(watcher: Watcher) {
+    let _ = WATCHER.set(watcher);
+}
+
+pub struct Unpacked(pub Image);
+
+impl native::Image for Unpacked {
+    fn file(&self, path: &str) -> Option<ImageFile> {
+        let (it, mut file) = (self.0.entry(path)?, ImageFile::default());
+        (file.mode, file.owner, file.size) = (it.mode, it.owner, it.size);
+        (file.modified, file.inode, file.target) = (it.modified, it.inode, it.target);
+        Some(file)
+    }
+    fn names(&self, directory: &str) -> Vec<String> {
+        self.0.names(directory)
+    }
+}
+
+fn cache() -> Result<PathBuf, String> {
+    let folder = |name, rest| {
+        Some(PathBuf::from(std::env::var_os(name).filter(|it| !it.is_empty())?).join(rest))
+    };
+    folder("SPLITBRAIN_CACHE", "images")
+        .or(folder("XDG_CACHE_HOME", "splitbrain/images"))
+        .or(folder("HOME", ".cache/splitbrain/images"))
+        .and_then(|path| std::path::absolute(path).ok())
+        .ok_or("there is no folder for unpacked images; name one in SPLITBRAIN_CACHE".into())
+}
+
+pub fn find(tag: &str, options: &Options) -> Result<Arc<Unpacked>, String> {
+    let (key, mut opened) = (
+        format!("{tag} {:?}", options.images),
+        OPENED.lock().unwrap_or_else(PoisonError::into_inner),
+    );
+    if let Some((_, image)) = opened.iter().find(|it| it.0 == key) {
+        return Ok(image.clone());
+    }
+    let progress =
+        |what: &str, done, all| WATCHER.get().into_iter().for_each(|it| it(what, done, all));
+    let mut causes = Vec::from_iter(
+        options.images.is_none().then(|| "[server] has no images = \"images.tar\"".to_owned()),
+    );
+    for path in paths(&options.images) {
+        if !PathBuf::from(path).exists() {
+            causes.push(format!("{path} does not exist"));
+            continue;
+        }
+        let archive = Archive::open(path.as_ref(), &cache()?, &progress)?;
+        if let Some(image) = archive.image(tag, &progress)? {
+            let image = Arc::new(Unpacked(image));
+            opened.push((key, image.clone()));
+            return Ok(image);
+        }
+        causes.push(format!("{path} has the tags {:?}", archive.tags()));
+    }
+    Err(format!(
+        "cannot find the image {tag:?}: {}. splitbrain never pulls or builds images. To save them, run:\n  {}",
+        causes.join(", and "),
+        save_command(options)
+    ))
+}

@@ -1,0 +1,140 @@
+//! When a server with a health check or an image counts as ready.
+
+use super::{START, Supervisor, Task};
+use crate::json::quoted;
+use crate::server::computer::Computer;
+use crate::server::options::OnExit;
+use crate::server::process::{Ctx, Step, Stop};
+use crate::server::progress;
+use native::{End, Signal};
+use sim_core::{Span, Time};
+
+/// How long a container may take to open a port: one that names ports, and one that names none.
+pub const PORT_TIME: Span = Span::secs(5);
+const WORKER_TIME: Span = Span::secs(2);
+/// How often it looks whether a check is due after the faults.
+const POLL: Span = Span::millis(500);
+
+#[derive(Default)]
+pub struct Health {
+    pub check: Task,
+    /// Whether the server has opened a port since its start.
+    pub has_listened: bool,
+    /// The true times at which the last check began, and the last one that has passed.
+    begun: Time,
+    passed: Option<Time>,
+    is_late: bool,
+    /// The true time of the last step.
+    seen: Time,
+}
+
+impl Supervisor {
+    /// Only a check after this time shows a recovery. A service may notice only late that another one has restarted.
+    fn proof_time(&self) -> Time {
+        progress::with(|it| {
+            let half = it.healed + Span(it.settle.0 / 2);
+            match it.runs_to_the_end && self.health.seen >= half {
+                true => half,
+                false => (it.healed.max(it.last_start) + START).min(half),
+            }
+        })
+    }
+
+    /// Decides whether it is ready, and starts a check if one is due. Returns when it needs the next step.
+    pub(super) fn watch_health(
+        &mut self,
+        computer: &mut Computer,
+        ctx: &mut Ctx,
+    ) -> Result<Time, Stop> {
+        let (role, now) = (self.role.clone(), ctx.now());
+        let serves = self.service.job.is_some()
+            && self.past(|past| past.is_set_up)
+            && self.orders.kill_at.is_none();
+        if !serves || role.on_exit == OnExit::Done || role.health.is_none() && role.docker.is_none()
+        {
+            return Ok(Time::NEVER);
+        }
+        self.health.seen = ctx.true_now();
+        let later =
+            now + Span(progress::with(|it| it.healed).since(ctx.true_now()).0 / 2).max(POLL);
+        let patience = if role.docker.as_ref().is_some_and(|it| it.has_ports) {
+            PORT_TIME
+        } else {
+            WORKER_TIME
+        };
+        let Some(check) = &role.health else {
+            let is_worker = role.ready.is_none() && !self.past(|past| past.has_listened);
+            self.is_ready |= is_worker && now >= self.service.start + patience;
+            return Ok(if is_worker && !self.is_ready {
+                self.service.start + patience
+            } else {
+                later
+            });
+        };
+        if let Some(job) = self.health.check.job {
+            let end = self.health.check.start + check.timeout;
+            if end <= now {
+                self.health.is_late = true;
+                computer.machine.signal(job, Signal::Kill);
+            }
+            return Ok(end.max(now));
+        }
+        let proof = self.proof_time();
+        if self.is_ready && (ctx.true_now() < proof || self.health.passed >= Some(proof)) {
+            return Ok(later);
+        }
+        // Entry scripts run a server without a port for a moment, which an early check would take for the real one.
+        let first = if self.health.has_listened {
+            Time::ZERO
+        } else {
+            self.service.start + check.interval.min(patience)
+        };
+        let due = first.max(self.health.check.start);
+        if due <= now {
+            self.health.check.begin(computer.spawn(&check.command, false)?, now);
+            (self.health.begun, self.health.is_late) = (ctx.true_now(), false);
+        }
+        Ok(due.max(now))
+    }
+
+    pub(super) fn check_ended(&mut self, end: &End, ctx: &mut Ctx) -> Step {
+        let is_current =
+            self.service.job.is_some() && self.health.check.start >= self.service.start;
+        self.is_ready =
+            self.health.check.finish(end, ctx) && is_current && self.orders.kill_at.is_none();
+        self.health.passed = self.is_ready.then_some(self.health.begun);
+        if let Some(check) =
+            self.role.health.as_ref().filter(|_| self.health.is_late && !self.is_ready)
+        {
+            self.health.check.failure = Some(format!("did not end within {}", check.timeout));
+        }
+        match matches!(end, End::Exited(126 | 127)) && !self.past(|past| past.was_ready) {
+            true => Err(format!("{} cannot run {}", self.id, self.last_check()).into()),
+            false => Ok(()),
+        }
+    }
+
+    /// The rest of a sentence about it.
+    pub(super) fn last_check(&self) -> String {
+        let words =
+            self.role.health.as_ref().map_or(String::new(), |it| match &it.command.args[..] {
+                [flag, text] if it.command.bin.ends_with("sh") && flag.ends_with('c') => {
+                    text.clone()
+                }
+                args => format!("{} {}", it.command.bin, args.join(" ")),
+            });
+        let (what, task) = match self.service.job {
+            Some(_) if self.health.check.failure.is_some() || self.health.check.job.is_some() => {
+                ("check", &self.health.check)
+            }
+            _ => ("server", &self.service),
+        };
+        format!("its health check {}: the {what} {}", quoted(words.trim()), task.state())
+    }
+
+    pub(super) fn unhealthy(&self) -> Option<String> {
+        let has_passed = self.health.passed >= Some(self.proof_time());
+        (!has_passed || !self.has_recovered)
+            .then(|| format!("after the faults, {} did not pass {}", self.id, self.last_check()))
+    }
+}
