@@ -13,6 +13,7 @@ mod project;
 mod reader;
 mod scalars;
 mod service;
+mod syntax;
 mod variables;
 mod yaml;
 

@@ -76,6 +76,15 @@ fn quoted(rest: &mut &str, quote: char) -> Option<String> {
             '\\' => match chars.next()? {
                 next if next == quote => text.push(quote),
                 '$' if quote == '"' => text += "$$",
+                '0' if quote == '"' => {
+                    match chars.as_str().get(..3).map(|it| u8::from_str_radix(it, 8)) {
+                        Some(Ok(code)) => {
+                            text.push(code.into());
+                            chars.nth(2);
+                        }
+                        _ => text += "\\0",
+                    }
+                }
                 next => match "abfnrtv\\".find(next).filter(|_| quote == '"') {
                     Some(at) => text.push(b"\x07\x08\x0C\n\r\t\x0B\\"[at].into()),
                     None => text.extend(['\\', next]),

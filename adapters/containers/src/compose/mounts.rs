@@ -231,6 +231,9 @@ impl<'a> Mounts<'a> {
                 }
                 [one] if mounts > 1 => format!("{mounts} mounts of {one}"),
                 [_] | [] => continue,
+                [a, b, c, more @ ..] if more.len() > 1 => {
+                    format!("{a}, {b}, {c} and {} more services", more.len())
+                }
                 [first @ .., last] => format!("{} and {last}", first.join(", ")),
             };
             if let Some(name) = &writer.volume {

@@ -65,6 +65,9 @@ impl Reader {
     /// The text of a file, with `\n` as its line end.
     pub(super) fn file(&mut self, path: &Path) -> Result<String, String> {
         let failed = |cause: &str| format!("cannot read {}: {cause}", path.display());
+        if path == Path::new("/dev/null") {
+            return Ok(String::new());
+        }
         if path.exists() && !path.is_file() {
             return Err(failed("it is not a regular file. Write the path of a file"));
         }

@@ -61,7 +61,11 @@ pub(super) fn words(line: &str) -> Option<(Vec<String>, Option<char>)> {
     let mut chars = line.chars();
     while let Some(next) = chars.next() {
         match (next, quote) {
-            ('\\', None | Some('"')) => word.get_or_insert_default().push(chars.next()?),
+            ('\\', None | Some('"')) => word.get_or_insert_default().push(match chars.next()? {
+                'n' => '\n',
+                't' => '\t',
+                other => other,
+            }),
             ('"' | '\'', None) => {
                 quote = Some(next);
                 word.get_or_insert_default();

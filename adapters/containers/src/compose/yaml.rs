@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use yaml_rust2::parser::{Event, Parser};
+use yaml_rust2::parser::Event;
 use yaml_rust2::scanner::TScalarStyle;
 
 use super::node::{self, Node, Place, Tag, Value};
@@ -10,8 +10,8 @@ use super::reader::{Budget, DEPTH};
 
 /// The documents of a file.
 pub(super) fn parse(text: &str, file: &Rc<str>, budget: &mut Budget) -> Result<Vec<Node>, String> {
-    let mut builder =
-        Builder { parser: Parser::new_from_str(text), file, budget, anchors: Vec::new() };
+    let events = super::syntax::events(text.to_owned(), file)?.into_iter();
+    let mut builder = Builder { events, file, budget, anchors: Vec::new() };
     let mut documents = Vec::new();
     while let Some(document) = builder.node(0, false)? {
         documents.push(document);
@@ -20,33 +20,17 @@ pub(super) fn parse(text: &str, file: &Rc<str>, budget: &mut Budget) -> Result<V
 }
 
 struct Builder<'a> {
-    parser: Parser<std::str::Chars<'a>>,
+    events: std::vec::IntoIter<(Event, usize)>,
     file: &'a Rc<str>,
     budget: &'a mut Budget,
     anchors: Vec<Option<Node>>,
 }
 
 impl Builder<'_> {
-    fn event(&mut self) -> Result<(Event, Place), String> {
-        loop {
-            match self.parser.next_token() {
-                Ok((Event::StreamStart | Event::DocumentStart | Event::DocumentEnd, _)) => {}
-                Ok((event, mark)) => {
-                    return Ok((event, Place { file: self.file.clone(), line: mark.line() }));
-                }
-                Err(error) => {
-                    let (file, line, cause) = (self.file, error.marker().line(), error.info());
-                    return Err(format!(
-                        "{file}:{line}: this is not valid YAML: {cause}. Check the indentation and the quotes"
-                    ));
-                }
-            }
-        }
-    }
-
     /// The next value, or `None` at the end of a list, a mapping or the file.
     fn node(&mut self, depth: usize, is_key: bool) -> Result<Option<Node>, String> {
-        let (event, place) = self.event()?;
+        let Some((event, line)) = self.events.next() else { return Ok(None) };
+        let place = Place { file: self.file.clone(), line };
         self.charge(&place, (64, 0), depth)?;
         let (value, anchor, tag) = match event {
             Event::Alias(anchor) => {
