@@ -20,6 +20,12 @@ pub(super) fn events(mut text: String, file: &str) -> Result<Vec<(Event, usize)>
             || repair(&mut text, &error).is_none()
         {
             let (line, cause) = (error.marker().line(), error.info());
+            let mut near = text.lines().zip(1..).skip(line.saturating_sub(2)).take(2);
+            if let Some((_, line)) = near.find(|it| it.0.contains('\u{A0}')) {
+                return Err(format!(
+                    "{file}:{line}: this line has a no-break space (U+00A0). Write a normal space"
+                ));
+            }
             // The last repair may have hidden a missing quote or bracket.
             let earlier = repaired.map(|it| it.marker().line()).filter(|it| *it < line);
             let also = earlier.map(|it| format!(", also around line {it}")).unwrap_or_default();

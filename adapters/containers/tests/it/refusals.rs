@@ -58,6 +58,7 @@ fn broken_and_endless_files_are_refused() {
         ("", "no services"),
         ("hello", "not a compose file"),
         ("a:\n b: 'c\n d: e", "compose.yaml:2: this is not valid YAML"),
+        ("name:\u{A0}a\nservices:", ":1: this line has a no-break space"),
         ("a: &a [*a]", "own anchor"),
         ("include: [compose.yaml, compose.yaml]", "cycle"),
         (&format!("x-0: &0 {}\n{bomb}", "a".repeat(1000)), "32 MiB"),
