@@ -152,6 +152,7 @@ impl Room {
             command.env_remove(name);
         }
         command.args(words).current_dir(self.0.path()).stdin(Stdio::null());
+        command.env("SPLITBRAIN_CACHE", self.path("cache"));
         command.envs(env.iter().copied());
         let begun = Instant::now();
         let output = command.output().expect("the program starts");

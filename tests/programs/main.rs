@@ -15,6 +15,7 @@
 //! | [`causes`] | what a report on servers shows of the cause |
 //! | [`collection`] | servers with one typical mistake each, under the default swarm |
 //! | [`applications`] | services, and the tests and rules of an application |
+//! | [`compose`] | root folders, images and compose files |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
 //! | [`disk`] | the rules and faults of the disk, and crash points |
 //! | [`loads`] | the loads `queue` and `bank` |
@@ -32,6 +33,7 @@ mod capture;
 mod causes;
 mod collection;
 mod commands;
+mod compose;
 mod disk;
 mod hardness;
 mod loads;
@@ -173,6 +175,7 @@ fn main() -> ExitCode {
         collection::all(),
         applications::all(),
         operation::all(),
+        compose::all(),
         disk::all(),
         loads::all(),
         capture::all(),

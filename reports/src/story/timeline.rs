@@ -72,6 +72,16 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     // All else that happened in a long run would only hide the way of the value.
     rows.retain(|row| trail.as_ref().is_none_or(|it| it.is_near(row.at) || row.at == end));
     rows.compact_sort_by_key(|row| (row.weight, distance(focus, row.at), !row.at.0));
+    // Later faults at other nodes must not hide what has happened to the node that the violation is about.
+    let node = breach
+        .why
+        .split(' ')
+        .next()
+        .filter(|_| ["nodes-recover", "no-panic"].contains(&&*breach.property));
+    let own =
+        rows.iter_mut().filter(|row| row.text.split([' ', ',']).any(|word| Some(word) == node));
+    own.take(MAX_EVENTS / 2).for_each(|row| row.weight = Named);
+    rows.compact_sort_by_key(|row| row.weight);
     rows.truncate(MAX_EVENTS);
     rows.compact_sort_by_key(|row| row.at);
     (rows, all_events, focus)

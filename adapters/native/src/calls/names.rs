@@ -177,7 +177,11 @@ impl Kernel {
             }
             Source::Text(_) | Source::Device(_) => return Err(ENOTDIR),
         }
-        Ok(entries.into_iter().collect())
+        let mut entries = Vec::from_iter(entries);
+        if matches!(file.source, Source::Directory) {
+            entries.compact_sort_by_key(|(name, _)| name.parse::<u32>().ok());
+        }
+        Ok(entries)
     }
 
     pub(super) fn getdents(&mut self, fd: Fd, at: Address, room: u32) -> Result {

@@ -454,6 +454,7 @@ pub const TABLE: &[Group] = table! {
         setfsgid(_group: Uint) Ignored(FILE_IDS) => Ok(k.process().user.effective()[GROUPS]);
         capget(header: Address, at: Address) Partial(CAPABILITIES) => k.capget(header, at);
         capset(_header: Address, _at: Address) Ignored(CAPABILITIES) => Ok(0);
+        keyctl() Refused(ENOSYS, OPTIONAL);
         landlock_create_ruleset() Refused(ENOSYS, OPTIONAL);
         sched_getaffinity(id: Int, size: Uint, at: Address) Full
             => k.sched_getaffinity(id, size, at);

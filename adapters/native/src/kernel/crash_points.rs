@@ -51,6 +51,10 @@ impl Kernel {
         arguments: &[u64; 6],
         call: fn(&mut Kernel) -> Result,
     ) -> Result {
+        // A health check is not under test.
+        if self.service.is_some_and(|(job, _)| job != self.processes[&self.pid()].job) {
+            return call(self);
+        }
         let (id, number) = (self.current, Sysno::new(number as usize));
         if !self.crash_points.running.contains_key(&id)
             && let Some(action) = number.and_then(|it| self.action(it, arguments))

@@ -84,7 +84,9 @@ pub fn main() -> ExitCode {
             let is_ignored =
                 native::check().is_err() && std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_none();
             let trials = same.chain(copied).chain(own).map(|trial| {
-                let is_skipped = trial.name().starts_with("long_") && !support::is_full();
+                let is_skipped = trial.name().starts_with("long_") && !support::is_full()
+                    || trial.name().contains("ipv6::")
+                        && std::net::TcpListener::bind("[::1]:0").is_err();
                 trial.with_ignored_flag(is_ignored || is_skipped)
             });
             return libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit_code();

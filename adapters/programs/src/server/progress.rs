@@ -106,6 +106,8 @@ pub(super) struct Past {
     pub first_start: Option<Time>,
     /// Whether its server has opened a port before it was first ready.
     pub has_listened: bool,
+    /// Why it was last found to be unhealthy, as a sentence.
+    pub illness: Option<String>,
     pub was_ready: bool,
     pub is_ready: bool,
     /// The name of the version that its next start runs.

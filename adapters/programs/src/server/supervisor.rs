@@ -442,7 +442,8 @@ impl Supervisor {
             ctx,
         );
         (self.service.start, self.is_ready) = (ctx.now() + RETRY, false);
-        self.has_recovered &= self.role.docker.is_none()
+        // A late exit leaves too little time to judge the next start.
+        self.has_recovered &= !self.is_watched()
             || ctx.true_now() > progress::with(|it| it.healed + Span(it.settle.0 / 2));
         self.step_down(ctx);
         Ok(())
@@ -459,16 +460,8 @@ impl Supervisor {
         if self.role.on_exit == OnExit::Done && self.is_up() && self.past(|past| past.starts > 1) {
             return Some(format!("the job of {} started again, but did not end", self.id));
         }
-        if self.past(|past| past.was_ready) && self.is_up() && self.role.on_exit != OnExit::Done {
-            if self.role.health.is_some() {
-                return self.unhealthy();
-            } else if self.role.docker.is_some() && !self.has_recovered {
-                return Some(format!(
-                    "{} did not become ready again, and {}",
-                    self.id,
-                    self.service.state()
-                ));
-            }
+        if self.is_watched() && self.past(|past| past.was_ready) && self.is_up() {
+            return self.unhealthy();
         }
         let has_served = self.role.ready.is_some()
             && self.orders.kill_at.is_none()
@@ -506,7 +499,9 @@ impl Supervisor {
             _ if self.service.failure.is_some() => {
                 format!("{id} never became ready, and {}", self.service.state())
             }
-            _ if self.role.health.is_some() => format!("{id} never passed {}", self.last_check()),
+            _ if self.role.health.is_some() => {
+                format!("{id} never passed its health check. {}", self.last_check())
+            }
             (_, Some(_)) => format!("{id} wrote no line that matches `ready`{output}"),
             (_, None) => format!(
                 "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0. For a worker, write \

@@ -59,6 +59,13 @@ impl Progress {
                 && [NODES_RECOVER.name, FINAL_READS].contains(&&*one.property)
         };
         for finding in outcome.findings.iter_mut().filter(is_hang) {
+            let mut nodes = (0..).map(NodeId).zip(&self.nodes);
+            let named =
+                nodes.find(|(node, _)| finding.why.starts_with(&format!("{node} did not ")));
+            if let Some(details) = named.and_then(|(_, past)| past.illness.as_ref()) {
+                let end = finding.why.find(LIKELY_CAUSE).unwrap_or(finding.why.len());
+                finding.why.insert_str(end, &format!(". {details}"));
+            }
             finding.why += self.threads_of_first(&finding.why);
         }
         if let Some(kind) = self.fatal_damage {

@@ -29,6 +29,12 @@ pub struct Health {
 }
 
 impl Supervisor {
+    /// Whether the rules of this file apply.
+    pub(super) fn is_watched(&self) -> bool {
+        self.role.on_exit != OnExit::Done
+            && (self.role.health.is_some() || self.role.docker.is_some())
+    }
+
     /// Only a check after this time shows a recovery. A service may notice only late that another one has restarted.
     fn proof_time(&self) -> Time {
         progress::with(|it| {
@@ -50,8 +56,7 @@ impl Supervisor {
         let serves = self.service.job.is_some()
             && self.past(|past| past.is_set_up)
             && self.orders.kill_at.is_none();
-        if !serves || role.on_exit == OnExit::Done || role.health.is_none() && role.docker.is_none()
-        {
+        if !serves || !self.is_watched() {
             return Ok(Time::NEVER);
         }
         self.health.seen = ctx.true_now();
@@ -109,32 +114,41 @@ impl Supervisor {
             self.health.check.failure = Some(format!("did not end within {}", check.timeout));
         }
         match matches!(end, End::Exited(126 | 127)) && !self.past(|past| past.was_ready) {
-            true => Err(format!("{} cannot run {}", self.id, self.last_check()).into()),
+            true => {
+                Err(format!("{} cannot run its health check. {}", self.id, self.last_check())
+                    .into())
+            }
             false => Ok(()),
         }
     }
 
-    /// The rest of a sentence about it.
+    /// A sentence about its last check, or about its server if no check has failed.
     pub(super) fn last_check(&self) -> String {
-        let words =
-            self.role.health.as_ref().map_or(String::new(), |it| match &it.command.args[..] {
-                [flag, text] if it.command.bin.ends_with("sh") && flag.ends_with('c') => {
-                    text.clone()
-                }
-                args => format!("{} {}", it.command.bin, args.join(" ")),
-            });
-        let (what, task) = match self.service.job {
-            Some(_) if self.health.check.failure.is_some() || self.health.check.job.is_some() => {
-                ("check", &self.health.check)
-            }
-            _ => ("server", &self.service),
+        let has_run = self.health.check.failure.is_some() || self.health.check.job.is_some();
+        let has_exited = self.service.job.is_none()
+            || self.service.failure.is_some() && !self.health.has_listened;
+        let Some(check) = self.role.health.as_ref().filter(|_| has_run && !has_exited) else {
+            return format!("Its server {}", self.service.state());
         };
-        format!("its health check {}: the {what} {}", quoted(words.trim()), task.state())
+        let words = match &check.command.args[..] {
+            [flag, text] if check.command.bin.ends_with("sh") && flag.ends_with('c') => {
+                text.clone()
+            }
+            args => format!("{} {}", check.command.bin, args.join(" ")),
+        };
+        format!("The check {} {}", quoted(words.trim()), self.health.check.state())
     }
 
+    /// What it has not done since the faults. It keeps the details for the verdict.
     pub(super) fn unhealthy(&self) -> Option<String> {
-        let has_passed = self.health.passed >= Some(self.proof_time());
-        (!has_passed || !self.has_recovered)
-            .then(|| format!("after the faults, {} did not pass {}", self.id, self.last_check()))
+        let (has_passed, what) = match self.role.health {
+            Some(_) => (self.health.passed >= Some(self.proof_time()), "pass its health check"),
+            None => (true, "become ready"),
+        };
+        (!has_passed || !self.has_recovered).then(|| {
+            let details = self.last_check();
+            self.past(|past| past.illness = Some(details));
+            format!("{} did not {what} again", self.id)
+        })
     }
 }
