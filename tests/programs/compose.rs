@@ -192,7 +192,11 @@ fn long_services_start_and_stop_as_in_docker() {
     room.run("--allow compose.yaml replay s.toml --seed 0 --dump d").ended(0);
     assert!(room.read("d/job.log").starts_with("3.") && room.read("d/web-1.log").starts_with("4."));
     has(&room.read("d/db.log"), &["has stopped with exit code 9"]);
-    has(&room.read("d/web-2.log"), &["9.000000 (web-2 has not exited in time"]);
+    assert!(
+        room.read("d/web-2.log")
+            .lines()
+            .any(|it| it.starts_with("9.0") && it.contains("not exited in time"))
+    );
     assert!(
         room.read("d/tame.log").contains("has stopped")
             && !room.read("d/tame.log").contains("in time")

@@ -150,7 +150,10 @@ impl Kernel {
         }
         let start = self.memory().read(Address(at), length.min(24) as usize).unwrap_or_default();
         let is_there = |verb: &&str| {
-            start.windows(verb.len()).any(|it| it.eq_ignore_ascii_case(verb.as_bytes()))
+            // A byte of a length can stand before it, but `postgres` is no `POST`.
+            start
+                .split(|byte| !byte.is_ascii_alphabetic())
+                .any(|word| word.to_ascii_uppercase().ends_with(verb.as_bytes()))
         };
         Some(format!("{} to port {port}", VERBS.into_iter().find(is_there).unwrap_or("request")))
     }

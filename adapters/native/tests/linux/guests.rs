@@ -61,8 +61,8 @@ listed!(ALL:
         show!(SYS_socket, AF_INET, SOCK_STREAM, 0);
         show!(SYS_open, &*executable(), O_WRONLY);
         show!(SYS_unlink, &*executable());
-        show!(SYS_open, c"/proc/self/status", O_RDONLY);
-        show!(SYS_open, c"/proc/self/../cpuinfo", O_RDONLY);
+        show!(SYS_open, c"/proc/self/sched", O_RDONLY);
+        show!(SYS_open, c"/proc/self/../interrupts", O_RDONLY);
         show!(SYS_kill, 1, 0);
         show!(SYS_kill, pid(), SIGTSTP);
         let (_pair, _pipe) = (pair(SOCK_STREAM), pipe(0));

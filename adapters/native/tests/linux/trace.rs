@@ -32,7 +32,7 @@ listed!(ALL:
     }
 
     fn probes() {
-        for number in [SYS_capget, SYS_pkey_alloc, SYS_msgget] {
+        for number in [SYS_keyctl, SYS_pkey_alloc, SYS_msgget] {
             assert_eq!(raw!(number, 0, 0), i64::from(-ENOSYS));
         }
     }
