@@ -1,0 +1,32 @@
+"""Each request enqueues a workflow with one slow step."""
+
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+from dbos import DBOS
+
+# Without keepalive, a query waits forever after a power cut of the database.
+URL = "postgresql://postgres@db/postgres?keepalives_idle=3&keepalives_interval=1"
+
+
+def ship() -> None:
+    time.sleep(2)
+
+
+def order() -> None:
+    step()
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_POST(self) -> None:
+        queue.enqueue(workflow)
+        self.send_response(204)
+        self.end_headers()
+
+
+DBOS(config={"name": "orders", "system_database_url": URL, "run_admin_server": False})
+step = DBOS.step()(ship)
+workflow = DBOS.workflow()(order)
+DBOS.launch()
+queue = DBOS.register_queue("orders")
+ThreadingHTTPServer(("", 80), Handler).serve_forever()
