@@ -14,14 +14,14 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: |
-          apt-get update && apt-get install -y help2man jq python3
+          apt-get update && apt-get install -y help2man jq python3-wheel
           cargo install --locked --version 0.5.2 mdbook
           rustup component add llvm-tools
           git config --global --add safe.directory "$PWD"
       - run: scripts/package
       - name: The tag names the version
         run: test "$(target/dist/splitbrain --version)" = "splitbrain ${GITHUB_REF_NAME#v}"
-      - run: .ci/installed archive debian
+      - run: .ci/installed archive wheel debian
       - uses: actions/upload-artifact@v7
         with: { name: packages, path: target/packages/ }
   draft:

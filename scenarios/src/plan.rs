@@ -57,6 +57,14 @@ pub fn draw(
             &cluster,
             (seed, first),
         );
+        if scenario.keys.partitions.is_none()
+            && scenario
+                .keys
+                .crash_points
+                .is_none_or(|it| it == nemesis::crash_points::CrashPoints::None)
+        {
+            nemesis::outages::add(&mut random, settings, &cluster, (seed, first));
+        }
         nemesis::spare::apply(&mut random, &scenario.keys.spared, &cluster, seed);
         strikes.append(&mut random);
     }

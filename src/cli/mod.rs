@@ -17,6 +17,7 @@ pub mod names;
 pub mod parse;
 pub mod program;
 pub mod progress;
+mod ready;
 pub mod regress;
 pub mod report;
 pub mod serve;

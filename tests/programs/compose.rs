@@ -112,7 +112,7 @@ fn a_container_sees_only_its_image_and_its_mounts() {
         test "$(echo *) $(cat f modules/m)" = "f modules host
 old"
         ln -s ../.. up; test ! -e up/compose.yaml -a ! -e /usr/bin/env -a ! -e "$HOST"
-        if echo > /own/new || chown 0 f; then exit 1; fi
+        if true > /own/new || true > /new || true >> /etc/passwd || chown 0 f; then exit 1; fi
         echo guest > f; cp /bin/cat copy; test "$(./copy f) $(stat -c %u copy)" = "guest 7"
         getent hosts Web.One; getent hosts 10.0.0.1; if getent hosts none; then exit 1; fi"#;
     let service = "Web.One: { APP, user: app, hostname: box, environment: ['B=${V}', 'HOST=${PWD}'], \
@@ -156,7 +156,6 @@ fn long_a_health_check_must_pass_again() {
     for (script, keys, why) in [
         (": > check; sleep 9; echo 'exit 4' > check", "", "exited with code 4"),
         (": > check; sleep 16; echo 'sleep 99' > check", "", "did not end within 1s"),
-        ("test ! -e check; : > check", kill, "Its server exited with code 1"),
     ] {
         has(
             &run(&room, &web, script, &[keys]).ended(1).out,
@@ -168,9 +167,16 @@ fn long_a_health_check_must_pass_again() {
         &["never passed its health check"],
     );
     has(&run(&room, &web, "echo curl > check", &[]).ended(3).out, &["cannot run its health check"]);
-    let worker =
-        run(&room, &["web: { APP, restart: always }"], "test ! -e lock; : > lock", &[kill]);
-    has(&worker.ended(1).out, &["web did not become ready again"]);
+    // A server in a crash loop can be healthy for a while each time.
+    for (service, delay) in
+        [(web[0], "0"), (web[0], "2.5"), ("web: { APP, restart: always }", "2.5")]
+    {
+        let script = format!(": > check; sleep {delay}; test ! -e lock; : > lock");
+        has(
+            &run(&room, &[service], &script, &[kill]).ended(1).out,
+            &["web did not stay up again", "exited with code 1"],
+        );
+    }
 }
 
 fn long_services_start_and_stop_as_in_docker() {

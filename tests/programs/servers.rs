@@ -8,6 +8,8 @@ use std::sync::OnceLock;
 
 pub fn all() -> Vec<Test> {
     tests![
+        Native each_ready_scenario_is_valid_outside_of_the_checkout,
+        Collection long_a_ready_scenario_runs_with_the_command_that_new_prints,
         Native long_a_right_server_holds_under_random_faults_with_any_number_of_jobs,
         Native long_a_lost_write_is_explained_dumped_and_shrunk,
         Native long_the_loss_of_a_key_that_is_no_longer_in_use_is_found,
@@ -307,4 +309,26 @@ fn long_a_released_failure_and_its_regression_still_fail() {
         assert!(matches!(said.code, Some(1 | 4)), "{file}: {}", said.err);
         has(&said.out, &["eventual failed", "lost-element"]);
     }
+}
+
+fn each_ready_scenario_is_valid_outside_of_the_checkout() {
+    let room = Room::new();
+    for name in "consul etcd mongodb nats postgres redis sqlite valkey zookeeper".split(' ') {
+        has(&room.run(&format!("new --server {name}")).ended(0).out, &["--allow client.py"]);
+        has(
+            &room.run(&format!("run {name}/swarm.toml")).ended(2).err,
+            &["cannot find the program"],
+        );
+    }
+    has(&room.run("new --server NATS").ended(2).err, &["cannot create the folder nats"]);
+}
+
+fn long_a_ready_scenario_runs_with_the_command_that_new_prints() {
+    let room = Room::new();
+    let said = room.run("new --server sqlite").ended(0).out;
+    for name in ["swarm.toml", "client.py", "store.py"] {
+        room.write(name, room.read(&format!("sqlite/{name}")));
+    }
+    room.run(&format!("{} --seed 6", said[said.find("--allow").expect("a command")..].trim()))
+        .ended(0);
 }

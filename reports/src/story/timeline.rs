@@ -67,6 +67,8 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     let focus =
         rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
     let focus = last_seen(&breach.why, steps).map_or(focus, |at| at.max(focus));
+    let stuck = trace.highlights.iter().find(|one| one.kind == "last readiness" && focus == end);
+    let focus = stuck.map_or(focus, |one| one.at.min(end));
     let trail = Trail::of(breach, trace, &lines_of_servers(trace, steps.len()));
     let (all_events, focus) = (rows.len(), trail.as_ref().map_or(focus, |it| it.from));
     // All else that happened in a long run would only hide the way of the value.

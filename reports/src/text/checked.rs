@@ -231,6 +231,7 @@ fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> S
         "nodes-recover" if summary.most_clients() == 0 => {
             "each node is ready again after the faults"
         }
+        "no-panic" if summary.properties.iter().any(|it| it.property == "nodes-recover") => about,
         name => general(name).unwrap_or(about),
     };
     let has_operations = tally.property == "linearizable" && summary.operations > 0;

@@ -11,6 +11,7 @@ mod arguments;
 pub(crate) mod crash_points;
 mod liars;
 pub(crate) mod long;
+pub(crate) mod outages;
 pub(crate) mod partitions;
 mod patterns;
 mod sides;

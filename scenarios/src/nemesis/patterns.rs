@@ -315,7 +315,7 @@ impl Patterns<'_> {
 }
 
 /// Cuts these nodes off, or only keeps them from receiving.
-fn cut(nodes: Vec<Target>, is_deaf: bool) -> Fault {
+pub(super) fn cut(nodes: Vec<Target>, is_deaf: bool) -> Fault {
     let groups = match is_deaf {
         true => vec![vec![Target::Rest], nodes],
         false => vec![nodes, vec![Target::Rest]],

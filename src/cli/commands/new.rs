@@ -3,7 +3,7 @@
 use crate::cli::app::{App, Exit};
 use crate::cli::args::New;
 use crate::cli::files::{is_standard, write_whole};
-use crate::cli::{external, names, program};
+use crate::cli::{external, names, program, ready};
 use protocols::Entry;
 use scenarios::near;
 use sim_core::fault::FaultKind;
@@ -11,11 +11,12 @@ use std::path::{Path, PathBuf};
 
 /// Writes a scenario to a new file, or prints it.
 pub fn run(app: &App, args: &New) -> Exit {
-    let written = match &args.from {
-        Some(compose) => {
+    let written = match (&args.from, args.server.as_deref().and_then(ready::named)) {
+        (_, Some(example)) => example.write(app, args.file.as_deref()),
+        (Some(compose), _) => {
             write_for(app, compose, args.file.as_deref().unwrap_or("compose.toml".as_ref()))
         }
-        None => write(app, args),
+        _ => write(app, args),
     };
     written.unwrap_or_else(|why| app.complain(why))
 }
@@ -95,6 +96,9 @@ fn write(app: &App, args: &New) -> Result<Exit, String> {
              --protocol {other}",
             program::quoted(&free.to_string_lossy())
         ));
+    }
+    if let Some(example) = ready::named(&file.to_string_lossy()) {
+        app.warn(&format!("for the real server: {program} new FOLDER --server {}", example.name));
     }
     let names = app.catalogue.iter().map(|entry| entry.name());
     if args.protocol.is_none()

@@ -3,6 +3,7 @@
 use crate::abi::*;
 use crate::kernel::descriptor::{NamedFile, Object, Source};
 use crate::kernel::paths::{Entry, Found, SHARED_MEMORY, host_error};
+use crate::kernel::pseudo_files::Device;
 use crate::kernel::{Kernel, Result, require};
 
 /// The C library calls it 0, but Linux sets this flag for each file.
@@ -46,6 +47,9 @@ impl Kernel {
         let mut found = self.find(base, path_at, follows)?;
         let fd = self.free_descriptor(0)?;
         let writes = flags & O_ACCMODE != O_RDONLY;
+        if writes && !has(O_CREAT | O_EXCL) {
+            self.check_permission(&found.path)?;
+        }
         match &found.entry {
             None if has(O_CREAT) && !found.has_slash => self.check_changeable(&found)?,
             _ if has(O_CREAT | O_EXCL) || has(O_DIRECTORY) => {}
@@ -92,6 +96,12 @@ impl Kernel {
             Some(Entry::Link(_)) => return Err(ELOOP),
             Some(Entry::Descriptor(open_file)) => {
                 return Ok(self.install(fd, open_file, has(O_CLOEXEC)));
+            }
+            // The C library names another thread in this way. The thread keeps its old name.
+            Some(Entry::Text(_))
+                if writes && self.process_at(&path).is_some_and(|it| it.2 == "comm") =>
+            {
+                Source::Device(Device::Null)
             }
             Some(Entry::Lower(_) | Entry::Text(_)) if writes || has(O_TRUNC) => {
                 return Err(self.read_only(&path));

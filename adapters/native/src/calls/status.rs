@@ -147,10 +147,10 @@ impl Kernel {
         )?;
         let status = self.status_at(base, path_at, flags)?;
         if has(mode, W_OK)
-            && let Some(Found { path, entry: Some(Entry::Lower(_)), .. }) =
-                self.found_at(base, path_at, flags)?
+            && let Some(Found { path, entry, .. }) = self.found_at(base, path_at, flags)?
         {
-            require(self.is_covered(&path), EROFS)?;
+            require(!matches!(entry, Some(Entry::Lower(_))) || self.is_covered(&path), EROFS)?;
+            self.check_permission(&path)?;
         }
         require(!has(mode, X_OK) || status.mode & 0o111 != 0, EACCES).map(|()| 0)
     }

@@ -23,7 +23,7 @@ const STAT: &str = "The times of status change and birth equal that of modificat
     as blocks.";
 const STATFS: &str =
     "Reports an ext4 of 64 GiB. At first half of it is free, and nothing during `full-disk`.";
-const MODE: &str = "Permissions to read and write are stored, but never checked.";
+const MODE: &str = "Only an image checks the permission to write, and nothing checks that to read.";
 const IDS: &str = "Changes the ids of all threads.";
 const NODE: &str = "Devices give `EPERM`.";
 const CAPABILITIES: &str = "A process has Docker's default capabilities, or none.";

@@ -112,6 +112,11 @@ impl Root {
             .unwrap_or(&self.mounts[0])
     }
 
+    /// Whether the owners at a path are the true ones. Those in a folder of the host differ between hosts.
+    pub fn knows_owners(&self, path: &str) -> bool {
+        matches!(self.source_of(path).content, Content::Image(_))
+    }
+
     /// The paths that exist even if the image lacks them. Some pseudo-files lie in the last two.
     fn fixed_paths(&self) -> impl Iterator<Item = &str> {
         self.mounts

@@ -94,7 +94,7 @@ impl Kernel {
     }
 
     fn entry(&self, path: &str, is_on_disk: bool) -> Result<Option<Entry>> {
-        if let Some(id) = self.on_disk(path) {
+        if let Some(id) = self.on_disk(path).filter(|_| path != "/") {
             return Ok(Some(Entry::Disk(id)));
         }
         let shows_lower = match path.strip_prefix("/tmp/").filter(|name| !name.contains('/')) {
@@ -198,8 +198,22 @@ impl Kernel {
         self.refuse(what, EROFS)
     }
 
+    /// Fails if the permissions at a resolved path of an image forbid a change.
+    pub fn check_permission(&mut self, path: &str) -> Result<()> {
+        if self.overlay.root.as_ref().is_some_and(|root| root.knows_owners(path))
+            && !self.process().user.is_privileged()
+            && self.is_covered(path)
+            && let Some(entry @ (Entry::Disk(_) | Entry::Lower(_))) = self.entry(path, false)?
+        {
+            let status = self.status_of_entry(path, &entry);
+            require(self.process().user.may_write(status.mode, status.owner), EACCES)?;
+        }
+        Ok(())
+    }
+
     /// Fails unless a guest may change this name. After it, the disk has the directory of the name.
     pub fn check_changeable(&mut self, found: &Found) -> Result<()> {
+        self.check_permission(&found.path[..found.path.rfind('/').unwrap_or(0).max(1)])?;
         match found.entry {
             None | Some(Entry::Disk(_)) if found.is_on_disk => Ok(()),
             None | Some(Entry::Disk(_)) if self.is_covered(&found.path) => {

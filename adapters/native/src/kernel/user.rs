@@ -58,6 +58,15 @@ impl User {
             || [old[0], new[0]] == [user; 2] && (new[1] == group || self.groups.contains(&new[1]))
     }
 
+    pub fn may_write(&self, mode: mode_t, owner: [u32; 2]) -> bool {
+        let bit = match self.effective() {
+            [user, _] if user == owner[USERS] => S_IWUSR,
+            [_, group] if group == owner[GROUPS] || self.groups.contains(&owner[GROUPS]) => S_IWGRP,
+            _ => S_IWOTH,
+        };
+        self.is_privileged() || mode & bit != 0
+    }
+
     /// setresuid(2).
     pub fn set_all(&mut self, which: usize, new: [u32; 3]) -> Result {
         let (old, was_privileged) = (self.ids[which], self.is_privileged());

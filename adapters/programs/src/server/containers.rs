@@ -185,6 +185,14 @@ impl Containers {
         let mut config = Config::default();
         let root = if let Some(tag) = &group.image {
             let image = images::find(tag, options)?;
+            if let Some((name, digest)) = tag.split_once('@')
+                && let Some((name, _)) = name.rsplit_once(':').filter(|it| !it.1.contains('/'))
+                && images::find(&format!("{name}@{digest}"), options).is_err()
+            {
+                self.notes.push(format!(
+                    "no archive has the digest of {tag}, so the image with its tag ran"
+                ));
+            }
             let version = (format!("the digest of {tag}"), image.0.digest.clone());
             self.versions.extend((!self.versions.contains(&version)).then_some(version));
             config = image.0.config.clone();

@@ -110,6 +110,7 @@ pub(super) struct Past {
     pub illness: Option<String>,
     pub was_ready: bool,
     pub is_ready: bool,
+    pub last_ready: Time,
     /// The name of the version that its next start runs.
     pub version: Option<String>,
     /// Whether its server has exited for good.
@@ -235,7 +236,9 @@ impl Progress {
                     .find()
                     .copied()
                     .filter(|_| !options.faults_at_start),
-                runs_to_the_end: clients == 0 && job.settle.is_some(),
+                runs_to_the_end: clients == 0
+                    && (job.settle.is_some()
+                        || options.compose.is_some() && options.test.is_none()),
                 ..Progress::default()
             })
         });
@@ -386,7 +389,10 @@ impl Progress {
                 self.disturbances.push((step.id, step.kind, end, step.words.to_owned()));
             }
             for node in step.hit.iter().filter(|node| !node.is_client() && step.kind.is_crash()) {
-                self.nodes[node.index()].is_ready = false;
+                let past = &mut self.nodes[node.index()];
+                if std::mem::take(&mut past.is_ready) {
+                    past.last_ready = step.at;
+                }
             }
             self.active.extend(step.kind.lasts().then_some(step.id));
             self.is_tested |= self.has_served;

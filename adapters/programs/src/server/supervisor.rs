@@ -192,6 +192,9 @@ impl Supervisor {
         // The first start of an image is its setup. Entry scripts sync little, and rely on a minute without a crash.
         let is_set_up =
             self.is_ready && self.role.docker.is_some() && !self.past(|past| past.was_ready);
+        if self.is_ready {
+            self.past(|past| past.last_ready = ctx.true_now());
+        }
         if is_set_up && !self.has_faults_at_start {
             ctx.files().store_all();
         }
@@ -383,6 +386,7 @@ impl Supervisor {
 
     fn server_ended(&mut self, end: &End, ctx: &mut Ctx) -> Step {
         let is_starting = self.is_starting(ctx);
+        let life = ctx.now().since(self.service.start);
         let has_succeeded = self.service.finish(end, ctx);
         if self.orders.kill_at.take().is_some() {
             let how = if let End::Exited(code) = end {
@@ -442,9 +446,7 @@ impl Supervisor {
             ctx,
         );
         (self.service.start, self.is_ready) = (ctx.now() + RETRY, false);
-        // A late exit leaves too little time to judge the next start.
-        self.has_recovered &= !self.is_watched()
-            || ctx.true_now() > progress::with(|it| it.healed + Span(it.settle.0 / 2));
+        self.see_exit(life, has_succeeded, ctx.true_now());
         self.step_down(ctx);
         Ok(())
     }
@@ -500,7 +502,10 @@ impl Supervisor {
                 format!("{id} never became ready, and {}", self.service.state())
             }
             _ if self.role.health.is_some() => {
-                format!("{id} never passed its health check. {}", self.last_check())
+                format!(
+                    "{id} never passed its health check before `duration` was over. {}",
+                    self.last_check()
+                )
             }
             (_, Some(_)) => format!("{id} wrote no line that matches `ready`{output}"),
             (_, None) => format!(

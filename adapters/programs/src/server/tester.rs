@@ -320,7 +320,13 @@ impl Tester {
                 }
             }
             _ => {
-                let why = format!("{what}{output}{}", self.advice(running, end));
+                let advice = match is_allowed {
+                    true => format!(
+                        "{LIKELY_CAUSE}a service was not ready. This failure is allowed only after a fault"
+                    ),
+                    false => self.advice(running, end),
+                };
+                let why = format!("{what}{output}{advice}");
                 progress::with(|it| it.rules.fail(stage.name(), why, running.log.values(), now));
                 highlight("failed tests", what, ctx);
             }
@@ -335,7 +341,11 @@ impl Tester {
         let how = match (running.log.sign_of_outage(), end) {
             (Some(text), _) => format!("allowed-output = \"{text}\""),
             (None, End::Exited(code @ 2..)) => format!("allowed-codes = [{code}]"),
-            _ if running.log.output_of_test().contains("AssertionError") => return String::new(),
+            _ if running.log.output_of_test().contains("AssertionError")
+                || !self.steps.allowed_codes.is_empty() =>
+            {
+                return String::new();
+            }
             _ => "a part of that error as `allowed-output`".into(),
         };
         fault.map_or(String::new(), |fault| {

@@ -4,9 +4,9 @@ use super::Progress;
 use crate::server::roles::Roles;
 use crate::workload::{FINAL_READS, NODES_RECOVER};
 use common::RunOutput;
-use sim_core::NodeId;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Finding, LIKELY_CAUSE, NoEffect, Verdict};
+use sim_core::{Highlight, NodeId};
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
 const STARTED: &str = "started";
@@ -48,6 +48,22 @@ impl Progress {
             let starts = (0..).map(NodeId).zip(&self.nodes);
             trace.details.started =
                 starts.filter_map(|(node, past)| Some((node, past.first_start?))).collect();
+            let is_stuck =
+                outcome.finding(NODES_RECOVER.name).is_some_and(|it| it.verdict == Verdict::Broken);
+            for (node, past) in (0..).map(NodeId).zip(&self.nodes).filter(|_| is_stuck) {
+                if past.was_ready
+                    && !past.is_ready
+                    && !past.stays_down
+                    && past.last_ready <= self.healed
+                {
+                    let text = format!("{node} is ready for the last time");
+                    self.highlights.push(Highlight {
+                        at: past.last_ready,
+                        text,
+                        kind: "last readiness",
+                    });
+                }
+            }
             for one in &self.highlights {
                 trace
                     .highlights
@@ -65,6 +81,11 @@ impl Progress {
             if let Some(details) = named.and_then(|(_, past)| past.illness.as_ref()) {
                 let end = finding.why.find(LIKELY_CAUSE).unwrap_or(finding.why.len());
                 finding.why.insert_str(end, &format!(". {details}"));
+                if details.starts_with("Each start") && !finding.why.contains(LIKELY_CAUSE) {
+                    finding.why += LIKELY_CAUSE;
+                    finding.why += "another service stays down, or a fault has left a bad file. `repair` can run what an \
+                                    operator would do about that";
+                }
             }
             finding.why += self.threads_of_first(&finding.why);
         }

@@ -14,6 +14,8 @@ pub const PORT_TIME: Span = Span::secs(5);
 const WORKER_TIME: Span = Span::secs(2);
 /// How often it looks whether a check is due after the faults.
 const POLL: Span = Span::millis(500);
+/// A server that has failed this often since the faults is in a crash loop, until it lives twice as long as before.
+const LOOP: u32 = 3;
 
 #[derive(Default)]
 pub struct Health {
@@ -26,6 +28,9 @@ pub struct Health {
     is_late: bool,
     /// The true time of the last step.
     seen: Time,
+    /// How often its server has failed since the faults without a long life in between, and its last lifetime.
+    failures: u32,
+    life: Span,
 }
 
 impl Supervisor {
@@ -60,6 +65,9 @@ impl Supervisor {
             return Ok(Time::NEVER);
         }
         self.health.seen = ctx.true_now();
+        if now > self.service.start + self.health.life * 2 + START {
+            self.health.failures = 0;
+        }
         let later =
             now + Span(progress::with(|it| it.healed).since(ctx.true_now()).0 / 2).max(POLL);
         let patience = if role.docker.as_ref().is_some_and(|it| it.has_ports) {
@@ -102,6 +110,15 @@ impl Supervisor {
         Ok(due.max(now))
     }
 
+    /// Before its server starts again by itself.
+    pub(super) fn see_exit(&mut self, life: Span, has_succeeded: bool, now: Time) {
+        let (healed, settle) = progress::with(|it| (it.healed, it.settle));
+        self.health.failures += u32::from(now > healed && !has_succeeded);
+        self.health.life = life;
+        // A late exit leaves too little time to judge the next start.
+        self.has_recovered &= !self.is_watched() || now > healed + Span(settle.0 / 2);
+    }
+
     pub(super) fn check_ended(&mut self, end: &End, ctx: &mut Ctx) -> Step {
         let is_current =
             self.service.job.is_some() && self.health.check.start >= self.service.start;
@@ -125,6 +142,12 @@ impl Supervisor {
     /// A sentence about its last check, or about its server if no check has failed.
     pub(super) fn last_check(&self) -> String {
         let has_run = self.health.check.failure.is_some() || self.health.check.job.is_some();
+        if self.health.failures >= LOOP {
+            return format!(
+                "Each start ends like the last one, in which its server {}",
+                self.service.state()
+            );
+        }
         let has_exited = self.service.job.is_none()
             || self.service.failure.is_some() && !self.health.has_listened;
         let Some(check) = self.role.health.as_ref().filter(|_| has_run && !has_exited) else {
@@ -142,6 +165,7 @@ impl Supervisor {
     /// What it has not done since the faults. It keeps the details for the verdict.
     pub(super) fn unhealthy(&self) -> Option<String> {
         let (has_passed, what) = match self.role.health {
+            _ if self.health.failures >= LOOP => (false, "stay up"),
             Some(_) => (self.health.passed >= Some(self.proof_time()), "pass its health check"),
             None => (true, "become ready"),
         };
