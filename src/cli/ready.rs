@@ -47,7 +47,11 @@ impl Example {
         let (folder, program) = (folder.unwrap_or(self.name.as_ref()), program::typed());
         let shown = program::quoted(&folder.to_string_lossy());
         std::fs::create_dir(folder).map_err(|why| {
-            format!("cannot create the folder {shown}: {why}; to write another: {program} new FOLDER --server {}", self.name)
+            format!(
+                "cannot create the folder {shown}: {why}; to write another: \
+                     {program} new FOLDER --server {}",
+                self.name
+            )
         })?;
         for (name, text) in self.files {
             write_whole(&folder.join(name), text.as_bytes())?;

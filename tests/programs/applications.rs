@@ -10,6 +10,7 @@ pub fn all() -> Vec<Test> {
         Native long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it,
         Native long_a_template_runs_its_commands_by_their_names,
         Native rules_are_rows_and_cases_and_their_text_stays_text,
+        Native long_only_the_named_rules_are_ignored,
         Native long_lines_that_are_no_rules_give_a_note,
         Native long_a_violated_rule_leads_to_its_fault_and_can_be_shrunk,
         Native long_each_service_has_its_own_policy_for_exits,
@@ -276,4 +277,13 @@ fn long_a_service_can_use_the_module_for_python() {
         let rows = ["always, at job.py:2", "reachable, at job.py:3; it was not reached"];
         has(&room.run("--allow sh --allow job.py run s.toml").ended(1).out, &rows);
     }
+}
+
+fn long_only_the_named_rules_are_ignored() {
+    let (room, key) = (Room::new(), ["server.ignore-rules = ['no error']"]);
+    has(
+        &run(&room, "rule always false 'no error'", &key).ended(0).out,
+        &["violated a rule of `ignore-rules`"],
+    );
+    run(&room, "rule always false 'no error at all'", &key).ended(1);
 }

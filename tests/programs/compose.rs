@@ -184,7 +184,8 @@ fn long_services_start_and_stop_as_in_docker() {
     let services = [
         "db: { APP, stop_signal: SIGUSR1, healthcheck: { test: test -e up } }",
         "job: { APP, command: [-c, sleep 1], depends_on: { db: { condition: service_healthy } } }",
-        "web: { APP, scale: 2, stop_grace_period: 1s, depends_on: { job: { condition: service_completed_successfully } } }",
+        "web: { APP, scale: 2, stop_grace_period: 1s, depends_on: { job: { condition: \
+         service_completed_successfully } } }",
         "tame: { APP, init: true }",
     ];
     let script = "trap 'exit 9' USR1; sleep 2.5; : > up";

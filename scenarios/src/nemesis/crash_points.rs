@@ -5,7 +5,7 @@ use super::{ClusterInfo, allowed, numbered};
 use crate::format::Nemesis;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use sim_core::fault::{FaultKind, Lasts, Moment, PlannedFault, Target};
+use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Moment, PlannedFault, Target};
 use sim_core::foreign::CRASH_POINT;
 use sim_core::outcome::Outcome;
 use sim_core::random::{Rng, Stream, key};
@@ -68,11 +68,31 @@ pub(crate) fn add(
             .into_iter()
             .filter(|it| has_errors && allowed.contains(it)),
     );
+    // An early restart would repair from its log what a server has lost by an error. Later, that log is gone.
+    let is_patient = written.is_none()
+        && seed % 16 == 12
+        && [FaultKind::IoError, FaultKind::Crash].iter().all(|it| allowed.contains(it));
+    let (kinds, errors, every) = if is_patient {
+        (vec![FaultKind::IoError], Vec::new(), every.max(duration.0 / 8))
+    } else {
+        (kinds, errors, every)
+    };
+    if is_patient {
+        let fault = Fault::Crash {
+            nodes: vec![if nemesis.at_once < 2 { Target::Random } else { Target::All }],
+            disk: DiskLoss::Synced,
+        };
+        *faults = vec![numbered(
+            (Time(duration.0 / 20 * 19), fault, Lasts::For(Span::millis(20))),
+            &mut next,
+        )];
+    }
     while at.0 < duration.0 {
         let kinds = if !errors.is_empty() && rng.below(3) == 0 { &errors } else { &kinds };
         let mut fault = kinds[rng.index(kinds.len())].fault();
         fault.nodes().into_iter().for_each(|nodes| nodes.push(Target::Doer));
         let down = rng.within(Span::millis(1), Span((every / 4).max(Span::millis(2).0)));
+        let down = if is_patient { down.min(Span::millis(3)) } else { down };
         let on = Moment {
             event: CRASH_POINT.into(),
             by: by.clone(),

@@ -118,8 +118,12 @@ impl Kernel {
             if self.find_text(Fd::CWD, &path, true).is_ok_and(|it| it.entry.is_some()) {
                 let why = match self.execute_texts(&path, args, &env) {
                     Ok(_) | Err(Error::NoReturn) => return Ok(()),
-                    Err(ENOENT) => "the image lacks its loader or its interpreter, or its first line ends with CR LF".into(),
-                    Err(ENOEXEC) => "it is no program for x86-64, and no script that starts with #!".into(),
+                    Err(ENOENT) => "the image lacks its loader or its interpreter, or \
+                                    its first line ends with CR LF"
+                        .into(),
+                    Err(ENOEXEC) => {
+                        "it is no program for x86-64, and no script that starts with #!".into()
+                    }
                     Err(error) => cause(error),
                 };
                 failure = (126, format!("cannot execute {path}: {why}"));

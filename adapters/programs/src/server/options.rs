@@ -85,6 +85,8 @@ pub struct Options {
     pub commands: Vec<Command>,
     /// Your own tests: commands that are judged by their exit codes.
     pub test: Option<Test>,
+    /// The messages of [rules](applications.md#rules) that are not judged, such as one that forbids any disk error.
+    pub ignore_rules: Vec<String>,
     /// What the fault `upgrade` can start, by name.
     pub versions: BTreeMap<String, Version>,
     /// The commands of the shell that the fault `command` can run, by name.

@@ -212,6 +212,7 @@ impl Progress {
             Ok(Progress {
                 start: SharedStart::new(job, options, &roles),
                 choices: Choices::new(job.seed, options, &without.choices),
+                rules: Rules::without(&options.ignore_rules),
                 is_attempt: !job.digest,
                 groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
                 group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),

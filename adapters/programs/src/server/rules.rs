@@ -25,6 +25,8 @@ pub struct Rules {
     by_name: BTreeMap<String, State>,
     /// Whether a program has reported that the system is set up.
     pub is_set_up: bool,
+    /// The names of those that are not judged.
+    ignored: Vec<String>,
 }
 
 struct State {
@@ -74,6 +76,10 @@ pub enum Line {
 const READABLE: &str = "readable-rules";
 
 impl Rules {
+    pub fn without(messages: &[String]) -> Rules {
+        Rules { ignored: messages.iter().map(|it| name_for(it)).collect(), ..Rules::default() }
+    }
+
     pub fn declare(&mut self, name: &str, rule: Rule) {
         let doubt = if rule.kind == RuleKind::Test {
             "the run ended before it"
@@ -164,6 +170,13 @@ impl Rules {
         let name =
             name_for(&it.message.filter(|text| !text.is_empty()).or(it.id).ok_or(MALFORMED)?);
         let is_violation = is_hit && !is_true && kind != RuleKind::Sometimes;
+        if self.ignored.contains(&name) {
+            return Ok(if is_violation {
+                Line::Ignored("violated a rule of `ignore-rules`")
+            } else {
+                Line::Silent
+            });
+        }
         if self.by_name.len() >= MOST_RULES * (1 + usize::from(is_violation))
             && !self.by_name.contains_key(&name)
         {

@@ -124,7 +124,9 @@ impl Kernel {
         };
         Some(match file {
             "comm" => name,
-            "io" => "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0".into(),
+            "io" => "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: \
+             0\nwrite_bytes: 0\ncancelled_write_bytes: 0"
+                .into(),
             "limits" => {
                 let [soft, hard] = process.limits[RLIMIT_NOFILE as usize];
                 format!(
@@ -134,7 +136,8 @@ impl Kernel {
             }
             "mountinfo" => "1 0 0:2 / / rw - ext4 /dev/vda rw".into(),
             "stat" => {
-                let (work, start, bytes, rest) = (process.work / TICK, process.start / TICK, PAGES << 12, " 0".repeat(28));
+                let (work, start, bytes, rest) =
+                    (process.work / TICK, process.start / TICK, PAGES << 12, " 0".repeat(28));
                 format!(
                     "{id} ({name:.15}) {state:.1} {parent} {group} {group} 0 -1 0 0 0 0 0 {work} 0 0 0 20 0 {threads} \
                      0 {start} {bytes} {PAGES}{rest}"
@@ -142,8 +145,12 @@ impl Kernel {
             }
             "statm" => format!("{PAGES} {PAGES} 0 0 0 {PAGES} 0"),
             "status" => {
-                let [users, groups] = process.user.ids.map(|[real, used, saved]| format!("{real}\t{used}\t{saved}\t{used}"));
-                let further = String::from_iter(process.user.groups.iter().map(|id| format!("{id} ")));
+                let [users, groups] = process
+                    .user
+                    .ids
+                    .map(|[real, used, saved]| format!("{real}\t{used}\t{saved}\t{used}"));
+                let further =
+                    String::from_iter(process.user.groups.iter().map(|id| format!("{id} ")));
                 let (size, set) = (4 * PAGES, process.user.capabilities());
                 format!(
                     "Name:\t{name:.15}\nState:\t{state}\nTgid:\t{pid}\nPid:\t{id}\nPPid:\t{parent}\nTracerPid:\t0\n\

@@ -83,7 +83,8 @@ impl Progress {
                 finding.why.insert_str(end, &format!(". {details}"));
                 if details.starts_with("Each start") && !finding.why.contains(LIKELY_CAUSE) {
                     finding.why += LIKELY_CAUSE;
-                    finding.why += "another service stays down, or a fault has left a bad file. `repair` can run what an \
+                    finding.why += "another service stays down, or a fault has left a \
+                                    bad file. `repair` can run what an \
                                     operator would do about that";
                 }
             }
