@@ -155,6 +155,7 @@ fn long_a_health_check_must_pass_again() {
     run(&room, &web, ": > check", &[kill]).ended(0);
     for (script, keys, why) in [
         (": > check; sleep 9; echo 'exit 4' > check", "", "exited with code 4"),
+        (": > check; sleep 20; echo 'exit 5' > check", "", "exited with code 5"),
         (": > check; sleep 16; echo 'sleep 99' > check", "", "did not end within 1s"),
     ] {
         has(

@@ -126,14 +126,22 @@ impl Installed {
                 .versions
                 .push(("the PATH of its tests".into(), path.trim_end_matches(':').into()));
         }
+        let mut later = String::new();
         for name in options.programs() {
             let launch = program::launch(&permission::locate(name.as_ref()))?;
             // Commands find the tools that lie beside a server.
-            path.extend(launch.path.parent().map(|directory| format!("{}:", directory.display())));
+            // A folder of the system comes last, so that it does not hide the Python of the client.
+            let own = launch
+                .path
+                .parent()
+                .filter(|folder| SYSTEM_PATH.split(':').all(|it| Path::new(it) != *folder));
+            let (path, folder) =
+                if own.is_some() { (&mut path, own) } else { (&mut later, launch.path.parent()) };
+            path.extend(folder.map(|directory| format!("{}:", directory.display())));
             installed.versions.push((format!("the hash of {name}"), launch.hash.clone()));
             installed.programs.insert(name.to_owned(), launch);
         }
-        installed.env = environment(&(path + SYSTEM_PATH));
+        installed.env = environment(&(path + &later + SYSTEM_PATH));
         let env = Vec::from_iter(
             installed.env.values().filter(|_| !installed.programs.is_empty()).map(Into::into),
         );

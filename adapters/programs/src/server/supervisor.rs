@@ -377,6 +377,10 @@ impl Supervisor {
                 false => "If a thread spins until another one runs, try processors = 1",
             };
             Stop::GivenUp(format!("{what}. {hint}{output}"))
+        } else if *end == End::Exited(0) && self.role.docker.is_some() && !is_starting {
+            let hint =
+                "it has given up, or it is a job. For a job, write on-exit = \"done\" in its group";
+            Stop::Crashed(what, format!("{output}{}{hint}", sim_core::outcome::LIKELY_CAUSE))
         } else if is_starting {
             Stop::GivenUp(format!("{what} at its start{output}"))
         } else {

@@ -14,6 +14,8 @@ pub const PORT_TIME: Span = Span::secs(5);
 const WORKER_TIME: Span = Span::secs(2);
 /// How often it looks whether a check is due after the faults.
 const POLL: Span = Span::millis(500);
+/// The time that is left for the last check and its repetitions.
+const LAST_LOOK: Span = Span::secs(5);
 /// A server that has failed this often since the faults is in a crash loop, until it lives twice as long as before.
 const LOOP: u32 = 3;
 
@@ -48,6 +50,14 @@ impl Supervisor {
                 true => half,
                 false => (it.healed.max(it.last_start) + START).min(half),
             }
+        })
+    }
+
+    /// A check of a heartbeat fails only long after a hang, so one more runs near the end. It counts if it ends in time.
+    fn last_look(&self) -> Option<Time> {
+        progress::with(|it| {
+            it.runs_to_the_end
+                .then(|| it.healed + Span(it.settle.0 - (it.settle.0 / 4).min(LAST_LOOK.0)))
         })
     }
 
@@ -92,7 +102,10 @@ impl Supervisor {
             }
             return Ok(end.max(now));
         }
-        let proof = self.proof_time();
+        let proof = self
+            .last_look()
+            .filter(|at| *at <= ctx.true_now())
+            .unwrap_or_else(|| self.proof_time());
         if self.is_ready && (ctx.true_now() < proof || self.health.passed >= Some(proof)) {
             return Ok(later);
         }
