@@ -1,12 +1,13 @@
-// The worker of a queue. With the argument `add`, it adds jobs for 15 s instead.
+// The worker of a queue. With the argument `add`, it adds jobs for 10 s instead.
 const { Queue, Worker } = require("bullmq");
-const connection = { host: "redis" };
+// Without keepalive, a request waits forever after a power cut of Redis.
+const connection = { host: "redis", keepAlive: 5000 };
 const log = (error) => console.log(`error: ${error.message}`);
 
 if (process.argv[2] === "add") {
   const queue = new Queue("mail", { connection }).on("error", log);
   setInterval(() => queue.add("send", {}).catch(log), 1000);
-  setTimeout(() => process.exit(0), 15_000);
+  setTimeout(() => process.exit(0), 10_000);
 } else {
   new Worker("mail", async (job) => console.log(`sent mail ${job.id}`), { connection }).on("error", log);
   console.log("working");
