@@ -9,6 +9,8 @@ if (process.argv[2] === "add") {
   setInterval(() => queue.add("send", {}).catch(log), 1000);
   setTimeout(() => process.exit(0), 10_000);
 } else {
-  new Worker("mail", async (job) => console.log(`sent mail ${job.id}`), { connection }).on("error", log);
+  const worker = new Worker("mail", async (job) => console.log(`sent ${job.id}`), { connection }).on("error", log);
+  // This state shows whether a stuck worker has the published bug.
+  worker.backend.blockingClient.then((it) => setInterval(() => console.log(`connection: ${it.status}`), 10_000), log);
   console.log("working");
 }
