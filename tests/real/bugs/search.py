@@ -75,7 +75,9 @@ class Bug:
     def search(self, limit: float) -> Search:
         search, begun, batch = Search(), cpu_seconds(), 4
         while search.first_seed is None and batch > 0:
-            _, folder = self.run("bug", search.seeds, search.seeds + batch)
+            code, folder = self.run("bug", search.seeds, search.seeds + batch)
+            if code == UNDECIDED and search.seeds == 0:
+                sys.exit((folder / "output").read_text())
             search.first_seed = min(self.matching_seeds(folder), default=None)
             search.seeds += batch
             search.seconds = cpu_seconds() - begun
