@@ -168,6 +168,9 @@ fn long_a_health_check_must_pass_again() {
         &["never passed its health check"],
     );
     has(&run(&room, &web, "echo curl > check", &[]).ended(3).out, &["cannot run its health check"]);
+    // The first check after the restart hangs for longer than the run.
+    let script = "test ! -e check || : > hang; echo '! rm hang || sleep 99' > check";
+    run(&room, &[&web[0].replace("1s", "60s")], script, &[kill]).ended(0);
     // A server in a crash loop can be healthy for a while each time.
     for (service, delay) in
         [(web[0], "0"), (web[0], "2.5"), ("web: { APP, restart: always }", "2.5")]

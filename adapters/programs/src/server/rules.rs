@@ -247,7 +247,9 @@ const MALFORMED: &str = "wrote a rule without a valid `antithesis_assert`, `asse
 /// A rule must not take the place of one of our properties.
 fn name_for(message: &str) -> String {
     let name = printable(message.trim(), LONGEST_NAME);
-    let is_ours = || crate::servers().iter().any(|entry| entry.properties().contains(&&*name));
+    // Through `dyn Entry`, this crate would compile all methods of the entry.
+    let entry = common::catalogue::Named::<super::Server>::new("server");
+    let is_ours = || common::Entry::properties(&entry).contains(&&*name);
     let own = [
         "",
         "started",

@@ -16,6 +16,8 @@ const WORKER_TIME: Span = Span::secs(2);
 const POLL: Span = Span::millis(500);
 /// The time that is left for the last check and its repetitions.
 const LAST_LOOK: Span = Span::secs(5);
+/// The timeout of a check whose result no longer counts.
+const OUTDATED: Span = Span::secs(2);
 /// A server that has failed this often since the faults is in a crash loop, until it lives twice as long as before.
 const LOOP: u32 = 3;
 
@@ -27,7 +29,8 @@ pub struct Health {
     /// The true times at which the last check began, and the last one that has passed.
     begun: Time,
     passed: Option<Time>,
-    is_late: bool,
+    /// After what time the running check was killed.
+    killed_after: Option<Span>,
     /// The true time of the last step.
     seen: Time,
     /// How often its server has failed since the faults without a long life in between, and its last lifetime.
@@ -95,12 +98,16 @@ impl Supervisor {
             });
         };
         if let Some(job) = self.health.check.job {
-            let end = self.health.check.start + check.timeout;
+            // A check that hangs since the faults cannot show a recovery, and must not keep the next one waiting.
+            let is_outdated =
+                self.health.begun < self.proof_time() && self.proof_time() <= ctx.true_now();
+            let timeout = if is_outdated { check.timeout.min(OUTDATED) } else { check.timeout };
+            let end = self.health.check.start + timeout;
             if end <= now {
-                self.health.is_late = true;
+                self.health.killed_after = Some(timeout);
                 computer.machine.signal(job, Signal::Kill);
             }
-            return Ok(end.max(now));
+            return Ok(end.clamp(now, later));
         }
         let proof = self
             .last_look()
@@ -118,7 +125,7 @@ impl Supervisor {
         let due = first.max(self.health.check.start);
         if due <= now {
             self.health.check.begin(computer.spawn(&check.command, false)?, now);
-            (self.health.begun, self.health.is_late) = (ctx.true_now(), false);
+            (self.health.begun, self.health.killed_after) = (ctx.true_now(), None);
         }
         Ok(due.max(now))
     }
@@ -138,10 +145,8 @@ impl Supervisor {
         self.is_ready =
             self.health.check.finish(end, ctx) && is_current && self.orders.kill_at.is_none();
         self.health.passed = self.is_ready.then_some(self.health.begun);
-        if let Some(check) =
-            self.role.health.as_ref().filter(|_| self.health.is_late && !self.is_ready)
-        {
-            self.health.check.failure = Some(format!("did not end within {}", check.timeout));
+        if let Some(timeout) = self.health.killed_after.filter(|_| !self.is_ready) {
+            self.health.check.failure = Some(format!("did not end within {timeout}"));
         }
         match matches!(end, End::Exited(126 | 127)) && !self.past(|past| past.was_ready) {
             true => {
