@@ -56,7 +56,7 @@ impl Supervisor {
         })
     }
 
-    /// A check of a heartbeat fails only long after a hang, so one more runs near the end. It counts if it ends in time.
+    /// A check of a heartbeat fails only long after a hang, so one more runs near the end. It counts if it ends.
     fn last_look(&self) -> Option<Time> {
         progress::with(|it| {
             it.runs_to_the_end
