@@ -8,6 +8,7 @@
 //! its number selects. So the faults of the file do not influence them.
 
 mod arguments;
+pub(crate) mod cascade;
 pub(crate) mod crash_points;
 mod liars;
 pub(crate) mod long;

@@ -180,7 +180,7 @@ impl CrashPoints {
     pub fn see_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
         let fault = self.faults.values_mut().find(|it| it.id == step.id)?;
         let Pass { node, at, name, .. } = fault.found.take()?;
-        self.points.get_mut(&name)?.tried.push(fault.kind);
+        self.points.get_mut(&name)?.tried.extend(step.hit.contains(&node).then_some(fault.kind));
         if fault.kind.is_crash() {
             (self.last_crash, self.crashes) = (at, self.crashes + 1);
         }
