@@ -149,10 +149,13 @@ pub(crate) fn named(property: &str) -> String {
 /// What the failures of real programs mean for their users.
 fn harm(summary: &Summary) -> String {
     let own = summary.properties.iter().filter(|one| one.rule.is_some() && one.broken > 0);
-    let own = Vec::from_iter(
+    let mut own = Vec::from_iter(
         own.filter(|one| !is_meant(summary, &one.property)).map(|one| named(&one.property)),
     );
     if !own.is_empty() {
+        let others = summary.properties.iter().filter(|one| one.rule.is_none() && one.broken > 0);
+        let others = others.filter(|one| !is_meant(summary, &one.property));
+        own.extend(others.map(|one| one.property.clone()));
         return format!(": {} did not hold", listed(&own));
     }
     let lost = match summary.measure("lost-writes").map_or(0, |lost| lost.total) {

@@ -17,7 +17,7 @@ pub fn all() -> Vec<Test> {
         Native long_neither_another_replica_nor_a_passed_test_hides_a_failure,
         Native mistakes_in_services_and_tests_are_named,
         Python long_a_service_can_use_the_module_for_python,
-        Python long_a_swarm_kills_the_database_while_a_worker_recovers,
+        Native long_a_story_follows_the_value_that_a_repeated_test_misses,
     ]
 }
 
@@ -289,33 +289,16 @@ fn long_only_the_named_rules_are_ignored() {
     run(&room, "rule always false 'no error at all'", &key).ended(1);
 }
 
-fn long_a_swarm_kills_the_database_while_a_worker_recovers() {
-    let program = r#"
-import os, socket, sys, time
-from splitbrain import always
-if sys.argv[1] == 'db':
-    listener = socket.create_server(('', 80))
-    while True:
-        with listener.accept()[0] as peer: peer.send(peer.recv(9))
-def ask(request):
-    try:
-        with socket.create_connection(('db', 80), 1) as db: return db.send(request) and db.recv(9)
-    except OSError: time.sleep(0.05)
-while not ask(b'SELECT'): pass
-if os.path.exists('job'):
-    always(any(ask(b'UPDATE') for _ in range(int(sys.argv[2]))), 'the job is recovered')
-open('job', 'w')
-"#;
-    if !programs::runs_natively() {
-        return;
-    }
-    let room = Room::new();
-    room.write("job.py", program);
-    for (attempts, code, text) in
-        [(1, 1, "before UPDATE to port 80 in web"), (99, 0, "crashes were tried at 0 of")]
+fn long_a_story_follows_the_value_that_a_repeated_test_misses() {
+    let test = "server.test.eventually = 'echo missing job12345; false'";
+    // The fault has ended just before the line, or comes long after it.
+    for (line, fault, text) in
+        [("0.7", "500ms", "Faults around the log lines"), ("0.1", "3s", "db crashes")]
     {
-        let service = format!("/usr/bin/python3 ${{0%/*}}/job.py $1 {attempts}");
-        write(&room, &service, &["nemesis.swarm = true"]);
-        has(&room.run("--allow sh run s.toml --seed 5").ended(code).out, &[text]);
+        let service = format!("test $1 = web-1 && sleep {line} && echo took job12345");
+        let fault = format!("faults = [{{ at = '{fault}', crash = 'db', for = '100ms' }}]");
+        let report = run(&Room::new(), &service, &[test, &fault]).ended(1).out;
+        has(&report, &["web-1 | took job12345", text]);
+        assert!(!report.contains("test | missing"), "{report}");
     }
 }

@@ -73,7 +73,10 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     let focus = stuck.map_or(focus, |one| one.at.min(end));
     let trail = Trail::of(breach, trace, &lines_of_servers(trace, steps.len()));
     let (all_events, focus) = (rows.len(), trail.as_ref().map_or(focus, |it| it.from));
-    // All else that happened in a long run would only hide the way of the value.
+    // All else that happened in a long run would only hide the way of the value. But if nothing has met it
+    // there, it was lost later.
+    let is_met = |it: &Trail| rows.iter().any(|row| row.weight != Minor && it.is_near(row.at));
+    let trail = trail.filter(is_met);
     rows.retain(|row| trail.as_ref().is_none_or(|it| it.is_near(row.at) || row.at == end));
     rows.compact_sort_by_key(|row| (row.weight, distance(focus, row.at), !row.at.0));
     // Later faults at other nodes must not hide what has happened to the node that the violation is about.
@@ -148,6 +151,13 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
         None => values.iter().any(|value| has_value(text, value)),
     };
     if let Some(trail) = &trail {
+        // Each attempt of a test quotes the value again.
+        let repeats = |line: &Line<'_>| {
+            breach.property == "eventually"
+                && trace.details.tester == Some(line.1)
+                && !trail.is_near(line.0)
+        };
+        lines.retain(|line| !repeats(line));
         lines.retain(|(at, _, text)| {
             is_named(text) || trail.is_near(*at) && logs::weight(text) == logs::Weight::Error
         });

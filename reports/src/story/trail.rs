@@ -16,6 +16,8 @@ const DISTINCT: usize = 5;
 const MAX_FAULTS: usize = 4;
 /// Work on a value can go on for this time after its last line.
 const SILENT_WORK: Span = Span::secs(1);
+/// A service can notice a fault this long after its end.
+const LATE_ERROR: Span = Span::millis(300);
 
 pub(super) struct Trail {
     key: String,
@@ -85,7 +87,10 @@ impl Trail {
                 );
                 found.push((rank, place, id));
             } else if step.at < self.from {
-                found.retain(|(.., other)| *other != id);
+                // The first line can already be about an error that this fault has caused.
+                let is_recent = faults::is_major(kind) && self.from <= step.at + LATE_ERROR;
+                found.retain(|(.., other)| *other != id || is_recent);
+                found.iter_mut().filter(|it| it.2 == id).for_each(|(rank, ..)| rank.2 = true);
             }
         }
         let all = found.len();

@@ -4,6 +4,7 @@ use super::computer::{Computer, describe, highlight};
 use super::log::Log;
 use super::process::{Ctx, Step, Stop};
 use super::progress;
+use super::rules::Values;
 use super::start::Phase;
 use super::steps::{Company, Stage, Steps};
 use crate::json::{printable, quoted};
@@ -38,7 +39,7 @@ pub struct Tester {
     /// A driver that waits for others to end.
     drawn: Option<usize>,
     /// Since when the command that is repeated has been tried, and how it failed last.
-    attempts: Option<(Time, String)>,
+    attempts: Option<(Time, String, Values)>,
     /// Since when all services are ready after the faults.
     ready_since: Option<Time>,
     /// The output of processes that outlive their command.
@@ -311,12 +312,12 @@ impl Tester {
                 }
                 self.pending.insert(command);
                 if !is_drawn {
-                    let since = attempts.map_or(start, |(since, _)| since);
+                    let since = attempts.map_or(start, |(since, ..)| since);
                     let left = (self.healed + self.settle).since(now);
                     self.free
                         .fill(now + Span((now - since).min(left).0 / 2).clamp(RETRY.0, RETRY.1));
-                    self.attempts =
-                        Some((since, format!("Its last attempt {}{output}", describe(end))));
+                    let last = format!("Its last attempt {}{output}", describe(end));
+                    self.attempts = Some((since, last, running.log.values()));
                 }
             }
             _ => {
@@ -365,16 +366,21 @@ impl Tester {
         let hung = oldest.map(|it| {
             let (output, threads) = (it.log.output_of_test(), computer.threads());
             let cause = "a service hangs, the test waits for a lost connection without a timeout, or `settle` is short";
-            (it.start, format!("{} did not end {within}{output}{threads}{LIKELY_CAUSE}{cause}", self.name(it.command)))
+            let name = self.name(it.command);
+            (it.start, format!("{name} did not end {within}{output}{threads}{LIKELY_CAUSE}{cause}"), Vec::new())
         });
-        let failed = repeated.map(|((since, last), command)| {
-            (*since, format!("{} did not succeed {within}. {last}", self.name(*command)))
+        let failed = repeated.map(|((since, last, values), command)| {
+            (
+                *since,
+                format!("{} did not succeed {within}. {last}", self.name(*command)),
+                values.clone(),
+            )
         });
-        if let Some((_, why)) =
-            hung.into_iter().chain(failed).find(|(since, _)| (now - *since) * 3 >= self.settle)
+        if let Some((_, why, values)) =
+            hung.into_iter().chain(failed).find(|(since, ..)| (now - *since) * 3 >= self.settle)
         {
             progress::with(|it| {
-                it.rules.fail(stage.name(), why, Vec::new(), self.healed + self.settle)
+                it.rules.fail(stage.name(), why, values, self.healed + self.settle)
             });
             self.running.clear();
             self.enter(None);
