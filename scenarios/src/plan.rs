@@ -66,9 +66,8 @@ pub fn draw(
             nemesis::outages::add(&mut random, settings, &cluster, (seed, first));
         }
         if scenario.keys.partitions.is_none() && scenario.keys.crash_points.is_none() {
-            random =
-                nemesis::cascade::draw((settings, &scenario.keys.spared), &cluster, (seed, first))
-                    .unwrap_or(random);
+            let settings = (settings, &scenario.keys.spared[..]);
+            nemesis::services::add(&mut random, settings, &cluster, (seed, first));
         }
         nemesis::spare::apply(&mut random, &scenario.keys.spared, &cluster, seed);
         strikes.append(&mut random);

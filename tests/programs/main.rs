@@ -40,6 +40,7 @@ mod loads;
 mod mistakes;
 mod native;
 mod operation;
+mod patterns;
 mod phases;
 mod python;
 mod reports;
@@ -170,6 +171,7 @@ fn main() -> ExitCode {
         commands::all(),
         native::all(),
         servers::all(),
+        patterns::all(),
         phases::all(),
         causes::all(),
         collection::all(),

@@ -8,13 +8,13 @@
 //! its number selects. So the faults of the file do not influence them.
 
 mod arguments;
-pub(crate) mod cascade;
 pub(crate) mod crash_points;
 mod liars;
 pub(crate) mod long;
 pub(crate) mod outages;
 pub(crate) mod partitions;
 mod patterns;
+pub(crate) mod services;
 mod sides;
 pub(crate) mod spare;
 mod style;

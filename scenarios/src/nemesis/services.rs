@@ -1,0 +1,123 @@
+//! Patterns of a swarm for applications. They wait for the requests between services, because the moments that matter
+//! last only milliseconds.
+//!
+//! - **Interruptions**: a service stalls or must stop just after it has got an answer, such as a lock or a job.
+//! - **A start in the wrong order**: all services die while one is at work, and that one is back first.
+//! - **A cascade**: a service restarts, and others die while it recovers its work. The writes of that recovery are
+//!   usually the first ones of their kind.
+//!
+//! No fault follows the last two, because another restart would repeat a recovery that has failed.
+
+use super::{ClusterInfo, allowed, between, numbered};
+use crate::format::Nemesis;
+use sim_core::fault::FaultKind::{self, Freeze, Kill, Stop};
+use sim_core::fault::{Lasts, Moment, PlannedFault, Target};
+use sim_core::foreign::CRASH_POINT;
+use sim_core::random::{Rng, Stream, key};
+use sim_core::{NodeId, Span, Time};
+
+const PERIOD: u64 = 8;
+/// As the names of crash points have them.
+const WRITES: [&str; 7] = ["INSERT", "UPDATE", "DELETE", "EXEC", "POST", "PUT", "PATCH"];
+
+/// Changes the random faults of a seed, whose ids start at `first`.
+pub(crate) fn add(
+    faults: &mut Vec<PlannedFault>,
+    (nemesis, spared): (&Nemesis, &[NodeId]),
+    cluster: &ClusterInfo<'_>,
+    (seed, first): (u64, u32),
+) {
+    if !nemesis.swarm || cluster.nodes < 2 || !cluster.services().is_application() {
+        return;
+    }
+    let nodes = (0..cluster.nodes).rev().map(NodeId).filter(|it| !spared.contains(it));
+    let nodes = Vec::from_iter(nodes.map(Target::Node));
+    let allowed = allowed(nemesis, cluster);
+    let can_kill_two = nodes.len() > 1 && allowed.contains(&Kill);
+    let mut patterns = Patterns {
+        nemesis,
+        tenth: Span((cluster.duration.0 / 10).max(2)),
+        next: faults.iter().map(|it| it.id.fault + 1).fold(first, u32::max),
+        rng: Rng::named(key(seed, Stream::Nemesis), u64::MAX - 36),
+        faults,
+    };
+    match seed % PERIOD {
+        3 if allowed.contains(&Freeze) => patterns.interruptions(Freeze),
+        5 if can_kill_two => patterns.cascade(nodes, seed / PERIOD),
+        7 => {
+            if allowed.contains(&Stop) {
+                patterns.interruptions(Stop);
+            }
+            if can_kill_two && nemesis.at_once > 1 {
+                patterns.wrong_order(nodes);
+            }
+        }
+        _ => {}
+    }
+}
+
+struct Patterns<'a> {
+    nemesis: &'a Nemesis,
+    /// Of the duration.
+    tenth: Span,
+    next: u32,
+    rng: Rng,
+    faults: &'a mut Vec<PlannedFault>,
+}
+
+fn at_point(name: &str, by: &[Target], nth: u32) -> Option<Moment> {
+    let event = format!("{CRASH_POINT} {name}");
+    Some(Moment { event, by: by.to_vec(), nth, after: Span::ZERO, before: false })
+}
+
+impl Patterns<'_> {
+    fn add(&mut self, at: Time, on: Option<Moment>, kind: FaultKind, hit: &[Target], lasts: Span) {
+        let mut fault = kind.fault();
+        fault.each_targets(&mut |targets| targets.extend_from_slice(hit));
+        let planned = numbered((at, fault, Lasts::For(lasts)), &mut self.next);
+        self.faults.push(PlannedFault { on, ..planned });
+    }
+
+    fn interruptions(&mut self, kind: FaultKind) {
+        // A stall must outlast a lease.
+        let lasts = if kind == Freeze { self.nemesis.lasts.to } else { self.nemesis.lasts.from };
+        let mut at = Time::ZERO + self.tenth;
+        while at < Time::ZERO + self.tenth * 9 {
+            let on = at_point("after answer from port", &[], between(1, 4, &mut self.rng));
+            // SIGTERM must find the work begun.
+            let after = if kind == Stop {
+                self.rng.within(Span::ZERO, Span::millis(20))
+            } else {
+                Span::ZERO
+            };
+            self.add(at, on.map(|on| Moment { after, ..on }), kind, &[Target::Doer], lasts);
+            at = at + lasts + self.rng.within(Span(self.tenth.0 / 2), self.tenth);
+        }
+    }
+
+    fn wrong_order(&mut self, nodes: Vec<Target>) {
+        let at = Time::ZERO + self.rng.within(self.tenth * 7, self.tenth * 8);
+        self.faults.retain(|it| it.at + self.tenth < at);
+        let on = at_point("to port", &nodes, between(1, 8, &mut self.rng));
+        self.add(at, on.clone(), Kill, &[Target::Doer], self.nemesis.lasts.from);
+        self.add(at, on, Kill, &nodes, self.nemesis.lasts.to);
+    }
+
+    fn cascade(&mut self, mut nodes: Vec<Target>, turn: u64) {
+        let first = [nodes.remove((turn % nodes.len() as u64) as usize)];
+        while nodes.len() > self.nemesis.at_once as usize {
+            nodes.remove(self.rng.index(nodes.len()));
+        }
+        // The outages are short, so that the service can start several times.
+        let (rng, lasts) = (&mut self.rng, self.nemesis.lasts.from);
+        let at = Time::ZERO + rng.within(self.tenth * 4, self.tenth * 5);
+        // Other protocols do not show which requests are writes.
+        let any = (turn % 3 > 0).then(|| ("request", between(1, 1 << rng.below(6), rng)));
+        self.faults.clear();
+        self.add(at, None, Kill, &first, lasts);
+        for (word, nth) in WRITES.map(|word| (word, 1)).into_iter().chain(any) {
+            let on = at_point(&format!("before {word} to port"), &first, nth);
+            self.add(at + Span(1), on, Kill, &nodes, lasts);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! The patterns of a swarm that aim at the requests between services.
+
+use crate::applications::write;
+use crate::room::Room;
+use crate::{Test, has, tests};
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Collection long_the_database_dies_while_a_service_recovers,
+        Collection long_a_service_starts_before_its_database,
+        Collection long_a_service_stalls_and_stops_after_an_answer,
+    ]
+}
+
+/// `db` echoes requests. The code of the other services follows.
+const PROGRAM: &str = r#"
+import os, signal, socket, sys, time
+from splitbrain import always
+if sys.argv[1] == 'db':
+    listener = socket.create_server(('', 80))
+    while True:
+        try:
+            with listener.accept()[0] as peer: peer.send(peer.recv(9))
+        except OSError: pass
+def ask(request):
+    try:
+        with socket.create_connection(('db', 80), 1) as db: return db.send(request) and db.recv(9)
+    except OSError: time.sleep(0.05)
+restarts = os.path.exists('job')
+open('job', 'w')
+"#;
+
+/// Runs a seed with one kind of fault. Apart from the patterns, the nemesis is idle.
+fn report(code: &str, kind: &str, seed: u32, exit_code: i32) -> String {
+    let room = Room::new();
+    room.write("job.py", format!("{PROGRAM}{code}"));
+    let nemesis = format!("nemesis = {{ swarm = true, kinds = ['{kind}'], every = '1m' }}");
+    write(&room, "exec /usr/bin/python3 ${0%/*}/job.py $1", &[&nemesis]);
+    room.run(&format!("--allow sh run s.toml --seed {seed}")).ended(exit_code).out
+}
+
+fn long_the_database_dies_while_a_service_recovers() {
+    let with = |attempts| {
+        let recovery = format!("any(ask(b'UPDATE') for _ in range({attempts}))");
+        format!(
+            "while not ask(b'SELECT'): pass\nalways(not restarts or {recovery}, 'it recovers')\ntime.sleep(99)"
+        )
+    };
+    has(&report(&with(1), "kill", 5, 1), &["before UPDATE to port 80 in web"]);
+    // The service itself did not crash at that point.
+    has(&report(&with(99), "kill", 5, 0), &["crashes were tried at 0 of"]);
+}
+
+fn long_a_service_starts_before_its_database() {
+    let code =
+        "always(not restarts or ask(b'a'), 'db is there')\nwhile True: ask(b'a'); time.sleep(0.05)";
+    let report = report(code, "kill", 7, 1);
+    has(&report, &["\"db is there\" failed", "db and web"]);
+    assert!(!report.contains("db restarts"), "{report}");
+}
+
+fn long_a_service_stalls_and_stops_after_an_answer() {
+    let code = "signal.signal(signal.SIGTERM, lambda *_: always(False, 'it works on'))
+while True: now = time.time(); ask(b'a'); always(time.time() < now + 1.9, 'it works on'); time.sleep(0.1)";
+    for (kind, seed) in [("freeze", 3), ("stop", 7)] {
+        has(&report(code, kind, seed, 1), &["after answer from port 80 in web"]);
+    }
+}
