@@ -9,6 +9,7 @@ pub fn all() -> Vec<Test> {
         Collection long_the_database_dies_while_a_service_recovers,
         Collection long_a_service_starts_before_its_database,
         Collection long_a_service_stalls_and_stops_after_an_answer,
+        Collection long_a_service_dies_just_before_its_answer,
     ]
 }
 
@@ -34,7 +35,9 @@ open('job', 'w')
 fn report(code: &str, kind: &str, seed: u32, exit_code: i32) -> String {
     let room = Room::new();
     room.write("job.py", format!("{PROGRAM}{code}"));
-    let nemesis = format!("nemesis = {{ swarm = true, kinds = ['{kind}'], every = '1m' }}");
+    let nemesis = format!(
+        "nemesis = {{ swarm = true, kinds = ['{kind}'], every = '1m', for = '100ms..500ms' }}"
+    );
     write(&room, "exec /usr/bin/python3 ${0%/*}/job.py $1", &[&nemesis]);
     room.run(&format!("--allow sh run s.toml --seed {seed}")).ended(exit_code).out
 }
@@ -61,8 +64,13 @@ fn long_a_service_starts_before_its_database() {
 
 fn long_a_service_stalls_and_stops_after_an_answer() {
     let code = "signal.signal(signal.SIGTERM, lambda *_: always(False, 'it works on'))
-while True: now = time.time(); ask(b'a'); always(time.time() < now + 1.9, 'it works on'); time.sleep(0.1)";
+while True: now = time.time(); ask(b'a'); always(time.time() < now + 0.45, 'it works on'); time.sleep(0.1)";
     for (kind, seed) in [("freeze", 3), ("stop", 7)] {
         has(&report(code, kind, seed, 1), &["after answer from port 80 in web"]);
     }
+}
+
+fn long_a_service_dies_just_before_its_answer() {
+    let code = "while True: always(ask(b'a') != b'', 'what is read is answered'); time.sleep(0.05)";
+    has(&report(code, "kill", 2, 1), &["before answer at port 80 in db"]);
 }

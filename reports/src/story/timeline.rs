@@ -78,7 +78,8 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     let is_met = |it: &Trail| rows.iter().any(|row| row.weight != Minor && it.is_near(row.at));
     let trail = trail.filter(is_met);
     rows.retain(|row| trail.as_ref().is_none_or(|it| it.is_near(row.at) || row.at == end));
-    rows.compact_sort_by_key(|row| (row.weight, distance(focus, row.at), !row.at.0));
+    let distance = |at| trail.as_ref().map_or(distance(focus, at), |it| it.distance(at));
+    rows.compact_sort_by_key(|row| (row.weight, distance(row.at), !row.at.0));
     // Later faults at other nodes must not hide what has happened to the node that the violation is about.
     let node = breach
         .why

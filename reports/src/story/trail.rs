@@ -22,10 +22,11 @@ const LATE_ERROR: Span = Span::millis(300);
 pub(super) struct Trail {
     key: String,
     value: String,
-    /// The times of its first and its last line, and the nodes that wrote them.
+    /// The times of its first and its last line.
     pub from: Time,
     to: Time,
-    nodes: Vec<NodeId>,
+    /// When and where each of its lines was written.
+    lines: Vec<(Time, NodeId)>,
 }
 
 impl Trail {
@@ -34,18 +35,21 @@ impl Trail {
             trace.details.values.get(&breach.property)?.iter().filter_map(|(key, value)| {
                 let (key, value) = (key.clone(), value.clone());
                 let trail =
-                    Trail { key, value, from: Time::ZERO, to: Time::ZERO, nodes: Vec::new() };
+                    Trail { key, value, from: Time::ZERO, to: Time::ZERO, lines: Vec::new() };
                 // The last tests only quote it.
                 let found = Vec::from_iter(
                     lines
                         .iter()
                         .filter(|it| trace.details.tester != Some(it.1) && trail.has(&it.2)),
                 );
-                let (from, to, nodes) =
-                    (found.first()?.0, found.last()?.0, found.iter().map(|line| line.1).collect());
-                (found.len() <= MAX_LINES).then_some(Trail { from, to, nodes, ..trail })
+                let (from, to, lines) = (
+                    found.first()?.0,
+                    found.last()?.0,
+                    found.iter().map(|it| (it.0, it.1)).collect(),
+                );
+                (found.len() <= MAX_LINES).then_some(Trail { from, to, lines, ..trail })
             });
-        trails.max_by_key(|trail| trail.value.len())
+        trails.rev().max_by_key(|trail| trail.value.len())
     }
 
     pub fn has(&self, line: &str) -> bool {
@@ -60,6 +64,11 @@ impl Trail {
             DISTINCT.. => line.contains(&self.value) && has_value(line, &self.value),
             _ => line.match_indices(&self.value).any(follows_key),
         }
+    }
+
+    /// To the nearest line. A value can wait in a queue for a long time, in which few faults concern it.
+    pub fn distance(&self, at: Time) -> u64 {
+        self.lines.iter().map(|(line, _)| line.0.abs_diff(at.0)).min().unwrap_or(0)
     }
 
     pub fn is_near(&self, at: Time) -> bool {
@@ -78,12 +87,13 @@ impl Trail {
             let Some(known) = FaultKind::named(kind) else { continue };
             if *phase == "strikes" && (known.lasts() || self.is_near(step.at)) {
                 let is_elsewhere =
-                    !hit.is_empty() && !hit.iter().any(|node| self.nodes.contains(node));
+                    !hit.is_empty() && !self.lines.iter().any(|(_, node)| hit.contains(node));
                 let rank = (
                     known.disturbs() == Disturbs::Clock,
                     !faults::is_major(kind),
-                    step.at > self.to,
+                    step.at > self.to + LATE_ERROR,
                     is_elsewhere,
+                    self.distance(step.at),
                 );
                 found.push((rank, place, id));
             } else if step.at < self.from {

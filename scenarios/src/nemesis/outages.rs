@@ -1,4 +1,4 @@
-//! Two patterns of a swarm for real servers. They come last, because the first one replaces all other faults.
+//! Two patterns of a swarm for real servers. The first one replaces the faults that were drawn before.
 //!
 //! - **Outages**: only one node has faults, and they can outlast the timeouts of the others. No restart hides that
 //!   another service has given up on it.
@@ -10,6 +10,14 @@ use crate::format::Nemesis;
 use sim_core::fault::{Fault, FaultKind, Lasts, PlannedFault, Target};
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{NodeId, Span, Time};
+
+/// The only node with faults, if this seed has outages.
+pub(super) fn victim(cluster: &ClusterInfo<'_>, seed: u64) -> Option<Target> {
+    // These seeds draw no crash points. The services of an application differ, so each needs its turn.
+    let period = if cluster.services().is_application() { 4 } else { 8 };
+    let node = NodeId((seed / period % u64::from(cluster.nodes)) as u32);
+    (seed % period == period - 2).then_some(Target::Node(node))
+}
 
 /// Changes the random faults of a seed, whose ids start at `first`.
 pub(crate) fn add(
@@ -33,10 +41,7 @@ pub(crate) fn add(
         faults.iter().map(|it| it.id.fault + 1).fold(first, u32::max),
         Span(cluster.duration.0 / 10),
     );
-    // These seeds have no crash points. The services of an application differ, so each needs its turn.
-    let period = if cluster.services().is_application() { 4 } else { 8 };
-    if seed % period == period - 2 && !kinds.is_empty() {
-        let node = Target::Node(NodeId((seed / period % u64::from(cluster.nodes)) as u32));
+    if let Some(node) = victim(cluster, seed).filter(|_| !kinds.is_empty()) {
         faults.clear();
         let mut at = Time::ZERO + rng.within(tenth, tenth * 3);
         for is_long in [false, true, false, false] {

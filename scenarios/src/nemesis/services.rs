@@ -1,6 +1,8 @@
 //! Patterns of a swarm for applications. They wait for the requests between services, because the moments that matter
 //! last only milliseconds.
 //!
+//! - **Lost answers**: a service dies when it has done the work for a request, and again a few requests later. Its
+//!   callers live on, and repeat them.
 //! - **Interruptions**: a service stalls or must stop just after it has got an answer, such as a lock or a job.
 //! - **A start in the wrong order**: all services die while one is at work, and that one is back first.
 //! - **A cascade**: a service restarts, and others die while it recovers its work. The writes of that recovery are
@@ -8,7 +10,7 @@
 //!
 //! No fault follows the last two, because another restart would repeat a recovery that has failed.
 
-use super::{ClusterInfo, allowed, between, numbered};
+use super::{ClusterInfo, allowed, between, numbered, outages};
 use crate::format::Nemesis;
 use sim_core::fault::FaultKind::{self, Freeze, Kill, Stop};
 use sim_core::fault::{Lasts, Moment, PlannedFault, Target};
@@ -41,6 +43,12 @@ pub(crate) fn add(
         rng: Rng::named(key(seed, Stream::Nemesis), u64::MAX - 36),
         faults,
     };
+    if let Some(victim) = outages::victim(cluster, seed)
+        && nodes.contains(&victim)
+        && allowed.contains(&Kill)
+    {
+        patterns.lost_answers(&[victim]);
+    }
     match seed % PERIOD {
         3 if allowed.contains(&Freeze) => patterns.interruptions(Freeze),
         5 if can_kill_two => patterns.cascade(nodes, seed / PERIOD),
@@ -76,6 +84,17 @@ impl Patterns<'_> {
         fault.each_targets(&mut |targets| targets.extend_from_slice(hit));
         let planned = numbered((at, fault, Lasts::For(lasts)), &mut self.next);
         self.faults.push(PlannedFault { on, ..planned });
+    }
+
+    fn lost_answers(&mut self, victim: &[Target]) {
+        // They come late, so that the first outages meet a service that runs.
+        let at = Time::ZERO + self.rng.within(self.tenth * 4, self.tenth * 6);
+        let mut nth = 0;
+        for _ in 0..3 {
+            nth += between(1, 4, &mut self.rng);
+            let on = at_point("before answer at port", victim, nth);
+            self.add(at, on, Kill, victim, self.nemesis.lasts.from);
+        }
     }
 
     fn interruptions(&mut self, kind: FaultKind) {
