@@ -13,9 +13,9 @@ use Weight::{Minor, Named, Usual};
 use results::logs;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use results::{CompactSort, Fact, NodeId, Span, Time};
+use results::{CompactSort, Fact, NodeId, Time};
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The maximum numbers of events and of log lines, and the length of one.
 const MAX_EVENTS: usize = 24;
@@ -25,8 +25,6 @@ const MAX_LENGTH: usize = 170;
 const MAX_IN_A_ROW: usize = 3;
 /// A value that more lines contain is there by chance.
 const MAX_WITH_VALUE: usize = 6;
-/// The time after a restart in which a server repeats the lines of its first start.
-const BANNER: Span = Span::millis(500);
 
 struct Row {
     at: Time,
@@ -262,19 +260,14 @@ fn log_lines(
         String::from_iter(words.filter(|word| word.chars().all(char::is_alphabetic)))
     };
     let (mut ranked, mut alike) = (Vec::new(), BTreeMap::<String, u64>::new());
-    let mut banner = BTreeSet::new();
-    for (place, (at, node, text)) in all.iter().enumerate().filter(|(_, line)| is_event(&line.2)) {
+    for (place, (at, _, text)) in all.iter().enumerate().filter(|(_, line)| is_event(&line.2)) {
         let (gap, weight) = (events.partition_point(|event| event.at < *at), logs::weight(text));
         let is_other = !is_named(text);
         let is_shown = events
             .iter()
             .any(|event| event.text.split_once(" | ").is_some_and(|it| it.1.starts_with(&**text)));
-        // Plain lines before the first event are about the start, and each restart repeats them.
-        banner.extend((gap == 0).then(|| shape(text)));
-        let restarts = |it: &Row| *at < it.at + BANNER && it.text == format!("{node} restarts");
-        let starts =
-            gap == 0 || events[..gap].iter().any(restarts) && banner.contains(&shape(text));
-        let is_banner = starts && weight == logs::Weight::Plain && is_other && !events.is_empty();
+        // Plain lines before the first event are about the start.
+        let is_banner = gap == 0 && weight == logs::Weight::Plain && is_other && !events.is_empty();
         if weight != logs::Weight::Expected && !is_banner && !is_shown {
             *alike.entry(shape(text)).or_default() += 1;
             ranked.push(((is_other, weight, distance(*at)), place, gap));
@@ -303,19 +296,4 @@ fn log_lines(
         );
     }
     chosen.into_values().collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_restart_shows_only_what_the_first_start_did_not_log() {
-        let at = |millis| Time::ZERO + Span::millis(millis);
-        let lines = [(1, "version 2"), (2001, "version 2"), (2002, "replays its log")];
-        let lines = lines.map(|(millis, text)| (at(millis), NodeId(0), text.into()));
-        let events = [Row { at: at(2000), text: "n1 restarts".into(), weight: Usual }];
-        let shown = log_lines(&lines, &events, &|_| false, &|at| at.0);
-        assert_eq!(Vec::from_iter(shown.iter().map(|row| &row.text)), ["n1 | replays its log"]);
-    }
 }
