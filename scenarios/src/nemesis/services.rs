@@ -131,7 +131,8 @@ impl Patterns<'_> {
         let (rng, lasts) = (&mut self.rng, self.nemesis.lasts.from);
         let at = Time::ZERO + rng.within(self.tenth * 4, self.tenth * 5);
         // Other protocols do not show which requests are writes.
-        let any = (turn % 3 > 0).then(|| ("request", between(1, 1 << rng.below(6), rng)));
+        let any =
+            (!turn.is_multiple_of(3)).then(|| ("request", between(1, 1 << rng.below(6), rng)));
         self.faults.clear();
         self.add(at, None, Kill, &first, lasts);
         for (word, nth) in WRITES.map(|word| (word, 1)).into_iter().chain(any) {
