@@ -19,13 +19,16 @@ async def server(folder: Path) -> AsyncIterator[nats.js.JetStreamContext]:
     settings.write_text(
         f'listen: "{address}"\njetstream {{ store_dir: "{folder}", sync_interval: always }}'
     )
-    with subprocess.Popen(["nats-server", "-c", settings], stderr=subprocess.DEVNULL) as process:
-        try:
-            await asyncio.sleep(2)
-            async with await nats.connect(address) as connection:
-                yield connection.jetstream()
-        finally:
-            process.terminate()
+    process = await asyncio.create_subprocess_exec(
+        "nats-server", "-c", settings, stderr=subprocess.DEVNULL
+    )
+    try:
+        await asyncio.sleep(2)
+        async with await nats.connect(address) as connection:
+            yield connection.jetstream()
+    finally:
+        process.terminate()
+        await process.wait()
 
 
 async def main(folder: Path) -> None:
