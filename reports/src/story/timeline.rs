@@ -71,8 +71,8 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     let focus = stuck.map_or(focus, |one| one.at.min(end));
     let trail = Trail::of(breach, trace, &lines_of_servers(trace, steps.len()));
     let (all_events, focus) = (rows.len(), trail.as_ref().map_or(focus, |it| it.from));
-    // All else that happened in a long run would only hide the way of the value. But if nothing has met it
-    // there, it was lost later.
+    // Events far from the log lines of the value would only hide the cause. If no event is near them, the cause
+    // came later, so all events stay.
     let is_met = |it: &Trail| rows.iter().any(|row| row.weight != Minor && it.is_near(row.at));
     let trail = trail.filter(is_met);
     rows.retain(|row| trail.as_ref().is_none_or(|it| it.is_near(row.at) || row.at == end));

@@ -8,7 +8,7 @@
 //! - **A cascade**: a service restarts, and others die while it recovers its work. The writes of that recovery are
 //!   usually the first ones of their kind.
 //!
-//! No fault follows the last two, because another restart would repeat a recovery that has failed.
+//! The last two remove later faults, because another restart would repeat a recovery that has failed.
 
 use super::{ClusterInfo, allowed, between, numbered, outages};
 use crate::format::Nemesis;
@@ -19,7 +19,7 @@ use sim_core::random::{Rng, Stream, key};
 use sim_core::{NodeId, Span, Time};
 
 const PERIOD: u64 = 8;
-/// As the names of crash points have them.
+/// The words for writes in the names of crash points.
 const WRITES: [&str; 7] = ["INSERT", "UPDATE", "DELETE", "EXEC", "POST", "PUT", "PATCH"];
 
 /// Changes the random faults of a seed, whose ids start at `first`.
@@ -103,7 +103,7 @@ impl Patterns<'_> {
         let mut at = Time::ZERO + self.tenth;
         while at < Time::ZERO + self.tenth * 9 {
             let on = at_point("after answer from port", &[], between(1, 4, &mut self.rng));
-            // SIGTERM must find the work begun.
+            // The service needs a moment to begin its work.
             let after = if kind == Stop {
                 self.rng.within(Span::ZERO, Span::millis(20))
             } else {
