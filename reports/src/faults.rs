@@ -7,7 +7,7 @@ use results::trace::{Highlight, Trace, TraceCause};
 use results::{CompactSort, NodeId};
 use std::collections::BTreeSet;
 
-/// A highlight of this kind has the id of a fault, and then the point at which it occurred.
+/// A highlight of this kind has the id of a fault, and then says at or after which point it occurred.
 const CRASH_POINTS: &str = "crash points";
 
 /// The highlights that are events of their own.
@@ -22,7 +22,7 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
     };
     let points = trace.highlights.iter().filter(|it| it.kind == CRASH_POINTS);
     let point = points.filter_map(|it| it.text.split_once(' ')).find(|(fault, _)| fault == id);
-    let at = point.map_or(String::new(), |(_, name)| format!("at the crash point {name}, "));
+    let at = point.map_or(String::new(), |(_, when)| format!("{when}, "));
     at + &match trace.details.sides.get(&place) {
         Some(sides) => separates(sides, is(kind, FaultKind::OneWayCut)),
         None if hit.is_empty() => text.clone(),

@@ -4,7 +4,7 @@
 //! Removing one fault or one repetition therefore changes no other, so a failure can be shrunk fault by fault.
 
 use crate::format::{Count, FaultLine, LineLasts, Scenario, Wait};
-use crate::nemesis;
+use crate::nemesis::{self, crash_points::CrashPoints};
 use common::{Entry, Options};
 use sim_core::fault::{FaultId, FaultKind, Lasts, Moment, Plan, PlannedFault};
 use sim_core::random::{Rng, Stream, key};
@@ -57,17 +57,21 @@ pub fn draw(
             &cluster,
             (seed, first),
         );
-        if scenario.keys.partitions.is_none()
-            && scenario
-                .keys
-                .crash_points
-                .is_none_or(|it| it == nemesis::crash_points::CrashPoints::None)
-        {
-            nemesis::outages::add(&mut random, settings, &cluster, (seed, first));
-        }
-        if scenario.keys.partitions.is_none() && scenario.keys.crash_points.is_none() {
-            let settings = (settings, &scenario.keys.spared[..]);
-            nemesis::services::add(&mut random, settings, &cluster, (seed, first));
+        if scenario.keys.partitions.is_none() {
+            let (has_outages, has_patterns) = match scenario.keys.crash_points {
+                None => (true, true),
+                Some(CrashPoints::None) => (true, false),
+                // Outages replace the crash points of a seed. Only those of an application have their own.
+                Some(CrashPoints::Some) => (cluster.services().is_application(), true),
+                Some(CrashPoints::All) => (false, false),
+            };
+            if has_outages {
+                nemesis::outages::add(&mut random, settings, &cluster, (seed, first));
+            }
+            if has_patterns {
+                let settings = (settings, &scenario.keys.spared[..]);
+                nemesis::services::add(&mut random, settings, &cluster, (seed, first));
+            }
         }
         nemesis::spare::apply(&mut random, &scenario.keys.spared, &cluster, seed);
         strikes.append(&mut random);

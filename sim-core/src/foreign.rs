@@ -298,3 +298,7 @@ pub const TOO_EARLY: &str = "the cluster had not served yet";
 /// The event of [`Foreign::is_at_crash_point`]. A part of the name of a point can follow it.
 #[doc(hidden)]
 pub const CRASH_POINT: &str = "crash-point";
+
+/// The words for writes in requests. The name of a crash point has the first one that its request contains.
+#[doc(hidden)]
+pub const WRITES: &[&str] = &["INSERT", "UPDATE", "DELETE", "EXEC", "POST", "PUT", "PATCH"];

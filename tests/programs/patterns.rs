@@ -33,11 +33,13 @@ open('job', 'w')
 
 /// Runs a seed with one kind of fault. Apart from the patterns, the nemesis is idle.
 fn report(code: &str, kind: &str, seed: u32, exit_code: i32) -> String {
+    report_with("for = '100ms..500ms'", code, kind, seed, exit_code)
+}
+
+fn report_with(keys: &str, code: &str, kind: &str, seed: u32, exit_code: i32) -> String {
     let room = Room::new();
     room.write("job.py", format!("{PROGRAM}{code}"));
-    let nemesis = format!(
-        "nemesis = {{ swarm = true, kinds = ['{kind}'], every = '1m', for = '100ms..500ms' }}"
-    );
+    let nemesis = format!("nemesis = {{ swarm = true, kinds = ['{kind}'], every = '1m', {keys} }}");
     write(&room, "exec /usr/bin/python3 ${0%/*}/job.py $1", &[&nemesis]);
     room.run(&format!("--allow sh run s.toml --seed {seed}")).ended(exit_code).out
 }
@@ -57,16 +59,19 @@ fn long_the_database_dies_while_a_service_recovers() {
 fn long_a_service_starts_before_its_database() {
     let code =
         "always(not restarts or ask(b'a'), 'db is there')\nwhile True: ask(b'a'); time.sleep(0.05)";
-    let report = report(code, "kill", 7, 1);
-    has(&report, &["\"db is there\" failed", "db and web"]);
-    assert!(!report.contains("db restarts"), "{report}");
+    for keys in ["for = '100ms..500ms'", "for = '400ms'", "crash-points = 'some'"] {
+        let report = report_with(keys, code, "kill", 7, 1);
+        has(&report, &["\"db is there\" failed", "db and web"]);
+        assert!(!report.contains("db restarts"), "{report}");
+    }
 }
 
 fn long_a_service_stalls_and_stops_after_an_answer() {
     let code = "signal.signal(signal.SIGTERM, lambda *_: always(False, 'it works on'))
 while True: now = time.time(); ask(b'a'); always(time.time() < now + 0.45, 'it works on'); time.sleep(0.1)";
-    for (kind, seed) in [("freeze", 3), ("stop", 7)] {
-        has(&report(code, kind, seed, 1), &["after answer from port 80 in web"]);
+    for (kind, seed, when) in [("freeze", 3, "at"), ("stop", 7, "ms after")] {
+        let point = format!("{when} the crash point `after answer from port 80 in web");
+        has(&report(code, kind, seed, 1), &[&point]);
     }
 }
 

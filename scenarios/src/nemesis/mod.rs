@@ -73,7 +73,7 @@ impl<'a> ClusterInfo<'a> {
         ClusterInfo { words: entry, options, nodes, duration, clients, drift_ppm }
     }
 
-    fn services(&self) -> Services {
+    pub(crate) fn services(&self) -> Services {
         Services::of(self.words, self.options)
     }
 

@@ -14,13 +14,11 @@ use super::{ClusterInfo, allowed, between, numbered, outages};
 use crate::format::Nemesis;
 use sim_core::fault::FaultKind::{self, Freeze, Kill, Stop};
 use sim_core::fault::{Lasts, Moment, PlannedFault, Target};
-use sim_core::foreign::CRASH_POINT;
+use sim_core::foreign::{CRASH_POINT, WRITES};
 use sim_core::random::{Rng, Stream, key};
-use sim_core::{NodeId, Span, Time};
+use sim_core::{NodeId, Span, SpanRange, Time};
 
 const PERIOD: u64 = 8;
-/// The words for writes in the names of crash points.
-const WRITES: [&str; 7] = ["INSERT", "UPDATE", "DELETE", "EXEC", "POST", "PUT", "PATCH"];
 
 /// Changes the random faults of a seed, whose ids start at `first`.
 pub(crate) fn add(
@@ -118,8 +116,11 @@ impl Patterns<'_> {
         let at = Time::ZERO + self.rng.within(self.tenth * 7, self.tenth * 8);
         self.faults.retain(|it| it.at + self.tenth < at);
         let on = at_point("to port", &nodes, between(1, 8, &mut self.rng));
-        self.add(at, on.clone(), Kill, &[Target::Doer], self.nemesis.lasts.from);
-        self.add(at, on, Kill, &nodes, self.nemesis.lasts.to);
+        let SpanRange { from: short, to: long } = self.nemesis.lasts;
+        self.add(at, on.clone(), Kill, &[Target::Doer], short);
+        // If all faults last about equally long, the others must die later to come back later.
+        let after = Span((short.0 + short.0 / 2).saturating_sub(long.0));
+        self.add(at, on.map(|on| Moment { after, ..on }), Kill, &nodes, long);
     }
 
     fn cascade(&mut self, mut nodes: Vec<Target>, turn: u64) {
@@ -135,7 +136,7 @@ impl Patterns<'_> {
             (!turn.is_multiple_of(3)).then(|| ("request", between(1, 1 << rng.below(6), rng)));
         self.faults.clear();
         self.add(at, None, Kill, &first, lasts);
-        for (word, nth) in WRITES.map(|word| (word, 1)).into_iter().chain(any) {
+        for (word, nth) in WRITES.iter().map(|word| (*word, 1)).chain(any) {
             let on = at_point(&format!("before {word} to port"), &first, nth);
             self.add(at + Span(1), on, Kill, &nodes, lasts);
         }

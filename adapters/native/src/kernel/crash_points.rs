@@ -7,11 +7,9 @@ use super::socket::{Role, SocketAddress};
 use super::{Id, Kernel, Result};
 use crate::HOME;
 use crate::abi::*;
+use sim_core::foreign::WRITES;
 use sim_core::sorted::VecMap;
 use syscalls::Sysno;
-
-/// The words that tell a request which changes something from the others on its connection.
-const VERBS: [&str; 8] = ["COMMIT", "INSERT", "UPDATE", "DELETE", "EXEC", "POST", "PUT", "PATCH"];
 
 #[derive(Clone, Default)]
 pub struct CrashPoints {
@@ -155,7 +153,8 @@ impl Kernel {
                 .split(|byte| !byte.is_ascii_alphabetic())
                 .any(|word| word.to_ascii_uppercase().ends_with(verb.as_bytes()))
         };
-        Some(format!("{} to port {port}", VERBS.into_iter().find(is_there).unwrap_or("request")))
+        let verb = ["COMMIT"].iter().chain(WRITES).copied().find(is_there);
+        Some(format!("{} to port {port}", verb.unwrap_or("request")))
     }
 
     /// For a TCP connection to another machine: the port that has accepted it, and whether that is one of ours.

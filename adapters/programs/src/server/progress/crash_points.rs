@@ -26,6 +26,8 @@ struct Waiting {
     kind: FaultKind,
     /// A part of the name of its point. If it is empty, the seed chooses.
     wanted: String,
+    /// How long after its point it occurs.
+    after: Span,
     found: Option<Pass>,
 }
 
@@ -79,10 +81,11 @@ impl CrashPoints {
     pub fn new(job: &Job<'_>) -> CrashPoints {
         let mut faults = VecMap::new();
         for (place, one) in (0..).zip(&job.plan.strikes) {
-            if let Some(wanted) = one.on.as_ref().and_then(|on| on.event.strip_prefix(CRASH_POINT))
+            if let Some(on) = &one.on
+                && let Some(wanted) = on.event.strip_prefix(CRASH_POINT)
             {
-                let (kind, wanted) = (one.fault.kind(), wanted.trim().to_owned());
-                faults.insert(place, Waiting { id: one.id, kind, wanted, found: None });
+                let (id, kind, wanted) = (one.id, one.fault.kind(), wanted.trim().to_owned());
+                faults.insert(place, Waiting { id, kind, wanted, after: on.after, found: None });
             }
         }
         CrashPoints { seed: job.seed, until: job.plan.heal, faults, ..CrashPoints::default() }
@@ -184,7 +187,11 @@ impl CrashPoints {
         if fault.kind.is_crash() {
             (self.last_crash, self.crashes) = (at, self.crashes + 1);
         }
-        let text = format!("{} `{name}`", step.id);
+        let when = match fault.after {
+            Span::ZERO => "at".to_owned(),
+            after => format!("{} after", after.short()),
+        };
+        let text = format!("{} {when} the crash point `{name}`", step.id);
         self.chosen.extend(fault.wanted.is_empty().then_some((step.id, at, node, name)));
         Some(Highlight { at: step.at, text, kind: "crash points" })
     }
