@@ -3,8 +3,8 @@
 //!
 //! A seed is *unsafe* if it violated a property that must always hold, promised under these faults or not. These are
 //! the properties that the protocol promises under some faults, and linearizability. A seed is *blocked* if it is not
-//! unsafe, but something did not finish after all faults had healed, or clients got no answer for more than half of the
-//! time from the first fault to the last. Otherwise it is *live*.
+//! unsafe, but something did not finish after all faults had healed, or outages took more than half of the time from
+//! the first fault to the last. Otherwise it is *live*.
 //!
 //! A cell is unsafe if any of its seeds is. It is blocked if a seed did not recover, or if most seeds were blocked.
 
@@ -19,6 +19,9 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Mutex;
 use std::sync::atomic::AtomicBool;
+
+/// Several waits add up only if each is this long.
+const OUTAGE: Span = Span::secs(1);
 
 /// The result of one seed for its cell.
 struct Seed {
@@ -143,19 +146,18 @@ fn seed(
     let unserved = outcome.samples.get("unavailable").and_then(|Samples(one)| one.first());
     let unserved = unserved.map(|span| Span(*span));
     let stuck = first(Verdict::Broken, true);
-    let window = struck(&outcome.rhythm);
-    let stood_still = unserved.is_some_and(|span| window > Span::ZERO && span.0 > window.0 / 2);
+    let stood_still = unserved.and_then(|longest| standstill(&outcome.rhythm, longest));
     let broken = first(Verdict::Broken, false);
     let state = match () {
         () if broken.is_some() => State::Unsafe,
         () if first(Verdict::Unknown, false).is_some() => State::Undecided,
-        () if stuck.is_some() || stood_still => State::Blocked,
+        () if stuck.is_some() || stood_still.is_some() => State::Blocked,
         () => State::Live,
     };
-    let why = unserved.filter(|_| stood_still).map(|span| SeedViolation {
+    let why = stood_still.map(|why| SeedViolation {
         seed: outcome.seed,
         property: "unavailable".into(),
-        why: format!("clients waited for {} without an answer", span.short()),
+        why,
         ..SeedViolation::default()
     });
     let shown = broken.or(stuck).map(|finding| tally::breach(outcome, finding)).or(why);
@@ -179,11 +181,48 @@ fn seed(
     }
 }
 
-/// The time from the first fault to the end of the last.
-fn struck(rhythm: &Rhythm) -> Span {
-    let first = rhythm.struck.iter().position(|is_struck| *is_struck);
-    let last = rhythm.struck.iter().rposition(|is_struck| *is_struck);
-    first.zip(last).map_or(Span::ZERO, |(first, last)| {
-        Span(rhythm.bin.0.saturating_mul((last - first) as u64))
+/// Describes the outages if they took more than half of the time from the first fault to the end of the last.
+fn standstill(rhythm: &Rhythm, longest: Span) -> Option<String> {
+    let first = rhythm.struck.iter().position(|is_struck| *is_struck)?;
+    let last = rhythm.struck.iter().rposition(|is_struck| *is_struck)?;
+    let time = |bins: usize| Span(rhythm.bin.0.saturating_mul(bins as u64));
+    let half = Some(time(last - first).0 / 2).filter(|half| *half > 0)?;
+    if longest.0 > half {
+        return Some(format!("clients waited for {} without an answer", longest.short()));
+    }
+    // A rare success ends an outage, but does not make a protocol available.
+    let successes = Vec::from_iter((first..last).map(|bin| rhythm.ok.get(bin).map_or(0, |n| *n)));
+    // Clients can also pause by themselves, so no gap counts for more than the longest wait.
+    let gaps = successes.split(|n| *n > 0).map(|gap| time(gap.len()).min(longest));
+    let outages = Vec::from_iter(gaps.filter(|gap| *gap >= OUTAGE));
+    let total = Span(outages.iter().map(|outage| outage.0).sum());
+    (total.0 > half).then(|| {
+        format!("clients got no answer for {}, in {} outages", total.short(), outages.len())
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each letter is half a second of faults: `x` with a success, `.` without.
+    fn blocked(course: &str, longest: u64) -> Option<String> {
+        let ok = course.chars().map(|it| u32::from(it == 'x')).collect();
+        let struck = vec![true; course.len() + 1];
+        let rhythm = Rhythm { bin: Span::millis(500), ok, struck, ..Rhythm::default() };
+        standstill(&rhythm, Span::millis(longest))
+    }
+
+    #[test]
+    fn a_rare_success_does_not_hide_outages() {
+        let why = blocked("....x....x....xx", 2_000);
+        assert_eq!(why.as_deref(), Some("clients got no answer for 6s, in 3 outages"));
+        assert_eq!(blocked("....xxxxxxxx....", 2_000), None);
+    }
+
+    #[test]
+    fn short_waits_and_idle_clients_are_no_outages() {
+        assert_eq!(blocked("....x....x....xx", 10), None);
+        assert_eq!(blocked(".x.x.x.x.x.x.x.", 900), None);
+    }
 }
