@@ -18,6 +18,8 @@ pub fn all() -> Vec<Test> {
         Native mistakes_in_services_and_tests_are_named,
         Python long_a_service_can_use_the_module_for_python,
         Native long_a_story_follows_the_value_that_a_repeated_test_misses,
+        Native long_a_story_prefers_the_faults_nearest_to_the_lines_of_its_value,
+        Native long_the_headline_names_failed_promises_beside_failed_rules,
     ]
 }
 
@@ -301,4 +303,24 @@ fn long_a_story_follows_the_value_that_a_repeated_test_misses() {
         has(&report, &["web-1 | took job12345", text]);
         assert!(!report.contains("test | missing"), "{report}");
     }
+}
+
+fn long_a_story_prefers_the_faults_nearest_to_the_lines_of_its_value() {
+    let service = "test $1 = web-1 && echo took job12345 && sleep 3.5 && echo lost job12345";
+    let test = "server.test.eventually = 'echo missing job12345; false'";
+    let faults = [300, 1_700, 600, 3_000, 3_300]
+        .map(|at| format!("{{ at = '{at}ms', kill = 'db', for = '100ms' }}"));
+    let faults = format!("faults = [{}]", faults.join(", "));
+    let report = run(&Room::new(), service, &[test, &faults]).ended(1).out;
+    let (_, list) = report.split_once("job12345: 4 of 5\n").expect(&report);
+    let list = String::from_iter(list.lines().take(4));
+    has(&list, &["fault 1:", "fault 3:", "fault 4:", "fault 5:"]);
+}
+
+fn long_the_headline_names_failed_promises_beside_failed_rules() {
+    let service = "rule always false 'it adds up'; sleep 1; exit 1";
+    has(
+        &run(&Room::new(), service, &[]).ended(1).out,
+        &["\"it adds up\" and no-panic did not hold"],
+    );
 }
