@@ -32,7 +32,7 @@ pub const ALL: [Example; 10] = examples! {
     "redis": "swarm.toml" "client.py" allow "redis-server client.py sh";
     "shop": "shop.toml" "base.py" "books.py" "customer.sh" "orders.py" "payments.py" "schema.sql"
         "compose.toml" "compose.yaml" "Dockerfile" "database.sh" allow "postgres orders.py payments.py sh";
-    "sqlite": "swarm.toml" "crash-points.toml" "client.py" "store.py" allow "store.py client.py";
+    "sqlite": "swarm.toml" "crash-points.toml" "client.py" "store.py" allow "store.py client.py sh";
     "valkey": "swarm.toml" "client.py" allow "valkey-server client.py sh";
     "zookeeper": "swarm.toml" "client.py" allow "java client.py";
 };
