@@ -40,6 +40,9 @@ pub(super) const TOP: [&str; 25] = [
     "$schema",
 ];
 
+/// The maximum number of keys with one name among which an error is searched.
+const MOST_ALIKE: usize = 20;
+
 /// Reads a value as a type, with the errors of serde.
 pub(super) fn parse<'t, T: Deserialize<'t>>(value: Value<'t>) -> Result<T, Error> {
     T::deserialize(ValueDeserializer::from(value))
@@ -71,6 +74,11 @@ pub(super) fn section<'t, T>(
         Ok(read) => return Some(read),
         Err(error) => error,
     };
+    let stays = |rest| read(rest).is_err_and(|other| other.message() == error.message());
+    if let Some(place) = inner_place(&value, &error, &stays) {
+        found.say(explain(&error, place, beside));
+        return None;
+    }
     let (before, lacking) = (found.len(), read(nothing()).err());
     for (key, value) in table {
         if found.full() {
@@ -90,6 +98,35 @@ pub(super) fn section<'t, T>(
         found.say(explain(&error, place, beside));
     }
     None
+}
+
+/// Finds the value of an error such as "in `after`, …". Several inner tables can have that key, so it is the one without
+/// which the error is gone.
+fn inner_place<'t>(
+    section: &Value<'t>,
+    error: &Error,
+    stays: &dyn Fn(Value<'t>) -> bool,
+) -> Option<Range<usize>> {
+    let (path, _) = error.message().strip_prefix("in `")?.split_once('`')?;
+    let key = path.rsplit('.').next().filter(|_| error.span().is_none())?;
+    (0..MOST_ALIKE)
+        .map_while(|mut skipped| {
+            let mut rest = section.clone();
+            remove(&mut rest, key, &mut skipped).map(|place| (place, rest))
+        })
+        .find_map(|(place, rest)| (!stays(rest)).then_some(place))
+}
+
+/// Removes a key at any depth, after it has skipped some with that name. Returns the place of its value.
+fn remove(value: &mut Value<'_>, key: &str, skipped: &mut usize) -> Option<Range<usize>> {
+    let DeValue::Table(table) = value.get_mut() else { return None };
+    if table.contains_key(key) {
+        match skipped.checked_sub(1) {
+            Some(left) => *skipped = left,
+            None => return table.remove(key).map(|value| value.span()),
+        }
+    }
+    table.iter_mut().find_map(|(_, inner)| remove(inner, key, skipped))
 }
 
 /// An empty table, for a section that the file does not have.
