@@ -104,7 +104,7 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
         FaultKind::Stop => format!("{who} may start again"),
         FaultKind::Pause | FaultKind::Freeze => format!("{who} continue{s}"),
         FaultKind::SlowNode => format!("{who} run{s} at normal speed again"),
-        FaultKind::SlowDisk => format!("{who} {has} a disk with normal speed again"),
+        FaultKind::SlowDisk => format!("it no longer slows the disk of {who}"),
         FaultKind::FullDisk => format!("{who} {has} free disk space again"),
         FaultKind::IoError => format!("the syncs of {who} succeed again"),
         FaultKind::ClockDrift => format!("{who} {has} a clock with normal speed again"),

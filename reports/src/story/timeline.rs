@@ -24,7 +24,9 @@ const MAX_LENGTH: usize = 170;
 /// The maximum number of log lines between two events.
 const MAX_IN_A_ROW: usize = 3;
 /// A value that more lines contain is there by chance.
-const MAX_WITH_VALUE: usize = 6;
+pub(super) const MAX_WITH_VALUE: usize = 6;
+/// With fewer events near the lines of a value, earlier ones are added. A fault can do its harm long before it shows.
+const MIN_EVENTS: usize = 8;
 
 struct Row {
     at: Time,
@@ -75,7 +77,15 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     // came later, so all events stay.
     let is_met = |it: &Trail| rows.iter().any(|row| row.weight != Minor && it.is_near(row.at));
     let trail = trail.filter(is_met);
-    rows.retain(|row| trail.as_ref().is_none_or(|it| it.is_near(row.at) || row.at == end));
+    if let Some(trail) = &trail {
+        let is_near = |row: &Row| trail.is_near(row.at) || row.at == end;
+        let (near, mut earlier): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(is_near);
+        earlier.retain(|row| row.at < trail.from);
+        earlier.compact_sort_by_key(|row| (row.weight, !row.at.0));
+        earlier.truncate(MIN_EVENTS.saturating_sub(near.len()));
+        earlier.compact_sort_by_key(|row| row.at);
+        rows = earlier.into_iter().chain(near).collect();
+    }
     let distance = |at| trail.as_ref().map_or(distance(focus, at), |it| it.distance(at));
     rows.compact_sort_by_key(|row| (row.weight, distance(row.at), !row.at.0));
     // Later faults at other nodes must not hide what has happened to the node that the violation is about.
@@ -146,7 +156,7 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     });
     let (trail, all_lines, mut lines) = (Trail::of(breach, trace, &lines), lines.len(), lines);
     let is_named = |text: &str| match &trail {
-        Some(trail) => trail.has(text),
+        Some(trail) => trail.has(text) || trail.has_other(text),
         None => values.iter().any(|value| has_value(text, value)),
     };
     if let Some(trail) = &trail {
@@ -157,8 +167,10 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
                 && !trail.is_near(line.0)
         };
         lines.retain(|line| !repeats(line));
+        let first = rows.first().map_or(Time::NEVER, |row| row.at);
+        let is_covered = |at: Time| trail.is_near(at) || (first..trail.from).contains(&at);
         lines.retain(|(at, _, text)| {
-            is_named(text) || trail.is_near(*at) && logs::weight(text) == logs::Weight::Error
+            is_named(text) || is_covered(*at) && logs::weight(text) == logs::Weight::Error
         });
     }
     let mut log = log_lines(&lines, &rows, &is_named, &|at| distance(focus, at));
@@ -170,6 +182,12 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
         log.len(),
         count(all_lines as u64),
     );
+    let advice = match rows.len() < all_events {
+        true => {
+            "  The cause can be among the other events. `shrink` finds the faults that this failure needs.\n"
+        }
+        false => "",
+    };
     log.append(&mut rows);
     log.compact_sort_by_key(|row| row.at);
     let lines = String::from_iter(log.iter().map(|row| line(row.at, &row.text, layout)));
@@ -177,6 +195,7 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
         + &heading
         + &lines
         + "  All log lines are in the `.log` file beside the failure. The page of --report can filter them.\n"
+        + advice
 }
 
 fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {

@@ -1,6 +1,6 @@
 //! Follows a value of a violated rule, such as an order, through the logs to the faults that met it.
 
-use super::timeline::{Line, has_value};
+use super::timeline::{Line, MAX_WITH_VALUE, has_value};
 use crate::colour::NAME;
 use crate::faults;
 use crate::layout::Layout;
@@ -22,6 +22,8 @@ const LATE_ERROR: Span = Span::millis(300);
 pub(super) struct Trail {
     key: String,
     value: String,
+    /// Further ids in the details of the rule, such as the value that was expected in its place.
+    others: Vec<String>,
     /// The times of its first and its last line.
     pub from: Time,
     to: Time,
@@ -34,8 +36,8 @@ impl Trail {
         let trails =
             trace.details.values.get(&breach.property)?.iter().filter_map(|(key, value)| {
                 let (key, value) = (key.clone(), value.clone());
-                let trail =
-                    Trail { key, value, from: Time::ZERO, to: Time::ZERO, lines: Vec::new() };
+                let (from, to) = (Time::ZERO, Time::ZERO);
+                let trail = Trail { key, value, others: Vec::new(), from, to, lines: Vec::new() };
                 // The last tests only quote it.
                 let found = Vec::from_iter(
                     lines
@@ -49,7 +51,12 @@ impl Trail {
                 );
                 (found.len() <= MAX_LINES).then_some(Trail { from, to, lines, ..trail })
             });
-        trails.rev().max_by_key(|trail| trail.value.len())
+        let mut trails = Vec::from_iter(trails);
+        let longest = (0..trails.len()).rev().max_by_key(|place| trails[*place].value.len())?;
+        let mut trail = trails.remove(longest);
+        trails.retain(|it| it.value.len() >= DISTINCT && it.lines.len() <= MAX_WITH_VALUE);
+        trail.others.extend(trails.into_iter().map(|it| it.value));
+        Some(trail)
     }
 
     pub fn has(&self, line: &str) -> bool {
@@ -64,6 +71,10 @@ impl Trail {
             DISTINCT.. => line.contains(&self.value) && has_value(line, &self.value),
             _ => line.match_indices(&self.value).any(follows_key),
         }
+    }
+
+    pub fn has_other(&self, line: &str) -> bool {
+        self.others.iter().any(|value| has_value(line, value))
     }
 
     /// To the nearest line. A value can wait in a queue for a long time, in which few faults concern it.
