@@ -20,6 +20,7 @@ pub fn all() -> Vec<Test> {
         Native long_a_story_follows_the_value_that_a_repeated_test_misses,
         Native long_a_story_prefers_the_faults_nearest_to_the_lines_of_its_value,
         Native long_the_headline_names_failed_promises_beside_failed_rules,
+        Native long_a_short_story_adds_earlier_faults_and_the_lines_of_other_values,
     ]
 }
 
@@ -259,6 +260,10 @@ fn mistakes_in_services_and_tests_are_named() {
         ("nemesis.kinds = ['upgrade']", "needs settings"),
         ("nemesis.spare = 'db web'", "leaves no node"),
         ("nodes = 2", "at least 3"),
+        (
+            "server.groups.db.after = 'web'\nserver.groups.web.after = 'bd'",
+            "| server.groups.web.after",
+        ),
         ("server.groups.db.count = 0", "from 1 to 100"),
         ("server.groups.leader = {}", "another meaning"),
         ("server.test.count = 2", "has no command"),
@@ -323,4 +328,12 @@ fn long_the_headline_names_failed_promises_beside_failed_rules() {
         &run(&Room::new(), service, &[]).ended(1).out,
         &["\"it adds up\" and no-panic did not hold"],
     );
+}
+
+fn long_a_short_story_adds_earlier_faults_and_the_lines_of_other_values() {
+    let service = r#"test $1 = web-1 && echo dropped new1234 && sleep 3 && echo sent old123456 &&
+        rule always false 'it is fresh' '{"got":"old123456","wanted":"new1234"}'"#;
+    let fault = "faults = [{ at = '500ms', kill = 'db', for = '100ms' }]";
+    let report = run(&Room::new(), service, &[fault]).ended(1).out;
+    has(&report, &["db gets SIGKILL", "web-1 | dropped new1234", "web-1 | sent old123456"]);
 }

@@ -10,6 +10,7 @@ pub fn all() -> Vec<Test> {
         Collection long_a_service_starts_before_its_database,
         Collection long_a_service_stalls_and_stops_after_an_answer,
         Collection long_a_service_dies_just_before_its_answer,
+        Collection long_a_newer_request_overtakes_one_that_has_timed_out,
     ]
 }
 
@@ -78,4 +79,29 @@ while True: now = time.time(); ask(b'a'); always(time.time() < now + 0.45, 'it w
 fn long_a_service_dies_just_before_its_answer() {
     let code = "while True: always(ask(b'a') != b'', 'what is read is answered'); time.sleep(0.05)";
     has(&report(code, "kill", 2, 1), &["before answer at port 80 in db"]);
+}
+
+fn long_a_newer_request_overtakes_one_that_has_timed_out() {
+    let room = Room::new();
+    let program = "
+import itertools, socket, sys, threading, time
+from splitbrain import always
+if sys.argv[1] == 'db':
+    listener, seen = socket.create_server(('', 80)), [0]
+    def serve(peer):
+        seen.append(int(peer.recv(9)))
+        always(seen[-1] > seen[-2], 'requests keep their order')
+        peer.close()
+    while True: threading.Thread(target=serve, args=[listener.accept()[0]]).start()
+for number in itertools.count(1) if sys.argv[1] == 'web-1' else []:
+    try:
+        with socket.create_connection(('db', 80), 0.2) as db: db.send(b'%d' % number); db.recv(1)
+    except OSError: pass
+    time.sleep(0.1)
+";
+    room.write("job.py", program);
+    let nemesis = "nemesis = { swarm = true, kinds = ['cut'], every = '1m' }";
+    write(&room, "/usr/bin/python3 ${0%/*}/job.py $1", &[nemesis]);
+    let report = room.run("--allow sh run s.toml --seed 4").ended(1).out;
+    has(&report, &["\"requests keep their order\" failed", "before request to port 80 in web"]);
 }

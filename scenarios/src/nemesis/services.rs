@@ -4,15 +4,18 @@
 //! - **Lost answers**: a service dies when it has done the work for a request, and again a few requests later. Its
 //!   callers live on, and repeat them.
 //! - **Interruptions**: a service stalls or must stop just after it has got an answer, such as a lock or a job.
+//! - **Late messages**: a link fails just as a request or an answer leaves. TCP waits ever longer before it sends that
+//!   again, so newer connections overtake it.
 //! - **A start in the wrong order**: all services die while one is at work, and that one is back first.
 //! - **A cascade**: a service restarts, and others die while it recovers its work. The writes of that recovery are
 //!   usually the first ones of their kind.
 //!
 //! The last two remove later faults, because another restart would repeat a recovery that has failed.
 
+use super::patterns::cut;
 use super::{ClusterInfo, allowed, between, numbered, outages};
 use crate::format::Nemesis;
-use sim_core::fault::FaultKind::{self, Freeze, Kill, Stop};
+use sim_core::fault::FaultKind::{self, Cut, Freeze, Kill, Stop};
 use sim_core::fault::{Lasts, Moment, PlannedFault, Target};
 use sim_core::foreign::{CRASH_POINT, WRITES};
 use sim_core::random::{Rng, Stream, key};
@@ -49,6 +52,7 @@ pub(crate) fn add(
     }
     match seed % PERIOD {
         3 if allowed.contains(&Freeze) => patterns.interruptions(Freeze),
+        4 if seed % (2 * PERIOD) == 4 && allowed.contains(&Cut) => patterns.late_messages(),
         5 if can_kill_two => patterns.cascade(nodes, seed / PERIOD),
         7 => {
             if allowed.contains(&Stop) {
@@ -108,6 +112,25 @@ impl Patterns<'_> {
                 Span::ZERO
             };
             self.add(at, on.map(|on| Moment { after, ..on }), kind, &[Target::Doer], lasts);
+            at = at + lasts + self.rng.within(Span(self.tenth.0 / 2), self.tenth);
+        }
+    }
+
+    fn late_messages(&mut self) {
+        // A crash would break the connection on which a message waits.
+        self.faults.clear();
+        let mut at = Time::ZERO + self.tenth;
+        while at < Time::ZERO + self.tenth * 9 {
+            let nth = between(1, 3, &mut self.rng);
+            let on = match self.rng.below(3) {
+                0 => at_point("before answer at port", &[], nth),
+                // The points before and after a request take turns.
+                _ => at_point("to port", &[], 2 * nth - 1),
+            };
+            let lasts = self.nemesis.lasts.draw(&mut self.rng);
+            let fault = cut(vec![Target::Doer], false);
+            let planned = numbered((at, fault, Lasts::For(lasts)), &mut self.next);
+            self.faults.push(PlannedFault { on, ..planned });
             at = at + lasts + self.rng.within(Span(self.tenth.0 / 2), self.tenth);
         }
     }
