@@ -100,8 +100,8 @@ pub(super) fn section<'t, T>(
     None
 }
 
-/// Finds the value of an error such as "in `after`, …". Several inner tables can have that key, so it is the one without
-/// which the error is gone.
+/// Finds the value of an error such as "in `after`, …". Several inner tables can have that key, so it is the one
+/// without which the error is gone.
 fn inner_place<'t>(
     section: &Value<'t>,
     error: &Error,
