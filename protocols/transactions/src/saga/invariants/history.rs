@@ -144,11 +144,17 @@ impl<S: Sagas> SagaHistories<S> {
         judge: impl FnOnce(&SagaHistory),
     ) -> bool {
         let Some(saga) = saga_of(fact) else { return false };
-        if let Fact::Begins { .. } = fact {
+        // A service that sends too early lets a step be done before the beginning is on disk.
+        if matches!(fact, Fact::Begins { .. } | Fact::Does { .. }) && !self.by.contains_key(&saga) {
             self.begin(nodes, step, saga);
-            return false;
         }
         let Some(history) = self.by.get_mut(&saga) else { return false };
+        if let Fact::Begins { .. } = fact {
+            if !history.is_coordinated_by(step.node) {
+                history.acts.push((Act::Coordinates, step.node, 0));
+            }
+            return false;
+        }
         if history.knows(step.node, fact) {
             return false;
         }
@@ -163,14 +169,9 @@ impl<S: Sagas> SagaHistories<S> {
         let (Some(op), Some(process)) = (self.asked.get(&saga), nodes.process(step.machine)) else {
             return;
         };
-        let open = &mut self.open;
-        let history = self.by.entry(saga).or_insert_with(|| {
-            *open += 1;
-            SagaHistory::new(saga, &S::steps(op, process.layout().services), step.at)
-        });
-        if !history.is_coordinated_by(step.node) {
-            history.acts.push((Act::Coordinates, step.node, 0));
-        }
+        let steps = S::steps(op, process.layout().services);
+        self.by.insert(saga, SagaHistory::new(saga, &steps, step.at));
+        self.open += 1;
     }
 
     /// The client's request with this number.
