@@ -300,6 +300,7 @@ impl<'a> Past<'a> {
         }
         // A large conflict would fill the story, and leave no room for the faults.
         let requests = if requests.len() > MAX_ROWS { &requests[..1] } else { requests };
+        let mut answering = Vec::new();
         for place in 0..=self.end {
             let step = self.step(place);
             let is = |text: &str| requests.iter().any(|request| is_of(text, request));
@@ -326,7 +327,12 @@ impl<'a> Past<'a> {
             } else if replies {
                 self.weigh(place, Weight::Request);
                 self.message_to_program(place);
+                answering.extend(step.node);
             }
+        }
+        // A story about clients alone would show no crash and no lost write.
+        if self.about.iter().all(|node| node.is_client()) {
+            answering.into_iter().for_each(|node| self.concerns(node));
         }
     }
 
