@@ -57,7 +57,7 @@ impl Kernel {
             // A script sees the name with which it was called.
             let means_the_same = text.starts_with('/')
                 && !text.starts_with("/proc/")
-                && std::fs::canonicalize(text).is_ok_and(|it| it == *program.path);
+                && std::fs::canonicalize(text).is_ok_and(|it| it.as_os_str() == &*program.path);
             self.replace_program(
                 text,
                 if means_the_same { text } else { &program.path },
