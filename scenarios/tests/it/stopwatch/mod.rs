@@ -4,6 +4,7 @@
 mod clients;
 mod leaders;
 mod log;
+mod matrix;
 mod waits;
 
 use log::Log;
