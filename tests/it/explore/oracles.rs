@@ -116,6 +116,16 @@ fn whatever_random_orders_violate_is_reported() {
 }
 
 #[test]
+#[ignore = "`.ci/run` runs it"]
+fn long_a_step_of_a_saga_counts_before_the_beginning_is_on_disk() {
+    let (protocol, keys, _) = SMALL.into_iter().find(|small| small.0 == "saga").unwrap();
+    assert!(with_runner(
+        (protocol, keys, "send-before-commit"),
+        reports_what_random_orders_violate
+    ));
+}
+
+#[test]
 #[ignore = "takes a minute"]
 fn slow_whatever_random_orders_violate_is_reported_with_each_bug() {
     for (protocol, keys, _) in SMALL {
