@@ -264,6 +264,10 @@ fn mistakes_in_services_and_tests_are_named() {
             "server.groups.db.after = 'web'\nserver.groups.web.after = 'bd'",
             "| server.groups.web.after",
         ),
+        (
+            "server.groups.db.after = 'bd'\nserver.groups.web.after = 'bd'",
+            "| server.groups.web.after",
+        ),
         ("server.groups.db.count = 0", "from 1 to 100"),
         ("server.groups.leader = {}", "another meaning"),
         ("server.test.count = 2", "has no command"),

@@ -100,8 +100,8 @@ pub(super) fn section<'t, T>(
     None
 }
 
-/// Finds the value of an error such as "in `after`, …". Several inner tables can have that key, so it is the one
-/// without which the error is gone.
+/// Finds the value of an error such as "in `after`, …". Several inner tables can have that key, and even the same
+/// mistake. So it removes one key after another, until the error is gone.
 fn inner_place<'t>(
     section: &Value<'t>,
     error: &Error,
@@ -109,24 +109,19 @@ fn inner_place<'t>(
 ) -> Option<Range<usize>> {
     let (path, _) = error.message().strip_prefix("in `")?.split_once('`')?;
     let key = path.rsplit('.').next().filter(|_| error.span().is_none())?;
+    let mut rest = section.clone();
     (0..MOST_ALIKE)
-        .map_while(|mut skipped| {
-            let mut rest = section.clone();
-            remove(&mut rest, key, &mut skipped).map(|place| (place, rest))
-        })
+        .map_while(|_| Some((remove(&mut rest, key)?, rest.clone())))
         .find_map(|(place, rest)| (!stays(rest)).then_some(place))
 }
 
-/// Removes a key at any depth, after it has skipped some with that name. Returns the place of its value.
-fn remove(value: &mut Value<'_>, key: &str, skipped: &mut usize) -> Option<Range<usize>> {
+/// Removes the first key with this name, at any depth. Returns the place of its value.
+fn remove(value: &mut Value<'_>, key: &str) -> Option<Range<usize>> {
     let DeValue::Table(table) = value.get_mut() else { return None };
-    if table.contains_key(key) {
-        match skipped.checked_sub(1) {
-            Some(left) => *skipped = left,
-            None => return table.remove(key).map(|value| value.span()),
-        }
+    match table.remove(key) {
+        Some(value) => Some(value.span()),
+        None => table.iter_mut().find_map(|(_, inner)| remove(inner, key)),
     }
-    table.iter_mut().find_map(|(_, inner)| remove(inner, key, skipped))
 }
 
 /// An empty table, for a section that the file does not have.
