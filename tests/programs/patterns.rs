@@ -11,6 +11,7 @@ pub fn all() -> Vec<Test> {
         Collection long_a_service_stalls_and_stops_after_an_answer,
         Collection long_a_service_dies_just_before_its_answer,
         Collection long_a_newer_request_overtakes_one_that_has_timed_out,
+        Collection long_answers_change_their_order_without_a_timeout,
     ]
 }
 
@@ -104,4 +105,24 @@ for number in itertools.count(1) if sys.argv[1] == 'web-1' else []:
     write(&room, "/usr/bin/python3 ${0%/*}/job.py $1", &[nemesis]);
     let report = room.run("--allow sh run s.toml --seed 4").ended(1).out;
     has(&report, &["\"requests keep their order\" failed", "before request to port 80 in web"]);
+    assert!(!report.contains("crashes were tried"), "{report}");
+}
+
+fn long_answers_change_their_order_without_a_timeout() {
+    let code = "
+import select
+while sys.argv[1] == 'web-1':
+    first = socket.create_connection(('db', 80)); first.send(b'a'); time.sleep(0.05)
+    second = socket.create_connection(('db', 80)); second.send(b'b')
+    always(first in select.select([first, second], [], [])[0], 'answers keep their order')
+    first.recv(9), second.recv(9), first.close(), second.close()
+time.sleep(99)";
+    let room = Room::new();
+    room.write("job.py", format!("{PROGRAM}{code}"));
+    let keys =
+        ["duration = '20s'", "nemesis = { swarm = true, kinds = ['reorder'], every = '9m' }"];
+    write(&room, "exec /usr/bin/python3 ${0%/*}/job.py $1", &keys);
+    let report = room.run("--allow sh run s.toml --seed 8").ended(1).out;
+    has(&report, &["\"answers keep their order\" failed"]);
+    room.run("--allow sh run s.toml --seed 0").ended(0);
 }

@@ -6,6 +6,8 @@
 //! - **Interruptions**: a service stalls or must stop just after it has got an answer, such as a lock or a job.
 //! - **Late messages**: a link fails just as a request or an answer leaves. TCP waits ever longer before it sends that
 //!   again, so newer connections overtake it.
+//! - **An unsteady network**: some messages of one service after another are late, but within usual timeouts. So
+//!   requests that run at the same time change their order, and all of them succeed.
 //! - **A start in the wrong order**: all services die while one is at work, and that one is back first.
 //! - **A cascade**: a service restarts, and others die while it recovers its work. The writes of that recovery are
 //!   usually the first ones of their kind.
@@ -15,13 +17,15 @@
 use super::patterns::cut;
 use super::{ClusterInfo, allowed, between, numbered, outages};
 use crate::format::Nemesis;
-use sim_core::fault::FaultKind::{self, Cut, Freeze, Kill, Stop};
-use sim_core::fault::{Lasts, Moment, PlannedFault, Target};
+use sim_core::fault::FaultKind::{self, Cut, Freeze, Kill, Reorder, Stop};
+use sim_core::fault::{Fault, Lasts, Links, Moment, PlannedFault, Sides, Target};
 use sim_core::foreign::{CRASH_POINT, WRITES};
 use sim_core::random::{Rng, Stream, key};
-use sim_core::{NodeId, Span, SpanRange, Time};
+use sim_core::{Chance, NodeId, Span, SpanRange, Time};
 
 const PERIOD: u64 = 8;
+/// The maximum number of parts of a run with an unsteady network. Further services share a part.
+const MOST_TURNS: usize = 4;
 
 /// Changes the random faults of a seed, whose ids start at `first`.
 pub(crate) fn add(
@@ -51,6 +55,9 @@ pub(crate) fn add(
         patterns.lost_answers(&[victim]);
     }
     match seed % PERIOD {
+        0 if seed % (2 * PERIOD) == 8 && allowed.contains(&Reorder) && !nodes.is_empty() => {
+            patterns.unsteady_network(nodes)
+        }
         3 if allowed.contains(&Freeze) => patterns.interruptions(Freeze),
         4 if seed % (2 * PERIOD) == 4 && allowed.contains(&Cut) => patterns.late_messages(),
         5 if can_kill_two => patterns.cascade(nodes, seed / PERIOD),
@@ -132,6 +139,25 @@ impl Patterns<'_> {
             let planned = numbered((at, fault, Lasts::For(lasts)), &mut self.next);
             self.faults.push(PlannedFault { on, ..planned });
             at = at + lasts + self.rng.within(Span(self.tenth.0 / 2), self.tenth);
+        }
+    }
+
+    fn unsteady_network(&mut self, mut nodes: Vec<Target>) {
+        // A race needs load and a long life.
+        self.faults.clear();
+        let first = self.rng.index(nodes.len());
+        nodes.rotate_left(first);
+        let turns = nodes.chunks(nodes.len().div_ceil(MOST_TURNS));
+        let (mut at, lasts) =
+            (Time::ZERO + self.tenth, Span(self.tenth.0 * 9 / turns.len() as u64));
+        // If the messages in both directions were late, they would overtake each other less often.
+        for senders in turns {
+            let sides = Sides { groups: vec![senders.to_vec(), vec![Target::Rest]], one_way: true };
+            let (of, rate) = (Links::Between(sides).into(), Chance::percent(25));
+            let by = SpanRange { from: Span::millis(20), to: Span::millis(500) };
+            let timed = (at, Fault::Reorder { of, rate, by }, Lasts::For(lasts));
+            self.faults.push(numbered(timed, &mut self.next));
+            at = at + lasts;
         }
     }
 

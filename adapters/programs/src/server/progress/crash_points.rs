@@ -197,7 +197,9 @@ impl CrashPoints {
     }
 
     pub fn report(self, outcome: &mut Outcome) {
-        self.points.iter().for_each(|(name, it)| {
+        // Cuts and stalls also wait for these points.
+        let has_crashes = self.faults.values().any(|fault| fault.kind.is_crash());
+        self.points.iter().filter(|_| has_crashes).for_each(|(name, it)| {
             outcome.notes.add_crash_point(name, it.tried.iter().any(|kind| kind.is_crash()))
         });
         outcome.crash_points = self.chosen;
