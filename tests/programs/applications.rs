@@ -21,6 +21,9 @@ pub fn all() -> Vec<Test> {
         Native long_a_story_prefers_the_faults_nearest_to_the_lines_of_its_value,
         Native long_the_headline_names_failed_promises_beside_failed_rules,
         Native long_a_short_story_adds_earlier_faults_and_the_lines_of_other_values,
+        Native long_a_story_shows_the_lines_beside_its_value_and_a_late_fault,
+        Native long_a_story_shows_the_first_and_the_last_of_many_lines,
+        Native long_a_rule_says_why_some_runs_did_not_judge_it,
     ]
 }
 
@@ -340,4 +343,28 @@ fn long_a_short_story_adds_earlier_faults_and_the_lines_of_other_values() {
     let fault = "faults = [{ at = '500ms', kill = 'db', for = '100ms' }]";
     let report = run(&Room::new(), service, &[fault]).ended(1).out;
     has(&report, &["db gets SIGKILL", "web-1 | dropped new1234", "web-1 | sent old123456"]);
+}
+
+fn long_a_story_shows_the_lines_beside_its_value_and_a_late_fault() {
+    let service = r#"test $1 = web-1 && echo write by other && sleep 0.4 && echo write by rival &&
+        echo write by job12345 && sleep 4 && rule always false 'it is kept' '{"id":"job12345"}'"#;
+    let faults =
+        "faults = [{ at = '200ms', kill = 'db', for = '100ms' }, { at = '3s', freeze = 'db' }]";
+    let report = run(&Room::new(), service, &[faults]).ended(1).out;
+    has(&report, &["web-1 | write by rival", "db gets SIGSTOP"]);
+    assert!(!report.contains("write by other"), "{report}");
+}
+
+fn long_a_story_shows_the_first_and_the_last_of_many_lines() {
+    let service = r#"test $1 = web-1 && for n in $(seq 30); do echo key12345 is $n.; sleep 0.05; done &&
+        rule always false 'it is fresh' '{"key":"key12345"}'"#;
+    has(&run(&Room::new(), service, &[]).ended(1).out, &["is 1.", "is 30."]);
+}
+
+fn long_a_rule_says_why_some_runs_did_not_judge_it() {
+    let service =
+        "test $1 = db && test $(od -An -N1 -tu1 /dev/urandom) -lt 128 && rule always true rare";
+    let room = Room::new();
+    write(&room, service, &[]);
+    has(&room.run("--allow sh run s.toml --seeds 12").ended(0).out, &["; not judged in "]);
 }

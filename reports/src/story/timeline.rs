@@ -25,8 +25,8 @@ const MAX_LENGTH: usize = 170;
 const MAX_IN_A_ROW: usize = 3;
 /// A value that more lines contain is there by chance.
 pub(super) const MAX_WITH_VALUE: usize = 6;
-/// With fewer events near the lines of a value, earlier ones are added. A fault can do its harm long before it shows.
-const MIN_EVENTS: usize = 8;
+/// With fewer events near the lines of a value, others are added. A fault can do its harm long before or after them.
+const MIN_EVENTS: usize = 14;
 
 struct Row {
     at: Time,
@@ -79,12 +79,11 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     let trail = trail.filter(is_met);
     if let Some(trail) = &trail {
         let is_near = |row: &Row| trail.is_near(row.at) || row.at == end;
-        let (near, mut earlier): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(is_near);
-        earlier.retain(|row| row.at < trail.from);
-        earlier.compact_sort_by_key(|row| (row.weight, !row.at.0));
-        earlier.truncate(MIN_EVENTS.saturating_sub(near.len()));
-        earlier.compact_sort_by_key(|row| row.at);
-        rows = earlier.into_iter().chain(near).collect();
+        let (near, mut far): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(is_near);
+        far.compact_sort_by_key(|row| (row.weight, trail.distance(row.at)));
+        far.truncate(MIN_EVENTS.saturating_sub(near.len()));
+        far.compact_sort_by_key(|row| row.at);
+        rows = far.into_iter().chain(near).collect();
     }
     let distance = |at| trail.as_ref().map_or(distance(focus, at), |it| it.distance(at));
     rows.compact_sort_by_key(|row| (row.weight, distance(row.at), !row.at.0));
@@ -155,8 +154,12 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
         lines.iter().filter(|line| has_value(&line.2, value)).count() <= MAX_WITH_VALUE
     });
     let (trail, all_lines, mut lines) = (Trail::of(breach, trace, &lines), lines.len(), lines);
-    let is_named = |text: &str| match &trail {
-        Some(trail) => trail.has(text) || trail.has_other(text),
+    let neighbours = trail.as_ref().map_or(Vec::new(), |it| it.neighbours(&lines));
+    let is_named = |line @ (_, _, text): &Line<'_>| match &trail {
+        Some(trail) => {
+            let is_it = |it: &Line<'_>| (it.0, it.1, &*it.2) == (line.0, line.1, &**text);
+            trail.has(text) || trail.has_other(text) || neighbours.iter().any(is_it)
+        }
         None => values.iter().any(|value| has_value(text, value)),
     };
     if let Some(trail) = &trail {
@@ -169,11 +172,12 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
         lines.retain(|line| !repeats(line));
         let first = rows.first().map_or(Time::NEVER, |row| row.at);
         let is_covered = |at: Time| trail.is_near(at) || (first..trail.from).contains(&at);
-        lines.retain(|(at, _, text)| {
-            is_named(text) || is_covered(*at) && logs::weight(text) == logs::Weight::Error
+        lines.retain(|line @ (at, _, text)| {
+            is_named(line) || is_covered(*at) && logs::weight(text) == logs::Weight::Error
         });
     }
-    let mut log = log_lines(&lines, &rows, &is_named, &|at| distance(focus, at));
+    let distance = |at| trail.as_ref().map_or(distance(focus, at), |it| it.distance_to_ends(at));
+    let mut log = log_lines(&lines, &rows, &is_named, &distance);
     let heading = format!(
         "\n{} {} of {} events, and {} of {} log lines\n",
         layout.colour.paint(NAME, "How it happened:"),
@@ -262,7 +266,7 @@ fn lines_of_servers(trace: &Trace, steps: usize) -> Vec<Line<'_>> {
 }
 
 /// Our own lines start with a bracket. An indented one continues another, unless it starts with a time.
-fn is_event(line: &str) -> bool {
+pub(super) fn is_event(line: &str) -> bool {
     !line.starts_with(['(', ' ']) || line.trim_start().starts_with(|it: char| it.is_ascii_digit())
 }
 
@@ -270,7 +274,7 @@ fn is_event(line: &str) -> bool {
 fn log_lines(
     all: &[Line<'_>],
     events: &[Row],
-    is_named: &dyn Fn(&str) -> bool,
+    is_named: &dyn Fn(&Line<'_>) -> bool,
     distance: &dyn Fn(Time) -> u64,
 ) -> Vec<Row> {
     // Lines that differ only in their numbers say the same.
@@ -281,7 +285,7 @@ fn log_lines(
     let (mut ranked, mut alike) = (Vec::new(), BTreeMap::<String, u64>::new());
     for (place, (at, _, text)) in all.iter().enumerate().filter(|(_, line)| is_event(&line.2)) {
         let (gap, weight) = (events.partition_point(|event| event.at < *at), logs::weight(text));
-        let is_other = !is_named(text);
+        let is_other = !is_named(&all[place]);
         let is_shown = events
             .iter()
             .any(|event| event.text.split_once(" | ").is_some_and(|it| it.1.starts_with(&**text)));

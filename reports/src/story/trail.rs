@@ -1,6 +1,6 @@
 //! Follows a value of a violated rule, such as an order, through the logs to the faults that met it.
 
-use super::timeline::{Line, MAX_WITH_VALUE, has_value};
+use super::timeline::{Line, MAX_WITH_VALUE, has_value, is_event};
 use crate::colour::NAME;
 use crate::faults;
 use crate::layout::Layout;
@@ -14,6 +14,9 @@ const MAX_LINES: usize = 60;
 /// A shorter value counts only in lines that have its key before it.
 const DISTINCT: usize = 5;
 const MAX_FAULTS: usize = 4;
+/// The maximum number of lines without the value that a story adds, and their maximum distance to one with it.
+const MAX_NEIGHBOURS: usize = 4;
+const NEIGHBOURHOOD: Span = Span::millis(100);
 /// Work on a value can go on for this time after its last line.
 const SILENT_WORK: Span = Span::secs(1);
 /// A service can notice a fault this long after its end.
@@ -80,6 +83,22 @@ impl Trail {
     /// To the nearest line. A value can wait in a queue for a long time, in which few faults concern it.
     pub fn distance(&self, at: Time) -> u64 {
         self.lines.iter().map(|(line, _)| line.0.abs_diff(at.0)).min().unwrap_or(0)
+    }
+
+    /// To the first or the last line. Of many lines, these show how the work began and how it ended.
+    pub fn distance_to_ends(&self, at: Time) -> u64 {
+        self.from.0.abs_diff(at.0).min(self.to.0.abs_diff(at.0))
+    }
+
+    /// The other lines that were written at almost the same time. They show what a request has raced with.
+    pub fn neighbours<'a>(&self, lines: &[Line<'a>]) -> Vec<Line<'a>> {
+        let is_neighbour = |(at, _, text): &&Line<'_>| {
+            self.distance(*at) <= NEIGHBOURHOOD.0 && is_event(text) && !self.has(text)
+        };
+        let mut found = Vec::from_iter(lines.iter().filter(is_neighbour).cloned());
+        found.compact_sort_by_key(|line| self.distance(line.0));
+        found.truncate(if self.lines.len() > MAX_WITH_VALUE { 0 } else { MAX_NEIGHBOURS });
+        found
     }
 
     pub fn is_near(&self, at: Time) -> bool {

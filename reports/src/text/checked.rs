@@ -7,6 +7,7 @@ use crate::columns::Row;
 use crate::words::{count, counted, join};
 use anstyle::Style;
 use results::CompactSort;
+use results::outcome::RuleKind;
 use results::summary::{Expectation, PropertyTally, Summary};
 use std::collections::BTreeSet;
 
@@ -117,8 +118,13 @@ fn rule(summary: &Summary, tally: &PropertyTally) -> Row {
     let runs = Runs::of(summary, tally);
     let ((result, style), mut about) =
         (result(&runs), String::from_iter(tally.rule.iter().map(ToString::to_string)));
+    // One run is enough for the other kinds.
+    let is_for_each_run =
+        tally.rule.as_ref().is_some_and(|it| matches!(it.kind, RuleKind::Test | RuleKind::Always));
     if runs.is_open() {
         about += &format!("; {}", tally.why_not);
+    } else if runs.not_judged > 0 && is_for_each_run {
+        about += &format!("; not judged in {}: {}", counted(runs.not_judged, "run"), tally.why_not);
     }
     Row { cells: [tally.property.clone(), about, result], style }
 }
