@@ -185,7 +185,7 @@ impl Rules {
             );
         }
         let file =
-            printable(from_here(it.location["file"].as_str().unwrap_or_default()), LONGEST_NAME);
+            printable(&from_here(it.location["file"].as_str().unwrap_or_default()), LONGEST_NAME);
         let rule =
             Rule::new(kind, file, it.location["begin_line"].as_u64().filter(|line| *line > 0));
         self.declare(&name, rule.clone());
@@ -267,13 +267,11 @@ fn name_for(message: &str) -> String {
     }
 }
 
-fn from_here(file: &str) -> &str {
-    let here = std::env::current_dir().unwrap_or_default();
-    std::path::Path::new(file)
-        .strip_prefix(here)
-        .ok()
-        .and_then(|path| path.to_str())
-        .unwrap_or(file)
+/// Python names a script that was started as `./a.py` like `/shop/./a.py`.
+fn from_here(file: &str) -> String {
+    let (here, file) = (std::env::current_dir().unwrap_or_default(), file.replace("/./", "/"));
+    let path = std::path::Path::new(&file);
+    path.strip_prefix(here).unwrap_or(path).display().to_string()
 }
 
 /// Of a list, only the first item counts: one example explains a violation best.
