@@ -23,6 +23,7 @@ pub fn all() -> Vec<Test> {
         Native long_a_short_story_adds_earlier_faults_and_the_lines_of_other_values,
         Native long_a_story_shows_the_lines_beside_its_value_and_a_late_fault,
         Native long_a_story_shows_the_first_and_the_last_of_many_lines,
+        Native long_a_story_follows_an_id_and_not_a_longer_word,
         Native long_a_rule_says_why_some_runs_did_not_judge_it,
     ]
 }
@@ -359,6 +360,13 @@ fn long_a_story_shows_the_first_and_the_last_of_many_lines() {
     let service = r#"test $1 = web-1 && for n in $(seq 30); do echo key12345 is $n.; sleep 0.05; done &&
         rule always false 'it is fresh' '{"key":"key12345"}'"#;
     has(&run(&Room::new(), service, &[]).ended(1).out, &["is 1.", "is 30."]);
+}
+
+fn long_a_story_follows_an_id_and_not_a_longer_word() {
+    let service = r#"test $1 = web-1 && sleep 1 && echo took ab123 && echo committed other &&
+        rule always false 'it is atomic' '{"state":"committed","trip":"ab123"}'"#;
+    let fault = "faults = [{ at = '900ms', kill = 'db', for = '200ms' }]";
+    has(&run(&Room::new(), service, &[fault]).ended(1).out, &["the log lines with trip ab123"]);
 }
 
 fn long_a_rule_says_why_some_runs_did_not_judge_it() {

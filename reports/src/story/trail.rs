@@ -55,8 +55,12 @@ impl Trail {
                 (found.len() <= MAX_LINES).then_some(Trail { from, to, lines, ..trail })
             });
         let mut trails = Vec::from_iter(trails);
-        let longest = (0..trails.len()).rev().max_by_key(|place| trails[*place].value.len())?;
-        let mut trail = trails.remove(longest);
+        // A word without a digit is more often a state, such as "committed", than an id.
+        let rank = |Trail { value, .. }: &Trail| {
+            (value.len() >= DISTINCT && value.contains(|it: char| it.is_ascii_digit()), value.len())
+        };
+        let best = (0..trails.len()).rev().max_by_key(|place| rank(&trails[*place]))?;
+        let mut trail = trails.remove(best);
         trails.retain(|it| it.value.len() >= DISTINCT && it.lines.len() <= MAX_WITH_VALUE);
         trail.others.extend(trails.into_iter().map(|it| it.value));
         Some(trail)
