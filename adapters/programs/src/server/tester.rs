@@ -221,13 +221,15 @@ impl Tester {
     }
 
     fn leave(&mut self, stage: Stage, now: Time) {
-        progress::with(|it| match stage {
+        progress::with(|it| {
+            match stage {
             Stage::First => it.see_preparation(now),
             Stage::Drivers if self.is_hurried => it.rules.doubt(
                 stage.name(),
-                "`settle` is too short to run each driver again after the faults",
+                "`settle` is too short to run each driver again. It needs three times what they took under faults",
             ),
             _ => it.rules.meet(stage.name()),
+        }
         });
         self.enter(match stage {
             Stage::First => Some(Stage::Drivers),
