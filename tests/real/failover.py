@@ -23,9 +23,6 @@ from trials import Settings, millis
 
 HERE = Path(__file__).resolve().parent
 TOLERANCE = 0.25
-# The one expected miss: a row, and how far its prediction may lie below the real servers in
-# virtual time. Both are within the tolerance of real time, on opposite sides.
-EXPECTED_MISS = ("zookeeper-java-client", -0.35)
 # What the scenarios in virtual/ start.
 PROGRAMS = ("etcd", "java", "consul", "redis-server", "writer.py")
 
@@ -198,15 +195,6 @@ def compare_times(real: list[float], predicted: list[float]) -> tuple[list[str],
     return cells, abs(difference) <= TOLERANCE
 
 
-def predicts_virtual_time(row: Row, virtual: list[float], predicted: list[float]) -> bool:
-    difference = statistics.median(predicted) / statistics.median(virtual) - 1
-    name, lowest = EXPECTED_MISS
-    if row.text == name and lowest <= difference < -TOLERANCE:
-        print(f"expected miss: {name}, {difference:+.0%} from virtual time", file=sys.stderr)
-        return True
-    return abs(difference) <= TOLERANCE
-
-
 def compare_holders(real: list[float], predicted: list[float]) -> tuple[list[str], bool]:
     def summary(values: list[float]) -> str:
         return f"two holders in {100 * sum(value > 0 for value in values) / len(values):.0f} %"
@@ -281,7 +269,7 @@ def main() -> int:
             if virtual := row.in_virtual_time(options.splitbrain.resolve(), seeds):
                 (_, summary, difference), is_real = compare_times(real, virtual)
                 cells[-1] = f"{summary}, {difference}"
-                agree = agree and is_real and predicts_virtual_time(row, virtual, predicted)
+                agree = agree and is_real and compare_times(virtual, predicted)[1]
         versions = ", ".join(sorted({trial["version"] for trial in measured}))
         print(f"| `{row.text}` | {versions} | {len(real)} | {' | '.join(cells)} |", flush=True)
         if not agree:
