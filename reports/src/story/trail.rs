@@ -96,12 +96,15 @@ impl Trail {
 
     /// The other lines that were written at almost the same time. They show what a request has raced with.
     pub fn neighbours<'a>(&self, lines: &[Line<'a>]) -> Vec<Line<'a>> {
+        if self.lines.len() > MAX_WITH_VALUE {
+            return Vec::new();
+        }
         let is_neighbour = |(at, _, text): &&Line<'_>| {
             self.distance(*at) <= NEIGHBOURHOOD.0 && is_event(text) && !self.has(text)
         };
         let mut found = Vec::from_iter(lines.iter().filter(is_neighbour).cloned());
         found.compact_sort_by_key(|line| self.distance(line.0));
-        found.truncate(if self.lines.len() > MAX_WITH_VALUE { 0 } else { MAX_NEIGHBOURS });
+        found.truncate(MAX_NEIGHBOURS);
         found
     }
 

@@ -221,15 +221,12 @@ impl Tester {
     }
 
     fn leave(&mut self, stage: Stage, now: Time) {
-        progress::with(|it| {
-            match stage {
+        let hurried = "`settle` is too short to run each driver again. It must be at least three times as long as \
+                       the drivers took under faults";
+        progress::with(|it| match stage {
             Stage::First => it.see_preparation(now),
-            Stage::Drivers if self.is_hurried => it.rules.doubt(
-                stage.name(),
-                "`settle` is too short to run each driver again. It needs three times what they took under faults",
-            ),
+            Stage::Drivers if self.is_hurried => it.rules.doubt(stage.name(), hurried),
             _ => it.rules.meet(stage.name()),
-        }
         });
         self.enter(match stage {
             Stage::First => Some(Stage::Drivers),
