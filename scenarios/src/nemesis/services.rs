@@ -7,7 +7,7 @@
 //! - **Late messages**: a link fails just as a request or an answer leaves. TCP waits ever longer before it sends that
 //!   again, so newer connections overtake it.
 //! - **An unsteady network**: some messages of one service after another are late, but within usual timeouts. So
-//!   requests that run at the same time change their order, and all of them succeed.
+//!   requests that run at the same time change their order, and most of them succeed.
 //! - **A start in the wrong order**: all services die while one is at work, and that one is back first.
 //! - **A cascade**: a service restarts, and others die while it recovers its work. The writes of that recovery are
 //!   usually the first ones of their kind.
@@ -150,7 +150,6 @@ impl Patterns<'_> {
         let turns = nodes.chunks(nodes.len().div_ceil(MOST_TURNS));
         let (mut at, lasts) =
             (Time::ZERO + self.tenth, Span(self.tenth.0 * 9 / turns.len() as u64));
-        // If the messages in both directions were late, they would overtake each other less often.
         for senders in turns {
             let sides = Sides { groups: vec![senders.to_vec(), vec![Target::Rest]], one_way: true };
             let (of, rate) = (Links::Between(sides).into(), Chance::percent(25));
