@@ -63,8 +63,14 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
         let why = first.why.lines().next().unwrap_or_default().trim_end_matches(" Its output:");
         let (property, print) = (named(&first.property), &first.fingerprint);
         let (all, seed) = (words::seeds(&seeds), first.seed);
+        let how = if seeds.len() < seeds_of(summary, &first.property).len() {
+            " in this way"
+        } else {
+            ""
+        };
         let first = if seeds.len() > 1 { format!("In seed {seed}{at}: ") } else { String::new() };
-        sentences.push(format!("{property} failed in {all} (fingerprint {print}). {first}{why}"));
+        sentences
+            .push(format!("{property} failed{how} in {all} (fingerprint {print}). {first}{why}"));
     }
     if summary.broken.len() >= Summary::MAX_BREACHES {
         let kept = count(summary.broken.len() as u64);
@@ -122,7 +128,7 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
         let seeds = seeds_of(&tally.property);
         let shared = match seeds.intersection(&known).count() {
             0 => String::new(),
-            n if n == seeds.len() => " (the same seeds)".to_owned(),
+            _ if seeds == known => " (the same seeds)".to_owned(),
             n => format!(" ({n} of the same seeds)"),
         };
         let (verb, some) = match runs.broken + runs.unpromised {

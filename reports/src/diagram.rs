@@ -285,12 +285,12 @@ fn mark(step: &TraceStep, life: Life) -> char {
     for fact in facts(step) {
         match fact {
             Fact::Leads { .. } => return LEADER,
-            Fact::Campaigns { .. } => return CANDIDATE,
+            Fact::Campaigns { .. } if life.role != Role::Leader => return CANDIDATE,
             _ => {}
         }
     }
     match step.cause {
-        TraceCause::Boot => BOOT,
+        TraceCause::Boot if step.at.0 > 0 => BOOT,
         _ => lifeline(life),
     }
 }

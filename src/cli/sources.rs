@@ -166,9 +166,11 @@ pub fn comparable(
     let peers = protocols.iter().map(|entry| {
         let (name, list) =
             (entry.name(), format!("{} list scenarios --protocol", program::typed()));
-        let peers = catalogue
-            .iter()
-            .filter(|other| other.name() != name && library::have_same_service(*entry, *other));
+        let peers = catalogue.iter().filter(|other| {
+            library::fitting_forms(catalogue, &[*entry, *other])
+                .is_some_and(|two| two[0].name() != two[1].name() && two[1].name() == other.name())
+                && other.name() != name
+        });
         match peers.map(|other| other.name().to_owned()).collect::<Vec<_>>().as_slice() {
             [] => format!("\n  {name} can be compared only with its own variants: {list} {name}"),
             peers => format!("\n  {name} can be compared with {}", reports::words::join(peers)),

@@ -56,3 +56,15 @@ fn options_that_give_up_a_promise_are_not_called_safe() {
         "{text}"
     );
 }
+
+#[test]
+fn leases_are_not_called_safe_beyond_their_bound_of_drift() {
+    let text = Room::new().run("compare raft paxos --seeds 1 --set raft.reads=lease").ended(0).out;
+    assert!(flat(&text).contains("clock drift raft no promise not run multi-paxos safe"), "{text}");
+}
+
+#[test]
+fn blocking_is_named_although_a_saga_has_no_such_measure() {
+    let text = Room::new().run("compare two-phase-commit saga --seeds 6").ended(0).out;
+    assert!(flat(&text).contains("Only two-phase-commit blocks transactions after"), "{text}");
+}

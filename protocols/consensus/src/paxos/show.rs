@@ -35,7 +35,7 @@ pub(super) fn proposal(proposal: &Proposal<Ballot>) -> Option<String> {
         promises.push(format!("{node} ({})", show_vote(*vote)));
     }
     Some(format!(
-        "proposes value {value} after the promises of {}",
+        "proposes value {value}, and has counted promises from {}",
         sim_core::words::join(&promises)
     ))
 }

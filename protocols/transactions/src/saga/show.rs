@@ -51,7 +51,7 @@ impl<S: Sagas> Saga<S> {
         }
         if self.config.style == Style::Choreographed {
             let (rows, dead) = (self.outbox.rows.len(), self.outbox.dead.len());
-            let _ = write!(text, ", {rows} events in the outbox, {dead} dead letters");
+            let _ = write!(text, ", outbox {rows}, dead letters {dead}");
             for (saga, begun) in newest(&self.origin.sagas, &mut text) {
                 let _ = match begun.outcome {
                     Some(outcome) => write!(text, ", {saga} {outcome}"),
@@ -67,7 +67,7 @@ impl<S: Sagas> Saga<S> {
 fn newest<'m, K, V>(map: &'m BTreeMap<K, V>, text: &mut String) -> Vec<(&'m K, &'m V)> {
     const MOST: usize = 5;
     if map.len() > MOST {
-        let _ = write!(text, ", {} more", map.len() - MOST);
+        let _ = write!(text, ", {} older entries left out", map.len() - MOST);
     }
     let mut entries: Vec<(&K, &V)> = map.iter().rev().take(MOST).collect();
     entries.reverse();

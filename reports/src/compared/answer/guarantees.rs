@@ -86,11 +86,10 @@ fn evidence<'a>(sentence: Sentence<'a>, guarantee: &Guarantee) -> Sentence<'a> {
 pub(super) fn add_timeouts<'a>(compared: &'a Compared, all: &mut Vec<Sentence<'a>>) {
     let is_timed =
         |one: &Sentence<'_>| one.bases().any(|basis| TIMED.contains(&ranking::name(basis)));
-    let differ = compared
-        .contenders
-        .windows(2)
-        .any(|two| two[0].summary.protocol != two[1].summary.protocol);
-    let Some(place) = all.iter().position(is_timed).filter(|_| differ) else { return };
+    let Some(place) = all.iter().position(is_timed).filter(|_| super::are_protocols(compared))
+    else {
+        return;
+    };
     let (mut settings, mut is_complete) = (Vec::new(), true);
     for one in &compared.contenders {
         // These keys say when a node counts as failed.

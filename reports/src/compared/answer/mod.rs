@@ -63,6 +63,7 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     let mut all = failures::sentences(compared);
     let failed = all.len();
     all.extend(outage::sentences(compared));
+    all.extend(outage::blocking(compared).filter(|_| super::chosen(compared).is_empty()));
     let (ranked, about) = (priority::ranked(compared), subject::measures(compared));
     if let Some((Stake::Harm, worst)) = ranked.first().filter(|_| all.is_empty())
         && about.first().is_none_or(|one| ranking::name(one) != ranking::name(&worst.measure))
@@ -75,6 +76,10 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     let is_about_checks = subjects.is_empty();
     all.extend(kept);
     all.extend(subjects);
+    if all.is_empty() && are_protocols(compared) && priority::are_small(&ranked) {
+        let everyone = Vec::from_iter(0..compared.contenders.len());
+        all.push(Sentence::new(compared).names(&everyone).text(" differ little in these runs"));
+    }
     for (stake, one) in &ranked {
         let has_room = all.len() < if *stake == Stake::Effort { 1 } else { SENTENCES };
         if has_room && !differences::is_said(compared, &all, &one.measure) {
@@ -110,18 +115,17 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     all
 }
 
+/// Whether the contenders are more than variants of one protocol.
+fn are_protocols(compared: &Compared) -> bool {
+    compared.contenders.windows(2).any(|two| two[0].summary.protocol != two[1].summary.protocol)
+}
+
 /// Protocols that pass the checks here may differ under other faults.
 fn tried(compared: &Compared) -> String {
     let fired = compared.contenders.iter().flat_map(|one| &one.summary.fired);
     let kinds = subject::once(fired.map(|one| one.kind.name()));
     match kinds.len() {
-        _ if compared
-            .contenders
-            .windows(2)
-            .all(|two| two[0].summary.protocol == two[1].summary.protocol) =>
-        {
-            String::new()
-        }
+        _ if !are_protocols(compared) => String::new(),
         0 => " without faults".to_owned(),
         _ => format!(" under the faults of this scenario ({})", crate::verdict::listed(&kinds)),
     }

@@ -24,13 +24,18 @@ const RARE: u64 = 3;
 pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     let is_dead = |place: &usize| unserved(&compared.contenders[*place].summary) > 0;
     let dead: Vec<usize> = (0..compared.contenders.len()).filter(is_dead).collect();
-    let words = "fail to serve again after the faults";
+    let has_faults = compared.contenders.iter().any(|one| !one.summary.fired.is_empty());
+    let words = if has_faults {
+        "fail to serve again after the faults"
+    } else {
+        "fail to serve at the end of a run"
+    };
     let dead = (!dead.is_empty()).then(|| Sentence::new(compared).clause(&dead, words, "checks"));
     if crate::compared::misleads(compared, "unavailable") {
         return Vec::from_iter(dead);
     }
     // Without faults, requests that fail are a matter of useful work, unless nothing works at all.
-    let has_faults = compared.contenders.iter().any(|one| !one.summary.fired.is_empty());
+
     let [mut all, mut writes] = [OF_ALL, OF_WRITES].map(|kind| {
         Vec::from_iter(
             compared.contenders.iter().enumerate().filter_map(|one| Outages::of(kind, one)),
@@ -44,6 +49,21 @@ pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
         .into_iter()
         .find_map(|way| way(compared, &all).or_else(|| way(compared, &writes)));
     dead.into_iter().chain(long).collect()
+}
+
+/// Who blocks, if others have no votes to wait after. A measure that only one side has is in no ranking.
+pub(super) fn blocking(compared: &Compared) -> Option<Sentence<'_>> {
+    const IN_DOUBT: &str = "in-doubt.max";
+    let wait = |place: &usize| ranking::median(&compared.contenders[*place], IN_DOUBT);
+    let who = Vec::from_iter((0..compared.contenders.len()).filter(|place| wait(place).is_some()));
+    let shortest =
+        who.iter().min_by_key(|place| wait(place)).filter(|place| wait(place) >= Some(SHORTEST))?;
+    let length = ranking::shown(&compared.contenders[*shortest], IN_DOUBT)?;
+    let more = if who.len() > 1 { " or more" } else { "" };
+    let words =
+        format!("block transactions after their votes, the longest of a run for {length}{more}");
+    (who.len() < compared.contenders.len())
+        .then(|| Sentence::new(compared).text("Only ").clause(&who, &words, IN_DOUBT))
 }
 
 /// The longest outage of each run of a contender.

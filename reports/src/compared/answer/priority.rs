@@ -57,6 +57,11 @@ pub(super) fn ranked(compared: &Compared) -> Vec<(Stake, Difference)> {
     kept.into_iter().map(|((stake, _), one)| (stake, one)).collect()
 }
 
+/// Whether there are differences, but none that decides a choice.
+pub(super) fn are_small(ranked: &[(Stake, Difference)]) -> bool {
+    !ranked.is_empty() && ranked.iter().all(|(_, one)| one.size < LARGE)
+}
+
 /// Whether one difference accounts for another: it has the same winner, and most of its size.
 fn explains(compared: &Compared, main: &Difference, other: &Difference) -> bool {
     let is_minor = rank(compared, other).0 > Stake::Work;

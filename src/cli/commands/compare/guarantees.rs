@@ -5,10 +5,10 @@ use crate::cli::progress::Progress;
 use crate::cli::{program, sources};
 use protocols::Entry;
 use scenarios::compare::matrix;
-use scenarios::format::Scenario;
+use scenarios::format::{Scenario, What};
 use scenarios::run::Runner;
 use sim_core::compared::{Guarantee, Survival};
-use sim_core::fault::FaultKind;
+use sim_core::fault::{Fault, FaultKind};
 use sim_core::matrix::{Cell, State};
 
 /// The classes of the matrix, each with its words in a sentence. Those that decide most choices are first.
@@ -115,6 +115,8 @@ fn declared(place: usize, runner: &Runner<'_>, class: &Scenario) -> Survival {
         safety.iter().all(|promise| promise.under.contains(&kind))
             && (kind.makes_liars() || !entry.makes_liars(kind))
     };
+    let bound = entry.drift_bound(runner.options());
+    let drifts = |what: &What| matches!(what, What::Fixed(Fault::ClockDrift { ppm, .. }) if ppm.unsigned_abs() > bound);
     // Options such as local reads give up a promise under all faults.
     let is_whole = entry.promises(&entry.default_options()).iter().all(|usual| {
         entry.is_internal(usual.property)
@@ -122,8 +124,9 @@ fn declared(place: usize, runner: &Runner<'_>, class: &Scenario) -> Survival {
             || safety.iter().any(|own| own.property == usual.property)
     });
     result.contender = place;
-    result.is_promised =
-        is_whole && !safety.is_empty() && class.faults.iter().all(|line| covers(line.what.kind()));
+    result.is_promised = is_whole
+        && !safety.is_empty()
+        && class.faults.iter().all(|line| covers(line.what.kind()) && !drifts(&line.what));
     result
 }
 

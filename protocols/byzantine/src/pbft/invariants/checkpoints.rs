@@ -5,7 +5,12 @@ use super::super::message::{Digest, Record, Seq, StateDigest, View, Vote};
 use super::{Ghost, PerMachine};
 use crate::pbft::promises::{EXECUTION_ORDER, STABLE_CHECKPOINTS, WATER_MARKS};
 use sim_core::context::Kinds;
+use sim_core::outcome::EXPECTED;
 use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Service, Step, VecMap, Violation};
+
+fn both(expected: StateDigest, actual: StateDigest) -> String {
+    format!("{EXPECTED}a state with the digest {expected:016x}\nActual: the digest {actual:016x}")
+}
 
 /// S4: a replica executes batches in order and without gaps, and honest replicas reach the same states.
 #[derive(Clone, Debug, Default)]
@@ -17,7 +22,9 @@ pub struct ExecutionOrder {
 impl ExecutionOrder {
     fn reach(&mut self, node: NodeId, seq: Seq, state: StateDigest) -> Option<String> {
         let (first, other) = self.states.first(seq, (node, state));
-        (other != state).then(|| format!("{node} has a different state after {seq} than {first}"))
+        (other != state).then(|| {
+            format!("{node} has a different state after {seq} than {first}{}", both(other, state))
+        })
     }
 }
 
@@ -79,8 +86,9 @@ impl<S: Service> Invariant<Pbft<S>> for StableCheckpoints {
             if other != state {
                 let why = format!(
                     "{} made a checkpoint after {seq} stable, but {first} had reached a different \
-                     state there",
-                    step.node
+                     state there{}",
+                    step.node,
+                    both(other, state)
                 );
                 return Err(STABLE_CHECKPOINTS.violation(why));
             }

@@ -6,7 +6,8 @@ use super::super::{Raft, Role};
 use super::PerMachine;
 use crate::raft::promises::{LEADER_APPEND_ONLY, LOG_MATCHING};
 use sim_core::context::Kinds;
-use sim_core::{Effect, Invariant, Nodes, Service, Step, Violation};
+use sim_core::outcome::EXPECTED;
+use sim_core::{Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
 use smallvec::SmallVec;
 use std::collections::VecDeque;
 
@@ -59,7 +60,15 @@ impl<S: Service> Invariant<Raft<S>> for LeaderAppendOnly {
 #[derive(Clone, Debug, Default)]
 pub struct LogMatching {
     base: Index,
-    written: VecDeque<SmallVec<[(Term, u64); 2]>>,
+    written: VecDeque<SmallVec<[Written; 2]>>,
+}
+
+/// An entry in a log, or the end of a snapshot.
+#[derive(Clone, Copy, Debug)]
+struct Written {
+    term: Term,
+    chain: u64,
+    by: NodeId,
 }
 
 /// Number of indices that are remembered, and of terms at each index.
@@ -67,7 +76,8 @@ const INDICES: usize = 1 << 14;
 const TERMS: usize = 16;
 
 impl LogMatching {
-    fn see(&mut self, index: Index, term: Term, chain: u64) -> bool {
+    /// Returns an earlier entry that contradicts this one.
+    fn see(&mut self, index: Index, new: Written) -> Option<Written> {
         if self.written.is_empty() {
             self.base = index;
         }
@@ -78,16 +88,16 @@ impl LogMatching {
             }
             self.written.push_back(SmallVec::new());
         }
-        let Some(place) = index.checked_sub(self.base) else { return true };
+        let place = index.checked_sub(self.base)?;
         let known = &mut self.written[place as usize];
-        match known.iter().find(|(of, before)| *of == term || *before == chain) {
-            Some(first) => *first == (term, chain),
+        match known.iter().find(|old| old.term == new.term || old.chain == new.chain) {
+            Some(old) => ((old.term, old.chain) != (new.term, new.chain)).then_some(*old),
             None => {
                 if known.len() == TERMS {
                     known.remove(0);
                 }
-                known.push((term, chain));
-                true
+                known.push(new);
+                None
             }
         }
     }
@@ -98,13 +108,15 @@ impl LogMatching {
         (index, term, chain): (Index, Term, u64),
         step: &Step<'_, Raft<S>>,
     ) -> Result<(), Violation> {
-        if self.see(index, term, chain) {
+        let Some(old) = self.see(index, Written { term, chain, by: step.node }) else {
             return Ok(());
-        }
+        };
+        let actual = if old.term == term { "other entries" } else { "the same entries" };
         let why = format!(
             "{} has an entry of term {term} at index {index}, but its log up to there differs from another log with \
-             this entry, or equals a log with an entry of another term",
-            step.node
+             this entry, or equals a log with an entry of another term{EXPECTED}the log up to {index}@{} that {} \
+             wrote first\nActual: {actual}, up to {index}@{term}",
+            step.node, old.term, old.by
         );
         Err(LOG_MATCHING.violation(why))
     }
