@@ -15,7 +15,11 @@
 //! | [`client`] | client sessions: timeouts, retries, redirection |
 //! | [`foreign`] | readers of histories that other tools recorded |
 
+#[doc(hidden)]
+pub mod balances;
 pub mod client;
+#[doc(hidden)]
+pub mod final_check;
 pub mod foreign;
 pub mod kit;
 pub mod linearizable;

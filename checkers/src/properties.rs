@@ -25,6 +25,19 @@ pub const CATCH_UP: Property = Property::liveness(
 /// Checked for every service with transactions.
 pub const ALL_END: Property =
     Property::liveness("all-end", "after all faults have healed, every transaction ends");
+/// Checked for every bank, with an audit after the run.
+pub const TOLD_THE_TRUTH: Property = Property::safety(
+    "told-the-truth",
+    "the final balances follow from the acknowledged transfers and some of the unknown ones",
+);
+/// Checked together with [`TOLD_THE_TRUTH`].
+pub const RUNS_ONCE: Property =
+    Property::safety("runs-once", "a transfer takes effect at most once");
+/// Checked for every election with clients, which ask each node after the run.
+pub const LEADER_AGAIN: Property = Property::liveness(
+    "leader-again",
+    "after the faults, all live nodes name the same live leader",
+);
 /// Checked for every protocol whose members can change.
 pub const CHANGE_OVER: Property = Property::liveness(
     "change-over",
@@ -55,6 +68,11 @@ pub const CONSERVES_MONEY: Property =
 /// Checked by [`LeadersAgree`](crate::safety::LeadersAgree).
 pub const LEADERS_AGREE: Property =
     Property::safety("leaders-agree", "in a calm period, all live nodes name the same leader");
+/// Checked by `OneLeader`.
+pub const ONE_LEADER: Property = Property::safety(
+    "one-leader",
+    "at most one node leads in calm periods: without a recent restart, cut, pause or similar fault",
+);
 /// Checked by [`HighestLeads`](crate::safety::HighestLeads).
 pub const HIGHEST_LEADS: Property =
     Property::safety("highest-leads", "in a calm period, the highest live node leads");

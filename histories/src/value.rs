@@ -1,6 +1,7 @@
 //! Values in histories. They are the same whether the file was EDN or JSON.
 
 use checkers::foreign::syntax::{Kind, Node, Parser};
+use results::CompactSort;
 use rustc_hash::FxHashMap;
 use serde::Serialize;
 use std::fmt;
@@ -37,14 +38,14 @@ impl Value {
                 let mut items = Vec::with_capacity(node.items().count());
                 items.extend(node.items().map(Value::of));
                 if node.kind() == Kind::Set {
-                    items.sort_unstable();
+                    items.compact_sort_by(Ord::cmp);
                 }
                 Value::List(items.into())
             }
             Kind::Map => {
                 let pairs = node.pairs().map(|(key, value)| (Value::of(key), Value::of(value)));
                 let mut pairs: Box<[_]> = pairs.collect();
-                pairs.sort_unstable();
+                pairs.compact_sort_by(Ord::cmp);
                 Value::Map(pairs)
             }
         }

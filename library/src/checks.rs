@@ -8,13 +8,13 @@
 
 #[doc(inline)]
 pub use checkers::safety::{
-    Agreement, AtomicCommitment, AuditsAddUp, ConservesMoney, ExactlyOnce, HighestLeads,
-    LeadersAgree, NoLowerLeader, Ring, SingleLeader, TruthfulAnswers,
+    Agreement, AtomicCommitment, AuditsAddUp, ConservesMoney, Elects, ExactlyOnce, HighestLeads,
+    LeadersAgree, NoLowerLeader, Ring, SingleLeader, Teller, TruthfulAnswers,
 };
 #[doc(inline)]
 pub use checkers::{foreign, kit, linearizable, properties, serializable};
 #[doc(inline)]
-pub use protocols::protocol::Setup;
+pub use protocols::{conduct::OneLeader, protocol::Setup};
 #[doc(inline)]
 pub use sim_core::context::Kinds;
 #[doc(inline)]

@@ -7,11 +7,13 @@
 #[doc(inline)]
 pub use checkers::client::{Paced, Sends, Silent, Workload};
 #[doc(inline)]
-pub use checkers::model::bank::{Bank, BankOp, BankReply};
+pub use checkers::model::bank::{
+    Bank, BankOp, BankReply, Declined, Found, Item, OPENING, Step as BankStep,
+};
 #[doc(inline)]
 pub use checkers::model::decisions::{DecisionOp, DecisionReply, Decisions};
 #[doc(inline)]
-pub use checkers::model::election::Election;
+pub use checkers::model::election::{Belief, Election, WhoLeads};
 #[doc(inline)]
 pub use checkers::model::kv::{Kv, KvLoad, KvOp, KvReply, MEMBERS};
 #[doc(inline)]

@@ -75,9 +75,11 @@ pub fn tale(
     }
     let (shown, steps) = (relevant.rows.len() as u64, trace.steps[end].number);
     let heading = layout.colour.paint(NAME, "How it happened:");
+    // Where something has failed to happen, no step is its cause.
+    let how = if breach.step.is_some() || !operations.is_empty() { "led to" } else { "before" };
     let _ = writeln!(
         out,
-        "\n{heading} {} of {} led to the violation",
+        "\n{heading} {} of {} {how} the violation",
         count(shown),
         counted(steps, "step")
     );

@@ -52,14 +52,23 @@ pub(crate) fn of_run(outcome: &Outcome) -> Verdict {
 pub fn nothing_promised(summary: &Summary) -> Option<String> {
     let (promised, others): (Vec<_>, Vec<_>) =
         summary.properties.iter().partition(|one| one.promised);
-    if others.is_empty() || promised.iter().any(|one| !BASIC.contains(&one.property.as_str())) {
+    // That one leader remains in the end says nothing about the time of the faults.
+    let is_final = |name: &str| name == "leader-again";
+    let says_more = |name: &str| !BASIC.contains(&name) && !is_final(name);
+    if others.is_empty() || promised.iter().any(|one| says_more(&one.property)) {
         return None;
     }
     let why = others.iter().find(|one| one.not_judged == 0 && !one.why_not.is_empty());
     let why = why.map_or(String::new(), |one| format!(", because {}", one.why_not));
     Some(format!(
         "nothing {}is promised{why}",
-        if promised.is_empty() { "" } else { "but no-panic " }
+        if promised.is_empty() {
+            ""
+        } else if promised.iter().any(|one| is_final(&one.property)) {
+            "but leader-again and no-panic "
+        } else {
+            "but no-panic "
+        }
     ))
 }
 
@@ -90,11 +99,8 @@ pub(crate) fn headline(summary: &Summary) -> String {
         Verdict::Broken if seeds.broken == 0 => parts.insert(0, missed(summary)),
         Verdict::Broken => {
             let harm = harm(summary);
-            parts.retain(|part| {
-                !(harm.ends_with("again")
-                    && harm.starts_with(':')
-                    && part.starts_with(NEVER_SERVED))
-            });
+            // The failed properties say where the cluster should have served. In other runs, too few nodes may be left.
+            parts.retain(|part| !part.starts_with(NEVER_SERVED));
             parts.insert(0, format!("{} failed{harm}", runs(seeds.broken)))
         }
         Verdict::Unknown if has_not_started(summary) => {

@@ -3,7 +3,9 @@
 //! Each run is single-threaded, and the runs are independent. Their results are merged in a way that does not depend on
 //! the order in which they finish, so the summary is the same for any number of threads.
 
+mod aim;
 pub(crate) mod bugs;
+mod delays;
 mod foreign;
 
 use crate::campaign::corpus::Input;
@@ -44,6 +46,7 @@ pub struct Runner<'a> {
     catalogue: Catalogue,
     external: Option<External>,
     idle_bugs: bugs::Idle,
+    message_types: std::sync::OnceLock<Vec<String>>,
 }
 
 #[doc(hidden)]
@@ -260,6 +263,7 @@ impl<'a> Runner<'a> {
             catalogue,
             external,
             idle_bugs,
+            message_types: Default::default(),
         })
     }
 
@@ -330,7 +334,9 @@ impl<'a> Runner<'a> {
         let (drawn, options, load) = self.options_in(&scenario);
         let nodes = plan::nodes(&scenario.nodes, self.entry, &options, seed);
         let plan = plan::draw(&scenario, self.entry, &drawn, seed, nodes);
-        Case { seed, choices, drawn, options, load, nodes, plan, scenario }
+        let mut case = Case { seed, choices, drawn, options, load, nodes, plan, scenario };
+        self.aim(&mut case);
+        case
     }
 
     /// The case of an input, for which nothing is drawn.
@@ -430,6 +436,7 @@ impl<'a> Runner<'a> {
     /// Runs a case: the inputs that a seed drew, or replacements for them.
     pub fn run_case(&self, case: &Case<'_>, extras: Extras) -> RunOutput {
         let mut output = self.entry.run(&case.job(extras));
+        delays::add_note(self, case, &mut output.outcome);
         if let Some(trace) = &mut output.trace {
             trace.details.breaks.clone_from(&case.scenario.expect.breaks);
             if small::is_small(self, case, &output.outcome) {
@@ -461,6 +468,7 @@ impl<'a> Runner<'a> {
             !was_stopped.get()
         };
         let mut output = self.entry.run_while(&case.job(extras), &go_on);
+        delays::add_note(self, case, &mut output.outcome);
         // Only a run that has turned out to be small is recorded, so that the others pay nothing.
         if !was_stopped.get() && small::is_small(self, case, &output.outcome) {
             let again = self.entry.run_while(&case.job(Extras { trace: true, ..extras }), &go_on);

@@ -420,6 +420,12 @@ pub struct New {
     #[arg(long, value_name = "NAME", conflicts_with_all = ["protocol", "from"], ignore_case = true)]
     #[arg(value_parser = crate::cli::ready::ALL.map(|it| it.name))]
     pub server: Option<String>,
+    /// Write a folder with a small, correct implementation of this algorithm, for you to change
+    #[arg(long, value_name = "KIND", conflicts_with_all = ["protocol", "from", "server"], ignore_case = true)]
+    pub start: Option<crate::cli::starts::Start>,
+    /// Language of --start [default: rust]
+    #[arg(long, value_name = "NAME", requires = "start", ignore_case = true)]
+    pub language: Option<crate::cli::starts::Language>,
 }
 
 /// Arguments of `list`.

@@ -15,6 +15,7 @@ use scenarios::campaign::share::{Hunted, Share};
 use scenarios::campaign::{RANGE, Search};
 use scenarios::library;
 use scenarios::run::Runner;
+use sim_core::Span;
 use sim_core::fault::FaultKind;
 use sim_core::summary::{Hunt, Summary};
 use std::ops::Range;
@@ -81,10 +82,20 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
     let sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| sizes.contains(n)).collect();
     let sizes = if sizes.is_empty() { vec![*entry.sizes().start()] } else { sizes };
     let clients = if entry.loads().is_empty() { "" } else { "[clients]\ncount = 3\n" };
+    // In a slower network than the protocol has declared, nothing would be promised.
+    let networks = match entry.delay_bound(&entry.default_options()) {
+        Some((bound, _)) => [1, 4]
+            .map(|part| {
+                format!("{{ delay = \"{}..{}\" }}", Span(bound.0 / 20), Span(bound.0 / part))
+            })
+            .join(", "),
+        None => {
+            r#"{}, { delay = "1ms..5ms" }, { delay = { median = "2ms", p99 = "20ms" } }"#.to_owned()
+        }
+    };
     format!(
         "title = \"Swarm test of {name}\"\nprotocol = \"{name}\"\nnodes = {{ any = {sizes:?} }}\n\
-         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{{}}, {{ delay = \"1ms..5ms\" }}, \
-         {{ delay = {{ median = \"2ms\", p99 = \"20ms\" }} }}]\n\n{clients}\n[nemesis]\n\
+         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n\n{clients}\n[nemesis]\n\
          kinds = \"promised\"\nswarm = true\n"
     )
 }

@@ -6,7 +6,7 @@ use crate::cli::error::Error;
 use crate::cli::program;
 use crate::cli::sources::Source;
 use protocols::Catalogue;
-use scenarios::format::{self, Setting};
+use scenarios::format::{self, Scenario, Setting};
 use std::sync::OnceLock;
 
 static ALL: OnceLock<Vec<Setting>> = OnceLock::new();
@@ -54,10 +54,37 @@ pub fn apply(catalogue: Catalogue, source: Source) -> Result<Source, Error> {
         text = one.apply(&text).map_err(|why| format!("--set {}: {why}", one.text))?;
     }
     let mut scenario =
-        format::read(text.as_bytes(), &format!("{name} with{}", typed()), &catalogue)
-            .map_err(Error::Scenario)?;
+        format::read(text.as_bytes(), &format!("{name} with{}", typed()), &catalogue).map_err(
+            |problems| with_advice(Error::Scenario(problems), &name, &before, catalogue),
+        )?;
     if let Some(variant) = before.variant {
         scenario = scenario.called(&format!("{name}@{}", variant.name)).1;
     }
     Ok(Source { name, text, scenario })
+}
+
+/// A shipped scenario often names options, messages or properties that only its own protocol has.
+fn with_advice(error: Error, name: &str, before: &Scenario, catalogue: Catalogue) -> Error {
+    let other = all().iter().find_map(|one| {
+        catalogue.get(one.text.strip_prefix("protocol=")?.trim_matches(['"', '\'']))
+    });
+    let own = before.subjects.first().and_then(|subject| catalogue.get(&subject.protocol));
+    let Some((other, own)) = other.zip(own).filter(|(other, own)| other.name() != own.name())
+    else {
+        return error;
+    };
+    if scenarios::library::named(name).is_none() {
+        return error;
+    }
+    let (program, is_comparable) =
+        (program::typed(), scenarios::library::fitting_forms(catalogue, &[other, own]).is_some());
+    let (other, own) = (other.name(), own.name());
+    let mut text = format!(
+        "{name} is written for {own}, and does not fit {other}:\n{}\n",
+        error.to_string().trim_end()
+    );
+    if is_comparable {
+        text += &format!("\nBoth under the same faults:  {program} compare {other} {own}");
+    }
+    format!("{text}\nRandom faults:  {program} fuzz --protocol {other}\nA scenario to edit:  {program} new {other}").into()
 }

@@ -67,6 +67,7 @@ mod locks;
 mod measures;
 mod outputs;
 mod overwriting;
+mod own_code;
 mod own_protocol;
 mod own_service;
 mod play;

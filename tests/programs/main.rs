@@ -20,6 +20,7 @@
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
 //! | [`disk`] | the rules and faults of the disk, and crash points |
 //! | [`loads`] | the loads `queue` and `bank` |
+//! | [`facts`] | the starts in Python, with and without a mistake; the leaders of servers |
 //! | [`capture`] | `--export pcap` |
 //! | [`python`] | the rules of the module for Python |
 //! | [`starts`] | tapes, copies of machines, and shared starts |
@@ -36,6 +37,7 @@ mod collection;
 mod commands;
 mod compose;
 mod disk;
+mod facts;
 mod hardness;
 mod loads;
 mod mistakes;
@@ -168,6 +170,7 @@ fn main() -> ExitCode {
     let tests = [
         workloads::all(),
         mistakes::all(),
+        facts::all(),
         hardness::all(),
         reports::all(),
         commands::all(),

@@ -100,6 +100,15 @@ def unreachable(message: str, details: object = None) -> None:
     _hit("unreachable", message, False, details)
 
 
+def fact(kind: str, **fields: object) -> None:
+    """States who leads, a vote or a decision, as in `fact("leads", epoch=3)`; see docs/reference/facts.md."""
+    if _RULES:
+        import json
+
+        with open(_RULES, "ab", buffering=0) as rules:
+            rules.write(json.dumps({"splitbrain": kind, **fields}).encode() + b"\n")
+
+
 def _hit(kind: str, message: str, condition: bool, details: object) -> None:
     if _RULES:
         caller = sys._getframe(2)

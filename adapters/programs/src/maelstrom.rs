@@ -24,7 +24,7 @@ pub use node::Node;
 use crate::launch::dump::Dump;
 use crate::launch::options::Options;
 use crate::launch::{loops, program};
-use crate::workload::{READS_AT_THE_END, run, with_workloads};
+use crate::workload::{READS_AT_THE_END, facts::Stated, run, with_workloads};
 use common::{Configured, Description, Job, Protocol};
 use sim_core::fault::FaultKind;
 
@@ -34,7 +34,7 @@ const USUAL_CAUSES: &str = "In an executable, the usual causes are the instructi
     clocks; `--engine native` removes most of them. `--real-time` tests a program without repeating its runs";
 
 impl Protocol for Node {
-    type Safety = (Dump,);
+    type Safety = (Dump, Stated);
 
     fn about() -> &'static str {
         "your own program, which speaks the protocol of Maelstrom; see `splitbrain test --help`"
@@ -45,9 +45,13 @@ impl Protocol for Node {
         let kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(|kind| !kind.is_lie()));
         with_workloads::<Self>(&kinds)
             .deadlines(&[READS_AT_THE_END], |_, nodes, _| {
-                run::with(|run| run.clients.unfinished(&|node| nodes.process(node.0).is_some()))
+                run::with(|run| {
+                    let mut all = run.clients.unfinished(&|node| nodes.process(node.0).is_some());
+                    all.append(&mut run.recovery.unfinished(Default::default()));
+                    all
+                })
             })
-            .roles(&[])
+            .roles(&common::protocol::election_roles())
             .validate(|options| complaint(&options))
             .program(|| {
                 program::load(options.config, options.added.get()).map(|program| program.external())
@@ -56,6 +60,9 @@ impl Protocol for Node {
                 (adapter.first_node, adapter.usual_causes) = (0, USUAL_CAUSES);
                 adapter.runs_twice = runs_twice;
                 adapter.takes_only_named_faults = true;
+                adapter.has_unknown_messages = true;
+                // Only some programs state who leads.
+                adapter.has_roles = |_| false;
                 adapter.under_disk_faults = program::with_simulated_disk;
                 adapter.first_files = &[
                     ("program.toml", include_str!("../templates/program.toml")),

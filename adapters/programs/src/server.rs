@@ -57,7 +57,7 @@ const USUAL_CAUSES: &str =
     "The usual causes are the instruction `rdrand`, and files of the host that change";
 
 impl Protocol for Server {
-    type Safety = (Dump,);
+    type Safety = (Dump, workload::facts::Stated);
 
     fn about() -> &'static str {
         "a real server, unchanged, with a client that uses its library; see docs/guides/servers.md"
@@ -85,10 +85,6 @@ impl Protocol for Server {
             .program(|| installed::load(options.config).map(|installed| installed.external()))
             .adapter(|adapter| {
                 adapter.usual_causes = USUAL_CAUSES;
-                adapter.doubts = |property| {
-                    let is_untried = run::with(|run| run.recovery.is_untried(property));
-                    is_untried.then(|| "the recovery time was too short to try everything".into())
-                };
                 adapter.starts_slowly = true;
                 adapter.under_swarm = |options| {
                     std::sync::Arc::new(base_options::<options::Options>(options).under_swarm())

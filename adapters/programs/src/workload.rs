@@ -6,17 +6,20 @@
 //! | `run` `cluster` | what the clients of a run share; what they know of its nodes |
 //! | `caller` `pace` | one client; when its operations start |
 //! | `lock` `queue` | what the holder of a lock does; which jobs of a queue are missing |
-//! | `recovery` `acknowledged` `refusal` | what the clients of servers do after the faults |
+//! | `recovery` `acknowledged` `refusal` | what clients do after the faults |
+//! | `bank` `facts` | the final balances; what nodes state about leaders, decisions and transactions |
 //! | `wire` `recorded` | operations as requests and replies; as events of a history |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
 //! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |
 
 mod acknowledged;
+mod bank;
 mod caller;
 mod check;
 mod cluster;
 mod commits;
 mod demands;
+pub mod facts;
 mod hardness;
 mod history;
 mod lock;
@@ -36,6 +39,7 @@ pub use operations::{FINAL_READS, Load, Op, Workload};
 pub use wire::{check_reply, is_unnumbered};
 
 use crate::json::Json;
+use checkers::final_check::FinalCheck;
 use checkers::model::{ClientCheck, ClientsOf, Judged, Model, ServicePromise};
 use checkers::safety::locks::{FENCED, MUTUAL_EXCLUSION};
 use serde::Serialize;
@@ -125,6 +129,8 @@ impl Service for Requests {
 }
 
 impl Model for Requests {
+    const FINAL_CHECK: Option<FinalCheck<Self>> =
+        FinalCheck::new(checkers::balances::PROPERTIES, bank::judge);
     const JUDGED: Judged<Self> = Judged::ByLoad(&{
         let (mut names, mut place) = ([""; JUDGED.len()], 0);
         while place < names.len() {

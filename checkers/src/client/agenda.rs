@@ -51,6 +51,14 @@ impl<S: Service> Agenda<S> {
         Some(Agenda { key: 0, last: None, rest })
     }
 
+    /// At most one operation, which is due at once; see [`Client::direct`](sim_core::Client::direct).
+    pub(crate) fn only(next: Option<(S::Op, Option<NodeId>)>, draws: u64) -> Agenda<S> {
+        let rest = next.map_or(Vec::new(), |(op, node)| {
+            vec![Item { at: Time::ZERO, op, draws: Some(draws), node }]
+        });
+        Agenda { key: 0, last: None, rest }
+    }
+
     /// Starts the run.
     pub fn start(&mut self, ctx: &mut ClientContext<S>) {
         self.key = ctx.rng().bits();

@@ -104,6 +104,15 @@ impl<W: Workload> Client for Paced<W> {
         }
     }
 
+    fn direct(
+        &mut self,
+        next: Option<(<W::Service as Service>::Op, Option<NodeId>)>,
+        draws: u64,
+    ) -> Option<u32> {
+        self.agenda = Some(Agenda::only(next, draws));
+        Some(NEXT)
+    }
+
     fn on_timer(&mut self, timer: u32, ctx: &mut ClientContext<W::Service>) {
         if timer == NEXT {
             self.invoked += 1;

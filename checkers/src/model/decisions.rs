@@ -5,6 +5,7 @@
 
 use super::{ClientsOf, Specification};
 use crate::client::{Paced, Sends, Workload};
+use crate::final_check::{self, FinalCheck};
 use crate::model::{Act, Model};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -116,6 +117,10 @@ impl Service for Decisions {
 }
 
 impl Model for Decisions {
+    const FINAL_CHECK: Option<FinalCheck<Self>> = FinalCheck::new(&[], |cluster, exam| {
+        final_check::keys::check(cluster, exam, |key| Some(DecisionOp::Read { key }))
+    });
+
     fn specification() -> Option<Box<dyn Specification<Self>>> {
         Some(Box::new(super::specifications::OneDecision::default()))
     }

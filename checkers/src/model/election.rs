@@ -5,6 +5,7 @@
 //! leader, and for how long: see [`elected`](crate::safety::elected).
 
 use crate::client::{Paced, Sends, Workload};
+use crate::final_check::{self, FinalCheck};
 use crate::model::{Judged, Model};
 use serde::Serialize;
 use sim_core::process::NoOptions;
@@ -76,6 +77,8 @@ impl Service for Election {
 }
 
 impl Model for Election {
+    const FINAL_CHECK: Option<FinalCheck<Self>> =
+        FinalCheck::new(&[crate::properties::LEADER_AGAIN], final_check::leader::check);
     const JUDGED: Judged<Election> = Judged::Beliefs;
 }
 

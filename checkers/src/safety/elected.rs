@@ -21,6 +21,11 @@ pub trait Elects: Process {
 
     /// How long after the last disturbance all live nodes must name the same leader.
     fn settling(&self) -> Span;
+
+    /// How long a leader may need to notice another one, after a restart or a healed partition.
+    fn noticing(&self) -> Span {
+        self.settling()
+    }
 }
 
 /// The time of the last disturbance: a fault that started or healed, or a node that restarted.

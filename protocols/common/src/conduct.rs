@@ -5,10 +5,12 @@
 
 mod durable;
 mod duties;
+mod one_leader;
 
 pub(crate) use durable::{Durable, Part};
 pub(crate) use duties::Dutiful;
 pub use duties::{DUTIES, Due, Duties, Turn, must};
+pub use one_leader::OneLeader;
 
 use crate::catalogue::additions;
 use crate::run::Options;

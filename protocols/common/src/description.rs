@@ -105,7 +105,7 @@ pub(crate) struct Terms<'a> {
     with_deadline: Vec<Property>,
     conduct: Vec<Property>,
     /// The properties that do not apply.
-    without: Vec<&'static str>,
+    pub without: Vec<&'static str>,
     max_drift: Vec<(&'static str, u32)>,
     pub max_delay: Option<(Span, &'static str)>,
     pub recovery_time: Timing<'a>,

@@ -5,8 +5,9 @@
 use crate::description::Terms;
 use checkers::Model;
 use checkers::model::ServicePromise;
+use checkers::properties::{LEADERS_AGREE, LIVE_AGAIN, NO_PANIC};
 use sim_core::fault::FaultKind;
-use sim_core::{Added, CompactSort};
+use sim_core::{Added, CompactSort, Property};
 
 /// A property that a protocol guarantees as long as only these kinds of fault occur.
 ///
@@ -80,7 +81,25 @@ pub(crate) fn all<S: Model>(terms: &Terms<'_>, added: &Added) -> Vec<Promise> {
     let mut conduct = terms.promises_of_conduct();
     conduct.retain(|one| all.iter().all(|known| known.property != one.property));
     all.append(&mut conduct);
+    add_final(&mut all, terms, crate::run::final_properties::<S>());
     all
+}
+
+/// Unless a protocol promises the outcomes of its service itself, they hold under the faults that all its promises cover.
+fn add_final(all: &mut Vec<Promise>, terms: &Terms<'_>, properties: &[Property]) {
+    for &Property { name, sentence, is_liveness, .. } in properties {
+        let has = |name: &str| all.iter().any(|one| one.property == name);
+        let recovers = [LIVE_AGAIN, LEADERS_AGREE].iter().any(|one| has(one.name));
+        if let Some(first) = terms.promises.iter().find(|one| one.property != NO_PANIC.name)
+            && (recovers || !is_liveness)
+            && !has(name)
+            && !terms.without.contains(&name)
+        {
+            let mut under = first.under.clone();
+            under.retain(|kind| terms.promises.iter().all(|one| one.under.contains(kind)));
+            all.push(Promise { property: name, under, words: sentence });
+        }
+    }
 }
 
 /// A protocol without a log makes the promises of its service itself. Added options weaken these, too.

@@ -8,6 +8,7 @@
 //! | `ending` | how long the run goes on after the last fault has healed |
 //! | `judged` | the check of the clients' history |
 //! | `liveness` | the checks of the time after the faults |
+//! | `final_check` | what a client asks after the run |
 //! | `findings` | which properties hold, and which of them are promised under the faults that occurred |
 //! | `causes` | slow disks and links, which can explain why the cluster did not recover |
 //! | `ordered` `goals` | what `explore` needs |
@@ -19,6 +20,7 @@ mod again;
 mod causes;
 mod clients;
 mod ending;
+mod final_check;
 mod findings;
 mod flood;
 mod goals;
@@ -53,7 +55,7 @@ use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
 use sim_core::settings::Costs;
 use sim_core::trace::Trace;
-use sim_core::{Added, ClientSettings, Safety, ScriptedOperation, Settings, Span, Time};
+use sim_core::{Added, ClientSettings, Property, Safety, ScriptedOperation, Settings, Span, Time};
 use simulation::{Follow, Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -182,7 +184,22 @@ pub(crate) fn properties<P: Protocol>(own: &[&'static str]) -> Vec<&'static str>
     properties.extend(own);
     properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
     properties.extend(is_foreign::<P>().then_some(DETERMINISTIC));
-    properties
+    with_new(properties, final_properties::<P::Service>())
+}
+
+/// The properties of the service's final check.
+pub(crate) const fn final_properties<S: Model>() -> &'static [Property] {
+    match S::FINAL_CHECK {
+        Some(check) => check.properties,
+        None => &[],
+    }
+}
+
+fn with_new(mut names: Vec<&'static str>, more: &[Property]) -> Vec<&'static str> {
+    for property in more {
+        names.extend((!names.contains(&property.name)).then_some(property.name));
+    }
+    names
 }
 
 /// The promises that no invariant, deadline or service checks.
@@ -293,6 +310,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         }
     });
     ended.panicked = panicked.is_some();
+    let (is_ordered, was_stopped) = (order.is_some(), ended.panicked || ended.at_limit);
     sim.conclude(ended.lacking.is_some());
     let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
     findings.safety();
@@ -381,6 +399,14 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     if let Some(trace) = trace.as_mut().filter(needs_history) {
         trace.operations = sim.show_history();
         trace.blame = judged.blame;
+    }
+    if !is_ordered
+        && let Some(blame) = final_check::add(sim, (job, rules), was_stopped, &mut outcome)
+        && let Some(trace) = trace.as_mut().filter(|trace| !trace.is_outline())
+    {
+        trace.operations = sim.show_history();
+        trace.operations.truncate(trace.operations.partition_point(|one| one.invoked <= blame.at));
+        trace.blame = Some(blame);
     }
     RunOutput { outcome, trace, recording, written }
 }

@@ -1,7 +1,7 @@
 //! Leader elections without a quorum: the Bully algorithm, and elections on a ring.
 
 pub mod bully;
-mod one_leader;
+
 mod properties;
 pub mod ring;
 

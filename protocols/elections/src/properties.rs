@@ -3,7 +3,7 @@
 use checkers::properties;
 use sim_core::Property;
 
-pub(crate) use checkers::properties::CATCH_UP;
+pub(crate) use checkers::properties::{CATCH_UP, LEADER_AGAIN, ONE_LEADER};
 
 pub(crate) const LEADERS_AGREE: Property =
     properties::LEADERS_AGREE.means("after an election, all live nodes name the same leader");

@@ -393,6 +393,24 @@ impl<'t> File<'t> {
         value(written, found)
     }
 
+    /// Takes the key `aim` out of `[nemesis]`.
+    pub(super) fn aim(&mut self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<bool> {
+        let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
+        let written = table.remove("aim")?;
+        if scope.entries.iter().any(|entry| !entry.adapter().has_unknown_messages) {
+            let wrong = Draft::at(
+                written.span(),
+                "`aim` is only for programs whose messages have a `type`",
+            );
+            found.say(
+                wrong.help(
+                    "write swarm = true, which aims faults at the messages of other protocols",
+                ),
+            );
+        }
+        value(written, found)
+    }
+
     /// Takes the key `spare` out of `[nemesis]`.
     pub(super) fn spared(
         &mut self,
@@ -441,7 +459,7 @@ impl<'t> File<'t> {
         let nemesis = section(
             "nemesis",
             value,
-            &["partitions", "spare", "crash-points"],
+            &["partitions", "spare", "aim", "crash-points"],
             parse::<Nemesis>,
             found,
         )?;

@@ -17,6 +17,9 @@ pub struct Keys {
     pub(crate) drawn: BTreeSet<String>,
     /// The value of `nemesis.partitions`. `Nemesis` cannot get a field for it, because programs write it as a literal.
     pub(crate) partitions: Option<Span>,
+    /// The value of `nemesis.aim`.
+    #[doc(hidden)]
+    pub aim: Option<bool>,
     /// The nodes of `nemesis.spare`.
     pub(crate) spared: Vec<sim_core::NodeId>,
     /// The value of `nemesis.crash-points`.
@@ -33,6 +36,7 @@ impl fmt::Debug for Keys {
         self.partitions.iter().for_each(|interval| _ = shown.field("partitions", interval));
         self.spared.iter().for_each(|node| _ = shown.field("spare", node));
         self.crash_points.iter().for_each(|how| _ = shown.field("crash-points", how));
+        self.aim.iter().for_each(|aim| _ = shown.field("aim", aim));
         shown.finish_non_exhaustive()
     }
 }

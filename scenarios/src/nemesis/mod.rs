@@ -7,6 +7,7 @@
 //! The times of the faults are drawn from one sequence. Each fault itself comes from its own random generator, which
 //! its number selects. So the faults of the file do not influence them.
 
+pub(crate) mod aimed;
 mod arguments;
 pub(crate) mod crash_points;
 mod liars;
@@ -216,6 +217,9 @@ pub fn draw(
             patterns.earlier_lives(&mut rng(20));
             patterns.torn_steps(nemesis, &mut rng(21));
             patterns.long_absence(&mut rng(22));
+        }
+        if cluster.words.adapter().has_unknown_messages {
+            patterns.short_holds(&mut rng(41));
         }
     }
     // A fault that comes and goes may continue after the end.

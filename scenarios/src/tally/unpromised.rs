@@ -12,7 +12,10 @@ pub(super) fn explain(
     beyond: &BTreeSet<FaultKind>,
     runner: &Runner<'_>,
 ) {
-    if properties.iter().any(|one| one.promised && one.property != "no-panic") {
+    if properties
+        .iter()
+        .any(|one| one.promised && !["no-panic", "leader-again"].contains(&one.property.as_str()))
+    {
         return;
     }
     let why = reason(beyond, runner);

@@ -39,7 +39,7 @@ pub struct Test {
     args: Vec<String>,
     /// What clients ask for
     #[arg(short, long, value_name = "NAME", default_value = "lin-kv")]
-    #[arg(value_parser = one_of(&Workload::ALL), ignore_case = true)]
+    #[arg(value_parser = one_of(Vec::from_iter(Workload::every()).leak()), ignore_case = true)]
     pub workload: Workload,
     #[command(flatten)]
     pub settings: Settings,

@@ -3,7 +3,7 @@
 use crate::cli::app::{App, Exit};
 use crate::cli::args::New;
 use crate::cli::files::{is_standard, write_whole};
-use crate::cli::{external, names, program, ready};
+use crate::cli::{external, names, program, ready, starts};
 use protocols::Entry;
 use scenarios::near;
 use sim_core::fault::FaultKind;
@@ -16,7 +16,12 @@ pub fn run(app: &App, args: &New) -> Exit {
         (Some(compose), _) => {
             write_for(app, compose, args.file.as_deref().unwrap_or("compose.toml".as_ref()))
         }
-        _ => write(app, args),
+        _ => match args.start {
+            Some(start) => {
+                starts::write(app, start, args.language.unwrap_or_default(), args.file.as_deref())
+            }
+            None => write(app, args),
+        },
     };
     written.unwrap_or_else(|why| app.complain(why))
 }

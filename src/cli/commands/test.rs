@@ -209,6 +209,7 @@ fn set_faults(args: &Test, scenario: &mut Scenario) {
     kinds.dedup();
     let has_cuts = kinds.contains(&FaultKind::Cut);
     scenario.set_partitions(has_cuts.then(|| args.nemesis_interval.unwrap_or(INTERVAL)));
+    scenario.keys.aim = Some(true);
     let mut nemesis = format::Nemesis::default();
     let quarter = Span(args.time_limit.0 / 4);
     if kinds != [FaultKind::Cut] {

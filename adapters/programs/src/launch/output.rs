@@ -58,10 +58,11 @@ pub struct Log {
 }
 
 impl Log {
-    /// The lines that these bytes add to the trace.
-    pub fn add(&mut self, bytes: &[u8], has_ended: bool) -> Vec<String> {
+    /// The lines that these bytes add to the trace. `see` gets each line in full.
+    pub fn add(&mut self, bytes: &[u8], has_ended: bool, see: &mut dyn FnMut(&str)) -> Vec<String> {
         let mut lines = self.lines.add(bytes).unwrap_or_default();
         lines.extend(has_ended.then(|| self.lines.take()).flatten());
+        lines.iter().for_each(|line| see(line));
         // Python prints the reason of a crash last. Go, Java and Node.js print it first, and then their stacks.
         let reason = lines.iter().rposition(|line| has_ended && is_reason(line));
         if let Some(line) = reason.map_or(lines.last(), |place| lines.get(place)) {

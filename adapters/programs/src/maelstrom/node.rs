@@ -8,8 +8,8 @@ use crate::launch::options::{Machine, Options};
 use crate::launch::output::{Lines, Log};
 use crate::maelstrom::address::{Address, Service};
 use crate::maelstrom::message::Message;
-use crate::workload::run;
 use crate::workload::{Op, Requests, Workload, check_reply, is_unnumbered};
+use crate::workload::{facts, run};
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::foreign::{Foreign, Hooks, Shared};
@@ -108,7 +108,9 @@ impl Running {
             run::with(|run| run.notes.add(rule_for_names(ctx.added().get()), None));
         }
         self.set_alarm(turn.wake.map(Time), soonest, ctx);
-        self.log.add(&turn.stderr, turn.end.is_some()).into_iter().for_each(|line| ctx.log(line));
+        let lines =
+            self.log.add(&turn.stderr, turn.end.is_some(), &mut |line| facts::claim(line, ctx));
+        lines.into_iter().for_each(|line| ctx.log(line));
         if let Some(end) = &turn.end {
             let after = match input {
                 Input::Line(line) => format!(" after it read {}", quoted(line)),
@@ -298,6 +300,7 @@ impl Process for Node {
             inbox: VecDeque::new(),
             held: Vec::new(),
         }));
+        run::with(|run| run.facts.forget(ctx.id()));
         if ctx.added().get::<Machine>().journal {
             ctx.files().use_journal();
         }

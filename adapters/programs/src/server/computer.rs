@@ -164,7 +164,10 @@ impl Computer {
         match progress::with(|it| it.rules.read(line, self.id, ctx.true_now())) {
             Line::Silent => {}
             Line::SetUp => self.has_reported_setup = true,
-            Line::Event(text) => ctx.log(text),
+            Line::Event(text) => {
+                crate::workload::facts::claim(&String::from_utf8_lossy(line), ctx);
+                ctx.log(text);
+            }
             Line::Violation(text) => highlight("violated rules", text, ctx),
             Line::Ignored(why) => {
                 run::with(|run| run.notes.add(why, [self.id.to_string()]));

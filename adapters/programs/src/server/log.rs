@@ -4,6 +4,7 @@ use super::process::Ctx;
 use super::rules::Values;
 use crate::json::printable;
 use crate::launch::output::{Lines, is_reason};
+use crate::workload::facts;
 use sim_core::logs::{self, Weight};
 use sim_core::sorted::VecMap;
 use std::collections::VecDeque;
@@ -48,6 +49,7 @@ impl Log {
     /// Adds the lines that these bytes finish to the trace, and returns them.
     pub fn add(&mut self, bytes: &[u8], ctx: &mut Ctx) -> Vec<String> {
         let lines = self.lines.add(bytes).unwrap_or_default();
+        lines.iter().for_each(|line| facts::claim(line, ctx));
         let lines =
             Vec::from_iter(lines.iter().map(|line| printable(&without_colours(line), LOGGED)));
         for line in &lines {

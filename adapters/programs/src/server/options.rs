@@ -42,10 +42,13 @@ pub struct Options {
     /// A regular expression for the log line after which the server is ready, or `"at-once"`. Default: when
     /// it opens a port.
     pub ready: Option<String>,
-    /// A regular expression for the log line of a new leader. `{epoch}` stands for the number of its term.
+    /// A regular expression for the log line of a new leader. `{epoch}` stands for the number of its term, which then
+    /// must have only one leader.
     pub leads: Option<String>,
     /// A regular expression for the log line of a leader that steps down. Default: it leads until another node does.
     pub follows: Option<String>,
+    /// The [shard](facts.md#shards) of a node. Each shard has its own leaders; with `"{name}"`, each node has.
+    pub shard: Option<String>,
     /// A regular expression for further log lines that each story shows, such as `"[Rr]ollback"`.
     pub highlight: Option<String>,
     /// Whether random faults also occur before the cluster has served its first request.
@@ -217,6 +220,8 @@ pub struct Group {
     pub leads: Option<String>,
     /// The log line of a leader that steps down.
     pub follows: Option<String>,
+    /// The shard of its nodes. Default: that of `[server]`, or else a shard of its own if the group has `leads`.
+    pub shard: Option<String>,
 }
 
 /// A command that runs beside a server. It is repeated each second until it succeeds.

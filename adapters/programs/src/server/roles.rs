@@ -53,6 +53,7 @@ pub struct Role {
     pub ready: Option<Regex>,
     pub leads: Option<Regex>,
     pub follows: Option<Regex>,
+    pub shard: String,
     pub highlight: Option<Regex>,
     /// Its commands in their order, each with its earliest time.
     pub commands: Vec<(Option<Span>, String)>,
@@ -205,6 +206,9 @@ impl Role {
             ready: pattern("ready", &group.ready, &options.ready)?,
             leads: pattern("leads", &group.leads, &options.leads)?,
             follows: pattern("follows", &group.follows, &options.follows)?,
+            shard: command("shard", &group.shard, &options.shard)?
+                .or(group.leads.as_ref().map(|_| name.into()))
+                .unwrap_or_default(),
             highlight: pattern("highlight", &None, &options.highlight)?,
             commands,
         })

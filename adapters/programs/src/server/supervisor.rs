@@ -1,6 +1,7 @@
 //! Runs the programs of a node, as systemd and an operator would: the setup, the server, and commands beside it.
 
 mod health;
+mod leads;
 mod orders;
 
 use super::computer::{Computer, describe, highlight};
@@ -13,7 +14,7 @@ use crate::json::{printable, quoted};
 use crate::workload::run;
 use containers::compose::Restart;
 use native::{End, HOME, Job, SHARED_MEMORY};
-use sim_core::{Fact, Highlight, NodeId, Span, Time, logs};
+use sim_core::{Highlight, NodeId, Span, Time, logs};
 use std::rc::Rc;
 
 /// The pause before a program runs again.
@@ -78,6 +79,7 @@ impl Task {
 impl Supervisor {
     pub fn new(options: &Options, ctx: &mut Ctx) -> Supervisor {
         let role = progress::with(|it| it.roles.nodes[ctx.id().index()].clone());
+        leads::see_start(&role, ctx.id());
         let supervisor = Supervisor {
             id: ctx.id(),
             orders: Default::default(),
@@ -217,7 +219,7 @@ impl Supervisor {
     }
 
     fn read(&mut self, line: &str, ctx: &mut Ctx) {
-        let Role { ready, leads, follows, highlight, .. } = &*self.role;
+        let Role { ready, highlight, .. } = &*self.role;
         if highlight.as_ref().is_some_and(|pattern| pattern.is_match(line)) {
             let text = format!("{} | {}", self.id, printable(&logs::message(line), 300));
             progress::with(|it| {
@@ -227,26 +229,7 @@ impl Supervisor {
         self.is_ready = self.is_ready
             || self.role.health.is_none()
                 && ready.as_ref().is_some_and(|pattern| pattern.is_match(line));
-        if let Some(found) = leads.as_ref().and_then(|pattern| pattern.captures(line)) {
-            let (named, highest) = (
-                found.name("epoch").and_then(|it| it.as_str().parse().ok()),
-                progress::with(|it| it.epoch),
-            );
-            let own = self.epoch.filter(|_| self.epoch == highest);
-            let epoch = named.or(own).unwrap_or(highest.unwrap_or(0).saturating_add(1));
-            if self.epoch.replace(epoch) != Some(epoch) {
-                progress::with(|it| it.epoch = highest.max(self.epoch));
-                ctx.claim(Fact::Leads { epoch });
-            }
-        } else if self.epoch.is_some()
-            && follows.as_ref().is_some_and(|pattern| pattern.is_match(line))
-        {
-            self.step_down(ctx);
-        }
-    }
-
-    fn step_down(&mut self, ctx: &mut Ctx) {
-        self.epoch.take().into_iter().for_each(|epoch| ctx.claim(Fact::Follows { epoch }));
+        self.read_role(line, ctx);
     }
 
     /// A node that must be ready before this one starts.
@@ -400,7 +383,7 @@ impl Supervisor {
             };
             (self.service.start, self.service.failure) = (ctx.now(), None);
             highlight("exits of servers", format!("{} has stopped{how}", self.id), ctx);
-            self.step_down(ctx);
+            self.lose_role(ctx);
             return Ok(());
         }
         let is_job = self.role.on_exit == OnExit::Done;
@@ -451,7 +434,7 @@ impl Supervisor {
         );
         (self.service.start, self.is_ready) = (ctx.now() + RETRY, false);
         self.see_exit(life, has_succeeded, ctx.true_now());
-        self.step_down(ctx);
+        self.lose_role(ctx);
         Ok(())
     }
 

@@ -1,6 +1,6 @@
 //! A client like those of Maelstrom: it keeps to one node, has one open request, and never sends a request again.
 
-use super::recovery::{Ended, Next, RETRY, final_read};
+use super::recovery::{Ended, Next, REPEAT, RETRY, Scope, final_read};
 use super::wire::{self, Offsets};
 use super::{Load, Op, Requests, Workload, lock, pace, queue};
 use crate::json::Json;
@@ -123,7 +123,8 @@ impl Caller {
         let workload = self.settings.load.workload;
         let has_final_reads = workload == Workload::Kafka
             || workload.has_final_reads() && !run::cluster().must_recover();
-        self.reads = ctx.rng().below(2) == 0;
+        self.reads =
+            ctx.rng().below(2) == 0 || run::with(|run| run.reads_mostly) && ctx.rng().below(4) > 0;
         let pause = match (&self.agenda, interval) {
             (Some(agenda), _) => agenda.wait(ctx.now()),
             _ if operations > 0 && self.called >= operations => None,
@@ -263,6 +264,7 @@ impl Caller {
         } else if ctx.now() <= self.healed() {
             self.set_left(Some(Left::Work), ctx);
         }
+        run::with(|run| run.bank.see_call(id, &op));
         ctx.invoke(id, op.clone());
         let node = self.node(ctx);
         run::cluster().see_call(id, node);
@@ -330,6 +332,11 @@ impl Caller {
     /// Handles the end of an operation.
     fn end(&mut self, id: RequestId, op: Op, ending: Ending<Json>, ctx: &mut Ctx) {
         let again = run::with(|run| match &ending {
+            _ if run.workload == Workload::Bank => {
+                let is_final = run.recovery.reads_key(id.client);
+                run.bank.see_end(id, &op, &ending, is_final);
+                (is_final && run.bank.needs_another_read()).then_some(REPEAT)
+            }
             Ending::Ok(result) => {
                 run.clients.jobs.see_success((id, &op, result), ctx.now(), run.last_try)
             }
@@ -463,8 +470,7 @@ impl Client for Caller {
     const BACKS_OFF: bool = true;
 
     fn loads() -> Vec<(&'static str, Load)> {
-        let all = Workload::ALL.into_iter().chain(Workload::OWN);
-        all.map(|(name, workload)| (name, Load::of(workload))).collect()
+        Workload::every().map(|(name, workload)| (name, Load::of(workload))).collect()
     }
     fn load_complaint(load: &Load) -> Option<String> {
         load.complaint()
@@ -489,7 +495,11 @@ impl Client for Caller {
             open: None,
             offsets: Offsets::new(),
             phase: Phase::Main,
-            tasks: if run::cluster().must_recover() { Tasks::Ahead } else { Tasks::Done },
+            tasks: if run::with(|run| run.recovery.scope) == Scope::Nothing {
+                Tasks::Done
+            } else {
+                Tasks::Ahead
+            },
         }
     }
     fn start(&mut self, ctx: &mut Ctx) {

@@ -1,7 +1,7 @@
 //! What the workloads demand of any cluster.
 
 use super::{FINAL_READS, run};
-use checkers::properties::{CATCH_UP, LIVE_AGAIN};
+use checkers::properties::{ALL_END, CATCH_UP, LIVE_AGAIN};
 use common::{Description, Promise, Protocol, Setup};
 use sim_core::Property;
 use sim_core::fault::FaultKind;
@@ -25,7 +25,7 @@ pub const NODES_RECOVER: Property = Property::liveness(
 /// What the workloads demand under these kinds of fault.
 pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P> {
     let live_again = LIVE_AGAIN.means("clients get answers again after all faults have healed");
-    Description::<P>::new()
+    let description = Description::<P>::new()
         .promises(Promise::all_under(kinds, super::promises()))
         .promise(kinds, &[READS_AT_THE_END, live_again])
         .only_when(
@@ -40,7 +40,17 @@ pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P
         .adapter(|adapter| {
             adapter.refuses =
                 |kind| kind.is_lie().then_some("splitbrain cannot make a program Byzantine");
-        })
+            adapter.doubts = doubts;
+        });
+    super::facts::promised(description, kinds)
+}
+
+/// Why a property that has not failed is not judged.
+fn doubts(property: &str) -> Option<String> {
+    run::with(|run| match run.recovery.is_untried(property) {
+        true => Some("the recovery time was too short to try everything".into()),
+        false => (property == ALL_END.name && !run.is_whole).then(|| "a node stayed down".into()),
+    })
 }
 
 fn ends_with_reads<P: Protocol>(setup: &Setup<'_, P>) -> bool {

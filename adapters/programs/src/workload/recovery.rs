@@ -1,5 +1,5 @@
-//! What the clients of servers do after the faults. Each task is tried again until it succeeds, or until the recovery
-//! time is over.
+//! What clients do after the faults. Each task is tried again until it succeeds, or until the recovery time
+//! is over.
 
 use super::acknowledged::Acknowledged;
 use super::demands::{NODES_RECOVER, WRITES_AGAIN};
@@ -14,11 +14,21 @@ use std::collections::{BTreeSet, VecDeque};
 
 /// The pause before a task that has failed is tried again, and before a final read that lacked an update.
 pub const RETRY: Span = Span::millis(200);
-const REPEAT: Span = Span::secs(1);
+pub const REPEAT: Span = Span::secs(1);
 /// How often a node that has served is asked before its refusal is accepted.
 const PATIENCE: u32 = 15;
 /// No random operation appends or sends a value from here on.
 const UNUSED: i64 = 1_000_000_000;
+
+/// Which tasks a run has.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub enum Scope {
+    #[default]
+    Nothing,
+    /// Only the reads of keys.
+    Keys,
+    All,
+}
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Goal {
@@ -38,6 +48,8 @@ struct Task {
     owner: Option<NodeId>,
     failures: u32,
     was_refused: bool,
+    /// Whether its operation has ever succeeded.
+    was_served: bool,
     due: Time,
 }
 
@@ -56,21 +68,25 @@ pub struct Ended<'a> {
     pub ending: &'a Ending<Json>,
     pub exchange: &'a Exchange,
     pub at: Time,
-    /// For a final dequeue: the pause before the next one.
+    /// For a final dequeue, or balances that do not fit: the pause before the next attempt.
     pub again: Option<Span>,
 }
 
 #[derive(Default)]
 pub struct Recovery {
+    pub scope: Scope,
     workload: Workload,
     /// No write starts after this time, so that the final reads can still follow.
     last_write: Time,
     open: VecDeque<Task>,
     taken: VecMap<NodeId, Task>,
     acknowledged: Acknowledged,
-    /// The keys that have or had a task, and the highest key of any write.
+    /// The keys with an acknowledged write, and the highest key of any write.
     keys: BTreeSet<i64>,
     highest_key: i64,
+    /// The keys of all operations, and whether a read has shown that a key without a value can be read.
+    used: BTreeSet<i64>,
+    reads_empty_keys: bool,
     has_write: bool,
     /// The accounts of a bank, and how many transfers of tasks have found too little money.
     accounts: i64,
@@ -102,23 +118,44 @@ pub fn final_read(workload: Workload) -> Op {
 }
 
 impl Recovery {
-    pub fn new(workload: Workload, accounts: u32, last_write: Time) -> Recovery {
-        Recovery { workload, accounts: accounts.into(), last_write, ..Recovery::default() }
+    pub fn new(scope: Scope, workload: Workload, accounts: u32, last_write: Time) -> Recovery {
+        Recovery { scope, workload, accounts: accounts.into(), last_write, ..Recovery::default() }
     }
 
     fn add(&mut self, goal: Goal, owner: Option<NodeId>, due: Time) {
-        self.open.push_back(Task { goal, owner, failures: 0, was_refused: false, due });
+        self.open.push_back(Task {
+            goal,
+            owner,
+            failures: 0,
+            was_refused: false,
+            was_served: false,
+            due,
+        });
     }
 
     /// The load has writes, so one must succeed.
     pub fn demand_write(&mut self) {
-        if self.workload.has_writes() && !std::mem::replace(&mut self.has_write, true) {
+        if self.scope == Scope::All
+            && self.workload.has_writes()
+            && !std::mem::replace(&mut self.has_write, true)
+        {
             self.add(Goal::Write, None, Time::ZERO);
         }
     }
 
     /// A client starts its tasks, and looks after these nodes. Final reads start when it is `quiet`.
     pub fn join(&mut self, client: NodeId, nodes: impl Iterator<Item = NodeId>, quiet: Time) {
+        // A key without an acknowledged write can still have a lock that is never released.
+        for key in std::mem::take(&mut self.used) {
+            if (self.reads_empty_keys || self.workload == Workload::Bank)
+                && !self.keys.contains(&key)
+            {
+                self.add(Goal::Key(key), None, Time::ZERO);
+            }
+        }
+        if self.scope != Scope::All {
+            return;
+        }
         for node in nodes {
             match self.workload {
                 _ if !self.assigned.insert(node) => {}
@@ -143,6 +180,16 @@ impl Recovery {
         if !op.is_read() {
             self.demand_write();
         }
+    }
+
+    /// The followers of a program may ignore clients, so one failure means nothing there.
+    fn is_tried(&self, task: &Task) -> bool {
+        task.failures > u32::from(self.scope == Scope::Keys)
+    }
+
+    /// Whether this client reads a key as a task.
+    pub fn reads_key(&self, client: NodeId) -> bool {
+        self.taken.get(&client).is_some_and(|task| matches!(task.goal, Goal::Key(_)))
     }
 
     fn is_wanted(&self, task: &Task, now: Time) -> bool {
@@ -234,6 +281,9 @@ impl Recovery {
             *self.answered.entry(node).or_default() |= is_ok;
         }
         let Some(task) = self.taken.remove(&id.client) else {
+            self.used.extend(op.keys());
+            self.reads_empty_keys |=
+                matches!(ending, Ending::Ok(it) if it.0.contains("null") || it.0.contains("[]"));
             for key in op.written_keys() {
                 if is_ok && self.keys.insert(key) {
                     self.add(Goal::Key(key), None, Time::ZERO);
@@ -255,7 +305,8 @@ impl Recovery {
                 again = Some(Span::millis(20));
                 false
             }
-            Goal::Write | Goal::Key(_) => is_ok,
+            Goal::Write => is_ok,
+            Goal::Key(_) => is_ok && again.is_none(),
             Goal::Answer(_) if self.refusing.contains(&node) => {
                 !self.must_all_serve && task.failures >= PATIENCE
             }
@@ -270,13 +321,20 @@ impl Recovery {
             }
         };
         if !is_done {
-            let due = at + again.unwrap_or(if is_ok { REPEAT } else { RETRY });
-            self.open.push_back(Task {
-                failures: task.failures + 1,
-                was_refused: is_refusal,
-                due,
-                ..task
-            });
+            let is_stuck = self.scope == Scope::Keys && task.failures >= PATIENCE;
+            let due = at + again.unwrap_or(if is_ok || is_stuck { REPEAT } else { RETRY });
+            // The timeouts of programs are long, so only a few tasks can get enough attempts.
+            let place = if self.scope == Scope::Keys { 0 } else { self.open.len() };
+            self.open.insert(
+                place,
+                Task {
+                    failures: task.failures + 1,
+                    was_refused: is_refusal,
+                    was_served: task.was_served || is_ok,
+                    due,
+                    ..task
+                },
+            );
         }
     }
 
@@ -288,10 +346,14 @@ impl Recovery {
             self.open.iter().find(|task| task.failures == 0 && self.is_wanted(task, Time::ZERO));
         let described = all.chain(untried).filter(|task| self.is_wanted(task, Time::ZERO)).map(
             |task| match task.goal {
-                _ if task.failures == 0 => ("", String::new()),
+                _ if !self.is_tried(task) => ("", String::new()),
                 Goal::Write => (WRITES_AGAIN.name, "no node took a write".into()),
+                Goal::Key(_) if task.was_served => ("", String::new()),
                 Goal::Key(_) if self.workload == Workload::Bank => {
                     (FINAL_READS, "no node could read the balances".into())
+                }
+                Goal::Key(key) if !self.keys.contains(&key) => {
+                    (FINAL_READS, format!("key {key} was used, but no node could read it"))
                 }
                 Goal::Key(key) => (
                     FINAL_READS,
@@ -333,7 +395,7 @@ impl Recovery {
         };
         let mut all = self.open.iter().chain(self.taken.values());
         all.any(|task| {
-            task.failures == 0 && is_of(task.goal) == property && self.is_wanted(task, Time::ZERO)
+            !self.is_tried(task) && is_of(task.goal) == property && self.is_wanted(task, Time::ZERO)
         })
     }
 }

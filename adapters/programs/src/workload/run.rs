@@ -2,11 +2,15 @@
 
 use super::Cluster;
 use super::WRITES_AGAIN;
+use super::bank::Bank;
+use super::facts::Facts;
 use super::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
-use super::recovery::Recovery;
+use super::recovery::{Recovery, Scope};
 use checkers::model::TimedViolation;
+use checkers::properties::LEADER_AGAIN;
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
+use sim_core::fault::{Fault, Lasts};
 use sim_core::outcome::{Finding, Notes, Verdict};
 use sim_core::trace::Recorded;
 use sim_core::{NodeId, RequestId, Span, Time};
@@ -29,6 +33,13 @@ pub struct Run {
     pub last_try: Time,
     pub clients: Clients,
     pub recovery: Recovery,
+    pub bank: Bank,
+    pub facts: Facts,
+    /// When all faults have healed, and whether all nodes are up after that.
+    pub healed: Time,
+    pub is_whole: bool,
+    /// Whether most operations are reads.
+    pub reads_mostly: bool,
     /// The history for exports, if the run shows it.
     pub recorded: Option<BTreeMap<RequestId, Recorded>>,
     cluster: Option<&'static dyn Cluster>,
@@ -59,13 +70,18 @@ pub fn around(
     cluster: &'static dyn Cluster,
     simulate: impl FnOnce() -> RunOutput,
 ) -> RunOutput {
-    let Load { workload, topology, accounts, .. } = load(job);
+    let Load { workload, topology, accounts, balance, .. } = load(job);
     let settle = job.settle.unwrap_or(RECOVERY);
     let margin = job.clients.as_ref().map_or(0, |it| (it.timeout * 2).0).min(settle.0 / 4);
     let last_try = job.plan.heal + Span(settle.0 - margin);
     RUN.set(Run {
         last_try,
-        recovery: Recovery::new(workload, accounts, last_try),
+        recovery: Recovery::new(scope(job, workload, cluster), workload, accounts, last_try),
+        bank: Bank::new(balance),
+        healed: job.plan.heal,
+        // Many reads at a node whose messages wait show whether it answers from an old state.
+        reads_mostly: job.seed % 2 == 1
+            && job.plan.strikes.iter().any(|one| matches!(one.fault, Fault::Hold { .. })),
         recorded: job.show.then(BTreeMap::new),
         seed: job.seed,
         workload,
@@ -76,6 +92,7 @@ pub fn around(
         ..Run::default()
     });
     with(|run| run.recovery.must_all_serve = cluster.must_all_serve());
+    with(|run| run.facts.leaders.is_only_evidence = job.clients.is_none());
     let mut output = simulate();
     let mut run = RUN.take();
     for node in run.recovery.refusing.iter().filter(|_| !cluster.must_all_serve()) {
@@ -103,9 +120,26 @@ pub fn around(
     output
 }
 
+/// A program need not repeat a lost message, or serve without one of its nodes.
+fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
+    let (faults, network) = (&job.plan.strikes, &job.settings.network);
+    let heals = network.loss.0 == 0
+        && network.corrupt.0 == 0
+        && faults.iter().all(|one| one.lasts != Lasts::Forever);
+    let has_faults = !faults.is_empty() || !job.plan.messages.is_empty();
+    let has_keys = workload == Workload::LinKv || workload.has_transactions();
+    match cluster.must_recover() {
+        true => Scope::All,
+        false if heals && (workload == Workload::Bank || has_keys && has_faults) => Scope::Keys,
+        false => Scope::Nothing,
+    }
+}
+
 /// Adds what only the nodes and clients of a program know.
 fn explain(findings: &mut Vec<Finding>, run: &Run) {
     for finding in findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
+        // A server may lead again after a restart without the line that `leads` matches.
+        finding.promised &= finding.property != LEADER_AGAIN.name || run.facts.leaders.has_facts;
         let error = match finding.property == WRITES_AGAIN.name {
             true => &run.clients.last_error_of_write,
             false => &run.clients.last_error,

@@ -13,6 +13,7 @@ pub use client::BankClient;
 pub use load::BankLoad;
 
 use super::ClientsOf;
+use crate::final_check::{self, FinalCheck};
 use crate::model::{Judged, Model};
 use crate::serializable::Micro;
 use serde::Serialize;
@@ -385,6 +386,8 @@ fn read_list_step(text: &str) -> Option<Step> {
 }
 
 impl Model for Bank {
+    const FINAL_CHECK: Option<FinalCheck<Self>> =
+        FinalCheck::new(crate::balances::PROPERTIES, final_check::bank::check);
     const JUDGED: Judged<Bank> = Judged::Transactions(micros);
 
     fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {

@@ -10,6 +10,7 @@ pub use load::{KvLoad, Reads, Recipe};
 pub use workload::KvClient;
 
 use super::{ClientsOf, Specification};
+use crate::final_check::{self, FinalCheck};
 use crate::model::{Access, Act, ListAct, Model, Quotient};
 use serde::{Deserialize, Serialize};
 use sim_core::{NodeId, NodeSet, Rng, Service};
@@ -221,6 +222,12 @@ impl Service for Kv {
 }
 
 impl Model for Kv {
+    const FINAL_CHECK: Option<FinalCheck<Self>> = FinalCheck::new(&[], |cluster, exam| {
+        final_check::keys::check(cluster, exam, |key| {
+            (key != MEMBERS && key != LEADER).then_some(KvOp::Get { key })
+        })
+    });
+
     fn specification() -> Option<Box<dyn Specification<Self>>> {
         Some(Box::new(super::specifications::OneKey::default()))
     }

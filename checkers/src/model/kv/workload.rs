@@ -113,6 +113,11 @@ impl Client for KvClient {
         }
     }
 
+    fn direct(&mut self, next: Option<(KvOp, Option<NodeId>)>, draws: u64) -> Option<u32> {
+        self.agenda = Some(Agenda::only(next, draws));
+        Some(NEXT)
+    }
+
     fn on_timer(&mut self, timer: u32, ctx: &mut ClientContext<Kv>) {
         if timer == NEXT {
             self.invoke(ctx);

@@ -260,7 +260,7 @@ where
         run::properties::<P>(&fixed::<P>().own())
     }
     fn endings(&self) -> Vec<&'static str> {
-        let mut endings = vec!["live-again", "catch-up", ALL_END, CHANGE_OVER];
+        let mut endings = vec!["live-again", "catch-up", "leader-again", ALL_END, CHANGE_OVER];
         endings.extend(&fixed::<P>().liveness);
         endings.extend(P::Service::ENDINGS);
         endings

@@ -38,6 +38,8 @@ pub struct Adapter {
     pub starts_slowly: bool,
     /// Whether a scenario must name each kind of random fault.
     pub takes_only_named_faults: bool,
+    /// Whether only a run shows which kinds of message its nodes send.
+    pub has_unknown_messages: bool,
     /// The options for a scenario whose faults can touch a disk.
     pub under_disk_faults: fn(&Options) -> Options,
     /// The options for a scenario with `nemesis.swarm`.
@@ -127,6 +129,7 @@ impl Default for Adapter {
             has_roles: |_| true,
             starts_slowly: false,
             takes_only_named_faults: false,
+            has_unknown_messages: false,
             under_disk_faults: Options::clone,
             under_swarm: Options::clone,
             takes_io_errors: false,

@@ -4,7 +4,7 @@ use super::{Description, Terms};
 use crate::conduct::{Check, DUTIES, Durable, Duties, Dutiful, Expected};
 use crate::promise::{CRASH_RECOVERY, Promise};
 use crate::protocol::Protocol;
-use checkers::properties::DURABLE_STATE;
+use checkers::properties::{DURABLE_STATE, LEADER_AGAIN};
 use sim_core::fault::FaultKind;
 use sim_core::{Added, Process, Property};
 
@@ -70,12 +70,15 @@ impl super::Fixed {
 }
 
 impl Terms<'_> {
-    /// They hold under every fault that another promise covers. A protocol that contains this one does not get
-    /// their checks, so [`Description::promised`] omits them.
+    /// They hold under every fault that another promise covers, unless that one is only about the end. A protocol that
+    /// contains this one does not get their checks, so [`Description::promised`] omits them.
     pub fn promises_of_conduct(&self) -> Vec<Promise> {
         let is_covered = |kind: &FaultKind| match self.promises.is_empty() {
             true => CRASH_RECOVERY.contains(kind),
-            false => self.promises.iter().any(|promise| promise.under.contains(kind)),
+            false => self
+                .promises
+                .iter()
+                .any(|one| one.under.contains(kind) && one.property != LEADER_AGAIN.name),
         };
         let under = Vec::from_iter(FaultKind::ALL.into_iter().filter(is_covered));
         Promise::all_under(&under, self.conduct.iter().map(|one| (one.name, one.sentence)))

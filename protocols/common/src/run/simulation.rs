@@ -7,6 +7,7 @@ use crate::catalogue::{Section, additions};
 use crate::description::{Description, Fixed, fixed};
 use crate::promise::{self, Promise};
 use crate::protocol::{Protocol, Setup};
+use checkers::final_check::{Cluster, Exam};
 use checkers::liveness::live;
 use checkers::model::{ClientsOf, HistoryVerdict, Model, TimedViolation};
 use sim_core::drive::order::Order;
@@ -14,12 +15,13 @@ use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
 use sim_core::foreign::describes_later;
+use sim_core::history::{History, Operation};
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::trace::{Trace, TraceOperation};
 use sim_core::{
-    Added, Client, Evidence, Highlight, NodeId, NodeSet, Observer, Safety, ScriptedOperation,
-    Service, SettingWarning, Span, Time, World,
+    Added, Client, Evidence, Highlight, NodeId, NodeSet, Observer, Property, Safety,
+    ScriptedOperation, Service, SettingWarning, Span, Time, World,
 };
 
 /// What a protocol declares for the options of a run. The fields are explained in [`Description`].
@@ -33,6 +35,8 @@ pub(super) struct Rules {
     /// The liveness properties of the service, and their time in addition to the recovery time.
     pub client_endings: &'static [&'static str],
     pub extra_time: Span,
+    /// The properties of the service's final check, if it has one.
+    pub final_check: Option<&'static [Property]>,
     pub can_have_clients: bool,
     pub measures: Vec<OwnMeasure>,
     pub liars: u32,
@@ -99,6 +103,7 @@ pub(super) trait Simulation {
     fn add_own_measures(&self, outcome: &mut Outcome);
     /// Adds the measures to the outcome, and gives access to the records of the run.
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General;
+    fn final_check(&mut self, exam: &mut Exam);
 }
 
 /// [`World::follow`] and [`World::ask_again`]. Only protocols that can be explored get their code.
@@ -185,6 +190,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             fixed: fixed::<P>(),
             can_have_clients: !<P::Service as Service>::Client::loads().is_empty(),
             client_endings: P::Service::ENDINGS,
+            final_check: P::Service::FINAL_CHECK.map(|check| check.properties),
             extra_time: self
                 .observers
                 .client_check
@@ -328,6 +334,40 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         general.finish(self.world.now(), outcome);
         self.add_own_measures(outcome);
         &mut self.observers.general
+    }
+    fn final_check(&mut self, exam: &mut Exam) {
+        if const { P::Service::FINAL_CHECK.is_some() }
+            && let Some(check) = P::Service::FINAL_CHECK
+        {
+            let limit = self.world.environment().steps() + FINAL_STEPS;
+            (check.run)(
+                &mut Ended { world: &mut self.world, history: &mut self.observers.history, limit },
+                exam,
+            );
+        }
+    }
+}
+
+/// The most steps of a final check.
+const FINAL_STEPS: u64 = 2_000_000;
+
+/// A world after its run. Only the history observes it.
+struct Ended<'a, P: Protocol> {
+    world: &'a mut World<P>,
+    history: &'a mut History<P::Service>,
+    limit: u64,
+}
+
+impl<P: Protocol> Cluster<P::Service> for Ended<'_, P> {
+    fn history(&self) -> &[Operation<P::Service>] {
+        &self.history.operations
+    }
+    fn direct(&mut self, client: u32, next: Option<(<P::Service as Service>::Op, Option<NodeId>)>) {
+        self.world.direct(client, next);
+    }
+    fn run_until(&mut self, until: Time) -> bool {
+        let left = self.limit.saturating_sub(self.world.environment().steps());
+        timed::run(self.world, until, left, self.history) != Stopped::AtLimit
     }
 }
 

@@ -27,6 +27,10 @@ impl Elects for Bully {
         self.leads_or_follows()
     }
 
+    fn noticing(&self) -> Span {
+        self.config.answer * 2 + self.config.heartbeat * 2
+    }
+
     fn settling(&self) -> Span {
         self.config().settling()
     }

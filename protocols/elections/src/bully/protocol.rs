@@ -3,10 +3,11 @@
 use super::Bully;
 use super::config::Variant;
 use super::invariants::Invariants;
-use crate::one_leader::{ONE_LEADER, OneLeader};
 use checkers::properties;
+use common::conduct::OneLeader;
 use common::promise::SYNCHRONOUS;
 use common::{ClosedForm, Configured, Description, Protocol};
+use sim_core::fault::FaultKind;
 use sim_core::{Property, Span};
 
 pub(super) use crate::properties::*;
@@ -68,9 +69,12 @@ impl Protocol for Bully {
             .promise(SYNCHRONOUS, &[TRUTHFUL_ANSWERS, LIVE_AGAIN])
             .promise_if(is_textbook, SYNCHRONOUS, TEXTBOOK)
             .promise_if(!is_textbook, SYNCHRONOUS, ORIGINAL)
-            .check(ONE_LEADER, |_, _| {
-                OneLeader::new(|it: &Bully| it.config.answer * 2 + it.config.heartbeat * 2)
-            })
+            // Nodes store nothing, and a leader keeps announcing itself.
+            .promise(
+                &Vec::from_iter(FaultKind::ALL.into_iter().filter(|kind| !kind.is_lie())),
+                &[LEADER_AGAIN],
+            )
+            .check(ONE_LEADER, |_, _| Box::<OneLeader>::default())
             .duties::<super::duties::Duties>()
             // A message and its answer must fit into `answer`.
             .max_delay(Span((config.answer.0 / 2).saturating_sub(1)), "answer")

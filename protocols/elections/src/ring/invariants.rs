@@ -28,6 +28,10 @@ impl Elects for Ring {
         self.leads_or_follows()
     }
 
+    fn noticing(&self) -> Span {
+        self.config.patience(self.nodes) + self.config.heartbeat * 2
+    }
+
     fn settling(&self) -> Span {
         self.config().settling(self.nodes())
     }

@@ -3,9 +3,10 @@
 use super::Ring;
 use super::config::Algorithm;
 use super::invariants::Invariants;
-use crate::one_leader::{ONE_LEADER, OneLeader};
+use common::conduct::OneLeader;
 use common::promise::SYNCHRONOUS;
 use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use sim_core::fault::FaultKind;
 use sim_core::{CompactSort, Property, SettingWarning, Span};
 
 pub(super) use crate::properties::*;
@@ -61,9 +62,9 @@ impl Protocol for Ring {
             .promise(SYNCHRONOUS, &[LEADERS_AGREE, HIGHEST_LEADS, NO_LOWER_LEADER, BOUNDED_HOPS])
             .promise(SYNCHRONOUS, &[LIST_ONCE, SMALLER_SWALLOWED, OWN_NAME_ONCE])
             .promise(SYNCHRONOUS, &[LATER_ELECTION_STANDS, BOUNDED_WAIT, LIVE_AGAIN])
-            .check(ONE_LEADER, |_, _| {
-                OneLeader::new(|it: &Ring| it.config.patience(it.nodes) + it.config.heartbeat * 2)
-            })
+            // Late or lost acknowledgements can multiply the messages until they flood the ring.
+            .promise(&[SYNCHRONOUS, &[FaultKind::Cut]].concat(), &[LEADER_AGAIN])
+            .check(ONE_LEADER, |_, _| Box::<OneLeader>::default())
             .duties::<super::duties::Duties>()
             // A message and its acknowledgement must fit into `answer`.
             .max_delay(Span((config.answer.0 / 2).saturating_sub(1)), "answer")

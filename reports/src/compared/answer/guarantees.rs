@@ -59,7 +59,28 @@ pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
         };
         all.push(evidence(sentence, first).text(&others));
     }
+    all.extend(compared.guarantees.iter().find_map(|one| stops(compared, one)));
     all
+}
+
+/// The price of safety: where all are safe, some may stop serving.
+fn stops<'a>(compared: &'a Compared, guarantee: &Guarantee) -> Option<Sentence<'a>> {
+    let who = Vec::from_iter(
+        guarantee
+            .results
+            .iter()
+            .filter(|one| one.runs > 0 && one.blocked_runs == one.runs)
+            .map(|one| one.contender),
+    );
+    let all = guarantee.results.len();
+    let serving =
+        guarantee.results.iter().filter(|one| one.runs > 0 && one.blocked_runs == 0).count();
+    let words = match guarantee.faults.as_str() {
+        "partition" => "stop serving when 3 of 7 nodes are cut off".to_owned(),
+        _ => format!("stop serving under {}", guarantee.about),
+    };
+    ((1..all).contains(&who.len()) && safe(guarantee).len() == all && serving + who.len() == all)
+        .then(|| Sentence::new(compared).text("Only ").clause(&who, &words, ""))
 }
 
 /// What the runs have shown, in brackets.

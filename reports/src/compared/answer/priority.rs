@@ -59,7 +59,8 @@ pub(super) fn ranked(compared: &Compared) -> Vec<(Stake, Difference)> {
 
 /// Whether there are differences, but none that decides a choice.
 pub(super) fn are_small(ranked: &[(Stake, Difference)]) -> bool {
-    !ranked.is_empty() && ranked.iter().all(|(_, one)| one.size < LARGE)
+    !ranked.is_empty()
+        && ranked.iter().all(|(stake, one)| one.size < LARGE || *stake == Stake::Effort)
 }
 
 /// Whether one difference accounts for another: it has the same winner, and most of its size.

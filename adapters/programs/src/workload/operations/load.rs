@@ -46,6 +46,12 @@ impl Workload {
     pub(crate) const OWN: [(&str, Workload); 3] =
         [("lock", Workload::Lock), ("queue", Workload::Queue), ("bank", Workload::Bank)];
 
+    /// All workloads, with their names.
+    #[doc(hidden)]
+    pub fn every() -> impl Iterator<Item = (&'static str, Workload)> {
+        Self::ALL.into_iter().chain(Self::OWN)
+    }
+
     /// Its name.
     pub fn name(self) -> &'static str {
         Self::ALL.iter().chain(&Self::OWN).nth(self as usize).map_or("", |(name, _)| name)

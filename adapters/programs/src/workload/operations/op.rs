@@ -91,6 +91,15 @@ impl Op {
         }
     }
 
+    /// Those that it reads or changes.
+    pub fn keys(&self) -> Vec<i64> {
+        match self {
+            Op::Get { key } => vec![*key],
+            Op::Txn(steps) => steps.iter().map(|step| step.parts().1).collect(),
+            _ => self.written_keys(),
+        }
+    }
+
     /// Its name in a history.
     pub fn name(&self) -> &'static str {
         match self {

@@ -2,41 +2,46 @@
 //!
 //! A crash cannot lead to two leaders. A restart can, until the others have noticed the node.
 
+use super::Check;
+use crate::promise::SYNCHRONOUS;
+use checkers::properties::ONE_LEADER;
 use checkers::safety::Elects;
-use common::conduct::Check;
-use common::promise::SYNCHRONOUS;
 use sim_core::fault::FaultId;
 use sim_core::observe::FaultPhase;
-use sim_core::{Cause, Evidence, FaultStep, NodeId, Nodes, Property, Span, Step, Time};
+use sim_core::{Cause, Evidence, FaultStep, Invariant, NodeId, Nodes, Step, Time, Violation};
 
-pub(crate) const ONE_LEADER: Property = Property::safety(
-    "one-leader",
-    "at most one node leads in calm periods: without a recent restart, cut, pause or similar fault",
-);
-
-pub(crate) struct OneLeader<P> {
-    /// How long the others may need to notice a node.
-    grace: fn(&P) -> Span,
+/// At most one node leads, except for [a short time](Elects::noticing) after a restart, a cut or a similar fault.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct OneLeader {
     disturbed: Option<Time>,
     /// The faults beyond the model that have not healed.
     lasting: Vec<FaultId>,
     steps: u64,
 }
 
-impl<P> OneLeader<P> {
-    pub fn new(grace: fn(&P) -> Span) -> Box<Self> {
-        Box::new(OneLeader { grace, disturbed: None, lasting: Vec::new(), steps: 0 })
+impl<P: Elects> Invariant<P> for OneLeader {
+    const PROPERTIES: &'static [&'static str] = &[ONE_LEADER.name];
+
+    fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
+        self.step(nodes, step).map_or(Ok(()), |why| Err(ONE_LEADER.violation(why)))
+    }
+    fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
+        Check::<P>::fault(self, step);
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == ONE_LEADER.name).then(|| Check::<P>::evidence(self))
     }
 }
 
-impl<P: Elects> Check<P> for OneLeader<P> {
+impl<P: Elects> Check<P> for OneLeader {
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
         if matches!(step.cause, Cause::Boot) && step.number > nodes.len() as u64 {
             self.disturbed = Some(step.at);
         }
         let node = nodes.process(step.machine).filter(|node| node.leader() == Some(step.node))?;
         if !self.lasting.is_empty()
-            || self.disturbed.is_some_and(|at| step.at <= at + (self.grace)(node))
+            || self.disturbed.is_some_and(|at| step.at <= at + node.noticing())
         {
             return None;
         }

@@ -1,0 +1,337 @@
+//! The facts that programs state as lines of JSON, such as `{"splitbrain": "leads", "epoch": 3}`, and their checks.
+//! `docs/reference/facts.md` describes them.
+
+mod decisions;
+mod leaders;
+mod transactions;
+
+pub use leaders::Source;
+
+use super::run;
+use crate::json::{self, quoted};
+use checkers::properties::{
+    AGREEMENT, ALL_END, LEADER_AGAIN, OUTCOME_STANDS, OUTCOMES_AGREE, SINGLE_LEADER,
+};
+use common::{Description, Protocol};
+use serde_json::Value;
+use sim_core::fault::FaultKind;
+use sim_core::{
+    Context, Evidence, Fact, Invariant, NodeId, Nodes, Process, Property, Step, Violation,
+};
+use std::collections::BTreeMap;
+use transactions::EVERY_YES;
+
+/// A line that cannot be read may have shown a violation.
+const READABLE: Property =
+    Property::safety("readable-facts", "each stated fact has the documented form");
+
+/// Each fact with its keys. Those before the `;` are required.
+const FORMS: [(&str, &str); 6] = [
+    ("campaigns", "; epoch shard"),
+    ("leads", "; epoch shard"),
+    ("follows", "; leader epoch shard"),
+    ("decides", "slot value ; shard"),
+    ("votes", "transaction yes ;"),
+    ("concludes", "transaction commits ; participants"),
+];
+
+/// What the nodes of a run have stated.
+#[derive(Default)]
+pub struct Facts {
+    pub leaders: leaders::Leaders,
+    decisions: decisions::Decisions,
+    transactions: transactions::Transactions,
+    /// The violations that the next step reports, at most one of each property.
+    found: Vec<Violation>,
+}
+
+/// Programs name epochs, slots and transactions with any JSON value, and checkers with numbers.
+#[derive(Default)]
+struct Numbers(BTreeMap<String, u64>);
+
+impl Numbers {
+    /// They count from 1.
+    fn of(&mut self, name: &str) -> u64 {
+        let next = self.0.len() as u64 + 1;
+        *self.0.entry(name.to_owned()).or_insert(next)
+    }
+
+    fn name(&self, number: u64) -> &str {
+        self.0.iter().find(|(_, known)| **known == number).map_or("", |(name, _)| name)
+    }
+}
+
+/// A number and its text are the same name, because the keys of JSON turn one into the other.
+fn name(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.clone(),
+        other => json::text(other),
+    }
+}
+
+fn node_named(value: &Value, nodes: u32) -> Result<NodeId, String> {
+    let found = (0..nodes).map(NodeId).find(|node| value.as_str() == Some(&node.to_string()));
+    found.ok_or_else(|| {
+        format!("{} is no node; write a name such as \"{}\"", quoted(&value.to_string()), NodeId(0))
+    })
+}
+
+/// Reads a line of a node's output. The node claims its fact, so that faults, measures and stories know it.
+pub fn claim<P: Process>(line: &str, ctx: &mut Context<P>) {
+    read(line, ctx.id(), ctx.nodes()).into_iter().for_each(|fact| ctx.claim(fact));
+}
+
+fn read(line: &str, node: NodeId, nodes: u32) -> Option<Fact> {
+    // A logger may write its time before the object, and another thread a second object behind it.
+    let start = line.find('{').filter(|_| line.contains("\"splitbrain\"") && !node.is_client())?;
+    let mut objects = serde_json::Deserializer::from_str(&line[start..]).into_iter::<Value>();
+    let mut claim = None;
+    while let Some(Ok(stated)) = objects.next() {
+        let Some(kind) = stated["splitbrain"].as_str() else { continue };
+        run::with(|run| match run.facts.see(kind, &stated, node, nodes) {
+            Ok(fact) => claim = fact.or(claim),
+            Err(why) => run
+                .facts
+                .report(Some(READABLE.violation(format!("{node} stated {}: {why}", quoted(line))))),
+        });
+    }
+    claim
+}
+
+fn check_form(kind: &str, stated: &Value) -> Result<(), String> {
+    let Some((_, keys)) = FORMS.iter().find(|(name, _)| *name == kind) else {
+        return Err(format!("the facts are {}", FORMS.map(|(name, _)| name).join(", ")));
+    };
+    if let Some(key) =
+        keys.split(' ').take_while(|key| *key != ";").find(|key| stated.get(key).is_none())
+    {
+        return Err(format!("\"{key}\" is missing"));
+    }
+    let known = Vec::from_iter(keys.split(' ').filter(|key| *key != ";"));
+    for (key, value) in stated.as_object().into_iter().flatten() {
+        if key != "splitbrain" && !known.contains(&key.as_str()) {
+            return Err(format!("this fact has only the keys {}", known.join(", ")));
+        }
+        if ["yes", "commits"].contains(&key.as_str()) && !value.is_boolean() {
+            return Err(format!("\"{key}\" must be true or false"));
+        }
+        if key == "participants" && !value.is_array() && !value.is_null() {
+            return Err("\"participants\" must be a list of nodes".into());
+        }
+    }
+    Ok(())
+}
+
+impl Facts {
+    pub fn report(&mut self, found: Option<Violation>) {
+        self.found
+            .extend(found.filter(|new| self.found.iter().all(|old| old.property != new.property)));
+    }
+
+    fn see(
+        &mut self,
+        kind: &str,
+        stated: &Value,
+        node: NodeId,
+        nodes: u32,
+    ) -> Result<Option<Fact>, String> {
+        check_form(kind, stated)?;
+        let (shard, epoch) = (name(&stated["shard"]), stated["epoch"].as_u64().unwrap_or(0));
+        let transaction = name(&stated["transaction"]);
+        let (claim, found) = match kind {
+            "campaigns" => {
+                self.leaders.campaigns(node, &shard, Source::Fact);
+                (Some(Fact::Campaigns { epoch }), None)
+            }
+            "leads" => (
+                Some(Fact::Leads { epoch }),
+                self.leaders.leads(node, &shard, &name(&stated["epoch"]), Source::Fact),
+            ),
+            "follows" => {
+                let leader = Some(&stated["leader"]).filter(|it| !it.is_null());
+                let leader = leader.map(|it| node_named(it, nodes)).transpose()?;
+                self.leaders.follows(node, &shard, leader, Source::Fact);
+                (Some(Fact::Follows { epoch }), None)
+            }
+            // A claim would demand that each node learns each decision.
+            "decides" => (
+                None,
+                self.decisions.decides(node, &shard, &name(&stated["slot"]), &stated["value"]),
+            ),
+            "votes" => self.transactions.votes(node, &transaction, stated["yes"] == true),
+            _ => {
+                let mut all = Vec::new();
+                for one in stated["participants"].as_array().into_iter().flatten() {
+                    all.push(node_named(one, nodes)?);
+                }
+                self.transactions.concludes(node, &transaction, stated["commits"] == true, &all)
+            }
+        };
+        self.report(found);
+        Ok(claim)
+    }
+
+    /// A program starts or has ended, so it knows nothing of what it has stated.
+    pub fn forget(&mut self, node: NodeId) {
+        self.leaders.forget(node);
+        self.transactions.forget(node);
+    }
+
+    fn unfinished(&self, live: &[NodeId], is_whole: bool) -> Vec<(&'static str, String)> {
+        let leader = self.leaders.disagreement(live).map(|why| (LEADER_AGAIN.name, why));
+        let doubt =
+            self.transactions.in_doubt().filter(|_| is_whole).map(|why| (ALL_END.name, why));
+        leader.into_iter().chain(doubt).collect()
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let all = [
+            (SINGLE_LEADER, self.leaders.epochs, "leaders"),
+            (LEADER_AGAIN, self.leaders.electors(), "nodes"),
+            (AGREEMENT, self.decisions.count, "decisions"),
+            (OUTCOMES_AGREE, self.transactions.outcomes, "outcomes of transactions"),
+            (EVERY_YES, self.transactions.votes, "votes"),
+        ];
+        all.iter()
+            .find(|(one, ..)| one.name == property)
+            .map(|(_, count, of)| Evidence::new(*count, of))
+    }
+}
+
+/// Reports the violations among the stated facts.
+#[derive(Default)]
+pub struct Stated;
+
+impl<P: Process> Invariant<P> for Stated {
+    const PROPERTIES: &'static [&'static str] = &[
+        SINGLE_LEADER.name,
+        AGREEMENT.name,
+        OUTCOMES_AGREE.name,
+        OUTCOME_STANDS.name,
+        EVERY_YES.name,
+        READABLE.name,
+    ];
+
+    fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
+        run::with(|run| {
+            run.facts.transactions.is_late = step.at > run.healed;
+            run.facts.found.pop().map_or(Ok(()), Err)
+        })
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        run::with(|run| run.facts.evidence(property))
+    }
+}
+
+fn has(property: Property) -> bool {
+    run::with(|run| run.facts.evidence(property.name)).is_some_and(|evidence| evidence.count > 0)
+}
+
+/// Adds the promises. Reports list each one only if a node has stated a fact for it.
+pub fn promised<'a, P: Protocol>(
+    description: Description<'a, P>,
+    kinds: &[FaultKind],
+) -> Description<'a, P> {
+    description
+        .promise(kinds, &[SINGLE_LEADER, LEADER_AGAIN, AGREEMENT, READABLE])
+        .promise(kinds, &[OUTCOMES_AGREE, OUTCOME_STANDS, EVERY_YES, ALL_END])
+        .deadlines(&[LEADER_AGAIN, ALL_END], |_, nodes, _| {
+            run::with(|run| {
+                run.is_whole = nodes.live().count() == nodes.len();
+                run.facts.unfinished(&checkers::liveness::live(nodes, None), run.is_whole)
+            })
+        })
+        .without(&[READABLE])
+        .only_when(|_| has(SINGLE_LEADER), &[SINGLE_LEADER])
+        .only_when(|_| has(LEADER_AGAIN), &[LEADER_AGAIN])
+        .only_when(|_| has(AGREEMENT), &[AGREEMENT])
+        .only_when(|_| has(OUTCOMES_AGREE), &[OUTCOMES_AGREE, OUTCOME_STANDS])
+        .only_when(|_| has(EVERY_YES), &[EVERY_YES, ALL_END])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The violated properties after lines such as `1 leads "epoch":1`, while three nodes are up.
+    fn violated(lines: &str) -> String {
+        run::with(|run| run.facts = Facts::default());
+        for line in lines.split("; ") {
+            let [node, kind, rest] = Vec::from_iter(line.splitn(3, ' '))[..] else {
+                panic!("{line}")
+            };
+            let node = NodeId(node.parse::<u32>().unwrap() - 1);
+            match kind {
+                "restarts" => run::with(|run| run.facts.forget(node)),
+                _ => {
+                    _ = read(
+                        &format!(
+                            "12:00 {{\"splitbrain\":\"{kind}\",{}}}",
+                            rest.replace('\'', "\"")
+                        ),
+                        node,
+                        3,
+                    )
+                }
+            }
+        }
+        let facts = run::with(|run| std::mem::take(&mut run.facts));
+        let late = facts.unfinished(&[0, 1, 2].map(NodeId), true).into_iter().map(|(name, _)| name);
+        Vec::from_iter(facts.found.iter().map(|one| one.property).chain(late)).join(" ")
+    }
+
+    #[test]
+    fn each_contradiction_violates_its_property() {
+        let yes = "1 votes 'transaction':'a','yes':true";
+        let [commit, abort] =
+            [true, false].map(|it| format!("concludes 'transaction':'a','commits':{it}"));
+        for (lines, properties) in [
+            ("1 leads 'epoch':1; 2 leads 'epoch':2", ""),
+            ("1 leads 'epoch':[1,2]; 1 restarts now; 2 leads 'epoch':[1,2]", "single-leader"),
+            ("1 leads 'epoch':1,'shard':1; 2 leads 'epoch':1,'shard':2", ""),
+            ("1 leads 'epoch':1; 1 restarts now", "leader-again"),
+            ("1 leads 'epoch':null; 2 leads 'epoch':null", "leader-again"),
+            ("1 leads 'epoch':1; 2 leads 'epoch':2; 3 follows 'leader':'n2'", "leader-again"),
+            ("1 leads 'epoch':1; 3 follows 'leader':'n2'", "leader-again"),
+            ("1 leads 'epoch':1; 2 follows 'leader':'n1'; 3 campaigns 'epoch':2", "leader-again"),
+            ("1 leads 'epoch':1; 2 follows 'leader':'n1'; 3 follows 'leader':'n1'", ""),
+            (
+                "1 decides 'slot':1,'value':{'a':1,'b':2}; 2 decides 'slot':1,'value':{'b':2,'a':1}",
+                "",
+            ),
+            ("1 decides 'slot':1,'value':1; 2 decides 'slot':'1','value':null", "agreement"),
+            ("1 decides 'slot':1,'value':1,'shard':'a'; 2 decides 'slot':1,'value':2", ""),
+            (&format!("1 {commit}; 2 {abort}"), "outcomes-agree"),
+            (&format!("1 {commit}; 1 restarts now; 1 {abort}"), "outcome-stands"),
+            (
+                &format!("1 votes 'transaction':'a','yes':false; 2 {commit}"),
+                "commit-needs-every-yes",
+            ),
+            (&format!("{yes}; 1 {commit},'participants':['n1','n2']"), "commit-needs-every-yes"),
+            (&format!("{yes}; 1 {commit},'participants':['n1']; {yes}"), ""),
+            (&format!("{yes}; 2 {commit}"), "all-end"),
+            (&format!("{yes}; 1 restarts now"), ""),
+            ("1 lead 'epoch':1", "readable-facts"),
+            ("1 leads 'term':1", "readable-facts"),
+            ("1 votes 'transaction':1,'yes':1", "readable-facts"),
+            ("1 decides 'slot':1", "readable-facts"),
+            ("1 follows 'leader':'n9'", "readable-facts"),
+        ] {
+            assert_eq!(violated(lines), properties, "{lines}");
+        }
+    }
+
+    #[test]
+    fn damaged_lines_never_panic() {
+        let whole = r#"é {"splitbrain":"concludes","transaction":[1],"commits":true,"participants":["n1"]}"#;
+        let mut rng = sim_core::Rng::at(1);
+        for _ in 0..5_000 {
+            let mut bytes = whole.as_bytes().to_vec();
+            bytes[rng.index(whole.len())] = rng.below(256) as u8;
+            read(&String::from_utf8_lossy(&bytes), NodeId(0), 3);
+        }
+        assert!(has(OUTCOMES_AGREE));
+    }
+}

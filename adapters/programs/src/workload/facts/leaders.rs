@@ -1,0 +1,156 @@
+//! Who leads each shard, and whom the other nodes follow.
+
+use super::Numbers;
+use crate::json::quoted;
+use checkers::properties::SINGLE_LEADER;
+use checkers::safety::SingleLeader;
+use sim_core::{NodeId, Violation};
+
+/// How a node has said something.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Source {
+    Fact,
+    /// A line of its log has matched a pattern. A server need not log each change of its role.
+    Pattern,
+}
+
+#[derive(Default)]
+pub struct Leaders {
+    names: Numbers,
+    shards: Vec<Shard>,
+    /// How often a node has led an epoch.
+    pub epochs: u64,
+    pub has_facts: bool,
+    /// Whether nothing else shows if the cluster recovers. The end is then checked from patterns, too.
+    pub is_only_evidence: bool,
+}
+
+#[derive(Default)]
+struct Shard {
+    checker: SingleLeader,
+    epochs: Numbers,
+    /// For each node: what it has said last. None if it takes no part.
+    beliefs: Vec<Option<Belief>>,
+    /// Whether its nodes say when they follow, and also whom.
+    has_followers: bool,
+    has_names: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Belief {
+    Leads,
+    Follows(NodeId),
+    Unknown,
+}
+
+pub(super) fn of_shard(name: &str) -> String {
+    if name.is_empty() { String::new() } else { format!(" of shard {}", quoted(name)) }
+}
+
+impl Leaders {
+    fn set(&mut self, node: NodeId, shard: &str, belief: Belief, source: Source) -> &mut Shard {
+        self.has_facts |= source == Source::Fact;
+        let number = self.names.of(shard) as usize;
+        if number > self.shards.len() {
+            self.shards.push(Shard::default());
+        }
+        let shard = &mut self.shards[number - 1];
+        shard.beliefs.resize(shard.beliefs.len().max(node.index() + 1), None);
+        shard.beliefs[node.index()] = Some(belief);
+        shard
+    }
+
+    pub fn campaigns(&mut self, node: NodeId, shard: &str, source: Source) {
+        self.set(node, shard, Belief::Unknown, source);
+    }
+
+    /// The epoch may be empty.
+    pub fn leads(
+        &mut self,
+        node: NodeId,
+        shard: &str,
+        epoch: &str,
+        source: Source,
+    ) -> Option<Violation> {
+        self.epochs += u64::from(!epoch.is_empty());
+        let it = self.set(node, shard, Belief::Leads, source);
+        let number = (!epoch.is_empty()).then(|| it.epochs.of(epoch))?;
+        let why = it.checker.lead(node, number).err()?;
+        let mut why =
+            why.replace(&format!(" {number},"), &format!(" {}{},", quoted(epoch), of_shard(shard)));
+        if source == Source::Pattern && shard.is_empty() {
+            why += ". If they lead independent shards, name these with `shard` in [server]";
+        }
+        Some(SINGLE_LEADER.violation(why))
+    }
+
+    pub fn follows(&mut self, node: NodeId, shard: &str, leader: Option<NodeId>, source: Source) {
+        let belief = if leader == Some(node) {
+            Belief::Leads
+        } else {
+            leader.map_or(Belief::Unknown, Belief::Follows)
+        };
+        let it = self.set(node, shard, belief, source);
+        it.has_followers = true;
+        it.has_names |= leader.is_some();
+    }
+
+    pub fn forget(&mut self, node: NodeId) {
+        for shard in &mut self.shards {
+            if let Some(Some(belief)) = shard.beliefs.get_mut(node.index()) {
+                *belief = Belief::Unknown;
+            }
+        }
+    }
+
+    fn judged(&self) -> &[Shard] {
+        if self.has_facts || self.is_only_evidence && self.shards.len() == 1 {
+            &self.shards
+        } else {
+            &[]
+        }
+    }
+
+    /// The number of nodes that must agree, in all shards.
+    pub fn electors(&self) -> u64 {
+        self.judged().iter().map(|shard| shard.beliefs.iter().flatten().count() as u64).sum()
+    }
+
+    /// What keeps the live nodes of a shard from having one leader.
+    pub fn disagreement(&self, live: &[NodeId]) -> Option<String> {
+        let (number, why) = (1..).zip(self.judged()).find_map(|(number, it)| {
+            Some((number, it.disagreement(live, self.shards.len() > 1)?))
+        })?;
+        Some(format!(
+            "{why}: the nodes{} did not agree on a live leader",
+            of_shard(self.names.name(number))
+        ))
+    }
+}
+
+impl Shard {
+    fn disagreement(&self, live: &[NodeId], has_others: bool) -> Option<String> {
+        let beliefs =
+            || live.iter().filter_map(|node| Some((*node, (*self.beliefs.get(node.index())?)?)));
+        // A small shard can lose its majority while the cluster keeps one.
+        if has_others && 2 * beliefs().count() <= self.beliefs.iter().flatten().count() {
+            return None;
+        }
+        let Some((leader, _)) = beliefs().find(|(_, belief)| *belief == Belief::Leads) else {
+            return Some("no node leads".into());
+        };
+        beliefs().find_map(|(node, belief)| match belief {
+            // If no node ever says that it follows, a later epoch ends an earlier one.
+            Belief::Leads if node != leader && (self.has_followers || self.epochs.0.is_empty()) => {
+                Some(format!("{leader} and {node} both lead"))
+            }
+            Belief::Follows(other) if other != leader => {
+                Some(format!("{leader} leads, but {node} follows {other}"))
+            }
+            Belief::Unknown if self.has_names => {
+                Some(format!("{leader} leads, but {node} knows no leader"))
+            }
+            _ => None,
+        })
+    }
+}

@@ -1,0 +1,63 @@
+//! The checks of a service apply to a user's own protocol, even if it does not name them.
+
+mod bully;
+mod tpc;
+
+use crate::room::Room;
+use splitbrain::sim_core::outcome::{Outcome, Verdict};
+use splitbrain::testing::{Runner, read};
+
+fn runs(protocol: &str, rest: &str, bug: &str) -> Vec<Outcome> {
+    let all = splitbrain::catalogue! { "election" => bully::Node, "commit" => tpc::Node };
+    let text = format!("title = 'a'\nprotocol = '{protocol}'\nnodes = 4\nduration = '3s'\n{rest}");
+    let scenario = read(text.as_bytes(), "own", &all).unwrap_or_else(|why| panic!("{why}"));
+    let bugs = Vec::from_iter(bug.split_whitespace().map(String::from));
+    let runner = Runner::new(all, "own", &scenario, &scenario.subjects[0], &bugs).expect("known");
+    (0..10).map(|seed| runner.run(seed, Default::default()).outcome).collect()
+}
+
+fn count(runs: &[Outcome], property: &str, verdict: Verdict) -> usize {
+    runs.iter()
+        .filter(|run| run.finding(property).is_some_and(|one| one.verdict == verdict))
+        .count()
+}
+
+const LOSS: &str =
+    "clients.load = 'transfers'\nfaults = [{ at = '1s', loss = { links = 'all', rate = '15%' } }]";
+
+#[test]
+fn a_wrong_answer_to_a_transfer_shows_in_the_final_balances() {
+    assert_eq!(count(&runs("commit", LOSS, ""), "told-the-truth", Verdict::Holds), 10);
+    for bug in ["says-done", "says-aborted", "retry-runs-again"] {
+        let mut all = runs("commit", LOSS, bug);
+        all.retain(|run| run.verdict() == Verdict::Broken);
+        assert!(count(&all, "told-the-truth", Verdict::Broken) > 0, "{bug}");
+    }
+}
+
+#[test]
+fn an_account_that_stays_locked_is_found_although_others_work() {
+    let all = runs("commit", LOSS, "never-asks");
+    let mut reasons = all.iter().filter_map(|run| run.finding("live-again"));
+    assert!(reasons.any(|one| one.why.contains("one client tried `transfer")));
+}
+
+#[test]
+fn one_leader_must_remain_after_a_partition() {
+    let cut = "faults = [{ at = '1s', cut = 'n4 | rest', for = '1s' }]";
+    assert_eq!(count(&runs("election", cut, ""), "leader-again", Verdict::Holds), 10);
+    assert_eq!(count(&runs("election", cut, "stays-leader"), "leader-again", Verdict::Broken), 10);
+}
+
+#[test]
+fn a_failure_under_undeclared_delays_points_to_their_declaration() {
+    let all = runs("election", "election.undeclared = true\nnetwork.delay = '1ms..300ms'", "");
+    assert!(format!("{:?}", all[0].notes).contains("max_delay"));
+}
+
+#[test]
+fn a_shipped_scenario_for_another_protocol_names_the_command_that_fits() {
+    let said =
+        Room::new().run("run two-phase-commit/blocks --set protocol=saga-transfer").refused();
+    assert!(said.err.contains("compare saga-transfer two-phase-commit"), "{}", said.err);
+}
