@@ -167,7 +167,8 @@ impl Books {
             format!(", changed by any of the unknown transfers ({unknown})")
         };
         let mut why = format!(
-            "the final balances do not follow from the answers to the transfers{EXPECTED}{expected:?}{more}\nActual: {:?}",
+            "the final balances do not follow from the answers to the transfers\
+             {EXPECTED}{expected:?}{more}\nActual: {:?}",
             last.balances
         );
         let mut once =

@@ -86,5 +86,6 @@ fn with_advice(error: Error, name: &str, before: &Scenario, catalogue: Catalogue
     if is_comparable {
         text += &format!("\nBoth under the same faults:  {program} compare {other} {own}");
     }
-    format!("{text}\nRandom faults:  {program} fuzz --protocol {other}\nA scenario to edit:  {program} new {other}").into()
+    text += &format!("\nRandom faults:  {program} fuzz --protocol {other}");
+    format!("{text}\nA scenario to edit:  {program} new {other}").into()
 }

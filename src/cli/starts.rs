@@ -104,7 +104,9 @@ fn manifest(app: &App, family: &str) -> String {
     let mut checkout = env!("CARGO_MANIFEST_DIR");
     if !Path::new(checkout).join("Cargo.toml").is_file() {
         checkout = "../splitbrain";
-        app.warn(&format!("Cargo.toml expects the sources of splitbrain in {checkout}; change `path` if they are elsewhere"));
+        app.warn(&format!(
+            "Cargo.toml expects the sources of splitbrain in {checkout}; or change its `path`"
+        ));
     }
     let path = serde_json::Value::from(checkout).to_string();
     text!("manifest.toml").replace("FAMILY", family).replace("\"CHECKOUT\"", &path)

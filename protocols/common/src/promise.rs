@@ -85,7 +85,7 @@ pub(crate) fn all<S: Model>(terms: &Terms<'_>, added: &Added) -> Vec<Promise> {
     all
 }
 
-/// Unless a protocol promises the outcomes of its service itself, they hold under the faults that all its promises cover.
+/// By default, a protocol promises the outcomes of its service under the faults that all its promises cover.
 fn add_final(all: &mut Vec<Promise>, terms: &Terms<'_>, properties: &[Property]) {
     for &Property { name, sentence, is_liveness, .. } in properties {
         let has = |name: &str| all.iter().any(|one| one.property == name);

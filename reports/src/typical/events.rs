@@ -340,7 +340,7 @@ impl Teller<'_> {
     fn outages(&mut self, outcome: &Outcome) {
         let end = self.trace.steps.last().map_or(Time::ZERO, |step| step.at);
         let mut latencies = outcome.samples.get("latency").map_or(Vec::new(), |all| all.0.clone());
-        latencies.sort_unstable();
+        latencies.compact_sort_by(Ord::cmp);
         let usual = latencies.get(latencies.len() / 2).filter(|_| answers(outcome) > 0);
         let usual = usual.copied().unwrap_or(0);
         let unusual = |measure: &str| {
