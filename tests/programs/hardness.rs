@@ -25,6 +25,9 @@ fn long_partitions_come_early_last_long_and_have_all_shapes() {
     const LIMIT: f64 = 20.0;
     let room = nodes();
     let test = "test -w broadcast --bin broadcast.py --time-limit 20 --nemesis partition --dry-run";
+    let aimed = room.run(&format!("{test} --seed 5 --format json")).ended(0).json();
+    assert!(aimed["strikes"][0]["on"]["event"].is_string(), "{aimed}");
+    let test = format!("{test} --set nemesis.aim=false");
     let seconds = |span: &Value| span.as_str().unwrap().parse::<Span>().unwrap().0 as f64 / 1e9;
     let (mut covered, mut long, mut early, mut shapes) = (0.0, 0, 0, Vec::new());
     for seed in 0..10 {
@@ -164,7 +167,8 @@ for request, body in node.requests():
 ";
     let done = "def done(request):\n    global total\n    total += request['body']['delta']\n    node.reply(request)\n";
     room.write("both.py", format!("{done}{node}"));
-    let test = "test -w g-counter --bin both.py --node-count 2 --time-limit 10 --nemesis partition --seed 8";
+    let test = "test -w g-counter --bin both.py --node-count 2 --time-limit 10 --nemesis partition --seed 8 \
+                --set nemesis.aim=false";
     let report = room.run(test).ended(0).out;
     has(&report, &["not judged: each-kind-served"]);
     // The quiet time before the final reads is no outage.
