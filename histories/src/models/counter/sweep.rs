@@ -190,7 +190,7 @@ impl<'s> Sweep<'s> {
             }
         }
         if self.only_grows {
-            reads.sort_by_key(|read| self.counter.number(*read));
+            reads.compact_sort_by_key(|read| self.counter.number(*read));
             reads.truncate(1);
         }
         for read in reads {
