@@ -73,6 +73,14 @@ pub fn draw(
                 nemesis::services::add(&mut random, settings, &cluster, (seed, first));
             }
         }
+        if settings.swarm {
+            nemesis::holds::add(&mut random, (scenario, settings), &cluster, (seed, first));
+        }
+        for one in random.iter_mut().filter(|_| scenario.keys.forever == Some(false)) {
+            if one.lasts == Lasts::Forever && one.fault.kind().is_crash() {
+                one.lasts = Lasts::UntilHealed;
+            }
+        }
         nemesis::spare::apply(&mut random, &scenario.keys.spared, &cluster, seed);
         strikes.append(&mut random);
     }

@@ -4,8 +4,8 @@
 //! the order in which they finish, so the summary is the same for any number of threads.
 
 mod aim;
+mod assumptions;
 pub(crate) mod bugs;
-mod delays;
 mod foreign;
 
 use crate::campaign::corpus::Input;
@@ -436,7 +436,7 @@ impl<'a> Runner<'a> {
     /// Runs a case: the inputs that a seed drew, or replacements for them.
     pub fn run_case(&self, case: &Case<'_>, extras: Extras) -> RunOutput {
         let mut output = self.entry.run(&case.job(extras));
-        delays::add_note(self, case, &mut output.outcome);
+        assumptions::add_notes(self, case, &mut output.outcome);
         if let Some(trace) = &mut output.trace {
             trace.details.breaks.clone_from(&case.scenario.expect.breaks);
             if small::is_small(self, case, &output.outcome) {
@@ -468,7 +468,7 @@ impl<'a> Runner<'a> {
             !was_stopped.get()
         };
         let mut output = self.entry.run_while(&case.job(extras), &go_on);
-        delays::add_note(self, case, &mut output.outcome);
+        assumptions::add_notes(self, case, &mut output.outcome);
         // Only a run that has turned out to be small is recorded, so that the others pay nothing.
         if !was_stopped.get() && small::is_small(self, case, &output.outcome) {
             let again = self.entry.run_while(&case.job(Extras { trace: true, ..extras }), &go_on);

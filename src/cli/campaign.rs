@@ -82,6 +82,11 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
     let sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| sizes.contains(n)).collect();
     let sizes = if sizes.is_empty() { vec![*entry.sizes().start()] } else { sizes };
     let clients = if entry.loads().is_empty() { "" } else { "[clients]\ncount = 3\n" };
+    let readers = match entry.loads().first().copied() {
+        Some("kv") => "clients = [{}, {}, {}, { count = 8, keys = 1, gets = 30 }]\n",
+        Some("decisions") => "clients = [{}, {}, {}, { count = 8, reads = 10 }]\n",
+        _ => "",
+    };
     // In a slower network than the protocol has declared, nothing would be promised.
     let networks = match entry.delay_bound(&entry.default_options()) {
         Some((bound, _)) => [1, 4]
@@ -95,7 +100,7 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
     };
     format!(
         "title = \"Swarm test of {name}\"\nprotocol = \"{name}\"\nnodes = {{ any = {sizes:?} }}\n\
-         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n\n{clients}\n[nemesis]\n\
+         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n{readers}\n{clients}\n[nemesis]\n\
          kinds = \"promised\"\nswarm = true\n"
     )
 }

@@ -51,6 +51,9 @@ impl Protocol for Node {
                     all
                 })
             })
+            .can_make_progress(|nodes| {
+                run::with(|run| run.facts.are_enough(nodes.live().count(), nodes.len()))
+            })
             .roles(&common::protocol::election_roles())
             .validate(|options| complaint(&options))
             .program(|| {

@@ -79,7 +79,8 @@ impl Protocol for Server {
             // We cannot know which nodes a server needs, and assume a majority of those that clients ask.
             .can_make_progress(|nodes| {
                 let up = |node: &&NodeId| nodes.process(node.0).is_some();
-                progress::with(|it| 2 * it.asked().iter().filter(up).count() > it.asked().len())
+                let asked = progress::with(|it| it.asked().to_vec());
+                run::with(|run| run.facts.are_enough(asked.iter().filter(up).count(), asked.len()))
             })
             .validate(|options| options.check().err())
             .program(|| installed::load(options.config).map(|installed| installed.external()))

@@ -239,7 +239,7 @@ fn document<'t>(
     if !has_names {
         scope.protocols.clear();
     }
-    let aim = file.aim(&scope, found);
+    let (aim, forever) = (file.aim(&scope, found), file.forever(found));
     let crash_points = file.crash_points(&scope, found);
     let spared = file.spared(&scope, found).unwrap_or_default();
     let faults = file.faults(scope, duration.clone(), found);
@@ -283,7 +283,15 @@ fn document<'t>(
         expect: expect.unwrap_or_default(),
         variant,
         variants: Vec::new(),
-        keys: Keys { partitions: partitions.flatten(), spared, aim, crash_points, explore, ..keys },
+        keys: Keys {
+            partitions: partitions.flatten(),
+            spared,
+            aim,
+            forever,
+            crash_points,
+            explore,
+            ..keys
+        },
     })
 }
 

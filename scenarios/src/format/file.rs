@@ -393,6 +393,12 @@ impl<'t> File<'t> {
         value(written, found)
     }
 
+    /// Takes the key `forever` out of `[nemesis]`.
+    pub(super) fn forever(&mut self, found: &mut Diagnostics) -> Option<bool> {
+        let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
+        value(table.remove("forever")?, found)
+    }
+
     /// Takes the key `aim` out of `[nemesis]`.
     pub(super) fn aim(&mut self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<bool> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
@@ -459,7 +465,7 @@ impl<'t> File<'t> {
         let nemesis = section(
             "nemesis",
             value,
-            &["partitions", "spare", "aim", "crash-points"],
+            &["partitions", "spare", "aim", "forever", "crash-points"],
             parse::<Nemesis>,
             found,
         )?;

@@ -20,6 +20,8 @@ pub struct Keys {
     /// The value of `nemesis.aim`.
     #[doc(hidden)]
     pub aim: Option<bool>,
+    /// The value of `nemesis.forever`.
+    pub(crate) forever: Option<bool>,
     /// The nodes of `nemesis.spare`.
     pub(crate) spared: Vec<sim_core::NodeId>,
     /// The value of `nemesis.crash-points`.
@@ -37,6 +39,7 @@ impl fmt::Debug for Keys {
         self.spared.iter().for_each(|node| _ = shown.field("spare", node));
         self.crash_points.iter().for_each(|how| _ = shown.field("crash-points", how));
         self.aim.iter().for_each(|aim| _ = shown.field("aim", aim));
+        self.forever.iter().for_each(|forever| _ = shown.field("forever", forever));
         shown.finish_non_exhaustive()
     }
 }

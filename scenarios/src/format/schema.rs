@@ -164,6 +164,9 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
     let about = "Whether half of the seeds [aim their faults](programs.md#faults-at-messages) at the messages of a \
                  program. Default: in a swarm without `moments`.";
     table["properties"]["aim"] = described(of::<bool>(generator), about);
+    let about = "Whether a swarm may crash one node for the rest of a run. Write `false` if the system needs all its \
+                 nodes. Default: `true`.";
+    table["properties"]["forever"] = described(of::<bool>(generator), about);
     let about = "Nodes or services at which no random fault is aimed. Other nodes can still be cut off from them.";
     table["properties"]["spare"] = described(of::<Nodes>(generator), about);
     let about = "Crashes of real servers at their [crash points](machine.md#crash-points): `none`, `some` in each \

@@ -319,6 +319,9 @@ fn nemesis(nemesis: &Nemesis, keys: &super::Keys, out: &mut String) {
     if !keys.spared.is_empty() {
         block.text("spare", &Vec::from_iter(keys.spared.iter().map(ToString::to_string)).join(" "));
     }
+    if let Some(forever) = keys.forever {
+        block.value("forever", forever.to_string());
+    }
     if let Some(aim) = keys.aim {
         block.value("aim", aim.to_string());
     }

@@ -10,6 +10,7 @@
 pub(crate) mod aimed;
 mod arguments;
 pub(crate) mod crash_points;
+pub(crate) mod holds;
 mod liars;
 pub(crate) mod long;
 pub(crate) mod outages;
@@ -217,9 +218,6 @@ pub fn draw(
             patterns.earlier_lives(&mut rng(20));
             patterns.torn_steps(nemesis, &mut rng(21));
             patterns.long_absence(&mut rng(22));
-        }
-        if cluster.words.adapter().has_unknown_messages {
-            patterns.short_holds(&mut rng(41));
         }
     }
     // A fault that comes and goes may continue after the end.

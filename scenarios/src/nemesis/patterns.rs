@@ -12,8 +12,6 @@
 //!   first new requests, and can look like their answers.
 //! - **Torn steps**: a node crashes between the writes of one step, and sometimes again while it recovers.
 //! - **A long absence**: one node is away for most of the run, and then has much to catch up.
-//! - **Short holds**: the messages to one node of a program wait for a moment, and then arrive together. Clients
-//!   still reach it, so their reads meet its old state.
 //! - **Lost clients**: a client of real servers dies, or is cut off, so that it does not learn the result of a request.
 //! - **Restless clocks**: the wall clock of a real server jumps often, so that some jumps fall into a short lease.
 //! - **A troubled machine**: a real server hangs, or its disk is full or fails, and then it loses power. Only the
@@ -195,27 +193,6 @@ impl Patterns<'_> {
                     Lasts::For(rng.within(Span::millis(1), Span::millis(50))),
                 );
             }
-        }
-    }
-
-    /// In one of eight seeds, during the whole run.
-    pub(super) fn short_holds(&mut self, rng: &mut Rng) {
-        let ClusterInfo { nodes, duration, .. } = *self.cluster;
-        if !self.allows(&[FaultKind::Delay]) || nodes > NAMED || rng.below(8) > 0 {
-            return;
-        }
-        let (longest, mut at) = ([30, 100, 300][rng.index(3)], Time::ZERO);
-        while at.0 < duration.0 {
-            let (node, lasts) =
-                (self.node(rng), rng.within(Span::millis(5), Span::millis(longest)));
-            let others = (0..nodes)
-                .map(|other| Target::Node(NodeId(other)))
-                .filter(|other| *other != node)
-                .collect();
-            let links = Links::Between(Sides { groups: vec![others, vec![node]], one_way: true });
-            at = at + rng.within(Span::millis(20), Span::millis(400));
-            self.add(at, None, Fault::Hold { links }, Lasts::For(lasts));
-            at = at + lasts;
         }
     }
 

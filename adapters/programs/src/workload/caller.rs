@@ -254,7 +254,10 @@ impl Caller {
     }
 
     fn call(&mut self, op: Op, ctx: &mut Ctx) {
-        (self.called, self.last_call) = (self.called + 1, ctx.now());
+        if self.phase != Phase::Recovery || run::cluster().must_recover() {
+            self.called += 1;
+        }
+        self.last_call = ctx.now();
         let id = RequestId { client: ctx.id(), number: self.number + 1 };
         if self.tasks != Tasks::Done {
             run::with(|run| run.recovery.see_call(&op));

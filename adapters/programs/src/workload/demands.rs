@@ -1,7 +1,7 @@
 //! What the workloads demand of any cluster.
 
 use super::{FINAL_READS, run};
-use checkers::properties::{ALL_END, CATCH_UP, LIVE_AGAIN};
+use checkers::properties::{ALL_END, CATCH_UP, LIVE_AGAIN, SINGLE_LEADER};
 use common::{Description, Promise, Protocol, Setup};
 use sim_core::Property;
 use sim_core::fault::FaultKind;
@@ -47,10 +47,18 @@ pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P
 
 /// Why a property that has not failed is not judged.
 fn doubts(property: &str) -> Option<String> {
-    run::with(|run| match run.recovery.is_untried(property) {
-        true => Some("the recovery time was too short to try everything".into()),
-        false => (property == ALL_END.name && !run.is_whole).then(|| "a node stayed down".into()),
-    })
+    let why = run::with(|run| {
+        if run.recovery.is_untried(property) {
+            Some("the recovery time was too short to try everything")
+        } else if property == SINGLE_LEADER.name && run.facts.leaders.has_unnamed_shards {
+            Some(
+                "several nodes led the first epoch, as shards do; name one or more with `shard` in [server]",
+            )
+        } else {
+            (property == ALL_END.name && !run.is_whole).then_some("a node stayed down")
+        }
+    });
+    why.map(str::to_owned)
 }
 
 fn ends_with_reads<P: Protocol>(setup: &Setup<'_, P>) -> bool {

@@ -83,11 +83,19 @@ pub fn claim<P: Process>(line: &str, ctx: &mut Context<P>) {
 }
 
 fn read(line: &str, node: NodeId, nodes: u32) -> Option<Fact> {
-    // A logger may write its time before the object, and another thread a second object behind it.
-    let start = line.find('{').filter(|_| line.contains("\"splitbrain\"") && !node.is_client())?;
-    let mut objects = serde_json::Deserializer::from_str(&line[start..]).into_iter::<Value>();
-    let mut claim = None;
-    while let Some(Ok(stated)) = objects.next() {
+    if !line.contains("splitbrain") || node.is_client() {
+        return None;
+    }
+    let (objects, mut claim) = (objects(line), None);
+    if objects.is_empty() && line.contains("{'splitbrain': '") {
+        let why = format!("{node} stated {}: this is not JSON; use `json.dumps`", quoted(line));
+        run::with(|run| run.facts.report(Some(READABLE.violation(why))));
+    } else if objects.is_empty() && line.contains("{\"splitbrain\":") {
+        // A crash or another thread can cut a correct line short.
+        let note = "wrote a fact that is not valid JSON, so it was not checked";
+        run::with(|run| run.notes.add(note, [node.to_string()]));
+    }
+    for stated in objects {
         let Some(kind) = stated["splitbrain"].as_str() else { continue };
         run::with(|run| match run.facts.see(kind, &stated, node, nodes) {
             Ok(fact) => claim = fact.or(claim),
@@ -97,6 +105,22 @@ fn read(line: &str, node: NodeId, nodes: u32) -> Option<Fact> {
         });
     }
     claim
+}
+
+/// A logger may write its own text before an object, and another thread a second object behind it.
+fn objects(line: &str) -> Vec<Value> {
+    let (mut all, mut end) = (Vec::new(), 0);
+    for (start, _) in line.match_indices('{') {
+        if start < end {
+            continue;
+        }
+        let mut values = serde_json::Deserializer::from_str(&line[start..]).into_iter::<Value>();
+        if let Some(Ok(object)) = values.next() {
+            end = start + values.byte_offset();
+            all.push(object);
+        }
+    }
+    all
 }
 
 fn check_form(kind: &str, stated: &Value) -> Result<(), String> {
@@ -170,6 +194,11 @@ impl Facts {
         };
         self.report(found);
         Ok(claim)
+    }
+
+    /// Whether this many live nodes must serve. A majority usually must, but a commit needs each participant.
+    pub fn are_enough(&self, live: usize, all: usize) -> bool {
+        if self.transactions.votes > 0 { live == all } else { 2 * live > all }
     }
 
     /// A program starts or has ended, so it knows nothing of what it has stated.
@@ -268,7 +297,7 @@ mod tests {
                 _ => {
                     _ = read(
                         &format!(
-                            "12:00 {{\"splitbrain\":\"{kind}\",{}}}",
+                            "12:00 {{main}} {{\"splitbrain\":\"{kind}\",{}}}",
                             rest.replace('\'', "\"")
                         ),
                         node,
@@ -321,6 +350,12 @@ mod tests {
         ] {
             assert_eq!(violated(lines), properties, "{lines}");
         }
+    }
+
+    #[test]
+    fn a_printed_dictionary_is_no_fact() {
+        read("{'splitbrain': 'leads'}", NodeId(0), 3);
+        assert!(run::with(|run| run.facts.found[0].why.contains("json.dumps")));
     }
 
     #[test]

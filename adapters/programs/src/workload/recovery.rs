@@ -10,7 +10,7 @@ use super::{FINAL_READS, Op, Workload};
 use crate::json::Json;
 use sim_core::sorted::{VecMap, VecSet};
 use sim_core::{Ending, NodeId, RequestId, Span, Time};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The pause before a task that has failed is tried again, and before a final read that lacked an update.
 pub const RETRY: Span = Span::millis(200);
@@ -111,6 +111,8 @@ pub struct Recovery {
     pub calls: VecSet<(NodeId, Time)>,
     pub writes: u64,
     pub reads: u64,
+    /// How many calls have succeeded, have failed, and have ended without a result.
+    endings: [u64; 3],
 }
 
 pub fn final_read(workload: Workload) -> Op {
@@ -291,6 +293,11 @@ impl Recovery {
             }
             return;
         };
+        match ending {
+            Ending::Ok(_) => self.endings[0] += 1,
+            Ending::Fail => self.endings[1] += 1,
+            _ => self.endings[2] += 1,
+        }
         self.recovered.extend((is_ok && exchange.received.contains_key(&node)).then_some(node));
         self.working = is_ok.then_some(node).or(self.working);
         if task.owner.is_some() || is_ok {
@@ -384,6 +391,23 @@ impl Recovery {
             },
         );
         described.collect()
+    }
+
+    /// Takes the reads of keys out of the measures, which a scenario with a fixed number of operations may expect.
+    pub fn uncount(&self, counts: &mut BTreeMap<String, u64>) {
+        let [ok, failed, unknown] = self.endings;
+        let own = [
+            ("operations", self.reads),
+            ("ok", ok),
+            ("reads", ok),
+            ("failed", failed),
+            ("unknown", unknown),
+        ];
+        for (measure, own) in own {
+            if let Some(count) = counts.get_mut(measure) {
+                *count = count.saturating_sub(own);
+            }
+        }
     }
 
     /// Whether the time was too short to try each task of this property.

@@ -105,6 +105,10 @@ pub fn around(
                     refusal, raise `splitbrain.Failed`";
         run.notes.add(note, [node.to_string()]);
     }
+    let is_fixed = job.clients.as_ref().is_some_and(|it| it.operations > 0 || it.written.is_some());
+    if is_fixed && run.recovery.scope == Scope::Keys {
+        run.recovery.uncount(&mut output.outcome.counts);
+    }
     explain(&mut output.outcome.findings, &run);
     if let Some(written) = &mut output.written {
         // Clients add the final reads and their other tasks by themselves, wherever a shorter run ends.

@@ -1,4 +1,4 @@
-//! Who leads each shard, and whom the other nodes follow.
+//! Who leads each shard, and which leader the other nodes follow.
 
 use super::Numbers;
 use crate::json::quoted;
@@ -23,6 +23,8 @@ pub struct Leaders {
     pub has_facts: bool,
     /// Whether nothing else shows if the cluster recovers. The end is then checked from patterns, too.
     pub is_only_evidence: bool,
+    /// Whether the log lines seem to come from several shards that the scenario does not name.
+    pub has_unnamed_shards: bool,
 }
 
 #[derive(Default)]
@@ -31,7 +33,7 @@ struct Shard {
     epochs: Numbers,
     /// For each node: what it has said last. None if it takes no part.
     beliefs: Vec<Option<Belief>>,
-    /// Whether its nodes say when they follow, and also whom.
+    /// Whether its nodes say when they follow, and whether they name their leader.
     has_followers: bool,
     has_names: bool,
 }
@@ -79,6 +81,11 @@ impl Leaders {
         let mut why =
             why.replace(&format!(" {number},"), &format!(" {}{},", quoted(epoch), of_shard(shard)));
         if source == Source::Pattern && shard.is_empty() {
+            // Shards all start with the same epoch. Two leaders of the same data would also show to the clients.
+            self.has_unnamed_shards |= number == 1 && !self.is_only_evidence;
+            if self.has_unnamed_shards {
+                return None;
+            }
             why += ". If they lead independent shards, name these with `shard` in [server]";
         }
         Some(SINGLE_LEADER.violation(why))

@@ -63,6 +63,9 @@ impl Changes {
                 && let Some(few) =
                     self.acknowledged.said((key(change), me)).filter(|by| by.len() < quorums.weak)
             {
+                if few.is_empty() {
+                    return Some(format!("whose VIEW-CHANGE of {author} no node has acknowledged"));
+                }
                 return Some(format!("whose VIEW-CHANGE of {author} only {few} have acknowledged"));
             }
             let all = known.or(byzantine(nodes));

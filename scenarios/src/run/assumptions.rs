@@ -1,0 +1,48 @@
+//! Points to a declaration that may be missing, if a user's code fails where it may assume more than it has said.
+
+use super::{Case, Runner};
+use crate::plan::first_random;
+use sim_core::fault::{FaultKind, Lasts};
+use sim_core::outcome::{Finding, Outcome, Verdict};
+
+pub(super) fn add_notes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
+    if !runner.entry().is_shipped() && outcome.verdict() == Verdict::Broken {
+        timely_messages(runner, case, outcome);
+        all_nodes(case, outcome);
+    }
+}
+
+fn all_nodes(case: &Case<'_>, outcome: &mut Outcome) {
+    let first = first_random(&case.scenario);
+    let mut random = case.plan.strikes.iter().filter(|one| one.id.fault >= first);
+    // A violation without a step is a deadline that has passed.
+    let is_late = |one: &Finding| one.step.is_none() && one.at > Some(case.plan.heal);
+    if random.any(|one| one.lasts == Lasts::Forever && one.fault.kind().is_crash())
+        && outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken).all(is_late)
+    {
+        let note = "the swarm may crash one node for ever, and a run with such a fault did not recover. If the system \
+                    needs all its nodes, write `forever = false` in [nemesis]";
+        outcome.notes.add(note, None);
+    }
+}
+
+fn timely_messages(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
+    let entry = runner.entry();
+    if entry.delay_bound(&case.options).is_some() {
+        return;
+    }
+    let has_failed =
+        |name: &str| outcome.finding(name).is_some_and(|one| one.verdict == Verdict::Broken);
+    if entry
+        .promises(&case.options)
+        .iter()
+        .any(|one| has_failed(one.property) && !one.under.contains(&FaultKind::Delay))
+    {
+        let note = format!(
+            "messages took up to {} in a failed run, and the promise does not cover `delay`. If the protocol needs \
+             faster messages, declare their limit with `Description::max_delay`",
+            case.scenario.network.longest_delay().short()
+        );
+        outcome.notes.add(&note, None);
+    }
+}
