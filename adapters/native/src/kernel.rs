@@ -112,7 +112,7 @@ pub struct Kernel {
     /// The process with which the machine ends.
     main: Option<Id>,
     /// The other running jobs, each with the first failure of a process that nothing waited for.
-    jobs: VecMap<Id, Option<End>>,
+    jobs: VecMap<Id, Option<c_int>>,
     /// The running jobs that end with their first process. They are not in `jobs`.
     tests: VecSet<Id>,
     /// The process with which a container ends, and the signal that asks it to stop.

@@ -22,6 +22,7 @@ mod container;
 mod kernel;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "no_machine.rs")]
 mod machine;
+mod point;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod real;
 
@@ -29,6 +30,8 @@ mod real;
 pub use choice::Choice;
 #[doc(hidden)]
 pub use container::{Container, Content, Exec, Image, ImageFile, Mount};
+#[doc(hidden)]
+pub use point::{Call, Point, Side};
 pub use sim_core::foreign::guest::{Clocks, End};
 
 use sim_core::NodeId;
@@ -141,6 +144,12 @@ pub struct Turn {
     /// The [crash point](Machine::end_turns_at_crash_points) at which it ended, such as "after sync log-*".
     #[doc(hidden)]
     pub crash_point: Option<String>,
+    /// The same point as a value.
+    #[doc(hidden)]
+    pub point: Option<Point>,
+    /// The jobs of `exits` that have died of SIGSEGV.
+    #[doc(hidden)]
+    pub segfaults: Vec<Job>,
     /// The choices that have changed an answer for the first time.
     #[doc(hidden)]
     pub choices: Vec<Choice>,

@@ -24,7 +24,7 @@ pub use node::Node;
 use crate::launch::dump::Dump;
 use crate::launch::options::Options;
 use crate::launch::{loops, program};
-use crate::workload::{READS_AT_THE_END, facts::Stated, run, with_workloads};
+use crate::workload::{Debt, READS_AT_THE_END, facts::Stated, run, with_workloads};
 use common::{Configured, Description, Job, Protocol};
 use sim_core::fault::FaultKind;
 
@@ -48,7 +48,7 @@ impl Protocol for Node {
                 run::with(|run| {
                     let mut all = run.clients.unfinished(&|node| nodes.process(node.0).is_some());
                     all.append(&mut run.recovery.unfinished(Default::default()));
-                    all
+                    Debt::for_engine(all)
                 })
             })
             .can_make_progress(|nodes| {

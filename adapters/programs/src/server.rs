@@ -4,54 +4,25 @@
 //! | module | its job |
 //! |---|---|
 //! | this file | what splitbrain demands of a server |
-//! | `options` `groups` `placeholders` | the section `[server]`; the nodes of its services; the names in its texts |
-//! | `installed` `roles` `steps` | its programs on the host; what each machine runs; the commands of its tests |
-//! | `compose` `images` `containers` | the services of a compose file; their images; what runs in them |
-//! | `process` `computer` `log` | the events of the world; the machine that gets them; the output of a program |
-//! | `supervisor` `client` `tester` | what runs on the machine of a node; of a client; of the tests |
-//! | `choices` `lives` | which of Linux's legal answers a run gets; what a machine keeps after a kill |
-//! | `operator` | the faults that need signals or commands |
-//! | `start` `proof` `cost` | the start that seeds share; which runs are repeated; where the time goes |
-//! | `rules` | the rules that programs state |
-//! | `progress` | how far the cluster has started, and what a run reports if it cannot |
+//! | `spec` | what a scenario describes |
+//! | `runtime` | what runs it |
 
-mod choices;
-mod client;
-mod compose;
-mod computer;
-mod containers;
-mod cost;
-mod groups;
-mod images;
-mod installed;
-mod lives;
-mod log;
-mod operator;
-mod options;
-mod placeholders;
-mod process;
-mod progress;
-mod proof;
-mod roles;
-mod rules;
-mod start;
-mod steps;
-mod supervisor;
-mod tester;
+mod runtime;
+mod spec;
 
-pub use compose::scenario_for;
-pub use cost::take_costs;
-pub use images::watch_unpacking;
-pub use installed::is_allowed;
-pub use process::Server;
+pub use runtime::cost::take_costs;
+pub use runtime::process::Server;
+pub use spec::compose::scenario_for;
+pub use spec::images::watch_unpacking;
+pub use spec::installed::is_allowed;
 
 use crate::launch::dump::Dump;
 use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, run};
 use common::catalogue::base_options;
 use common::{Configured, Description, Protocol};
+use runtime::{progress, proof::Proofs};
 use sim_core::fault::{Disturbs, FaultKind};
-use sim_core::sorted::VecSet;
-use sim_core::{NodeId, Nodes};
+use spec::{groups, installed, options};
 
 const USUAL_CAUSES: &str =
     "The usual causes are the instruction `rdrand`, and files of the host that change";
@@ -74,14 +45,10 @@ impl Protocol for Server {
             .promise(&kinds, &[WRITES_AGAIN, NODES_RECOVER])
             .only_when(|_| run::with(|run| run.recovery.writes > 0), &[WRITES_AGAIN])
             .deadlines(&[NODES_RECOVER, WRITES_AGAIN, READS_AT_THE_END], |_, nodes, _| {
-                unfinished(nodes)
+                Server::unfinished(nodes)
             })
             // We cannot know which nodes a server needs, and assume a majority of those that clients ask.
-            .can_make_progress(|nodes| {
-                let up = |node: &&NodeId| nodes.process(node.0).is_some();
-                let asked = progress::with(|it| it.asked().to_vec());
-                run::with(|run| run.facts.are_enough(asked.iter().filter(up).count(), asked.len()))
-            })
+            .can_make_progress(Server::are_enough)
             .validate(|options| options.check().err())
             .program(|| installed::load(options.config).map(|installed| installed.external()))
             .adapter(|adapter| {
@@ -99,30 +66,11 @@ impl Protocol for Server {
                     ("client.py", include_str!("../templates/client.py")),
                 ];
                 adapter.must_repeat = |job, outcome| {
-                    let installed = installed::load(base_options(job.options));
-                    !job.record && installed.is_ok_and(|it| it.proofs.must_repeat(outcome))
+                    !job.record && Proofs::of(base_options(job.options)).must_repeat(outcome)
                 };
                 adapter.around_run = |job, trace, go_on, simulate| {
                     progress::around(job, |job| simulate(job, trace.clone(), go_on))
                 };
             })
     }
-}
-
-/// What keeps a run going after the faults. An entry with a property violates it at the end of the recovery time.
-fn unfinished(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
-    let is_down = |node: &NodeId| !nodes.process(node.0).is_some_and(Server::is_up);
-    let down = VecSet::from_iter((0..nodes.len() as u32).map(NodeId).filter(is_down));
-    let unready = nodes.live().filter_map(|(_, node)| node.unready());
-    let mut all = Vec::from_iter(unready.map(|why| (NODES_RECOVER.name, why)));
-    run::with(|run| {
-        all.extend(run.clients.unfinished(&|node| !down.contains(&node)));
-        all.extend(run.recovery.unfinished(down));
-    });
-    let owed = nodes.live().find_map(|(_, node)| node.owed());
-    progress::with(|it| {
-        all.extend((owed.is_some() || it.runs_to_the_end).then(|| ("", String::new())));
-        it.owed = owed;
-    });
-    all
 }

@@ -34,7 +34,9 @@ mod served;
 mod wire;
 
 pub use cluster::Cluster;
-pub use demands::{MOST_NODES, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, with_workloads};
+pub use demands::{
+    Debt, MOST_NODES, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, with_workloads,
+};
 pub use operations::{FINAL_READS, Load, Op, Workload};
 pub use wire::{check_reply, is_unnumbered};
 
@@ -174,7 +176,11 @@ impl Model for Requests {
                 "clients.accounts clients.balance clients.allow-negative",
                 unused,
             ),
-            (run::cluster().has_libraries(), "clients.delay", "these clients use the network"),
+            (
+                run::with(|run| run.cluster()).has_libraries(),
+                "clients.delay",
+                "these clients use the network",
+            ),
             (!workload.has_keys(), "clients.key-count clients.max-writes-per-key", unused),
             (!workload.has_transactions(), "clients.consistency clients.max-txn-length", unused),
         ]))

@@ -5,17 +5,20 @@ use super::descriptor::OpenFile;
 use super::paths::{SHARED_MEMORY, is_within};
 use super::socket::{Role, SocketAddress};
 use super::{Id, Kernel, Result};
-use crate::HOME;
 use crate::abi::*;
+use crate::{Call, HOME, Point, Side};
 use sim_core::foreign::WRITES;
 use sim_core::sorted::VecMap;
 use syscalls::Sysno;
+
+/// A call with its object.
+type Action = (Call, String);
 
 #[derive(Clone, Default)]
 pub struct CrashPoints {
     pub is_on: bool,
     /// What each thread does that has passed the point before its call.
-    running: VecMap<Id, String>,
+    running: VecMap<Id, Action>,
 }
 
 /// A path with `*` for its numbers and random parts.
@@ -57,7 +60,7 @@ impl Kernel {
         if !self.crash_points.running.contains_key(&id)
             && let Some(action) = number.and_then(|it| self.action(it, arguments))
         {
-            self.reach(format!("before {action}"));
+            self.reach(Side::Before, action.clone());
             self.crash_points.running.insert(id, action);
             return Err(Error::Blocked);
         }
@@ -70,28 +73,31 @@ impl Kernel {
                     .ok()
                     .and_then(|it| self.service_port(&it));
                 connection.map(|(port, is_own)| match is_own {
-                    true => format!("request at port {port}"),
-                    false => format!("answer from port {port}"),
+                    true => (Call::Transfer, format!("request at port {port}")),
+                    false => (Call::Transfer, format!("answer from port {port}")),
                 })
             }
             _ => self.crash_points.running.remove(&id).filter(|_| matches!(result, Ok(0..))),
         };
-        action.into_iter().for_each(|action| self.reach(format!("after {action}")));
+        if let Some(action) = action {
+            self.reach(Side::After, action);
+        }
         result
     }
 
-    fn reach(&mut self, point: String) {
+    fn reach(&mut self, side: Side, (call, object): Action) {
         // Each point has its own time, so that a scenario can name it.
         self.clock.now += 10;
-        self.turn.crash_point = Some(point);
+        let point = Point { side, call, object };
+        (self.turn.crash_point, self.turn.point) = (Some(point.to_string()), Some(point));
     }
 
     /// What a call is about to change.
-    fn action(&self, call: Sysno, arguments: &[u64; 6]) -> Option<String> {
+    fn action(&self, call: Sysno, arguments: &[u64; 6]) -> Option<Action> {
         use Sysno::*;
         let descriptor = |place: usize| Fd(arguments[place] as c_int);
-        let named = |verb: &str, path: &str| {
-            (!is_within(path, SHARED_MEMORY)).then(|| format!("{verb} {}", pattern(path)))
+        let named = |verb: Call, path: &str| {
+            (!is_within(path, SHARED_MEMORY)).then(|| (verb, pattern(path)))
         };
         let by_path = |verb, base, place: usize, exists: bool| {
             let found = self.find(base, Address(arguments[place]), false).ok()?;
@@ -109,42 +115,42 @@ impl Kernel {
                     .then(|| by_path(verb, base, place, exists))
                     .flatten()
             };
-            with(O_CREAT, "create", false).or_else(|| with(O_TRUNC, "truncate", true))
+            with(O_CREAT, Call::Create, false).or_else(|| with(O_TRUNC, Call::Truncate, true))
         };
         match call {
-            write | sendto => by_descriptor("write")
+            write | sendto => by_descriptor(Call::Write)
                 .or_else(|| self.sending(descriptor(0), arguments[1], arguments[2])),
             writev | pwrite64 | pwritev | pwritev2 | sendmsg | sendfile => {
-                by_descriptor("write").or_else(|| self.sending(descriptor(0), 0, 0))
+                by_descriptor(Call::Write).or_else(|| self.sending(descriptor(0), 0, 0))
             }
-            fsync | fdatasync => by_descriptor("sync"),
-            io_submit => Some("asynchronous transfer".into()),
-            msync => Some("sync of a mapped file".into()),
-            sync | syncfs => Some("sync of all files".into()),
-            ftruncate => by_descriptor("truncate"),
-            fallocate => by_descriptor("allocate"),
-            truncate => by_path("truncate", Fd::CWD, 0, true),
+            fsync | fdatasync => by_descriptor(Call::Sync),
+            io_submit => Some((Call::Transfer, "asynchronous transfer".into())),
+            msync => Some((Call::Sync, "of a mapped file".into())),
+            sync | syncfs => Some((Call::Sync, "of all files".into())),
+            ftruncate => by_descriptor(Call::Truncate),
+            fallocate => by_descriptor(Call::Allocate),
+            truncate => by_path(Call::Truncate, Fd::CWD, 0, true),
             open => opens(Fd::CWD, 0),
             openat => opens(descriptor(0), 1),
-            creat => by_path("create", Fd::CWD, 0, false)
-                .or_else(|| by_path("truncate", Fd::CWD, 0, true)),
-            mkdir => by_path("create", Fd::CWD, 0, false),
-            mkdirat => by_path("create", descriptor(0), 1, false),
-            link | symlink => by_path("link", Fd::CWD, 1, false),
-            symlinkat => by_path("link", descriptor(1), 2, false),
-            linkat => by_path("link", descriptor(2), 3, false),
-            rename => by_path("rename", Fd::CWD, 0, true),
-            renameat | renameat2 => by_path("rename", descriptor(0), 1, true),
-            unlink | rmdir => by_path("remove", Fd::CWD, 0, true),
-            unlinkat => by_path("remove", descriptor(0), 1, true),
+            creat => by_path(Call::Create, Fd::CWD, 0, false)
+                .or_else(|| by_path(Call::Truncate, Fd::CWD, 0, true)),
+            mkdir => by_path(Call::Create, Fd::CWD, 0, false),
+            mkdirat => by_path(Call::Create, descriptor(0), 1, false),
+            link | symlink => by_path(Call::Link, Fd::CWD, 1, false),
+            symlinkat => by_path(Call::Link, descriptor(1), 2, false),
+            linkat => by_path(Call::Link, descriptor(2), 3, false),
+            rename => by_path(Call::Rename, Fd::CWD, 0, true),
+            renameat | renameat2 => by_path(Call::Rename, descriptor(0), 1, true),
+            unlink | rmdir => by_path(Call::Remove, Fd::CWD, 0, true),
+            unlinkat => by_path(Call::Remove, descriptor(0), 1, true),
             _ => None,
         }
     }
 
-    fn sending(&self, fd: Fd, at: u64, length: u64) -> Option<String> {
+    fn sending(&self, fd: Fd, at: u64, length: u64) -> Option<Action> {
         let (port, is_own) = self.service_port(&*self.open_file(fd).ok()?)?;
         if is_own {
-            return Some(format!("answer at port {port}"));
+            return Some((Call::Transfer, format!("answer at port {port}")));
         }
         let start = self.memory().read(Address(at), length.min(24) as usize).unwrap_or_default();
         let is_there = |verb: &&str| {
@@ -154,7 +160,7 @@ impl Kernel {
                 .any(|word| word.to_ascii_uppercase().ends_with(verb.as_bytes()))
         };
         let verb = ["COMMIT"].iter().chain(WRITES).copied().find(is_there);
-        Some(format!("{} to port {port}", verb.unwrap_or("request")))
+        Some((Call::Transfer, format!("{} to port {port}", verb.unwrap_or("request"))))
     }
 
     /// For a TCP connection to another machine: the port that has accepted it, and whether that is one of ours.

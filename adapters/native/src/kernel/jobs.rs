@@ -84,16 +84,12 @@ impl Kernel {
     /// Called at the end of a process without a parent. If the first process of a job succeeds, it may have left a
     /// daemon, so the job goes on until its last process has ended.
     pub(super) fn consider_end(&mut self, job: Id, pid: Id, status: c_int) {
-        let end = match WIFEXITED(status) {
-            true => End::Exited(WEXITSTATUS(status)),
-            false => End::Crashed(format!("it got the signal {}", signal_name(status))),
-        };
         if self.main == Some(pid) {
-            self.end(end);
+            self.end(end_of(status));
             return;
         }
         if self.tests.remove(&pid) {
-            self.turn.exits.push((job, end));
+            self.report_exit(job, status);
             if self.service.take_if(|it| it.0 == pid).is_some() {
                 self.end_container();
             }
@@ -101,12 +97,27 @@ impl Kernel {
         }
         let Some(failure) = self.jobs.get_mut(&job) else { return };
         if status != 0 {
-            failure.get_or_insert(end);
+            failure.get_or_insert(status);
         }
         let rest = self.processes_of(job);
         if rest.is_empty() || pid == job && status != 0 {
-            self.turn.exits.push((job, self.jobs.remove(&job).flatten().unwrap_or(End::Exited(0))));
+            let status = self.jobs.remove(&job).flatten().unwrap_or(0);
+            self.report_exit(job, status);
             rest.into_iter().for_each(|pid| self.end_process(pid, SIGKILL));
         }
+    }
+
+    fn report_exit(&mut self, job: Id, status: c_int) {
+        self.turn.exits.push((job, end_of(status)));
+        if libc::WTERMSIG(status) == SIGSEGV {
+            self.turn.segfaults.push(job);
+        }
+    }
+}
+
+fn end_of(status: c_int) -> End {
+    match WIFEXITED(status) {
+        true => End::Exited(WEXITSTATUS(status)),
+        false => End::Crashed(format!("it got the signal {}", signal_name(status))),
     }
 }

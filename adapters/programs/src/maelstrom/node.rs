@@ -60,25 +60,29 @@ struct Running {
     held: Vec<Message>,
 }
 
-type Ctx = Context<Node>;
+type World = Context<Node>;
+type Ctx<'a> = run::InRun<'a, World>;
 /// The error continues a sentence that starts with the name of the node.
 type Step = Result<(), String>;
 
 impl Node {
     /// Handles an event, and then lets the program read all that is ready.
-    fn step(&self, ctx: &mut Ctx, event: impl FnOnce(&mut Running, &mut Ctx) -> Step) {
+    fn step(&self, world: &mut World, event: impl FnOnce(&mut Running, &mut Ctx<'_>) -> Step) {
         let node = &mut *self.0.get();
-        if let Err(why) = event(node, ctx).and_then(|()| node.read_inbox(ctx)) {
-            let threads = node.guest.take().map(|guest| guest.threads()).unwrap_or_default();
-            let threads = if node.hangs { &threads } else { "" };
-            run::with(|run| run.last_output = Some(node.log.last_output() + threads));
-            ctx.abort(format!("{} {why}", ctx.id()));
-        }
+        run::with(|run| {
+            let ctx = &mut Ctx { world, run };
+            if let Err(why) = event(node, ctx).and_then(|()| node.read_inbox(ctx)) {
+                let threads = node.guest.take().map(|guest| guest.threads()).unwrap_or_default();
+                let threads = if node.hangs { &threads } else { "" };
+                ctx.run.last_output = Some(node.log.last_output() + threads);
+                ctx.world.abort(format!("{} {why}", node.id));
+            }
+        });
     }
 }
 
 impl Running {
-    fn read_inbox(&mut self, ctx: &mut Ctx) -> Step {
+    fn read_inbox(&mut self, ctx: &mut Ctx<'_>) -> Step {
         while let Some(message) = self.inbox.pop_front() {
             self.delivered += 1;
             shared::with(|it| it.journal.reads(ctx.now(), ctx.id(), &message));
@@ -88,28 +92,27 @@ impl Running {
         Ok(())
     }
 
-    fn turn(&mut self, input: Input<'_>, ctx: &mut Ctx) -> Step {
+    fn turn(&mut self, input: Input<'_>, ctx: &mut Ctx<'_>) -> Step {
         let Some(guest) = &mut self.guest else { return Ok(()) };
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
         let turn = guest.turn(clocks, input, ctx.files());
         let soonest = ctx.now() + if guest.is_polled() { Span::ZERO } else { SHORTEST_SLEEP };
         for refusal in guest.take_refusals() {
-            run::with(|run| run.notes.add(&refusal, [ctx.id().to_string()]));
-            run::with(|run| {
-                run.notes.add(
-                    "with `--real-time`, a program has the real system, and its runs do not repeat",
-                    None,
-                )
-            });
-            ctx.log(format!("({} {refusal})", ctx.id()));
+            ctx.run.notes.add(&refusal, [ctx.id().to_string()]);
+            ctx.run.notes.add(
+                "with `--real-time`, a program has the real system, and its runs do not repeat",
+                None,
+            );
+            ctx.world.log(format!("({} {refusal})", ctx.id()));
         }
         if !self.has_written && ctx.files().usage().1 > 0 {
             self.has_written = true;
-            run::with(|run| run.notes.add(rule_for_names(ctx.added().get()), None));
+            ctx.run.notes.add(rule_for_names(ctx.added().get()), None);
         }
         self.set_alarm(turn.wake.map(Time), soonest, ctx);
-        let lines =
-            self.log.add(&turn.stderr, turn.end.is_some(), &mut |line| facts::claim(line, ctx));
+        let lines = self.log.add(&turn.stderr, turn.end.is_some(), &mut |line| {
+            facts::claim(line, ctx.world, ctx.run)
+        });
         lines.into_iter().for_each(|line| ctx.log(line));
         if let Some(end) = &turn.end {
             let after = match input {
@@ -132,16 +135,16 @@ impl Running {
         Ok(())
     }
 
-    fn set_alarm(&mut self, wake: Option<Time>, soonest: Time, ctx: &mut Ctx) {
+    fn set_alarm(&mut self, wake: Option<Time>, soonest: Time, ctx: &mut Ctx<'_>) {
         // A timer that is too early costs one turn. Moving it would cost an effect in each step.
         let wake = wake.map(|wake| wake.max(soonest));
         if let Some(wake) = wake.filter(|wake| self.wake.is_none_or(|set| *wake < set)) {
             self.wake = Some(wake);
-            ctx.set_timer(Timer::Wake, wake.since(ctx.now()));
+            ctx.world.set_timer(Timer::Wake, wake.since(ctx.now()));
         }
     }
 
-    fn send(&mut self, message: Message, ctx: &mut Ctx) -> Step {
+    fn send(&mut self, message: Message, ctx: &mut Ctx<'_>) -> Step {
         let to = match message.dest {
             Address::Id(client) if client.is_client() => {
                 reply(client, &message, ctx);
@@ -157,13 +160,13 @@ impl Running {
         Ok(())
     }
 
-    fn on_greeted(&mut self, message: &Message, ctx: &mut Ctx) -> Step {
+    fn on_greeted(&mut self, message: &Message, ctx: &mut Ctx<'_>) -> Step {
         let Some(greeting) = self.greetings.front() else { return Ok(()) };
         let body = message.fields();
         if body["in_reply_to"] != greeting["msg_id"] && !is_unnumbered(greeting, &body) {
             return Ok(());
         }
-        check_reply(greeting, &body).map_err(|flaw| {
+        check_reply(greeting, &body, ctx.run.workload).map_err(|flaw| {
             let (asked, answer) = (quoted(&greeting.to_string()), quoted(&message.body));
             format!("answered {asked} with {answer}: {flaw}")
         })?;
@@ -176,7 +179,7 @@ impl Running {
     }
 
     /// Sends the next greeting, or else the messages that have waited.
-    fn greet(&mut self, ctx: &mut Ctx) {
+    fn greet(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(body) = self.greetings.front() {
             ctx.set_timer(Timer::Greeting, Span::secs(1));
             return self.inbox.push_back(Message::new(
@@ -189,7 +192,7 @@ impl Running {
         self.inbox.extend(self.held.drain(..));
     }
 
-    fn wait_for_greeting(&mut self, ctx: &mut Ctx) -> Step {
+    fn wait_for_greeting(&mut self, ctx: &mut Ctx<'_>) -> Step {
         self.seconds_waited += 1;
         if let Some(greeting) =
             self.greetings.front().filter(|_| self.seconds_waited >= GREETING_SECONDS)
@@ -222,7 +225,7 @@ impl Running {
         }
     }
 
-    fn serve(&mut self, service: Service, request: &Message, ctx: &mut Ctx) -> Step {
+    fn serve(&mut self, service: Service, request: &Message, ctx: &mut Ctx<'_>) -> Step {
         let (body, newest) = shared::with(|it| {
             it.services.answer(service, request.src, &request.fields(), ctx.rng())
         });
@@ -236,16 +239,14 @@ impl Running {
 }
 
 /// Gives a message to a client if it waits for it. The client checks its form.
-fn reply(client: NodeId, message: &Message, ctx: &mut Ctx) {
+fn reply(client: NodeId, message: &Message, ctx: &mut Ctx<'_>) {
     let (body, text) = (message.fields(), Json(message.body.to_string()));
-    let number = run::with(|run| {
-        let asked = run.clients.asked(client)?;
-        let number = asked["msg_id"].as_u64().filter(|_| body["in_reply_to"] == asked["msg_id"]);
-        if is_unnumbered(asked, &body) {
-            run.clients.unnumbered.insert(client, text.clone());
-        }
-        number
-    });
+    let asked = ctx.run.clients.asked(client);
+    let number =
+        asked.and_then(|it| it["msg_id"].as_u64()).filter(|number| body["in_reply_to"] == *number);
+    if asked.is_some_and(|asked| is_unnumbered(asked, &body)) {
+        ctx.run.clients.unnumbered.insert(client, text.clone());
+    }
     match number {
         Some(number) => ctx.reply(RequestId { client, number: number as u32 }, text),
         None => ctx.log(format!("({client} does not wait for {})", message.show())),
@@ -262,11 +263,11 @@ fn rule_for_names(machine: Machine) -> &'static str {
     }
 }
 
-fn greetings(ctx: &Ctx) -> VecDeque<Value> {
+fn greetings(ctx: &Ctx<'_>) -> VecDeque<Value> {
     let names = Vec::from_iter((0..ctx.nodes()).map(|node| NodeId(node).to_string()));
     let me = ctx.id().to_string();
     let init = json!({ "type": "init", "msg_id": 1, "node_id": me, "node_ids": names });
-    let topology = run::with(|run| (run.workload == Workload::Broadcast).then_some(run.topology));
+    let topology = (ctx.run.workload == Workload::Broadcast).then_some(ctx.run.topology);
     let topology = topology.map(
         |topology| json!({ "type": "topology", "msg_id": 2, "topology": topology.of(&names) }),
     );
@@ -283,7 +284,7 @@ impl Process for Node {
     const REPORTING: Reporting<Self> = Reporting::DEFAULT.revision(|_| Some(0));
     const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
 
-    fn boot(options: &Options, _: &[()], ctx: &mut Ctx) -> Self {
+    fn boot(options: &Options, _: &[()], ctx: &mut World) -> Self {
         let node = Node(Shared::new(Running {
             id: ctx.id(),
             guest: None,
@@ -295,12 +296,11 @@ impl Process for Node {
             log: Log::default(),
             allowance: Allowance::new(options.max_messages, ctx.now()),
             delivered: 0,
-            greetings: greetings(ctx),
+            greetings: VecDeque::new(),
             seconds_waited: 0,
             inbox: VecDeque::new(),
             held: Vec::new(),
         }));
-        run::with(|run| run.facts.forget(ctx.id()));
         if ctx.added().get::<Machine>().journal {
             ctx.files().use_journal();
         }
@@ -308,6 +308,8 @@ impl Process for Node {
             .into_iter()
             .for_each(|write| write(ctx.files()));
         node.step(ctx, |node, ctx| {
+            ctx.run.facts.forget(ctx.id());
+            node.greetings = greetings(ctx);
             let guest = shared::with(|it| it.stage.start(ctx.id(), ctx.rng().bits()));
             node.guest = Some(guest.map_err(|why| format!("did not start: {why}"))?);
             node.greet(ctx);
@@ -315,7 +317,7 @@ impl Process for Node {
         });
         node
     }
-    fn on_message(&mut self, _: NodeId, message: &Message, ctx: &mut Ctx) {
+    fn on_message(&mut self, _: NodeId, message: &Message, ctx: &mut World) {
         self.step(ctx, |node, ctx| {
             if let Address::Service(service) = message.dest {
                 return node.serve(service, message, ctx);
@@ -324,7 +326,7 @@ impl Process for Node {
             Ok(())
         });
     }
-    fn on_request(&mut self, request: &Request<Requests>, ctx: &mut Ctx) {
+    fn on_request(&mut self, request: &Request<Requests>, ctx: &mut World) {
         let Op::Wire(body) = &request.op else { return };
         let message = Message::new(Address::Id(request.id.client), Address::Id(ctx.id()), body);
         self.step(ctx, |node, _| {
@@ -333,7 +335,7 @@ impl Process for Node {
             Ok(())
         });
     }
-    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx) {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut World) {
         self.step(ctx, |node, ctx| match timer {
             Timer::Wake => {
                 node.wake = None;
@@ -362,7 +364,7 @@ impl Foreign for Node {
     fn show(message: &Message) -> String {
         message.show()
     }
-    fn on_synced(&mut self, sync: u64, ctx: &mut Ctx) {
+    fn on_synced(&mut self, sync: u64, ctx: &mut World) {
         self.step(ctx, |node, ctx| node.turn(Input::Synced(sync), ctx));
     }
     fn on_kill(&mut self) -> Vec<(NodeId, Message)> {

@@ -5,7 +5,7 @@ use super::wire::{self, Offsets};
 use super::{Load, Op, Requests, Workload, lock, pace, queue};
 use crate::json::Json;
 use crate::workload::operations::Left;
-use crate::workload::run;
+use crate::workload::run::{self, InRun};
 use checkers::client::{Agenda, Backoff};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -20,7 +20,12 @@ const TIMER: u32 = 0;
 /// How often a client looks whether the servers are ready.
 const POLL: Span = Span::millis(10);
 
-type Ctx = ClientContext<Requests>;
+type World = ClientContext<Requests>;
+pub(super) type Ctx<'a> = InRun<'a, World>;
+
+fn enter(world: &mut World, step: impl FnOnce(&mut Ctx<'_>)) {
+    run::with(|run| step(&mut InRun { world, run }));
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Caller {
@@ -78,16 +83,16 @@ enum Tasks {
 }
 
 /// The number of nodes that clients ask.
-fn choices(ctx: &Ctx) -> u32 {
-    run::cluster().asked(ctx.nodes()).len() as u32
+fn choices(ctx: &Ctx<'_>) -> u32 {
+    ctx.run.cluster().asked(ctx.nodes()).len() as u32
 }
 
 impl Caller {
-    fn node(&self, ctx: &Ctx) -> NodeId {
+    fn node(&self, ctx: &Ctx<'_>) -> NodeId {
         if let Tasks::Started(Some(node)) = self.tasks {
             return node;
         }
-        let asked = run::cluster().asked(ctx.nodes());
+        let asked = ctx.run.cluster().asked(ctx.nodes());
         asked[self.node as usize % asked.len()]
     }
 
@@ -95,17 +100,17 @@ impl Caller {
         self.settings.persists_from
     }
 
-    fn set_left(&self, left: Option<Left>, ctx: &Ctx) {
+    fn set_left(&self, left: Option<Left>, ctx: &mut Ctx<'_>) {
         let node = self.node(ctx);
-        run::with(|run| match left {
-            Some(left) => run.clients.left.insert(ctx.id(), (node, left)),
-            None => run.clients.left.remove(&ctx.id()),
-        });
+        match left {
+            Some(left) => ctx.run.clients.left.insert(ctx.id(), (node, left)),
+            None => ctx.run.clients.left.remove(&ctx.id()),
+        };
     }
 
     /// The start of the next random operation, if they are this far apart on average.
-    fn next_start(&mut self, interval: Span, ctx: &mut Ctx) -> Time {
-        let (load, seed) = (&self.settings.load, run::with(|run| run.seed));
+    fn next_start(&mut self, interval: Span, ctx: &mut Ctx<'_>) -> Time {
+        let (load, seed) = (&self.settings.load, ctx.run.seed);
         if !(load.bursts && pace::has_bursts(seed) && interval > Span::ZERO) {
             return self.last_call + ctx.rng().within(Span::ZERO, interval * 2);
         }
@@ -117,14 +122,13 @@ impl Caller {
     }
 
     /// Sets the timer for the next operation before the final ones.
-    fn plan(&mut self, ctx: &mut Ctx) {
+    fn plan(&mut self, ctx: &mut Ctx<'_>) {
         let ClientSettings { operations, interval, think, .. } = self.settings;
         // The recovery has the final reads of sets and counters.
         let workload = self.settings.load.workload;
         let has_final_reads = workload == Workload::Kafka
-            || workload.has_final_reads() && !run::cluster().must_recover();
-        self.reads =
-            ctx.rng().below(2) == 0 || run::with(|run| run.reads_mostly) && ctx.rng().below(4) > 0;
+            || workload.has_final_reads() && !ctx.run.cluster().must_recover();
+        self.reads = ctx.rng().below(2) == 0 || ctx.run.reads_mostly && ctx.rng().below(4) > 0;
         let pause = match (&self.agenda, interval) {
             (Some(agenda), _) => agenda.wait(ctx.now()),
             _ if operations > 0 && self.called >= operations => None,
@@ -150,7 +154,7 @@ impl Caller {
                 // The first client sends one, and so does each client whose last operation has failed.
                 let is_first = self.index == 0 && self.last_call <= self.healed();
                 let at = (self.healed() + Span::millis(1)).max(self.last_call + RETRY);
-                let is_quiet = at.max(ctx.now()) < self.last_update + run::with(|run| run.quiet);
+                let is_quiet = at.max(ctx.now()) < self.last_update + ctx.run.quiet;
                 match (is_first, self.failures) {
                     (true, _) => Some((self.healed() + Span::millis(1)).since(ctx.now())),
                     (_, 1..) if is_quiet => Some(at.since(ctx.now())),
@@ -164,15 +168,15 @@ impl Caller {
             Some(pause) => ctx.set_timer(TIMER, pause),
             None if has_final_reads => {
                 self.phase = Phase::FinalRead;
-                let quiet = run::with(|run| run.quiet);
-                ctx.set_timer(TIMER, (self.last_update + quiet).since(ctx.now()));
+                let quiet = ctx.run.quiet;
+                ctx.world.set_timer(TIMER, (self.last_update + quiet).since(ctx.now()));
             }
             None => ctx.cancel_timer(TIMER),
         }
     }
 
     /// The time until its next task, if that comes before the operation after this `pause`.
-    fn until_recovery(&self, pause: Option<Span>, ctx: &Ctx) -> Option<Span> {
+    fn until_recovery(&self, pause: Option<Span>, ctx: &Ctx<'_>) -> Option<Span> {
         let start = if self.settings.load.workload.has_final_reads() {
             self.last_update
         } else {
@@ -188,24 +192,25 @@ impl Caller {
         is_next.then(|| start.since(ctx.now()) + Span::millis(1))
     }
 
-    fn next_task(&mut self, ctx: &mut Ctx) -> Option<Op> {
-        let asked = run::cluster().asked(ctx.nodes());
+    fn next_task(&mut self, ctx: &mut Ctx<'_>) -> Option<Op> {
+        let asked = ctx.run.cluster().asked(ctx.nodes());
         self.set_left(None, ctx);
         if self.tasks == Tasks::Ahead {
             self.tasks = Tasks::Started(None);
             // It also takes the nodes of the clients that stay down.
-            let down = run::with(|run| run.clients.down.clone());
+            let down = ctx.run.clients.down.clone();
             let owners = (0..self.count).map(NodeId::client).cycle().zip(&asked);
+            let id = ctx.id();
             let own = owners
-                .filter(|(owner, _)| *owner == ctx.id() || down.contains(owner))
+                .filter(|(owner, _)| *owner == id || down.contains(owner))
                 .map(|(_, node)| *node);
-            run::with(|run| run.recovery.join(ctx.id(), own, self.last_update + run.quiet));
+            ctx.run.recovery.join(ctx.id(), own, self.last_update + ctx.run.quiet);
             if self.agenda.is_none() {
-                run::with(|run| run.recovery.demand_write());
+                ctx.run.recovery.demand_write();
             }
         }
         let workload = self.settings.load.workload;
-        match run::with(|run| run.recovery.next(ctx.id(), ctx.now(), &asked)) {
+        match ctx.run.recovery.next(ctx.id(), ctx.now(), &asked) {
             Next::Ask(node, op) => {
                 self.tasks = Tasks::Started(Some(node));
                 return Some(op);
@@ -226,7 +231,7 @@ impl Caller {
         None
     }
 
-    fn next_op(&mut self, ctx: &mut Ctx) -> Option<Op> {
+    fn next_op(&mut self, ctx: &mut Ctx<'_>) -> Option<Op> {
         let load = &self.settings.load;
         let is_kafka = load.workload == Workload::Kafka;
         let is_late = load.workload.has_final_reads() && ctx.now() > self.healed();
@@ -241,11 +246,14 @@ impl Caller {
             (Phase::Main, None) if is_late && is_kafka => Op::Poll,
             (Phase::Main, None) if is_late && load.workload == Workload::Queue => Op::Dequeue,
             (Phase::Main, None) if is_late => Op::Read,
-            (Phase::Main, None) => run::with(|run| {
-                run.clients.drawn.op(load, self.reads, !self.offsets.is_empty(), ctx.rng())
-            }),
+            (Phase::Main, None) => ctx.run.clients.drawn.op(
+                load,
+                self.reads,
+                !self.offsets.is_empty(),
+                ctx.world.rng(),
+            ),
             (Phase::FinalRead, _) if is_kafka => {
-                Op::FinalAssign(run::with(|run| run.clients.sent.keys().copied().collect()))
+                Op::FinalAssign(ctx.run.clients.sent.keys().copied().collect())
             }
             (Phase::FinalRead, _) => final_read(load.workload),
             (Phase::FinalPolls(_), _) => Op::FinalPoll,
@@ -253,24 +261,24 @@ impl Caller {
         })
     }
 
-    fn call(&mut self, op: Op, ctx: &mut Ctx) {
-        if self.phase != Phase::Recovery || run::cluster().must_recover() {
+    fn call(&mut self, op: Op, ctx: &mut Ctx<'_>) {
+        if self.phase != Phase::Recovery || ctx.run.cluster().must_recover() {
             self.called += 1;
         }
         self.last_call = ctx.now();
         let id = RequestId { client: ctx.id(), number: self.number + 1 };
         if self.tasks != Tasks::Done {
-            run::with(|run| run.recovery.see_call(&op));
+            ctx.run.recovery.see_call(&op);
         }
         if op.is_final() && self.phase != Phase::Recovery {
             self.set_left(Some(Left::FinalRead), ctx);
         } else if ctx.now() <= self.healed() {
             self.set_left(Some(Left::Work), ctx);
         }
-        run::with(|run| run.bank.see_call(id, &op));
+        ctx.run.bank.see_call(id, &op);
         ctx.invoke(id, op.clone());
         let node = self.node(ctx);
-        run::cluster().see_call(id, node);
+        ctx.run.cluster().see_call(id, node);
         let request = wire::request(&op, self.settings.load.workload, &self.offsets);
         self.open = Some(Open { id, op, polled: None });
         match request {
@@ -282,23 +290,23 @@ impl Caller {
         }
     }
 
-    fn ask(&mut self, mut body: Value, ctx: &mut Ctx) {
+    fn ask(&mut self, mut body: Value, ctx: &mut Ctx<'_>) {
         self.number += 1;
         body["msg_id"] = self.number.into();
-        run::with(|run| run.clients.asked.insert(ctx.id(), body.clone()));
+        ctx.run.clients.asked.insert(ctx.id(), body.clone());
         let id = RequestId { client: ctx.id(), number: self.number };
         let node = self.node(ctx);
-        let handed_over = run::cluster().has_libraries().then_some(node);
-        run::with(|run| run.clients.handed_over = handed_over);
-        run::with(|run| run.clients.exchanges.remove(&ctx.id()));
+        let handed_over = ctx.run.cluster().has_libraries().then_some(node);
+        ctx.run.clients.handed_over = handed_over;
+        ctx.run.clients.exchanges.remove(&ctx.id());
         ctx.ask(node, Request { id, oldest: self.number, op: Op::Wire(body) });
         ctx.set_timer(TIMER, self.settings.timeout);
     }
 
     /// Handles the end of a request.
-    fn on_ending(&mut self, ending: Ending<Json>, ctx: &mut Ctx) {
+    fn on_ending(&mut self, ending: Ending<Json>, ctx: &mut Ctx<'_>) {
         let Some(Open { id, op, polled }) = self.open.take() else { return };
-        run::with(|run| run.clients.asked.remove(&ctx.id()));
+        ctx.run.clients.asked.remove(&ctx.id());
         let ending = match (ending, polled) {
             (Ending::Ok(_), Some(polled)) => Ending::Ok(polled),
             (Ending::Ok(job), None)
@@ -309,7 +317,7 @@ impl Caller {
                 return self.ask(ack, ctx);
             }
             (Ending::Ok(result), None) => {
-                let commits = self.follow_logs(&op, &result);
+                let commits = self.follow_logs(&op, &result, ctx);
                 if !commits.is_empty() && op == Op::Poll {
                     self.open = Some(Open { id, op, polled: Some(result) });
                     return self.ask(json!({ "type": "commit_offsets", "offsets": commits }), ctx);
@@ -322,9 +330,7 @@ impl Caller {
             (ending, job) if op.is_dequeue() => {
                 // At the first failure, a job can have been on its way over the old connection.
                 let is_unsent = self.failures > 0
-                    && run::with(|run| {
-                        run.clients.exchanges.get(&ctx.id()).is_some_and(|it| it.is_unsent())
-                    });
+                    && ctx.run.clients.exchanges.get(&ctx.id()).is_some_and(|it| it.is_unsent());
                 queue::after_failure(&self.settings.load, ending, job, is_unsent)
             }
             (ending, _) => ending,
@@ -333,27 +339,26 @@ impl Caller {
     }
 
     /// Handles the end of an operation.
-    fn end(&mut self, id: RequestId, op: Op, ending: Ending<Json>, ctx: &mut Ctx) {
-        let again = run::with(|run| match &ending {
-            _ if run.workload == Workload::Bank => {
-                let is_final = run.recovery.reads_key(id.client);
-                run.bank.see_end(id, &op, &ending, is_final);
-                (is_final && run.bank.needs_another_read()).then_some(REPEAT)
+    fn end(&mut self, id: RequestId, op: Op, ending: Ending<Json>, ctx: &mut Ctx<'_>) {
+        let again = match &ending {
+            _ if ctx.run.workload == Workload::Bank => {
+                let is_final = ctx.run.recovery.reads_key(id.client);
+                ctx.run.bank.see_end(id, &op, &ending, is_final);
+                (is_final && ctx.run.bank.needs_another_read()).then_some(REPEAT)
             }
             Ending::Ok(result) => {
-                run.clients.jobs.see_success((id, &op, result), ctx.now(), run.last_try)
+                ctx.run.clients.jobs.see_success((id, &op, result), ctx.now(), ctx.run.last_try)
             }
             _ => None,
-        });
+        };
         if self.tasks != Tasks::Done {
             let node = self.node(ctx);
-            let exchange =
-                &run::with(|run| run.clients.exchanges.remove(&ctx.id())).unwrap_or_default();
+            let exchange = &ctx.run.clients.exchanges.remove(&ctx.id()).unwrap_or_default();
             let ended =
                 Ended { id, node, op: &op, ending: &ending, exchange, at: ctx.now(), again };
-            run::with(|run| run.recovery.see_end(&ended));
+            ctx.run.recovery.see_end(&ended);
         }
-        self.learn(&op, &ending);
+        self.learn(&op, &ending, ctx);
         self.failures = if matches!(ending, Ending::Ok(_)) { 0 } else { self.failures + 1 };
         match (&op, &ending) {
             (Op::Acquire, Ending::Ok(token)) => {
@@ -370,8 +375,8 @@ impl Caller {
                 None => self.finish(ctx),
             },
             (Op::FinalAssign(_), Ending::Ok(_)) => {
-                let (quiet, last_try) = run::with(|run| (run.quiet, run.last_try));
-                self.phase = Phase::FinalPolls(if run::cluster().must_recover() {
+                let (quiet, last_try) = (ctx.run.quiet, ctx.run.last_try);
+                self.phase = Phase::FinalPolls(if ctx.run.cluster().must_recover() {
                     last_try
                 } else {
                     ctx.now() + quiet
@@ -385,37 +390,35 @@ impl Caller {
     }
 
     /// Lets the end of an operation influence those that are drawn later.
-    fn learn(&mut self, op: &Op, ending: &Ending<Json>) {
+    fn learn(&mut self, op: &Op, ending: &Ending<Json>, ctx: &mut Ctx<'_>) {
         let is_ok = matches!(ending, Ending::Ok(_));
         let ClientSettings { operations, load, .. } = &self.settings;
         let draws_on =
             self.agenda.is_none() && *operations == 0 && !load.workload.has_final_reads();
-        run::with(|run| {
-            if *ending == Ending::Unknown {
-                run.clients.drawn.doubt(op);
-            }
-            if draws_on {
-                *run.clients.has_succeeded.entry(op.name()).or_default() |= is_ok;
-            }
-        });
+        if *ending == Ending::Unknown {
+            ctx.run.clients.drawn.doubt(op);
+        }
+        if draws_on {
+            *ctx.run.clients.has_succeeded.entry(op.name()).or_default() |= is_ok;
+        };
         // Its node may stay down, or may serve only as the leader.
-        if draws_on && !is_ok && self.tasks == Tasks::Done && run::cluster().must_recover() {
+        if draws_on && !is_ok && self.tasks == Tasks::Done && ctx.run.cluster().must_recover() {
             self.node += 1;
         }
         // Without the committed offsets, a client that has no logs yet reads them from their start.
         if !is_ok && matches!(op, Op::Assign(_)) && self.offsets.is_empty() {
-            self.follow_logs(op, &Json::default());
+            self.follow_logs(op, &Json::default(), ctx);
         }
     }
 
     /// Updates the offsets after an operation on logs. Returns the highest offsets that a poll has seen.
-    fn follow_logs(&mut self, op: &Op, result: &Json) -> Offsets {
+    fn follow_logs(&mut self, op: &Op, result: &Json, ctx: &mut Ctx<'_>) -> Offsets {
         let mut seen = Offsets::new();
         match op {
-            Op::Send { key, .. } => run::with(|run| {
-                let highest = run.clients.sent.entry(*key).or_insert(i64::MIN);
+            Op::Send { key, .. } => {
+                let highest = ctx.run.clients.sent.entry(*key).or_insert(i64::MIN);
                 *highest = result.value().as_i64().unwrap_or(0).max(*highest);
-            }),
+            }
             Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => {
                 let (own, committed) = (std::mem::take(&mut self.offsets), result.value());
                 for key in keys.iter().map(i64::to_string) {
@@ -440,10 +443,10 @@ impl Caller {
     }
 
     /// The final polls end with an empty one. While messages are missing, they go on for a while.
-    fn after_final_poll(&mut self, was_empty: bool, ctx: &mut Ctx) {
+    fn after_final_poll(&mut self, was_empty: bool, ctx: &mut Ctx<'_>) {
         let lacks =
             |(key, highest): (&i64, &i64)| self.offsets.get(&key.to_string()) <= Some(highest);
-        let is_behind = run::with(|run| run.clients.sent.iter().any(lacks));
+        let is_behind = ctx.run.clients.sent.iter().any(lacks);
         let is_over = matches!(self.phase, Phase::FinalPolls(until) if ctx.now() >= until);
         self.set_left(Some(Left::Work), ctx);
         match (was_empty, is_behind) {
@@ -454,7 +457,7 @@ impl Caller {
         }
     }
 
-    fn finish(&mut self, ctx: &mut Ctx) {
+    fn finish(&mut self, ctx: &mut Ctx<'_>) {
         if self.node + self.count < choices(ctx) {
             (self.node, self.phase) = (self.node + self.count, Phase::FinalRead);
             self.set_left(Some(Left::Work), ctx);
@@ -505,48 +508,55 @@ impl Client for Caller {
             },
         }
     }
-    fn start(&mut self, ctx: &mut Ctx) {
-        self.agenda.iter_mut().for_each(|agenda| agenda.start(ctx));
-        self.plan(ctx);
+    fn start(&mut self, world: &mut World) {
+        enter(world, |ctx| {
+            self.agenda.iter_mut().for_each(|agenda| agenda.start(ctx));
+            self.plan(ctx);
+        });
     }
     fn can_crash(&self) -> bool {
-        run::cluster().has_libraries()
+        run::with(|run| run.cluster().has_libraries())
     }
     /// Only its program has crashed. It keeps its offsets, because the history has no event for their loss.
-    fn restart(&mut self, ctx: &mut Ctx) {
-        run::with(|run| run.clients.down.remove(&ctx.id()));
-        match self.phase {
-            _ if self.open.is_some() => self.on_ending(Ending::Unknown, ctx),
-            // The checker has seen the crash of a holder.
-            Phase::Main | Phase::Recovery | Phase::Holding(_) => {
-                self.phase = Phase::Main;
-                self.plan(ctx);
+    fn restart(&mut self, world: &mut World) {
+        enter(world, |ctx| {
+            ctx.run.clients.down.remove(&ctx.id());
+            match self.phase {
+                _ if self.open.is_some() => self.on_ending(Ending::Unknown, ctx),
+                // The checker has seen the crash of a holder.
+                Phase::Main | Phase::Recovery | Phase::Holding(_) => {
+                    self.phase = Phase::Main;
+                    self.plan(ctx);
+                }
+                Phase::FinalRead | Phase::FinalPolls(_) => {
+                    self.set_left(Some(Left::Work), ctx);
+                    let start = self.last_update + ctx.run.quiet;
+                    ctx.world.set_timer(TIMER, start.since(ctx.now()));
+                }
+                Phase::Done => {}
             }
-            Phase::FinalRead | Phase::FinalPolls(_) => {
-                self.set_left(Some(Left::Work), ctx);
-                let start = self.last_update + run::with(|run| run.quiet);
-                ctx.set_timer(TIMER, start.since(ctx.now()));
-            }
-            Phase::Done => {}
-        }
-    }
-    fn on_answer(&mut self, _: NodeId, id: RequestId, answer: &Answer<Json>, ctx: &mut Ctx) {
-        let asked = run::with(|run| {
-            run.clients.asked(ctx.id()).filter(|_| id.number == self.number).cloned()
         });
-        if let (Some(request), Answer::Done(reply)) = (asked, answer) {
-            self.on_ending(wire::ending(&request, &reply.value()), ctx);
-        }
     }
-    fn on_timer(&mut self, _: u32, ctx: &mut Ctx) {
-        if self.open.is_some() {
-            return self.on_ending(Ending::Unknown, ctx);
-        }
-        if !run::cluster().is_open() {
-            return ctx.set_timer(TIMER, POLL);
-        }
-        if let Some(op) = self.next_op(ctx) {
-            self.call(op, ctx);
-        }
+    fn on_answer(&mut self, _: NodeId, id: RequestId, answer: &Answer<Json>, world: &mut World) {
+        enter(world, |ctx| {
+            let asked =
+                ctx.run.clients.asked(ctx.id()).filter(|_| id.number == self.number).cloned();
+            if let (Some(request), Answer::Done(reply)) = (asked, answer) {
+                self.on_ending(wire::ending(&request, &reply.value(), ctx.run.workload), ctx);
+            }
+        });
+    }
+    fn on_timer(&mut self, _: u32, world: &mut World) {
+        enter(world, |ctx| {
+            if self.open.is_some() {
+                return self.on_ending(Ending::Unknown, ctx);
+            }
+            if !ctx.run.cluster().is_open() {
+                return ctx.set_timer(TIMER, POLL);
+            }
+            if let Some(op) = self.next_op(ctx) {
+                self.call(op, ctx);
+            }
+        });
     }
 }

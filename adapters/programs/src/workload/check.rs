@@ -7,7 +7,7 @@ use super::wire::{self, Flaw};
 use super::{AVAILABLE, COMMITS, EACH_KIND, FINAL_READS, SAME_STEPS};
 use super::{Load, Op, Requests, Workload, history};
 use crate::json::{Json, quoted};
-use crate::workload::run;
+use crate::workload::run::{self, Run};
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, HistoryVerdict, TimedViolation};
 use checkers::safety::locks::{FENCED, Holders, MUTUAL_EXCLUSION};
 use histories::Figure;
@@ -69,9 +69,15 @@ impl Check {
         }
     }
 
-    fn see_request(&mut self, node: NodeId, body: &Value, act: &ClientAct<'_, Requests>) {
+    fn see_request(
+        &mut self,
+        node: NodeId,
+        body: &Value,
+        act: &ClientAct<'_, Requests>,
+        run: &mut Run,
+    ) {
         // An operation sends its second request only if the first one has succeeded.
-        self.see_request_end(true, act);
+        self.see_request_end(true, act, run);
         if let Some(open) = self.open.get_mut(&act.client) {
             open.request = Some((node, body.clone(), act.at));
         }
@@ -91,10 +97,15 @@ impl Check {
     }
 
     /// Counts the end of the client's request, if it has sent one.
-    fn see_request_end(&mut self, is_ok: bool, act: &ClientAct<'_, Requests>) -> Option<End> {
+    fn see_request_end(
+        &mut self,
+        is_ok: bool,
+        act: &ClientAct<'_, Requests>,
+        run: &mut Run,
+    ) -> Option<End> {
         let open = self.open.get_mut(&act.client)?;
         let (id, (node, request, sent)) = (open.id, open.request.take()?);
-        let unnumbered = run::with(|run| run.clients.unnumbered.remove(&act.client));
+        let unnumbered = run.clients.unnumbered.remove(&act.client);
         let reply = match &act.cause {
             _ if is_ok => None,
             ClientCause::Answer(Answer::Done(reply)) => Some(reply),
@@ -110,7 +121,7 @@ impl Check {
         let (failure, blame) = match reply {
             _ if is_ok => (None, blame),
             Some(reply) => {
-                let (failure, own) = self.see_bad_reply((id, node), &request, reply, act);
+                let (failure, own) = self.see_bad_reply((id, node), &request, reply, act, run);
                 (Some(failure), own.unwrap_or(blame))
             }
             None => (Some(format!("{id} got no answer in {took}")), blame),
@@ -130,49 +141,48 @@ impl Check {
         request: &Value,
         reply: &Json,
         act: &ClientAct<'_, Requests>,
+        run: &mut Run,
     ) -> (String, Option<Blame>) {
         let (body, mut failure) = (reply.value(), format!("{id} got {}", quoted(&reply.0)));
         let mut blame = wire::is_permanent(&body).then_some(Blame::Counts);
-        if let Err(flaw) = wire::check_reply(request, &body) {
+        if let Err(flaw) = wire::check_reply(request, &body, run.workload) {
             let asked = quoted(&request.to_string());
             failure = format!("{node} answered {asked} with {}: {flaw}", quoted(&reply.0));
             blame = Some(Blame::Malformed);
             match flaw {
                 Flaw::OtherSteps => self.report(timed(SAME_STEPS, failure.clone(), act)),
-                Flaw::Form(_) => run::with(|run| {
+                Flaw::Form(_) => {
                     let first = || timed(super::WELL_FORMED, failure.clone(), act);
                     run.clients.malformed.get_or_insert_with(first);
-                }),
+                }
             }
         }
         if act.at > self.healed {
             let text = body["text"]
                 .as_str()
-                .filter(|_| run::cluster().has_libraries() && body["type"] == "error");
+                .filter(|_| run.cluster().has_libraries() && body["type"] == "error");
             let error =
                 text.map_or_else(|| failure.clone(), |text| format!("{id} got {}", quoted(text)));
-            run::with(|run| {
-                if request["type"] != "read" {
-                    run.clients.last_error_of_write = Some(error.clone());
-                }
-                run.clients.last_error = Some(error);
-            });
+            if request["type"] != "read" {
+                run.clients.last_error_of_write = Some(error.clone());
+            }
+            run.clients.last_error = Some(error);
         }
         (failure, blame)
     }
 
-    fn see_end(&mut self, ending: &Ending<Json>, act: &ClientAct<'_, Requests>) {
+    fn see_end(&mut self, ending: &Ending<Json>, act: &ClientAct<'_, Requests>, run: &mut Run) {
         let is_ok = matches!(ending, Ending::Ok(_));
         // A dequeue can succeed although its `ack` has failed.
         let request = self.open.get(&act.client).and_then(|open| open.request.as_ref());
         let is_served = match (request.filter(|(_, body, _)| body["type"] == "ack"), &act.cause) {
             (None, _) => is_ok,
             (Some((_, ack, _)), ClientCause::Answer(Answer::Done(reply))) => {
-                matches!(wire::ending(ack, &reply.value()), Ending::Ok(_))
+                matches!(wire::ending(ack, &reply.value(), run.workload), Ending::Ok(_))
             }
             _ => false,
         };
-        let end = self.see_request_end(is_served, act);
+        let end = self.see_request_end(is_served, act, run);
         let Some(Open { id, op, called, .. }) = self.open.remove(&act.client) else { return };
         self.hardness.end();
         self.served.mismatches +=
@@ -206,47 +216,50 @@ impl ClientCheck<Requests> for Check {
     }
 
     fn fault(&mut self, step: &FaultStep<'_>) {
-        self.has_faults |= step.phase == FaultPhase::Strikes;
-        self.is_recovering |= step.phase != FaultPhase::Idle && run::cluster().must_recover();
-        self.hardness.fault(step);
-        self.holders.fault(step);
-        if step.phase == FaultPhase::Strikes && step.kind.is_crash() {
-            for client in step.hit.iter().filter(|hit| hit.is_client()) {
-                run::with(|run| {
+        run::with(|run| {
+            self.has_faults |= step.phase == FaultPhase::Strikes;
+            self.is_recovering |= step.phase != FaultPhase::Idle && run.cluster().must_recover();
+            self.hardness.fault(step);
+            self.holders.fault(step);
+            if step.phase == FaultPhase::Strikes && step.kind.is_crash() {
+                for client in step.hit.iter().filter(|hit| hit.is_client()) {
                     run.clients.down.insert(*client);
                     run.clients.left.remove(client);
-                });
+                }
             }
-        }
+        });
     }
 
     fn see(&mut self, act: &ClientAct<'_, Requests>) {
-        for effect in act.effects {
-            match effect {
-                ClientEffect::Invoke { id, op } => {
-                    let open = Open {
-                        id: *id,
-                        op: op.clone(),
-                        called: act.at,
-                        step: act.number,
-                        request: None,
-                    };
-                    self.open.insert(act.client, open);
-                    self.hardness.invoke(*id, act.at);
-                    self.final_reads += u64::from(op.is_final());
+        run::with(|run| {
+            for effect in act.effects {
+                match effect {
+                    ClientEffect::Invoke { id, op } => {
+                        let open = Open {
+                            id: *id,
+                            op: op.clone(),
+                            called: act.at,
+                            step: act.number,
+                            request: None,
+                        };
+                        self.open.insert(act.client, open);
+                        self.hardness.invoke(*id, act.at);
+                        self.final_reads += u64::from(op.is_final());
+                    }
+                    ClientEffect::Ask { to, request: Request { op: Op::Wire(body), .. } } => {
+                        self.see_request(*to, body, act, run);
+                    }
+                    ClientEffect::Claim(fact) => self.see_claim(fact, act),
+                    ClientEffect::Return { ending, .. } => self.see_end(ending, act, run),
+                    _ => {}
                 }
-                ClientEffect::Ask { to, request: Request { op: Op::Wire(body), .. } } => {
-                    self.see_request(*to, body, act);
-                }
-                ClientEffect::Claim(fact) => self.see_claim(fact, act),
-                ClientEffect::Return { ending, .. } => self.see_end(ending, act),
-                _ => {}
             }
-        }
-        let handed_over = run::with(|run| {
-            Some((run.clients.handed_over.take()?, run.clients.asked(act.client)?.clone()))
+            if let Some(node) = run.clients.handed_over.take()
+                && let Some(body) = run.clients.asked(act.client).cloned()
+            {
+                self.see_request(node, &body, act, run);
+            }
         });
-        handed_over.iter().for_each(|(node, body)| self.see_request(*node, body, act));
     }
 
     fn judge(
@@ -255,7 +268,8 @@ impl ClientCheck<Requests> for Check {
         budget: u64,
         go_on: &dyn Fn() -> bool,
     ) -> HistoryVerdict {
-        let (verdict, figures) = history::judge(&self.load, &history.operations, budget, go_on);
+        let (verdict, figures) =
+            run::with(|run| history::judge(&self.load, &history.operations, budget, go_on, run));
         self.figures.replace(figures);
         verdict
     }
@@ -322,7 +336,8 @@ impl ClientCheck<Requests> for Check {
     fn counts(&self) -> Vec<(&'static str, u64)> {
         let figures = self.figures.borrow();
         let figure = |name: &str| figures.iter().find(|one| one.name == name).map(|one| one.value);
-        let (calls, succeeded) = (run::cluster().service_calls(), self.all.succeeded);
+        let (calls, succeeded) =
+            (run::with(|run| run.cluster().service_calls()), self.all.succeeded);
         let all = [
             ("overlap", self.hardness.overlap()),
             ("under-fault", self.hardness.under_fault()),

@@ -3,8 +3,8 @@
 use super::{FINAL_READS, run};
 use checkers::properties::{ALL_END, CATCH_UP, LIVE_AGAIN, SINGLE_LEADER};
 use common::{Description, Promise, Protocol, Setup};
-use sim_core::Property;
 use sim_core::fault::FaultKind;
+use sim_core::{NodeId, Property};
 
 pub const MOST_NODES: u32 = 100;
 
@@ -21,6 +21,29 @@ pub const NODES_RECOVER: Property = Property::liveness(
     "nodes-recover",
     "each node that is up is ready again and answers, if it did before",
 );
+
+/// What keeps a run going after the faults. If it has a property, it violates that at the end of the recovery time.
+#[derive(Default)]
+pub struct Debt {
+    pub property: &'static str,
+    pub why: String,
+    /// The node that owes it.
+    pub node: Option<NodeId>,
+}
+
+impl Debt {
+    pub fn new(property: &'static str, why: String) -> Debt {
+        Debt { property, why, node: None }
+    }
+
+    pub fn of(node: NodeId, property: &'static str, what: &str) -> Debt {
+        Debt { property, why: format!("{node} {what}"), node: Some(node) }
+    }
+
+    pub fn for_engine(all: Vec<Debt>) -> Vec<(&'static str, String)> {
+        all.into_iter().map(|debt| (debt.property, debt.why)).collect()
+    }
+}
 
 /// What the workloads demand under these kinds of fault.
 pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P> {

@@ -7,7 +7,7 @@ mod transactions;
 
 pub use leaders::Source;
 
-use super::run;
+use super::run::{self, Run};
 use crate::json::{self, quoted};
 use checkers::properties::{
     AGREEMENT, ALL_END, LEADER_AGAIN, OUTCOME_STANDS, OUTCOMES_AGREE, SINGLE_LEADER,
@@ -78,31 +78,33 @@ fn node_named(value: &Value, nodes: u32) -> Result<NodeId, String> {
 }
 
 /// Reads a line of a node's output. The node claims its fact, so that faults, measures and stories know it.
-pub fn claim<P: Process>(line: &str, ctx: &mut Context<P>) {
-    read(line, ctx.id(), ctx.nodes()).into_iter().for_each(|fact| ctx.claim(fact));
+pub fn claim<P: Process>(line: &str, world: &mut Context<P>, run: &mut Run) {
+    if let Some(fact) = read(line, world.id(), world.nodes(), run) {
+        world.claim(fact);
+    }
 }
 
-fn read(line: &str, node: NodeId, nodes: u32) -> Option<Fact> {
+fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
     if !line.contains("splitbrain") || node.is_client() {
         return None;
     }
     let (objects, mut claim) = (objects(line), None);
     if objects.is_empty() && line.contains("{'splitbrain': '") {
         let why = format!("{node} stated {}: this is not JSON; use `json.dumps`", quoted(line));
-        run::with(|run| run.facts.report(Some(READABLE.violation(why))));
+        run.facts.report(Some(READABLE.violation(why)));
     } else if objects.is_empty() && line.contains("{\"splitbrain\":") {
         // A crash or another thread can cut a correct line short.
         let note = "wrote a fact that is not valid JSON, so it was not checked";
-        run::with(|run| run.notes.add(note, [node.to_string()]));
+        run.notes.add(note, [node.to_string()]);
     }
     for stated in objects {
         let Some(kind) = stated["splitbrain"].as_str() else { continue };
-        run::with(|run| match run.facts.see(kind, &stated, node, nodes) {
+        match run.facts.see(kind, &stated, node, nodes) {
             Ok(fact) => claim = fact.or(claim),
             Err(why) => run
                 .facts
                 .report(Some(READABLE.violation(format!("{node} stated {}: {why}", quoted(line))))),
-        });
+        };
     }
     claim
 }
@@ -286,14 +288,14 @@ mod tests {
 
     /// The violated properties after lines such as `1 leads "epoch":1`, while three nodes are up.
     fn violated(lines: &str) -> String {
-        run::with(|run| run.facts = Facts::default());
+        let run = &mut Run::default();
         for line in lines.split("; ") {
             let [node, kind, rest] = Vec::from_iter(line.splitn(3, ' '))[..] else {
                 panic!("{line}")
             };
             let node = NodeId(node.parse::<u32>().unwrap() - 1);
             match kind {
-                "restarts" => run::with(|run| run.facts.forget(node)),
+                "restarts" => run.facts.forget(node),
                 _ => {
                     _ = read(
                         &format!(
@@ -302,11 +304,12 @@ mod tests {
                         ),
                         node,
                         3,
+                        run,
                     )
                 }
             }
         }
-        let facts = run::with(|run| std::mem::take(&mut run.facts));
+        let facts = std::mem::take(&mut run.facts);
         let late = facts.unfinished(&[0, 1, 2].map(NodeId), true).into_iter().map(|(name, _)| name);
         Vec::from_iter(facts.found.iter().map(|one| one.property).chain(late)).join(" ")
     }
@@ -354,19 +357,21 @@ mod tests {
 
     #[test]
     fn a_printed_dictionary_is_no_fact() {
-        read("{'splitbrain': 'leads'}", NodeId(0), 3);
-        assert!(run::with(|run| run.facts.found[0].why.contains("json.dumps")));
+        let run = &mut Run::default();
+        read("{'splitbrain': 'leads'}", NodeId(0), 3, run);
+        assert!(run.facts.found[0].why.contains("json.dumps"));
     }
 
     #[test]
     fn damaged_lines_never_panic() {
+        let run = &mut Run::default();
         let whole = r#"é {"splitbrain":"concludes","transaction":[1],"commits":true,"participants":["n1"]}"#;
         let mut rng = sim_core::Rng::at(1);
         for _ in 0..5_000 {
             let mut bytes = whole.as_bytes().to_vec();
             bytes[rng.index(whole.len())] = rng.below(256) as u8;
-            read(&String::from_utf8_lossy(&bytes), NodeId(0), 3);
+            read(&String::from_utf8_lossy(&bytes), NodeId(0), 3, run);
         }
-        assert!(has(OUTCOMES_AGREE));
+        assert!(run.facts.transactions.outcomes > 0);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::operations::Delivery;
 use super::wire::FOUND_OTHER;
-use super::{Load, Op, Requests, Workload, run};
+use super::{Load, Op, Requests, Workload, run::Run};
 use checkers::model::HistoryVerdict;
 use histories::read::{Builder, Call, Status};
 use histories::{Checked, Error, Figure, History, Options, Value};
@@ -18,14 +18,15 @@ pub fn judge(
     operations: &[Operation<Requests>],
     budget: u64,
     go_on: &dyn Fn() -> bool,
+    run: &mut Run,
 ) -> (HistoryVerdict, Vec<Figure>) {
-    if run::with(|run| run.recorded.is_some()) {
+    if run.recorded.is_some() {
         let all = operations
             .iter()
-            .map(|one| (one.id, super::recorded::of(one, is_final(one))))
+            .map(|one| (one.id, super::recorded::of(one, is_final(one, run), run)))
             .chain(super::recorded::demands(load))
             .collect();
-        run::with(|run| run.recorded = Some(all));
+        run.recorded = Some(all);
     }
     let Some((property, model, level)) = load.demand() else {
         return (
@@ -53,7 +54,7 @@ pub fn judge(
     if operations.is_empty() {
         return (verdict, Vec::new());
     }
-    let history = history(operations);
+    let history = history(operations, run);
     let checked = match history.and_then(|history| histories::judge(&history, &options, &watch)) {
         Ok(checked) => checked,
         Err(error) => {
@@ -67,7 +68,12 @@ pub fn judge(
     (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
     verdict.why = with_requests(&checked.why, load, operations);
     if load.workload == Workload::Queue {
-        explain_missing_jobs(load, &checked, &mut verdict);
+        let was_stopped = asked.get() > most + 1 || !go_on();
+        if checked.verdict == Verdict::Unknown && !was_stopped {
+            verdict.why = "jobs are missing, but the clients could not empty the queue within the recovery time; \
+                           raise `settle`".into();
+        }
+        explain_missing_jobs(load, &checked, run);
     }
     // Without final reads, the checker takes the last reads for them.
     let has_ended = !load.workload.has_final_reads()
@@ -94,18 +100,14 @@ pub fn judge(
         let words = Vec::from_iter(verdict.why.split(|c: char| c != '#' && !c.is_alphanumeric()));
         let cited = cited.filter(|id| words.contains(&id.to_string().as_str()));
         let is_lost = checked.anomalies.iter().any(|name| name == "lost-element");
-        run::cluster().see_blame(&Vec::from_iter(cited.copied()), is_lost, operations);
+        run.cluster().see_blame(&Vec::from_iter(cited.copied()), is_lost, operations);
         verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
     }
     (verdict, checked.figures)
 }
 
 /// Says why missing jobs do not count as lost.
-fn explain_missing_jobs(load: &Load, checked: &Checked, verdict: &mut HistoryVerdict) {
-    if checked.verdict == Verdict::Unknown && checked.why.contains("`drain`") {
-        verdict.why = "jobs are missing, but the clients could not empty the queue within the recovery time; \
-                       raise `settle`".into();
-    }
+fn explain_missing_jobs(load: &Load, checked: &Checked, run: &mut Run) {
     if checked.figures.iter().any(|figure| figure.name == "possibly-lost") {
         let advice = match load.acks {
             true => "clients.delivery = \"at-least-once\" checks each job",
@@ -115,16 +117,16 @@ fn explain_missing_jobs(load: &Load, checked: &Checked, verdict: &mut HistoryVer
             "jobs were never delivered, but do not count as lost, because dequeues with an unknown result can have \
              taken them; {advice}"
         );
-        run::with(|run| run.notes.add(&note, None));
+        run.notes.add(&note, None);
     }
 }
 
 /// A final read that a later one has replaced was only late.
-fn is_final(one: &Operation<Requests>) -> bool {
-    one.op.is_final() && run::with(|run| !run.recovery.repeated.contains(&one.id))
+fn is_final(one: &Operation<Requests>, run: &Run) -> bool {
+    one.op.is_final() && !run.recovery.repeated.contains(&one.id)
 }
 
-fn history(operations: &[Operation<Requests>]) -> Result<History, Error> {
+fn history(operations: &[Operation<Requests>], run: &Run) -> Result<History, Error> {
     let mut builder = Builder::default();
     for (line, one) in (1..).zip(operations) {
         let (status, end, result) = match &one.returned {
@@ -146,9 +148,9 @@ fn history(operations: &[Operation<Requests>]) -> Result<History, Error> {
         {
             call.key = key.into();
         }
-        (call.start, call.is_final) = (one.invoked.0 as i64, is_final(one));
+        (call.start, call.is_final) = (one.invoked.0 as i64, is_final(one, run));
         let mut name = one.op.name();
-        if run::with(|run| run.clients.jobs.is_drain(one.id)) {
+        if run.clients.jobs.is_drain(one.id) {
             (name, call.value) = ("drain", Value::List([].into()));
         }
         builder.push(name, call, (status, end.map(|at| at.0 as i64)));

@@ -2,21 +2,22 @@
 
 use super::operations::Delivery;
 use super::wire::FOUND_OTHER;
-use super::{Load, Op, Requests, Workload, run};
+use super::{Load, Op, Requests, Workload, run::Run};
 use serde_json::{Value, json};
 use sim_core::history::Operation;
 use sim_core::trace::Recorded;
 use sim_core::{Ending, NodeId, RequestId};
 
-pub fn of(one: &Operation<Requests>, is_final: bool) -> Recorded {
+pub fn of(one: &Operation<Requests>, is_final: bool, run: &Run) -> Recorded {
     let result = match &one.returned {
         Some((_, Ending::Ok(result))) => Some(result),
         _ => None,
     };
     let mut recorded = Recorded::default();
     recorded.name = one.op.name();
-    recorded.values = values(&one.op, result.map(|result| result.value()).unwrap_or_default());
-    if run::with(|run| run.clients.jobs.is_drain(one.id)) {
+    recorded.values =
+        values(&one.op, result.map(|result| result.value()).unwrap_or_default(), run.workload);
+    if run.clients.jobs.is_drain(one.id) {
         (recorded.name, recorded.values[1]) = ("drain", json!([]));
     }
     recorded.is_final = is_final;
@@ -40,12 +41,12 @@ pub fn demands(load: &Load) -> Option<(RequestId, Recorded)> {
 }
 
 /// The values of the call and of a success.
-fn values(op: &Op, result: Value) -> [Value; 2] {
+fn values(op: &Op, result: Value, workload: Workload) -> [Value; 2] {
     let both = |value: Value| [value.clone(), value];
     match op {
         Op::Echo(text) => [json!(text), result],
         // `check` would take a list for a set.
-        Op::Read if result.is_array() && run::with(|run| run.workload) == Workload::Bank => {
+        Op::Read if result.is_array() && workload == Workload::Bank => {
             let balances = result.as_array().into_iter().flatten().cloned();
             [Value::Null, (0..).map(|account: u32| account.to_string()).zip(balances).collect()]
         }

@@ -6,7 +6,7 @@ use super::demands::{NODES_RECOVER, WRITES_AGAIN};
 use super::operations::Step;
 use super::refusal::Exchange;
 use super::wire::FOUND_OTHER;
-use super::{FINAL_READS, Op, Workload};
+use super::{Debt, FINAL_READS, Op, Workload};
 use crate::json::Json;
 use sim_core::sorted::{VecMap, VecSet};
 use sim_core::{Ending, NodeId, RequestId, Span, Time};
@@ -346,48 +346,47 @@ impl Recovery {
     }
 
     /// The open tasks. Those with a property violate it if the recovery time ends now.
-    pub fn unfinished(&mut self, down: VecSet<NodeId>) -> Vec<(&'static str, String)> {
+    pub fn unfinished(&mut self, down: VecSet<NodeId>) -> Vec<Debt> {
         self.down = down;
         let all = self.open.iter().filter(|task| task.failures > 0).chain(self.taken.values());
         let untried =
             self.open.iter().find(|task| task.failures == 0 && self.is_wanted(task, Time::ZERO));
         let described = all.chain(untried).filter(|task| self.is_wanted(task, Time::ZERO)).map(
             |task| match task.goal {
-                _ if !self.is_tried(task) => ("", String::new()),
-                Goal::Write => (WRITES_AGAIN.name, "no node took a write".into()),
-                Goal::Key(_) if task.was_served => ("", String::new()),
+                _ if !self.is_tried(task) => Debt::default(),
+                Goal::Write => Debt::new(WRITES_AGAIN.name, "no node took a write".into()),
+                Goal::Key(_) if task.was_served => Debt::default(),
                 Goal::Key(_) if self.workload == Workload::Bank => {
-                    (FINAL_READS, "no node could read the balances".into())
+                    Debt::new(FINAL_READS, "no node could read the balances".into())
                 }
                 Goal::Key(key) if !self.keys.contains(&key) => {
-                    (FINAL_READS, format!("key {key} was used, but no node could read it"))
+                    Debt::new(FINAL_READS, format!("key {key} was used, but no node could read it"))
                 }
-                Goal::Key(key) => (
+                Goal::Key(key) => Debt::new(
                     FINAL_READS,
                     format!("key {key} has an acknowledged write, but no node could read it"),
                 ),
                 Goal::Answer(node) | Goal::FinalRead(node)
                     if self.must_all_serve && self.refusing.contains(&node) =>
                 {
-                    (NODES_RECOVER.name, format!("{node} had served before, but only refused"))
+                    Debt::of(node, NODES_RECOVER.name, "had served before, but only refused")
                 }
-                Goal::Answer(_) if task.was_refused => ("", String::new()),
-                Goal::Answer(node) => (
+                Goal::Answer(_) if task.was_refused => Debt::default(),
+                Goal::Answer(node) => Debt::of(
+                    node,
                     NODES_RECOVER.name,
-                    format!("{node} is up and had answered before, but gave no answer"),
+                    "is up and had answered before, but gave no answer",
                 ),
                 Goal::FinalRead(node)
                     if self.final_reads.contains_key(&node)
                         || task.was_refused && !self.final_reads.is_empty() =>
                 {
-                    ("", String::new())
+                    Debt::default()
                 }
                 Goal::FinalRead(_) if task.was_refused => {
-                    (FINAL_READS, "no final read succeeded".into())
+                    Debt::new(FINAL_READS, "no final read succeeded".into())
                 }
-                Goal::FinalRead(node) => {
-                    (FINAL_READS, format!("{node} did not answer a final read"))
-                }
+                Goal::FinalRead(node) => Debt::of(node, FINAL_READS, "did not answer a final read"),
             },
         );
         described.collect()

@@ -16,6 +16,7 @@ use sim_core::trace::Recorded;
 use sim_core::{NodeId, RequestId, Span, Time};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::ops::{Deref, DerefMut};
 
 /// The recovery time, unless the scenario sets another one.
 pub const RECOVERY: Span = Span::secs(30);
@@ -48,12 +49,34 @@ pub struct Run {
     pub notes: Notes,
 }
 
+/// Only for the places where the engine calls in. All other code gets the run as an argument.
 pub fn with<T>(work: impl FnOnce(&mut Run) -> T) -> T {
     RUN.with_borrow_mut(work)
 }
 
-pub fn cluster() -> &'static dyn Cluster {
-    with(|run| run.cluster).unwrap_or(&())
+impl Run {
+    pub fn cluster(&self) -> &'static dyn Cluster {
+        self.cluster.unwrap_or(&())
+    }
+}
+
+/// The engine's context for one step, with the run.
+pub struct InRun<'a, C> {
+    pub world: &'a mut C,
+    pub run: &'a mut Run,
+}
+
+impl<C> Deref for InRun<'_, C> {
+    type Target = C;
+    fn deref(&self) -> &C {
+        self.world
+    }
+}
+
+impl<C> DerefMut for InRun<'_, C> {
+    fn deref_mut(&mut self) -> &mut C {
+        self.world
+    }
 }
 
 pub fn load(job: &Job<'_>) -> Load {
@@ -74,7 +97,7 @@ pub fn around(
     let settle = job.settle.unwrap_or(RECOVERY);
     let margin = job.clients.as_ref().map_or(0, |it| (it.timeout * 2).0).min(settle.0 / 4);
     let last_try = job.plan.heal + Span(settle.0 - margin);
-    RUN.set(Run {
+    let mut run = Run {
         last_try,
         recovery: Recovery::new(scope(job, workload, cluster), workload, accounts, last_try),
         bank: Bank::new(balance),
@@ -90,9 +113,10 @@ pub fn around(
         clients: Clients::new(job.seed),
         cluster: Some(cluster),
         ..Run::default()
-    });
-    with(|run| run.recovery.must_all_serve = cluster.must_all_serve());
-    with(|run| run.facts.leaders.is_only_evidence = job.clients.is_none());
+    };
+    run.recovery.must_all_serve = cluster.must_all_serve();
+    run.facts.leaders.is_only_evidence = job.clients.is_none();
+    RUN.set(run);
     let mut output = simulate();
     let mut run = RUN.take();
     for node in run.recovery.refusing.iter().filter(|_| !cluster.must_all_serve()) {

@@ -55,13 +55,11 @@ pub fn request(op: &Op, workload: Workload, offsets: &Offsets) -> Option<Value> 
 }
 
 /// The field of a reply that has its result.
-fn result_field(request: &Value) -> Option<&'static str> {
+fn result_field(request: &Value, workload: Workload) -> Option<&'static str> {
     match request["type"].as_str()? {
         "echo" => Some("echo"),
         "generate" => Some("id"),
-        "read" if crate::workload::run::with(|run| run.workload) == Workload::Broadcast => {
-            Some("messages")
-        }
+        "read" if workload == Workload::Broadcast => Some("messages"),
         "read" => Some("value"),
         "txn" => Some("txn"),
         "acquire" => Some("token"),
@@ -105,17 +103,16 @@ pub fn is_unnumbered(request: &Value, reply: &Value) -> bool {
 }
 
 /// Checks the form of a reply.
-pub fn check_reply(request: &Value, reply: &Value) -> Result<(), Flaw> {
-    check_form(request, reply).map_err(Flaw::Form)?;
+pub fn check_reply(request: &Value, reply: &Value, workload: Workload) -> Result<(), Flaw> {
+    check_form(request, reply, workload).map_err(Flaw::Form)?;
     let is_done = request["type"] == "txn" && reply["type"] != "error";
-    let workload = crate::workload::run::with(|run| run.workload);
     match is_done && !completes(&request["txn"], &reply["txn"], workload) {
         true => Err(Flaw::OtherSteps),
         false => Ok(()),
     }
 }
 
-fn check_form(request: &Value, reply: &Value) -> Result<(), String> {
+fn check_form(request: &Value, reply: &Value, workload: Workload) -> Result<(), String> {
     let kind = request["type"].as_str().unwrap_or_default();
     if reply["in_reply_to"] != request["msg_id"] {
         return Err("\"in_reply_to\" must be the number in \"msg_id\" of the request".into());
@@ -127,11 +124,11 @@ fn check_form(request: &Value, reply: &Value) -> Result<(), String> {
     if reply["type"] != format!("{kind}_ok") {
         return Err(format!("\"type\" must be \"{kind}_ok\" or \"error\""));
     }
-    let Some(field) = result_field(request) else { return Ok(()) };
+    let Some(field) = result_field(request, workload) else { return Ok(()) };
     let value = reply.get(field).ok_or_else(|| format!("\"{field}\" is missing"))?;
     let is_pair =
         |pair: &Value| pair.as_array().is_some_and(|pair| pair.len() == 2 && pair[0].is_i64());
-    let (fits, form) = match (kind, crate::workload::run::with(|run| run.workload)) {
+    let (fits, form) = match (kind, workload) {
         ("read", Workload::Broadcast | Workload::GSet) => (is_list(value, &|_| true), "a list"),
         ("read", Workload::GCounter | Workload::PnCounter) | ("send", _) => {
             (value.is_i64(), "a whole number")
@@ -180,16 +177,16 @@ fn completes(asked: &Value, done: &Value, workload: Workload) -> bool {
 }
 
 /// How a request ends with a reply. As in Maelstrom, a wrong form leaves the result unknown.
-pub fn ending(request: &Value, reply: &Value) -> Ending<Json> {
-    if check_reply(request, reply).is_err() {
+pub fn ending(request: &Value, reply: &Value, workload: Workload) -> Ending<Json> {
+    if check_reply(request, reply, workload).is_err() {
         return Ending::Unknown;
     }
     let has_key = request.get("key").is_some();
     let code = (reply["type"] == "error").then(|| reply["code"].as_i64().unwrap_or(0));
     Ending::Ok(Json(match (request["type"].as_str(), code) {
-        (_, None) => {
-            result_field(request).map(|field| json::text(&reply[field])).unwrap_or_default()
-        }
+        (_, None) => result_field(request, workload)
+            .map(|field| json::text(&reply[field]))
+            .unwrap_or_default(),
         (Some("read"), Some(NO_SUCH_KEY)) if has_key => "null".into(),
         (Some("cas"), Some(NO_SUCH_KEY | MISMATCH)) | (Some("transfer"), Some(MISMATCH)) => {
             FOUND_OTHER.into()

@@ -2,6 +2,7 @@
 
 use super::draw::Drawn;
 use crate::json::Json;
+use crate::workload::Debt;
 use crate::workload::queue::Jobs;
 use crate::workload::refusal::Exchange;
 use checkers::model::TimedViolation;
@@ -60,15 +61,15 @@ impl Clients {
     }
 
     /// What keeps the run going. A node that stays down owes nothing.
-    pub fn unfinished(&self, is_up: &dyn Fn(NodeId) -> bool) -> Vec<(&'static str, String)> {
+    pub fn unfinished(&self, is_up: &dyn Fn(NodeId) -> bool) -> Vec<Debt> {
         let left = self.left.values().filter(|(node, _)| is_up(*node));
         let described = left.map(|(node, left)| match left {
-            Left::Work => ("", String::new()),
-            Left::FinalRead => (FINAL_READS, format!("{node} did not answer a final read")),
+            Left::Work => Debt::default(),
+            Left::FinalRead => Debt::of(*node, FINAL_READS, "did not answer a final read"),
         });
         // Faults may have kept a kind of operation from succeeding, so it gets the recovery time.
         let unserved = self.has_succeeded.values().filter(|has_succeeded| !**has_succeeded);
         let is_busy = unserved.count() > 0;
-        described.chain(is_busy.then(|| ("", String::new()))).collect()
+        described.chain(is_busy.then(Debt::default)).collect()
     }
 }

@@ -47,9 +47,9 @@ pub struct Log {
 
 impl Log {
     /// Adds the lines that these bytes finish to the trace, and returns them.
-    pub fn add(&mut self, bytes: &[u8], ctx: &mut Ctx) -> Vec<String> {
+    pub fn add(&mut self, bytes: &[u8], ctx: &mut Ctx<'_>) -> Vec<String> {
         let lines = self.lines.add(bytes).unwrap_or_default();
-        lines.iter().for_each(|line| facts::claim(line, ctx));
+        lines.iter().for_each(|line| facts::claim(line, ctx.world, ctx.run));
         let lines =
             Vec::from_iter(lines.iter().map(|line| printable(&without_colours(line), LOGGED)));
         for line in &lines {

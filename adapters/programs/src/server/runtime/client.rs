@@ -3,11 +3,9 @@
 use super::computer::{Computer, describe};
 use super::log::Log;
 use super::process::{Ctx, Step};
-use super::progress;
 use super::start::Phase;
 use crate::json::{self, Json, quoted};
 use crate::launch::output::Lines;
-use crate::workload::run;
 use serde_json::Value;
 use sim_core::files::FileSystem;
 use sim_core::{NodeId, RequestId, Span};
@@ -25,22 +23,22 @@ pub struct Client {
 }
 
 impl Client {
-    fn start(&mut self, computer: &mut Computer, ctx: &Ctx) -> Step {
-        let mut start = progress::with(|it| it.roles.clients[ctx.id().index()].clone());
-        start.env.insert("SPLITBRAIN_LOAD".into(), run::with(|run| run.workload).name().into());
+    fn start(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
+        let mut start = ctx.progress.roles.clients[ctx.id().index()].clone();
+        start.env.insert("SPLITBRAIN_LOAD".into(), ctx.run.workload.name().into());
         start.provide(&mut self.disk)?;
-        computer.spawn(&start, true).map(drop)
+        computer.spawn(&start, true, ctx).map(drop)
     }
 
-    pub fn call(node: NodeId, mut request: Value, computer: &mut Computer, ctx: &Ctx) {
-        progress::with(|it| _ = it.first_call.get_or_insert(ctx.now()));
+    pub fn call(node: NodeId, mut request: Value, computer: &mut Computer, ctx: &mut Ctx<'_>) {
+        ctx.progress.first_call.get_or_insert(ctx.now());
         request["node"] = node.to_string().into();
         computer.machine.feed(format!("{request}\n").as_bytes());
     }
 
-    pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
+    pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         // Many starts share one setup, but not the random numbers of their clients.
-        if progress::with(|it| it.start.phase == Phase::Setup) {
+        if ctx.progress.start.phase == Phase::Setup {
             computer.wake_at(ctx.now() + REST, ctx);
             return Ok(());
         } else if !std::mem::replace(&mut self.has_started, true) {
@@ -49,7 +47,7 @@ impl Client {
         std::mem::swap(&mut self.disk, ctx.files());
         let turn = computer.turn(ctx);
         if turn.wake.is_none_or(|at| at > (ctx.now() + REST).0) {
-            progress::with(|it| it.start.busy_clients.remove(&ctx.id()));
+            ctx.progress.start.busy_clients.remove(&ctx.id());
         }
         std::mem::swap(&mut self.disk, ctx.files());
         for sync in self.disk.finish_syncs() {
@@ -77,12 +75,10 @@ impl Client {
                     quoted(&line)
                 )
             })?;
-            if run::with(|run| {
-                run.clients.asked(client).is_some_and(|asked| asked["msg_id"] == number)
-            }) {
-                run::with(|run| run.clients.exchanges.entry(client).or_default().see_reply(&reply));
+            if ctx.run.clients.asked(client).is_some_and(|asked| asked["msg_id"] == number) {
+                ctx.run.clients.exchanges.entry(client).or_default().see_reply(&reply);
                 if reply["type"] != "error" {
-                    progress::with(|it| it.see_success(ctx.now()));
+                    ctx.progress.see_success(ctx.now());
                 }
                 ctx.reply(RequestId { client, number: number as u32 }, Json(line));
             }

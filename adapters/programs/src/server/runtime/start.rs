@@ -1,9 +1,9 @@
 //! Neighbouring seeds share the start of their programs, so that it can be copied. Until it ends, machines, links and
 //! disks draw from a common seed. The faults and the operations always come from the seed of the run.
 
-use super::options::Options;
-use super::roles::Roles;
 use crate::launch::tape::{self, Purpose};
+use crate::server::spec::options::Options;
+use crate::server::spec::roles::Roles;
 use common::Job;
 use sim_core::drive::replay::stable_hash;
 use sim_core::sorted::VecSet;

@@ -1,7 +1,9 @@
 //! Chooses the crash points of the faults that wait for one. A program reveals its points only by passing them, so each
 //! pass is a draw. Its chance is the lower the more often the point occurs, which gives all points the same share.
 
+use crate::server::runtime::life_cycle::State;
 use common::Job;
+use native::{Call, Side};
 use sim_core::drive::replay::stable_hash;
 use sim_core::fault::{FaultId, FaultKind};
 use sim_core::foreign::CRASH_POINT;
@@ -18,8 +20,13 @@ const TORN_TRIES: usize = 3;
 /// Names of files that we cannot recognise as random would make ever more points.
 const MOST_POINTS: usize = 1_000;
 
-/// The end of the name of a point that a server passes before it is ready.
-pub const STARTS: &str = " while it starts";
+/// The same call is another point in another service, and in the code that recovers or shuts down.
+pub struct Place<'a> {
+    pub node: NodeId,
+    /// Its group, with the name.
+    pub service: Option<(usize, &'a str)>,
+    pub state: State,
+}
 
 struct Waiting {
     id: FaultId,
@@ -39,8 +46,9 @@ struct Pass {
     is_open: bool,
 }
 
-#[derive(Default)]
 struct Point {
+    call: (Side, Call),
+    is_at_start: bool,
     service: Option<usize>,
     passes: u64,
     tried: Vec<FaultKind>,
@@ -64,17 +72,18 @@ pub struct CrashPoints {
     chosen: Vec<(FaultId, Time, NodeId, String)>,
 }
 
-fn is_unsynced(point: &str) -> bool {
-    ["before sync", "after write", "after rename", "after remove"]
-        .iter()
-        .any(|it| point.starts_with(it))
+fn is_unsynced(point: &Point) -> bool {
+    matches!(
+        point.call,
+        (Side::Before, Call::Sync) | (Side::After, Call::Write | Call::Rename | Call::Remove)
+    )
 }
 
 /// A torn crash or a kill differs from a power cut only where a change is unsynced. And each crash leads to the points
 /// of a start, so these would take most faults before the program has any data.
-fn weighted(chance: u64, point: &str, kind: FaultKind) -> u64 {
+fn weighted(chance: u64, point: &Point, kind: FaultKind) -> u64 {
     chance * if is_unsynced(point) && kind != FaultKind::Crash || !kind.is_crash() { 3 } else { 1 }
-        / if point.ends_with(STARTS) { 4 } else { 1 }
+        / if point.is_at_start { 4 } else { 1 }
 }
 
 impl CrashPoints {
@@ -98,23 +107,34 @@ impl CrashPoints {
     /// After each step of a node.
     pub fn reach(
         &mut self,
-        (node, service): (NodeId, Option<usize>),
+        Place { node, service, state }: Place<'_>,
         at: Time,
-        name: Option<String>,
+        reached: Option<native::Point>,
     ) {
-        self.current =
-            name.filter(|_| at < self.until).map(|name| Pass { node, at, name, is_open: false });
-        let Some(Pass { name, .. }) = &mut self.current else { return };
-        if self.points.len() >= MOST_POINTS && !self.points.contains_key(name) {
-            *name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
+        self.current = None;
+        let Some(reached) = reached.filter(|_| at < self.until) else { return };
+        let mut name = reached.to_string();
+        if let Some((_, group)) = service {
+            name.extend([" in ", group]);
+        }
+        name += match state {
+            State::Stopping => " while it stops",
+            State::Ready => "",
+            _ => " while it starts",
+        };
+        let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
+        if self.points.len() >= MOST_POINTS && !self.points.contains_key(&name) {
+            name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
+            is_at_start = false;
         }
         self.since.get_or_insert(at);
-        let point =
-            self.points.entry(name.clone()).or_insert(Point { service, ..Point::default() });
+        let (call, service) = ((reached.side, reached.call), service.map(|(group, _)| group));
+        let new = Point { call, is_at_start, service, passes: 0, tried: Vec::new() };
+        let point = self.points.entry(name.clone()).or_insert(new);
         *self.sizes.entry(service).or_default() += u64::from(point.passes == 0);
         point.passes += 1;
-        self.current =
-            self.current.take().map(|pass| Pass { is_open: self.is_open(&pass), ..pass });
+        let pass = Pass { node, at, name, is_open: false };
+        self.current = Some(Pass { is_open: self.is_open(&pass), ..pass });
     }
 
     /// Whether the fault at this place of the plan takes the current point.
@@ -139,15 +159,15 @@ impl CrashPoints {
         let point = &self.points[&pass.name];
         let (most, fits) = match kind {
             FaultKind::TornCrash => (TORN_TRIES, true),
-            FaultKind::IoError => (1, pass.name.starts_with("before sync")),
+            FaultKind::IoError => (1, point.call == (Side::Before, Call::Sync)),
             FaultKind::FullDisk => {
-                (1, ["before write", "before create"].iter().any(|it| pass.name.starts_with(it)))
+                (1, matches!(point.call, (Side::Before, Call::Write | Call::Create)))
             }
             _ => (1, true),
         };
         let all = WAIT.0 * self.sizes[&point.service] * self.sizes.len() as u64;
-        let chance = weighted(self.interval(point, pass.at).0, &pass.name, kind)
-            / (1 + point.tried.len() as u64);
+        let chance =
+            weighted(self.interval(point, pass.at).0, point, kind) / (1 + point.tried.len() as u64);
         fits && point.tried.iter().filter(|it| **it == kind).count() < most
             && Rng::named(self.seed, stable_hash(&(id, &pass.name, point.passes))).below(all)
                 < chance.min(all / 2)
@@ -160,16 +180,14 @@ impl CrashPoints {
 
     /// Whether any fault may take this pass.
     fn is_open(&self, Pass { name, at, .. }: &Pass) -> bool {
-        let is_rare = |(name, point): &(&String, &Point)| {
-            self.interval(point, *at) >= RARE && !name.ends_with(STARTS)
-        };
-        let (point, rare) = (&self.points[name], || self.points.iter().filter(is_rare));
-        if is_rare(&(name, point)) {
+        let is_rare = |point: &&Point| self.interval(point, *at) >= RARE && !point.is_at_start;
+        let (point, rare) = (&self.points[name], || self.points.values().filter(is_rare));
+        if is_rare(&point) {
             // Rare points come in a row, as in a compaction. The first ones must not take all crashes.
-            let row = rare().filter(|(_, it)| it.service == point.service).count() as u64;
+            let row = rare().filter(|it| it.service == point.service).count() as u64;
             let odds = (row / 3).clamp(1, 6)
                 * (1 + 4 * point.tried.len() as u64)
-                * if is_unsynced(name) { 1 } else { 2 };
+                * if is_unsynced(point) { 1 } else { 2 };
             return Rng::named(self.seed, stable_hash(&(name, point.passes))).below(odds) == 0;
         }
         // Some work begins only after a long life. So in half of the seeds, some lives end only at a rare point.

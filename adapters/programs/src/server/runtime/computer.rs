@@ -3,12 +3,11 @@
 use super::cost::Cost;
 use super::process::{Ctx, Stop, Wake};
 use super::progress::{self, Progress};
-use super::roles::Start;
 use super::rules::Line;
 use super::start::Phase;
 use crate::launch::tape::Taped;
 use crate::launch::{capture, dump, loops};
-use crate::workload::run;
+use crate::server::spec::roles::Start;
 use native::{Choice, Clocks, Container, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME};
 use sim_core::{Highlight, NodeId, Rng, Span, Time};
 use sockets::Packet;
@@ -16,7 +15,7 @@ use sockets::Packet;
 /// Wall clocks start with the year 2025, so that the times in a log are those of the run.
 pub const EPOCH: u64 = 1_735_689_600_000_000_000;
 /// The module that makes a client in Python short, and states rules.
-const PYTHON_MODULE: &str = include_str!("../../client/splitbrain.py");
+const PYTHON_MODULE: &str = include_str!("../../../client/splitbrain.py");
 
 pub struct Computer {
     id: NodeId,
@@ -60,87 +59,90 @@ fn container_of(id: NodeId, Progress { roles, installed, .. }: &Progress) -> Opt
 }
 
 impl Computer {
-    pub fn new(processors: Option<u32>, ctx: &mut Ctx) -> Result<Computer, Stop> {
-        progress::with(|it| {
-            let (id, phase, awaits_lines) = (ctx.id(), it.start.phase, !it.awaited.is_empty());
-            let host =
-                Host { id, nodes: ctx.nodes(), clients: it.roles.clients.len() as u32, processors };
-            // Each life of a machine has its own numbers.
-            let key = if phase == Phase::Own { ctx.rng().bits() } else { it.start.seed(phase) };
-            let (seed, ahead) = draw(key, id);
-            let container = container_of(id, it);
-            let machine = Taped::new(&(host, seed, awaits_lines), || {
-                let mut machine = Machine::on_network(host, seed)?;
-                machine.log_calls(dump::wants_calls());
-                machine.provide("splitbrain.py", PYTHON_MODULE);
-                container.iter().for_each(|it| machine.contain(it));
-                machine.name_hosts(&it.hosts);
-                machine.end_turns_at_lines(awaits_lines);
-                it.installed.hidden.iter().for_each(|path| machine.hide(path));
-                Ok(machine)
-            })?;
-            let choices = choices_of(id, it);
-            if phase == Phase::Own {
-                machine.choose(&choices);
+    pub fn new(processors: Option<u32>, ctx: &mut Ctx<'_>) -> Result<Computer, Stop> {
+        let Ctx { world, progress, .. } = ctx;
+        let (id, phase, awaits_lines) =
+            (world.id(), progress.start.phase, !progress.awaited.is_empty());
+        let host = Host {
+            id,
+            nodes: world.nodes(),
+            clients: progress.roles.clients.len() as u32,
+            processors,
+        };
+        // Each life of a machine has its own numbers.
+        let key = if phase == Phase::Own { world.rng().bits() } else { progress.start.seed(phase) };
+        let (seed, ahead) = draw(key, id);
+        let container = container_of(id, progress);
+        let machine = Taped::new(&(host, seed, awaits_lines), || {
+            let mut machine = Machine::on_network(host, seed)?;
+            machine.log_calls(dump::wants_calls());
+            machine.provide("splitbrain.py", PYTHON_MODULE);
+            container.iter().for_each(|it| machine.contain(it));
+            machine.name_hosts(&progress.hosts);
+            machine.end_turns_at_lines(awaits_lines);
+            progress.installed.hidden.iter().for_each(|path| machine.hide(path));
+            Ok(machine)
+        })?;
+        let choices = choices_of(id, progress);
+        if phase == Phase::Own {
+            machine.choose(&choices);
+        }
+        progress.choices.lives.begin(id, &machine, world.now(), || {
+            if !choices.contains(&Choice::ShortUptime) {
+                return UPTIME;
             }
-            it.choices.lives.begin(id, &machine, ctx.now(), || {
-                if !choices.contains(&Choice::ShortUptime) {
-                    return UPTIME;
-                }
-                it.choices.taken.insert(Choice::ShortUptime);
-                Choice::ShortUptime.stream(seed).within(Span::secs(3), Span::secs(30)).0
-            });
-            let cost = Cost::of(match it.roles.nodes.get(id.index()) {
-                _ if id.is_client() => "the clients".into(),
-                Some(role) if NodeId::labelled(&id.to_string()).is_none() => {
-                    role.server.bin.clone()
-                }
-                Some(_) => id.to_string(),
-                None => "the tests".into(),
-            });
-            let epoch = (EPOCH + ahead).saturating_sub(ctx.epoch().0);
-            Ok(Computer {
-                id,
-                machine,
-                host_name: container.map(|it| it.name).unwrap_or_default(),
-                phase,
-                cost,
-                loops: 0,
-                epoch,
-                alarm: Time::NEVER,
-                has_reported_setup: false,
-            })
+            progress.choices.taken.insert(Choice::ShortUptime);
+            Choice::ShortUptime.stream(seed).within(Span::secs(3), Span::secs(30)).0
+        });
+        let cost = Cost::of(match progress.roles.nodes.get(id.index()) {
+            _ if id.is_client() => "the clients".into(),
+            Some(role) if NodeId::labelled(&id.to_string()).is_none() => role.server.bin.clone(),
+            Some(_) => id.to_string(),
+            None => "the tests".into(),
+        });
+        let epoch = (EPOCH + ahead).saturating_sub(world.epoch().0);
+        Ok(Computer {
+            id,
+            machine,
+            host_name: container.map(|own| own.name).unwrap_or_default(),
+            phase,
+            cost,
+            loops: 0,
+            epoch,
+            alarm: Time::NEVER,
+            has_reported_setup: false,
         })
     }
 
     /// Goes over to the seed of the current phase.
-    fn follow_phase(&mut self) {
-        let (phase, key) = progress::with(|it| (it.start.phase, it.start.seed(it.start.phase)));
+    fn follow_phase(&mut self, ctx: &Ctx<'_>) {
+        let (phase, key) =
+            (ctx.progress.start.phase, ctx.progress.start.seed(ctx.progress.start.phase));
         if std::mem::replace(&mut self.phase, phase) != phase {
             let (seed, ahead) = draw(key, self.id);
             self.machine.reseed(seed);
             self.epoch += ahead;
             if phase == Phase::Own {
-                self.machine.choose(&progress::with(|it| choices_of(self.id, it)));
+                self.machine.choose(&choices_of(self.id, ctx.progress));
             }
         }
     }
 
     /// Returns the packets with which Linux closes the connections of killed programs.
-    pub fn kill(&self) -> Vec<(NodeId, Packet)> {
-        let packets = progress::with(|it| it.choices.lives.kill(self.id, &self.machine));
+    pub fn kill(&self, progress: &mut Progress) -> Vec<(NodeId, Packet)> {
+        let packets = progress.choices.lives.kill(self.id, &self.machine);
         capture::see_killed(self.id, &packets);
         packets
     }
 
-    pub fn threads(&self) -> String {
-        self.machine.threads(!progress::with(|it| it.is_attempt))
+    pub fn threads(&self, progress: &Progress) -> String {
+        self.machine.threads(!progress.is_attempt)
     }
 
     /// The machine of a client ends with its main program, and so does the container of a node.
-    pub fn spawn(&mut self, start: &Start, is_main: bool) -> Result<Job, Stop> {
-        self.follow_phase();
-        let installed = progress::with(|it| it.installed.clone());
+    pub fn spawn(&mut self, start: &Start, is_main: bool, ctx: &Ctx<'_>) -> Result<Job, Stop> {
+        self.follow_phase(ctx);
+        let installed = &ctx.progress.installed;
         Ok(match installed.exec(start, &self.host_name, is_main) {
             Some(command) => self.machine.exec(&command)?,
             None => {
@@ -149,56 +151,56 @@ impl Computer {
         })
     }
 
-    pub fn spawn_test(&mut self, start: &Start) -> Result<Job, Stop> {
-        let installed = progress::with(|it| it.installed.clone());
+    pub fn spawn_test(&mut self, start: &Start, ctx: &Ctx<'_>) -> Result<Job, Stop> {
+        let installed = &ctx.progress.installed;
         if let Some(mut command) = installed.exec(start, &self.host_name, false) {
             if !installed.template.is_empty() {
-                command.directory = super::containers::HERE.into();
+                command.directory = crate::server::spec::containers::HERE.into();
             }
             return Ok(self.machine.exec(&command)?);
         }
         Ok(self.machine.spawn_test(&installed.command(start), &installed.here)?)
     }
 
-    fn read_rule(&mut self, line: &[u8], ctx: &mut Ctx) {
-        match progress::with(|it| it.rules.read(line, self.id, ctx.true_now())) {
+    fn read_rule(&mut self, line: &[u8], ctx: &mut Ctx<'_>) {
+        match ctx.progress.rules.read(line, self.id, ctx.true_now()) {
             Line::Silent => {}
             Line::SetUp => self.has_reported_setup = true,
             Line::Event(text) => {
-                crate::workload::facts::claim(&String::from_utf8_lossy(line), ctx);
+                crate::workload::facts::claim(&String::from_utf8_lossy(line), ctx.world, ctx.run);
                 ctx.log(text);
             }
             Line::Violation(text) => highlight("violated rules", text, ctx),
             Line::Ignored(why) => {
-                run::with(|run| run.notes.add(why, [self.id.to_string()]));
+                ctx.run.notes.add(why, [self.id.to_string()]);
                 let start = String::from_utf8_lossy(&line[..line.len().min(1_000)]);
                 ctx.log(format!("({} {why}: {})", self.id, crate::json::quoted(&start)));
             }
         }
     }
 
-    pub fn turn(&mut self, ctx: &mut Ctx) -> Turn {
-        self.follow_phase();
+    pub fn turn(&mut self, ctx: &mut Ctx<'_>) -> Turn {
+        self.follow_phase(ctx);
         if let Some(loops) = loops::due(ctx.true_now().0, &mut self.loops) {
             self.machine.interrupt_loops(&loops);
         }
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
-        let phase = progress::with(|it| it.phase(ctx.true_now()));
+        let phase = ctx.progress.phase(ctx.true_now());
         let (mut turn, took) =
             self.cost.measure(phase, || self.machine.turn(self.id, clocks, ctx.files()));
-        progress::with(|it| it.uncopied += took);
+        ctx.progress.uncopied += took;
         loops::see(&turn, ctx.true_now().0);
         if turn.end.is_some() {
             // How far it came before a limit depends on the host, so nothing of it may reach the digest.
             ctx.files().wipe();
             (turn.packets, turn.wake) = Default::default();
         }
-        progress::with(|it| it.choices.taken.extend(turn.choices.iter().copied()));
+        ctx.progress.choices.taken.extend(turn.choices.iter().copied());
         self.has_reported_setup = false;
         turn.rules.iter().for_each(|line| self.read_rule(line, ctx));
         for refusal in &turn.refusals {
-            run::with(|run| run.notes.add(refusal, [ctx.id().to_string()]));
-            ctx.log(format!("({} {refusal})", ctx.id()));
+            ctx.run.notes.add(refusal, [ctx.id().to_string()]);
+            ctx.world.log(format!("({} {refusal})", ctx.id()));
         }
         capture::see_sent(EPOCH + ctx.true_now().0, self.id, &turn.packets);
         dump::write_lines(&self.id, "packets", || {
@@ -209,9 +211,7 @@ impl Computer {
             .iter()
             .filter(|(_, packet)| self.id.is_client() && packet.message().is_some())
         {
-            run::with(|run| {
-                run.clients.exchanges.entry(self.id).or_default().sent.insert(*to, ctx.now())
-            });
+            ctx.run.clients.exchanges.entry(self.id).or_default().sent.insert(*to, ctx.world.now());
         }
         turn.packets.drain(..).for_each(|(to, packet)| ctx.send(to, packet));
         self.wake_at(turn.wake.map_or(Time::NEVER, Time), ctx);
@@ -219,10 +219,10 @@ impl Computer {
     }
 
     /// A timer that is too early costs one turn. Moving it would cost an effect in each step.
-    pub fn wake_at(&mut self, at: Time, ctx: &mut Ctx) {
+    pub fn wake_at(&mut self, at: Time, ctx: &mut Ctx<'_>) {
         if at < self.alarm {
             self.alarm = at;
-            ctx.set_timer(Wake, at.since(ctx.now()));
+            ctx.world.set_timer(Wake, at.since(ctx.now()));
         }
     }
 }
@@ -231,8 +231,7 @@ impl Computer {
 impl Drop for Computer {
     fn drop(&mut self) {
         if !self.id.is_client() && !std::thread::panicking() {
-            let threads = self.threads();
-            progress::with(|it| it.threads.insert(self.id, threads));
+            progress::with(|it| it.threads.insert(self.id, self.threads(it)));
         }
     }
 }
@@ -256,7 +255,7 @@ pub fn describe(end: &End) -> String {
 }
 
 /// Adds an event to the log, and to the stories of the run.
-pub fn highlight(kind: &'static str, text: String, ctx: &mut Ctx) {
+pub fn highlight(kind: &'static str, text: String, ctx: &mut Ctx<'_>) {
     ctx.log(format!("({text})"));
-    progress::with(|it| it.highlights.push(Highlight { at: ctx.true_now(), text, kind }));
+    ctx.progress.highlights.push(Highlight { at: ctx.true_now(), text, kind });
 }

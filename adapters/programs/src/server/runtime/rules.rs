@@ -248,7 +248,7 @@ const MALFORMED: &str = "wrote a rule without a valid `antithesis_assert`, `asse
 fn name_for(message: &str) -> String {
     let name = printable(message.trim(), LONGEST_NAME);
     // Through `dyn Entry`, this crate would compile all methods of the entry.
-    let entry = common::catalogue::Named::<super::Server>::new("server");
+    let entry = common::catalogue::Named::<super::process::Server>::new("server");
     let is_ours = || common::Entry::properties(&entry).contains(&&*name);
     let own = [
         "",

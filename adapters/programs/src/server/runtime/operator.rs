@@ -69,6 +69,10 @@ impl Operator {
         self.upgrades.iter_mut().find(|upgrade| upgrade.nodes.contains(&node))
     }
 
+    pub fn awaits_upgrade(&self, node: NodeId) -> bool {
+        self.upgrades.iter().any(|upgrade| upgrade.nodes.contains(&node))
+    }
+
     pub fn is_upgrading(&self) -> bool {
         self.upgrades.iter().any(|upgrade| !upgrade.nodes.is_empty())
     }

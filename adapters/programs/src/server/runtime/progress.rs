@@ -4,18 +4,22 @@ mod crash_points;
 mod kinder;
 mod verdict;
 
-pub(super) use crash_points::STARTS;
+pub(super) use crash_points::Place;
+pub(super) use verdict::{Complaint, Suspect};
 
 use super::choices::Choices;
-use super::groups;
-use super::installed::{self, Installed};
+use super::deadlines::Deadlines;
+use super::life_cycle::{self, Action, Event, State};
 use super::operator::Operator;
-use super::options::Options;
-use super::roles::Roles;
+use super::proof::Proofs;
 use super::rules::Rules;
 use super::start::{Phase, SharedStart};
 use crate::launch::program::permission;
 use crate::launch::{capture, dump, loops, tape};
+use crate::server::spec::groups;
+use crate::server::spec::installed::{self, Installed};
+use crate::server::spec::options::Options;
+use crate::server::spec::roles::Roles;
 use crate::workload::{Cluster, run};
 use common::catalogue::{added_options, base_options};
 use common::{FirstRandom, Job, RunOutput};
@@ -73,8 +77,7 @@ pub struct Progress {
     pub(super) awaited: VecMap<u32, Regex>,
     /// The faults that can make a service unreachable, each with its end and in words.
     disturbances: Vec<(FaultId, FaultKind, Time, String)>,
-    pub(super) settle: Span,
-    pub(super) healed: Time,
+    pub(super) deadlines: Deadlines,
     /// The last time at which a server has started.
     pub(super) last_start: Time,
     pub(super) has_faults: bool,
@@ -94,27 +97,25 @@ pub struct Progress {
     pub(super) epoch: Option<u64>,
     pub(super) highlights: Vec<Highlight>,
     /// Why the run was given up, and what a node that is up had not done at the last look.
-    pub(super) given_up: Option<String>,
-    pub(super) owed: Option<String>,
+    pub(super) given_up: Option<Complaint>,
+    pub(super) owed: Option<Complaint>,
+    /// What was overdue at the last look.
+    pub(super) suspects: Vec<Suspect>,
 }
 
 /// What is known of a node across its crashes.
 #[derive(Default)]
 pub(super) struct Past {
+    state: State,
     pub is_set_up: bool,
     pub starts: u32,
     pub first_start: Option<Time>,
-    /// Whether its server has opened a port before it was first ready.
-    pub has_listened: bool,
-    /// Why it was last found to be unhealthy, as a sentence.
-    pub illness: Option<String>,
+    /// The last of these starts after which its server has opened a port.
+    pub listened_in: Option<u32>,
     pub was_ready: bool,
-    pub is_ready: bool,
     pub last_ready: Time,
     /// The name of the version that its next start runs.
     pub version: Option<String>,
-    /// Whether its server has exited for good.
-    pub stays_down: bool,
     /// The number of its commands that have succeeded.
     pub commands: usize,
     /// The last fault that may have taken synced data from its disk, and whether its server has yet to notice it.
@@ -123,37 +124,59 @@ pub(super) struct Past {
     pub unwritten: Option<Unwritten>,
 }
 
+impl Past {
+    pub fn state(&self) -> State {
+        self.state
+    }
+
+    pub fn is_ready(&self) -> bool {
+        self.state == State::Ready
+    }
+
+    pub fn has_ended(&self) -> bool {
+        self.state == State::Ended
+    }
+
+    /// Whether its server has opened a port since its last start.
+    pub fn listens(&self) -> bool {
+        self.listened_in == Some(self.starts)
+    }
+}
+
 thread_local!(static PROGRESS: RefCell<Progress> = RefCell::default());
 
+/// Only for the places where the engine calls in.
 pub(super) fn with<T>(work: impl FnOnce(&mut Progress) -> T) -> T {
     PROGRESS.with_borrow_mut(work)
 }
 
 /// Calls `simulate` with all that the machines and clients of this job share.
-pub(super) fn around(job: &Job<'_>, simulate: impl Fn(&Job<'_>) -> RunOutput) -> RunOutput {
+pub fn around(job: &Job<'_>, simulate: impl Fn(&Job<'_>) -> RunOutput) -> RunOutput {
     let options: &Options = base_options(job.options);
-    let installed = installed::load(options).unwrap_or_default();
+    let proofs = Proofs::of(options);
     // A page stays open while its user edits the programs.
     let is_page = permission::check_unsealed().is_err();
-    let is_cold = job.record || is_page || dump::wants_calls() || installed.proofs.is_unsteady();
+    let is_cold = job.record || is_page || dump::wants_calls() || proofs.is_unsteady();
     let key = (options, format!("{:?}", job.settings.costs));
     let once = |without: &Harshness| {
         tape::around(&key, is_cold, || {
             sim_core::id::name_nodes_from(1);
             capture::start_run();
-            PROGRESS.set(Progress::new(job, without));
+            let progress = Progress::new(job, without);
             let mut job = job.clone();
-            job.settings.nodes += u32::from(with(|it| it.tester.is_some()));
+            job.settings.nodes += u32::from(progress.tester.is_some());
+            PROGRESS.set(progress);
             let mut output = run::around(&job, &Servers, || simulate(&job));
-            let harshness = with(|it| it.harshness());
-            PROGRESS.take().conclude(&mut output);
+            let progress = PROGRESS.take();
+            let harshness = progress.harshness();
+            progress.conclude(&mut output);
             (output, harshness)
         })
     };
     let run = |without: &Harshness| loops::around(|| once(without));
     let (mut output, harshness) = run(&Harshness::default());
     if job.record {
-        installed.proofs.see_cold_run(&output.outcome);
+        proofs.see_cold_run(&output.outcome);
     } else if !is_cold && let Some(trace) = &mut output.trace {
         trace.details.needs =
             kinder::needs(&output.outcome, &harshness, &|without| run(without).0.outcome);
@@ -203,7 +226,7 @@ impl Progress {
                     "`client` is missing; name its program, or write clients.count = 0".into()
                 );
             }
-            let (written, options) = (options, &*super::compose::expand(options)?);
+            let (written, options) = (options, &*crate::server::spec::compose::expand(options)?);
             let mut roles = Roles::new(options, job.settings.nodes, clients)?;
             roles.complete(&installed.containers, options, written);
             let nodes = roles.nodes.iter().map(|_| Past::default()).collect();
@@ -228,11 +251,10 @@ impl Progress {
                 tester: services.tester(job.settings.nodes),
                 faults: job.plan.strikes.iter().map(|it| (it.id, it.fault.clone())).collect(),
                 awaited: awaited_lines(&job.plan.strikes)?,
-                settle: job.settle.unwrap_or(run::RECOVERY),
+                deadlines: Deadlines::new(job.plan.heal, job.settle.unwrap_or(run::RECOVERY)),
                 installed,
                 roles,
                 nodes,
-                healed: job.plan.heal,
                 first_random: added_options(job.options)
                     .find()
                     .copied()
@@ -244,7 +266,7 @@ impl Progress {
             })
         });
         prepared.unwrap_or_else(|why| Progress {
-            given_up: Some(format!("[server]: {why}")),
+            given_up: Some(format!("[server]: {why}").into()),
             ..Progress::default()
         })
     }
@@ -259,9 +281,13 @@ impl Progress {
         self.groups.iter().position(|nodes| nodes.contains(&node))
     }
 
-    /// The nodes that clients ask.
-    pub fn asked(&self) -> &[NodeId] {
-        &self.roles.asked
+    /// The only way in which the state of a service changes.
+    pub(super) fn apply(&mut self, node: NodeId, event: Event) -> Action {
+        let (policy, past) =
+            (&self.roles.nodes[node.index()].policy, &mut self.nodes[node.index()]);
+        let (state, action) = life_cycle::next(policy, past.state, event);
+        past.state = state;
+        action
     }
 
     /// Whether clients may start. They do not wait for a server that a fault may hold up.
@@ -277,7 +303,7 @@ impl Progress {
                 self.start.see_ready(now);
             }
         } else if self.is_attempt
-            && now < self.healed
+            && now < self.deadlines.healed
             && self.uncopied > WORTH_A_COPY * (self.nodes.len() as u32 + 1)
         {
             self.uncopied = Duration::ZERO;
@@ -290,7 +316,7 @@ impl Progress {
         match self.start.phase {
             Phase::Setup => "setup",
             Phase::Start => "start",
-            Phase::Own if now < self.healed => "faults",
+            Phase::Own if now < self.deadlines.healed => "faults",
             Phase::Own => "recovery",
         }
     }
@@ -311,7 +337,7 @@ impl Progress {
     /// Whether the nodes that start by this time are ready now.
     pub(super) fn are_all_ready(&self, by: Time) -> bool {
         let mut all = self.roles.nodes.iter().zip(&self.nodes);
-        all.all(|(role, past)| past.is_ready || past.stays_down || role.at > by)
+        all.all(|(role, past)| past.is_ready() || past.has_ended() || role.at > by)
             && !self.operator.is_upgrading()
     }
 
@@ -356,7 +382,7 @@ impl Progress {
 
     pub(super) fn see_success(&mut self, at: Time) {
         self.has_served = true;
-        self.is_tested |= !self.active.is_empty() && at <= self.healed;
+        self.is_tested |= !self.active.is_empty() && at <= self.deadlines.healed;
     }
 
     pub fn see_fault(&mut self, step: &FaultStep<'_>) {
@@ -391,9 +417,10 @@ impl Progress {
             }
             for node in step.hit.iter().filter(|node| !node.is_client() && step.kind.is_crash()) {
                 let past = &mut self.nodes[node.index()];
-                if std::mem::take(&mut past.is_ready) {
+                if past.is_ready() {
                     past.last_ready = step.at;
                 }
+                self.apply(*node, Event::MachineLost);
             }
             self.active.extend(step.kind.lasts().then_some(step.id));
             self.is_tested |= self.has_served;

@@ -115,7 +115,7 @@ pub fn scenario_for(file: &str) -> (String, Result<String, String>) {
     let all = Vec::from_iter(project.iter().flat_map(|it| services(it)));
     let own = all.iter().find(|(_, it)| it.is_built).or(all.last());
     let port = own.and_then(|(_, it)| it.ports.first()).unwrap_or(&80);
-    let text = include_str!("../../templates/compose.toml")
+    let text = include_str!("../../../templates/compose.toml")
         .replace("PORT", &port.to_string())
         .replace("SERVICE", own.map_or("web", |(name, _)| name))
         .replace("\"FILE\"", &serde_json::Value::from(file).to_string());

@@ -1,14 +1,14 @@
 //! Runs the tests of an application on a machine of their own, and judges them by their exit codes.
 
 use super::computer::{Computer, describe, highlight};
+use super::deadlines::Deadlines;
 use super::log::Log;
 use super::process::{Ctx, Step, Stop};
-use super::progress;
 use super::rules::Values;
 use super::start::Phase;
-use super::steps::{Company, Stage, Steps};
 use crate::json::{printable, quoted};
-use crate::workload::run;
+use crate::server::spec::installed::Installed;
+use crate::server::spec::steps::{Company, Stage, Steps};
 use native::{End, Job};
 use sim_core::outcome::{LIKELY_CAUSE, Rule, RuleKind};
 use sim_core::sorted::{VecMap, VecSet};
@@ -44,8 +44,7 @@ pub struct Tester {
     ready_since: Option<Time>,
     /// The output of processes that outlive their command.
     background: Log,
-    healed: Time,
-    settle: Span,
+    deadlines: Deadlines,
 }
 
 struct Running {
@@ -57,19 +56,19 @@ struct Running {
 }
 
 impl Tester {
-    pub fn new(mut steps: Steps, ctx: &mut Ctx) -> Tester {
-        let (healed, settle) = progress::with(|it| {
-            steps.draw_from(&it.installed.template, it.start.seed(Phase::Start), ctx.rng());
-            for command in it.installed.template.iter().filter(|it| it.is_drawn()) {
-                it.rules
-                    .declare(&command.rule(), Rule::new(RuleKind::Reachable, String::new(), None));
-            }
-            let hidden = steps.commands.iter().filter_map(|it| it.hidden_failure());
-            hidden
-                .chain(it.installed.unused.clone())
-                .for_each(|note| run::with(|run| run.notes.add(&note, None)));
-            (it.healed, it.settle)
-        });
+    pub fn new(mut steps: Steps, ctx: &mut Ctx<'_>) -> Tester {
+        let Ctx { world, progress, run } = ctx;
+        let Installed { template, unused, .. } = &*progress.installed;
+        steps.draw_from(template, progress.start.seed(Phase::Start), world.rng());
+        for command in template.iter().filter(|it| it.is_drawn()) {
+            progress
+                .rules
+                .declare(&command.rule(), Rule::new(RuleKind::Reachable, String::new(), None));
+        }
+        for note in steps.commands.iter().filter_map(|it| it.hidden_failure()).chain(unused.clone())
+        {
+            run.notes.add(&note, None);
+        }
         for stage in [Stage::Drivers, Stage::Eventually, Stage::Finally] {
             let texts = Vec::from_iter(
                 steps.commands.iter().filter(|it| it.stage == stage).map(|it| &*it.text),
@@ -77,28 +76,23 @@ impl Tester {
             if !texts.is_empty() {
                 let source = printable(steps.template.as_ref().unwrap_or(&texts.join("; ")), 120);
                 let rule = Rule::new(RuleKind::Test, source, None);
-                progress::with(|it| {
-                    it.rules.declare(stage.name(), rule);
-                });
+                ctx.progress.rules.declare(stage.name(), rule);
             }
         }
-        let (stage, pending, running, free, drawn, attempts, ready_since, background) =
-            Default::default();
         let mut tester = Tester {
             steps,
-            stage,
-            pending,
-            running,
-            free,
-            drawn,
+            stage: None,
+            pending: VecSet::new(),
+            running: VecMap::new(),
+            free: Vec::new(),
+            drawn: None,
             lengths: VecMap::new(),
-            rounds: progress::with(|it| it.groups.iter().map(Vec::len).fold(1, usize::max)),
+            rounds: ctx.progress.groups.iter().map(Vec::len).fold(1, usize::max),
             is_hurried: false,
-            attempts,
-            ready_since,
-            background,
-            healed,
-            settle,
+            attempts: None,
+            ready_since: None,
+            background: Log::default(),
+            deadlines: ctx.progress.deadlines,
         };
         tester.enter(Some(Stage::First));
         tester
@@ -116,7 +110,7 @@ impl Tester {
             vec![Time::ZERO; if stage == Some(Stage::Drivers) { self.steps.count } else { 1 }];
     }
 
-    pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
+    pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         let (turn, now) = (computer.turn(ctx), ctx.true_now());
         turn.logs.iter().for_each(|(job, bytes)| self.read(*job, bytes, ctx));
         if let Some(end) = &turn.end {
@@ -126,11 +120,11 @@ impl Tester {
             self.read(*job, b"\n", ctx);
             self.running.remove(job).map_or(Ok(()), |running| self.ended(&running, end, ctx))?;
         }
-        let is_ready = now >= self.healed && progress::with(|it| it.are_all_ready(Time::NEVER));
+        let is_ready = now >= self.deadlines.healed && ctx.progress.are_all_ready(Time::NEVER);
         self.ready_since = self.ready_since.or(Some(now)).filter(|_| is_ready);
         while self.advance(computer, ctx)? {}
-        if now + POLL * 2 >= self.healed + self.settle {
-            self.judge_open(computer, now);
+        if now + POLL * 2 >= self.deadlines.end {
+            self.judge_open(computer, ctx);
         }
         if self.stage.is_some() {
             let pause =
@@ -140,7 +134,7 @@ impl Tester {
         Ok(())
     }
 
-    fn read(&mut self, job: Job, bytes: &[u8], ctx: &mut Ctx) {
+    fn read(&mut self, job: Job, bytes: &[u8], ctx: &mut Ctx<'_>) {
         let Some(running) = self.running.get_mut(&job) else {
             return drop(self.background.add(bytes, ctx));
         };
@@ -151,30 +145,30 @@ impl Tester {
     }
 
     /// Starts a command or the next stage, if one is due.
-    fn advance(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Result<bool, Stop> {
+    fn advance(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Result<bool, Stop> {
         let (Some(stage), now) = (self.stage, ctx.true_now()) else { return Ok(false) };
         let Some(place) = self.free.iter().position(|at| *at <= now) else { return Ok(false) };
         let next = match stage {
-            Stage::Drivers if !progress::with(|it| it.is_open()) => None,
-            Stage::Drivers if now < self.healed => self.next_driver(ctx),
-            _ if !self.running.is_empty() || !self.may_go_on(stage, now) => None,
+            Stage::Drivers if !ctx.progress.is_open() => None,
+            Stage::Drivers if now < self.deadlines.healed => self.next_driver(ctx),
+            _ if !self.running.is_empty() || !self.may_go_on(stage, ctx) => None,
             Stage::Drivers if self.rounds > 0 && self.pending.is_empty() => {
-                self.plan_round(computer, now);
+                self.plan_round(computer, ctx);
                 return Ok(true);
             }
             _ if self.pending.is_empty() => {
                 computer.machine.prefer_hosts(&[]);
-                self.leave(stage, now);
+                self.leave(stage, ctx);
                 return Ok(true);
             }
             _ => self.pending.first().copied(),
         };
         let Some(command) = next else { return Ok(false) };
         self.free.swap_remove(place);
-        progress::with(|it| it.rules.meet(&self.steps.commands[command].rule()));
+        ctx.progress.rules.meet(&self.steps.commands[command].rule());
         ctx.log(format!("({} starts)", self.name(command)));
         let job = computer
-            .spawn_test(&self.steps.surroundings.shell(&self.steps.commands[command].text))?;
+            .spawn_test(&self.steps.surroundings.shell(&self.steps.commands[command].text), ctx)?;
         self.running
             .insert(job, Running { command, start: now, log: Log::default(), is_allowed: false });
         computer.wake_at(ctx.now(), ctx);
@@ -183,13 +177,14 @@ impl Tester {
 
     /// A driver may have passed only before the last fault, or only at one node of a service. So it runs again, if that
     /// leaves time for the later steps.
-    fn plan_round(&mut self, computer: &Computer, now: Time) {
+    fn plan_round(&mut self, computer: &Computer, ctx: &mut Ctx<'_>) {
+        let now = ctx.true_now();
         self.rounds -= 1;
         let next = |nodes: &Vec<NodeId>| nodes.get(self.rounds).copied();
-        let mut first = progress::with(|it| Vec::from_iter(it.groups.iter().filter_map(next)));
-        first.retain(|node| progress::with(|it| it.nodes[node.index()].is_ready));
+        let mut first = Vec::from_iter(ctx.progress.groups.iter().filter_map(next));
+        first.retain(|node| ctx.progress.nodes[node.index()].is_ready());
         computer.machine.prefer_hosts(&first);
-        let (mut needed, left) = (Span::ZERO, (self.healed + self.settle).since(now));
+        let (mut needed, left) = (Span::ZERO, self.deadlines.end.since(now));
         for (command, length) in &self.lengths {
             if self.steps.commands[*command].company == Company::Singleton {
                 continue;
@@ -202,32 +197,32 @@ impl Tester {
         }
     }
 
-    fn may_go_on(&self, stage: Stage, now: Time) -> bool {
+    fn may_go_on(&self, stage: Stage, ctx: &mut Ctx<'_>) -> bool {
+        let now = ctx.true_now();
         if stage != Stage::First {
             // A service that stays down must not keep the tests from running.
-            let is_late = now >= self.healed + Span(self.settle.0 / 2)
-                && !progress::with(|it| it.operator.is_upgrading());
+            let is_late = now >= self.deadlines.half_time && !ctx.progress.operator.is_upgrading();
             return is_late || self.ready_since.is_some_and(|since| now >= since + CALM);
         }
-        let awaits_setup =
-            self.steps.template.is_some() && !progress::with(|it| it.rules.is_set_up);
-        if awaits_setup && now.0 >= self.healed.0 / 4 {
+        let awaits_setup = self.steps.template.is_some() && !ctx.progress.rules.is_set_up;
+        if awaits_setup && now >= self.deadlines.setup_complete {
             let note = "no service reported `setup_complete`, so the template waited for a quarter of `duration`";
-            run::with(|run| run.notes.add(note, None));
+            ctx.run.notes.add(note, None);
         } else if awaits_setup {
             return false;
         }
-        progress::with(|it| it.are_all_ready(Time::ZERO) && it.have_commands_run())
+        ctx.progress.are_all_ready(Time::ZERO) && ctx.progress.have_commands_run()
     }
 
-    fn leave(&mut self, stage: Stage, now: Time) {
+    fn leave(&mut self, stage: Stage, ctx: &mut Ctx<'_>) {
+        let now = ctx.true_now();
         let hurried = "`settle` is too short to run each driver again. It must be at least three times as long as \
                        the drivers took under faults";
-        progress::with(|it| match stage {
-            Stage::First => it.see_preparation(now),
-            Stage::Drivers if self.is_hurried => it.rules.doubt(stage.name(), hurried),
-            _ => it.rules.meet(stage.name()),
-        });
+        match stage {
+            Stage::First => ctx.progress.see_preparation(now),
+            Stage::Drivers if self.is_hurried => ctx.progress.rules.doubt(stage.name(), hurried),
+            _ => ctx.progress.rules.meet(stage.name()),
+        };
         self.enter(match stage {
             Stage::First => Some(Stage::Drivers),
             Stage::Drivers => Some(Stage::Eventually),
@@ -236,7 +231,7 @@ impl Tester {
         });
     }
 
-    fn next_driver(&mut self, ctx: &mut Ctx) -> Option<usize> {
+    fn next_driver(&mut self, ctx: &mut Ctx<'_>) -> Option<usize> {
         let company = |place: usize| self.steps.commands[place].company;
         let has = |wanted| self.running.values().any(|it| company(it.command) == wanted);
         let is_left = |place: &usize| {
@@ -266,10 +261,10 @@ impl Tester {
         )
     }
 
-    fn ended(&mut self, running: &Running, end: &End, ctx: &mut Ctx) -> Step {
+    fn ended(&mut self, running: &Running, end: &End, ctx: &mut Ctx<'_>) -> Step {
         let Running { command, start, .. } = *running;
         let (stage, now) = (self.steps.commands[command].stage, ctx.true_now());
-        let is_drawn = stage == Stage::Drivers && now < self.healed;
+        let is_drawn = stage == Stage::Drivers && now < self.deadlines.healed;
         self.free.push(if is_drawn { now + self.steps.pause.draw(ctx.rng()) } else { now });
         self.pending.remove(&command);
         let attempts = self.attempts.take();
@@ -301,18 +296,18 @@ impl Tester {
                 .into());
             }
             (_, Stage::First) => return Err(format!("in `first`, {what}{output}").into()),
-            _ if stage == Stage::Eventually || is_allowed && progress::with(|it| it.has_faults) => {
+            _ if stage == Stage::Eventually || is_allowed && ctx.progress.has_faults => {
                 if is_allowed {
                     let note = format!(
                         "{} sometimes failed in a way that the scenario allows",
                         self.name(command)
                     );
-                    run::with(|run| run.notes.add(&note, None));
+                    ctx.run.notes.add(&note, None);
                 }
                 self.pending.insert(command);
                 if !is_drawn {
                     let since = attempts.map_or(start, |(since, ..)| since);
-                    let left = (self.healed + self.settle).since(now);
+                    let left = self.deadlines.end.since(now);
                     self.free
                         .fill(now + Span((now - since).min(left).0 / 2).clamp(RETRY.0, RETRY.1));
                     let last = format!("Its last attempt {}{output}", describe(end));
@@ -324,10 +319,10 @@ impl Tester {
                     true => format!(
                         "{LIKELY_CAUSE}a service was not ready. This failure is allowed only after a fault"
                     ),
-                    false => self.advice(running, end),
+                    false => self.advice(running, end, ctx),
                 };
                 let why = format!("{what}{output}{advice}");
-                progress::with(|it| it.rules.fail(stage.name(), why, running.log.values(), now));
+                ctx.progress.rules.fail(stage.name(), why, running.log.values(), now);
                 highlight("failed tests", what, ctx);
             }
         }
@@ -335,9 +330,9 @@ impl Tester {
     }
 
     /// What to do if a driver has failed only because it could not reach a service.
-    fn advice(&self, running: &Running, end: &End) -> String {
+    fn advice(&self, running: &Running, end: &End, ctx: &Ctx<'_>) -> String {
         let is_driver = self.steps.commands[running.command].stage == Stage::Drivers;
-        let fault = progress::with(|it| it.disturbance_since(running.start)).filter(|_| is_driver);
+        let fault = ctx.progress.disturbance_since(running.start).filter(|_| is_driver);
         let how = match (running.log.sign_of_outage(), end) {
             (Some(text), _) => format!("allowed-output = \"{text}\""),
             (None, End::Exited(code @ 2..)) => format!("allowed-codes = [{code}]"),
@@ -357,13 +352,14 @@ impl Tester {
     }
 
     /// The recovery time is over. A command that has had less than a third of it stays undecided.
-    fn judge_open(&mut self, computer: &Computer, now: Time) {
+    fn judge_open(&mut self, computer: &Computer, ctx: &mut Ctx<'_>) {
+        let now = ctx.true_now();
         let Some(stage) = self.stage.filter(|stage| *stage != Stage::First) else { return };
-        let within = format!("within {} after all faults had healed", self.settle);
+        let within = format!("within {} after all faults had healed", self.deadlines.settle);
         let oldest = self.running.values().next();
         let repeated = self.attempts.as_ref().zip(self.pending.first());
         let hung = oldest.map(|it| {
-            let (output, threads) = (it.log.output_of_test(), computer.threads());
+            let (output, threads) = (it.log.output_of_test(), computer.threads(ctx.progress));
             let cause = "a service hangs, the test waits for a lost connection without a timeout, or `settle` is short";
             let name = self.name(it.command);
             (it.start, format!("{name} did not end {within}{output}{threads}{LIKELY_CAUSE}{cause}"), Vec::new())
@@ -376,11 +372,9 @@ impl Tester {
             )
         });
         if let Some((_, why, values)) =
-            hung.into_iter().chain(failed).find(|(since, ..)| (now - *since) * 3 >= self.settle)
+            hung.into_iter().chain(failed).find(|(since, ..)| now - *since >= self.deadlines.share)
         {
-            progress::with(|it| {
-                it.rules.fail(stage.name(), why, values, self.healed + self.settle)
-            });
+            ctx.progress.rules.fail(stage.name(), why, values, self.deadlines.end);
             self.running.clear();
             self.enter(None);
         }

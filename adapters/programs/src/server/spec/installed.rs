@@ -36,7 +36,6 @@ pub struct Installed {
     env: Texts,
     versions: Vec<(String, String)>,
     pub containers: Containers,
-    pub proofs: super::proof::Proofs,
     /// The commands of the template, and a note on its other files.
     pub template: Vec<TestCommand>,
     pub unused: Option<String>,

@@ -2,10 +2,10 @@
 
 use super::containers::{Containers, HealthCheck};
 use super::groups::{name_of, nodes_named};
-use super::options::{Group, OnExit, Options, SHELL, Texts};
+use super::options::{Group, Options, SHELL, Texts};
 use super::placeholders::Placeholders;
+use super::policy::{Policy, Readiness};
 use super::steps::Steps;
-use containers::compose::Restart;
 use native::HOME;
 use regex_lite::Regex;
 use sim_core::files::FileSystem;
@@ -42,14 +42,14 @@ pub struct Role {
     pub server: Start,
     pub versions: VecMap<String, Start>,
     pub actions: Texts,
-    pub on_exit: OnExit,
+    pub policy: Policy,
     pub setup: Option<String>,
     pub repair: Option<String>,
     pub health: Option<HealthCheck>,
-    /// What only a service of a compose file or an image has.
-    pub docker: Option<Docker>,
     pub at: Time,
+    /// The nodes that must be ready before its first start, and those that must have started.
     pub after: Vec<NodeId>,
+    pub after_start: Vec<NodeId>,
     pub ready: Option<Regex>,
     pub leads: Option<Regex>,
     pub follows: Option<Regex>,
@@ -57,15 +57,6 @@ pub struct Role {
     pub highlight: Option<Regex>,
     /// Its commands in their order, each with its earliest time.
     pub commands: Vec<(Option<Span>, String)>,
-}
-
-pub struct Docker {
-    /// The nodes that must have started before it.
-    pub after_start: Vec<NodeId>,
-    pub has_ports: bool,
-    pub grace: Option<Span>,
-    /// None if the scenario decides.
-    pub restart: Option<Restart>,
 }
 
 impl Start {
@@ -123,10 +114,6 @@ pub fn table(tables: &[&Texts], names: Placeholders<'_>) -> Result<Texts, String
 }
 
 impl Role {
-    pub fn is_ready_at_once(&self) -> bool {
-        self.ready.as_ref().is_some_and(|pattern| pattern.as_str() == AT_ONCE)
-    }
-
     fn new(name: &str, group: &Group, names: Placeholders<'_>) -> Result<Role, String> {
         let Placeholders { options, own, count, .. } = names;
         let either = |own: &Option<String>, common: &Option<String>| own.clone().or(common.clone());
@@ -184,15 +171,22 @@ impl Role {
             in_key(key, either(own, common).map(|text| names.fill(&text)).transpose())
         };
         let health = command("health", &group.health, &options.health)?;
+        let health =
+            health.filter(|it| !it.is_empty()).map(|it| HealthCheck::new(server.shell(&it)));
+        let ready = pattern("ready", &group.ready, &options.ready)?;
+        let readiness = match &ready {
+            _ if health.is_some() => Readiness::HealthCheck,
+            Some(pattern) if pattern.as_str() == AT_ONCE => Readiness::AtOnce,
+            Some(_) => Readiness::LogLine,
+            None => Readiness::Port,
+        };
         Ok(Role {
-            health: health
-                .filter(|it| !it.is_empty())
-                .map(|it| HealthCheck::new(server.shell(&it))),
-            docker: None,
+            health,
+            after_start: Vec::new(),
             server,
             versions,
             actions: in_key("actions", table(&[&options.actions], names))?,
-            on_exit: group.on_exit.unwrap_or(options.on_exit),
+            policy: Policy::new(readiness, group.on_exit.unwrap_or(options.on_exit), None),
             setup: command("setup", &group.setup, &options.setup)?,
             repair: command("repair", &group.repair, &options.repair)?,
             at: Time::ZERO + group.at.unwrap_or_default(),
@@ -203,7 +197,7 @@ impl Role {
                     .as_ref()
                     .map_or(Ok(Vec::new()), |text| nodes_named(text, options, count)),
             )?,
-            ready: pattern("ready", &group.ready, &options.ready)?,
+            ready,
             leads: pattern("leads", &group.leads, &options.leads)?,
             follows: pattern("follows", &group.follows, &options.follows)?,
             shard: command("shard", &group.shard, &options.shard)?
@@ -226,17 +220,22 @@ impl Roles {
             };
             let group = written.groups.get(name).cloned().unwrap_or_default();
             if group.health.is_none() && options.health.is_none() {
-                role.health =
-                    it.health_check(&role.server).filter(|_| role.on_exit != OnExit::Done);
+                role.health = it.health_check(&role.server).filter(|_| !role.policy.is_job());
             }
-            let mut after_start = Vec::new();
             for (other, needs_more) in it.dependencies() {
-                let list = if needs_more { &mut role.after } else { &mut after_start };
+                let list = if needs_more { &mut role.after } else { &mut role.after_start };
                 list.extend(nodes_named(&other, options, count).unwrap_or_default());
             }
             let restart = it.restart().filter(|_| group.on_exit.is_none());
-            role.docker =
-                Some(Docker { after_start, has_ports: it.has_ports(), grace: it.grace(), restart });
+            let readiness =
+                if role.health.is_some() { Readiness::HealthCheck } else { role.policy.readiness };
+            let on_exit = options.groups[name].on_exit.unwrap_or(options.on_exit);
+            role.policy = Policy {
+                is_container: true,
+                has_ports: it.has_ports(),
+                grace: it.grace(),
+                ..Policy::new(readiness, on_exit, restart)
+            };
         }
         if let Some(Start { container: group @ Some(_), env, .. }) =
             self.test.as_mut().map(|it| &mut it.surroundings)

@@ -1,6 +1,7 @@
 //! The section `[server]` of a scenario.
 
 use super::roles::Roles;
+use native::Choice;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::files::DiskRules;
@@ -275,7 +276,7 @@ impl Options {
                     .into(),
             );
         }
-        super::choices::check(self)?;
+        check_never(self)?;
         super::groups::check(self)?;
         let bin = Some(self.bin.clone().unwrap_or_default());
         Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
@@ -331,5 +332,17 @@ impl Options {
             }
         }
         all
+    }
+}
+
+/// Checks the key `never`.
+pub fn check_never(options: &Options) -> Result<(), String> {
+    let names = Vec::from_iter(Choice::ALL.iter().map(|it| it.name()));
+    match options.never.iter().find(|name| *name != "all" && !names.contains(&name.as_str())) {
+        Some(name) => Err(format!(
+            "`never` has the unknown choice {name:?}; write \"{}\" or \"all\"",
+            names.join("\", \"")
+        )),
+        None => Ok(()),
     }
 }

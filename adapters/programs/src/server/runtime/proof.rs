@@ -1,11 +1,12 @@
 //! Which runs must show that the programs have no other source of randomness than the seed. They run once more, cold.
 
+use crate::server::spec::options::Options;
 use common::fingerprint::fingerprint;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::sorted::VecMap;
 use std::cell::Cell;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 thread_local! {
     /// The digest of the run that is being repeated.
@@ -20,7 +21,20 @@ pub struct Proofs {
     is_unsteady: AtomicBool,
 }
 
+static ALL: Mutex<Vec<(Options, Arc<Proofs>)>> = Mutex::new(Vec::new());
+
 impl Proofs {
+    /// Those of all runs with these options.
+    pub fn of(options: &Options) -> Arc<Proofs> {
+        let mut all = ALL.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, proofs)) = all.iter().find(|(known, _)| known == options) {
+            return proofs.clone();
+        }
+        let proofs = Arc::<Proofs>::default();
+        all.push((options.clone(), proofs.clone()));
+        proofs
+    }
+
     /// True for the first run, and for the first failure of each fingerprint.
     pub fn must_repeat(&self, outcome: &Outcome) -> bool {
         let mut known = self.failures.lock().unwrap_or_else(PoisonError::into_inner);

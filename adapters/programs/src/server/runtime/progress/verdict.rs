@@ -1,8 +1,9 @@
 //! Completes the result of a run with what only the machines know.
 
 use super::Progress;
-use crate::server::roles::Roles;
-use crate::workload::{FINAL_READS, NODES_RECOVER};
+use crate::server::spec::policy::Readiness;
+use crate::server::spec::roles::Roles;
+use crate::workload::NODES_RECOVER;
 use common::RunOutput;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Finding, LIKELY_CAUSE, NoEffect, Verdict};
@@ -10,6 +11,30 @@ use sim_core::{Highlight, NodeId};
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
 const STARTED: &str = "started";
+
+/// Why a run does not follow its scenario.
+#[derive(Clone)]
+pub struct Complaint {
+    pub why: String,
+    /// The node that may hang. A report shows its threads.
+    pub hung: Option<NodeId>,
+}
+
+impl From<String> for Complaint {
+    fn from(why: String) -> Complaint {
+        Complaint { why, hung: None }
+    }
+}
+
+/// What is known about a deadline that is not met.
+#[derive(Default)]
+pub struct Suspect {
+    pub property: &'static str,
+    pub hung: Option<NodeId>,
+    /// A sentence about the last health check or exit.
+    pub details: Option<String>,
+    pub is_in_crash_loop: bool,
+}
 
 impl Progress {
     pub fn conclude(mut self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
@@ -21,12 +46,11 @@ impl Progress {
         }
         self.installed.containers.notes.iter().for_each(|note| outcome.notes.add(note, None));
         for ((node, role), past) in (0..).map(NodeId).zip(&self.roles.nodes).zip(&self.nodes) {
-            if role.docker.is_some()
-                && role.health.is_none()
-                && role.ready.is_none()
-                && !past.stays_down
+            if role.policy.is_container
+                && role.policy.readiness == Readiness::Port
+                && !past.has_ended()
             {
-                let what = if past.has_listened { "open a port" } else { "keep running" };
+                let what = if past.listened_in.is_some() { "open a port" } else { "keep running" };
                 outcome.notes.add(
                     &format!("had no health check, and only had to {what}"),
                     [node.to_string()],
@@ -52,9 +76,9 @@ impl Progress {
                 outcome.finding(NODES_RECOVER.name).is_some_and(|it| it.verdict == Verdict::Broken);
             for (node, past) in (0..).map(NodeId).zip(&self.nodes).filter(|_| is_stuck) {
                 if past.was_ready
-                    && !past.is_ready
-                    && !past.stays_down
-                    && past.last_ready <= self.healed
+                    && !past.is_ready()
+                    && !past.has_ended()
+                    && past.last_ready <= self.deadlines.healed
                 {
                     let text = format!("{node} is ready for the last time");
                     self.highlights.push(Highlight {
@@ -70,25 +94,8 @@ impl Progress {
                     .insert(trace.highlights.partition_point(|it| it.at <= one.at), one.clone());
             }
         }
-        let is_hang = |one: &&mut Finding| {
-            one.verdict == Verdict::Broken
-                && [NODES_RECOVER.name, FINAL_READS].contains(&&*one.property)
-        };
-        for finding in outcome.findings.iter_mut().filter(is_hang) {
-            let mut nodes = (0..).map(NodeId).zip(&self.nodes);
-            let named =
-                nodes.find(|(node, _)| finding.why.starts_with(&format!("{node} did not ")));
-            if let Some(details) = named.and_then(|(_, past)| past.illness.as_ref()) {
-                let end = finding.why.find(LIKELY_CAUSE).unwrap_or(finding.why.len());
-                finding.why.insert_str(end, &format!(". {details}"));
-                if details.starts_with("Each start") && !finding.why.contains(LIKELY_CAUSE) {
-                    finding.why += LIKELY_CAUSE;
-                    finding.why += "another service stays down, or a fault has left a \
-                                    bad file. `repair` can run what an \
-                                    operator would do about that";
-                }
-            }
-            finding.why += self.threads_of_first(&finding.why);
+        for finding in outcome.findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
+            self.add_details(finding);
         }
         if let Some(kind) = self.fatal_damage {
             for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {
@@ -112,7 +119,7 @@ impl Progress {
         let has_crashed =
             outcome.finding("no-panic").is_some_and(|one| one.verdict == Verdict::Broken);
         let owed = self.owed.clone().filter(|_| !(has_crashed && self.is_application));
-        let Some(why) = self.given_up.clone().or(owed) else {
+        let Some(Complaint { why, hung }) = self.given_up.clone().or(owed) else {
             return self.notes().into_iter().for_each(|note| outcome.notes.add(note, None));
         };
         for finding in &mut outcome.findings {
@@ -132,23 +139,31 @@ impl Progress {
             property,
             verdict,
             promised: true,
-            why: format!("{why}{}", self.threads_of_first(&why)),
+            why: why + self.threads_of(hung),
             at: None,
             step: None,
             beyond: Vec::new(),
         });
     }
 
-    /// The threads of the first node that a sentence names outside of quotes and of its likely cause.
-    fn threads_of_first(&self, why: &str) -> &str {
-        let sentence = why.split(LIKELY_CAUSE).next().unwrap_or_default();
-        let mut words = sentence.split('`').step_by(2).flat_map(str::split_whitespace);
-        let found = words.find_map(|word| {
-            self.threads
-                .iter()
-                .find(|(node, _)| node.to_string() == word && self.tester != Some(**node))
-        });
-        found.filter(|_| !sentence.contains("exited with code")).map_or("", |(_, threads)| threads)
+    fn add_details(&self, Finding { property, why, .. }: &mut Finding) {
+        let Some(suspect) = self.suspects.iter().find(|one| one.property == property) else {
+            return;
+        };
+        let cause = why.find(LIKELY_CAUSE);
+        if let Some(details) = &suspect.details {
+            why.insert_str(cause.unwrap_or(why.len()), &format!(". {details}"));
+        }
+        if suspect.is_in_crash_loop && cause.is_none() {
+            *why += LIKELY_CAUSE;
+            *why += "another service stays down, or a fault has left a bad file. `repair` can run what an operator \
+                     would do about that";
+        }
+        *why += self.threads_of(suspect.hung);
+    }
+
+    fn threads_of(&self, node: Option<NodeId>) -> &str {
+        node.and_then(|node| self.threads.get(&node)).map_or("", |threads| threads)
     }
 
     /// What made the run gentler than its scenario looks.
@@ -164,7 +179,7 @@ impl Progress {
                 "in a run, no log line matched `leads`",
             ),
             (
-                self.first_call.is_some_and(|at| at.0 > self.healed.0 / 2),
+                self.first_call.is_some_and(|at| at.0 > self.deadlines.healed.0 / 2),
                 "in a run, the first operation started after half of `duration`",
             ),
             (

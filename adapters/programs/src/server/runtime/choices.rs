@@ -1,7 +1,7 @@
 //! Which of Linux's legal answers a run gets.
 
 use super::lives::Lives;
-use super::options::Options;
+use crate::server::spec::options::Options;
 use native::Choice;
 use sim_core::sorted::VecSet;
 
@@ -53,21 +53,10 @@ impl Choices {
     }
 }
 
-/// Checks the key `never`.
-pub fn check(options: &Options) -> Result<(), String> {
-    let names = Vec::from_iter(Choice::ALL.iter().map(|it| it.name()));
-    match options.never.iter().find(|name| *name != "all" && !names.contains(&name.as_str())) {
-        Some(name) => Err(format!(
-            "`never` has the unknown choice {name:?}; write \"{}\" or \"all\"",
-            names.join("\", \"")
-        )),
-        None => Ok(()),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::server::spec::options::check_never as check;
 
     fn never(name: &str) -> Options {
         Options { never: vec![name.into()], ..Options::default() }

@@ -1,0 +1,277 @@
+//! A machine as a process of the world: each event is followed by a turn.
+
+use super::client::Client;
+use super::computer::{Computer, EPOCH};
+use super::progress::{self, Progress};
+use super::progress::{Complaint, Suspect};
+use super::supervisor::Supervisor;
+use super::tester::Tester;
+use crate::launch::{capture, tape};
+use crate::server::spec::options::Options;
+use crate::workload::run::{self, Run};
+use crate::workload::{Debt, NODES_RECOVER, Op, Requests};
+use serde::Serialize;
+use sim_core::fault::PlannedFault;
+use sim_core::foreign::{Foreign, Hooks, Shared};
+use sim_core::sorted::VecSet;
+use sim_core::{Context, FaultStep, NodeId, Nodes, Process, Reporting, Request, Time};
+use sockets::Packet;
+use std::borrow::Cow;
+use std::ops::{Deref, DerefMut};
+
+/// None if it could not start.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Server(Option<Shared<(Computer, Software)>>);
+
+enum Software {
+    Node(Box<Supervisor>),
+    Client(Client),
+    Tests(Box<Tester>),
+}
+
+/// The only timer of a process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Wake;
+
+type World = Context<Server>;
+pub type Step = Result<(), Stop>;
+
+/// The engine's context for one step, with all that the machines share.
+pub struct Ctx<'a> {
+    pub world: &'a mut World,
+    pub progress: &'a mut Progress,
+    pub run: &'a mut Run,
+}
+
+impl Deref for Ctx<'_> {
+    type Target = World;
+    fn deref(&self) -> &World {
+        self.world
+    }
+}
+
+impl DerefMut for Ctx<'_> {
+    fn deref_mut(&mut self) -> &mut World {
+        self.world
+    }
+}
+
+fn enter<T>(work: impl FnOnce(&mut Progress, &mut Run) -> T) -> T {
+    progress::with(|progress| run::with(|run| work(progress, run)))
+}
+
+/// Why a run ends early.
+pub enum Stop {
+    /// It cannot follow its scenario. This is no violation.
+    GivenUp(Complaint),
+    /// What has happened to a server, and its last output.
+    Crashed(String, String),
+}
+
+impl From<String> for Stop {
+    fn from(why: String) -> Stop {
+        Stop::GivenUp(why.into())
+    }
+}
+
+impl Stop {
+    fn end_run(self, ctx: &mut Ctx<'_>) {
+        let (why, output) = match self {
+            Stop::GivenUp(complaint) => {
+                (ctx.progress.given_up.insert(complaint).why.clone(), String::new())
+            }
+            Stop::Crashed(why, output) => (why, output),
+        };
+        ctx.run.last_output = Some(output);
+        ctx.abort(why);
+    }
+}
+
+impl Server {
+    fn start(options: &Options, ctx: &mut Ctx<'_>) -> Result<(Computer, Software), Stop> {
+        if let Some(complaint) = &ctx.progress.given_up {
+            return Err(Stop::GivenUp(complaint.clone()));
+        }
+        let computer = Computer::new(options.processors, ctx)?;
+        let software = match &ctx.progress.roles.test {
+            Some(steps) if ctx.progress.tester == Some(ctx.id()) => {
+                Software::Tests(Tester::new(steps.clone(), ctx).into())
+            }
+            _ if ctx.id().is_client() => Software::Client(Client::default()),
+            _ => Software::Node(Supervisor::new(options, ctx).into()),
+        };
+        Ok((computer, software))
+    }
+
+    fn step(&self, world: &mut World, event: &dyn Fn(&mut Computer, &mut Ctx<'_>)) {
+        let Some(running) = &self.0 else { return };
+        let (computer, software) = &mut *running.get();
+        enter(|progress, run| {
+            let ctx = &mut Ctx { world, progress, run };
+            event(computer, ctx);
+            let step = match software {
+                Software::Node(supervisor) => supervisor.step(computer, ctx),
+                Software::Client(client) => client.step(computer, ctx),
+                Software::Tests(tester) => tester.step(computer, ctx),
+            };
+            step.unwrap_or_else(|stop| stop.end_run(ctx));
+            ctx.progress.see_step(ctx.true_now());
+        });
+        if tape::has_missed() {
+            world.abort(String::new());
+        }
+    }
+
+    /// Whether enough nodes are up to serve.
+    pub fn are_enough(nodes: &Nodes<Server>) -> bool {
+        enter(|progress, run| {
+            let asked = &progress.roles.asked;
+            let live = asked.iter().filter(|node| nodes.process(node.0).is_some());
+            run.facts.are_enough(live.count(), asked.len())
+        })
+    }
+
+    /// What keeps a run going after the faults. It keeps the details for the verdict.
+    pub fn unfinished(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
+        enter(|progress, run| {
+            let mut down = VecSet::from_iter((0..nodes.len() as u32).map(NodeId));
+            let (mut debts, mut suspects, mut owed) = (Vec::new(), Vec::new(), None);
+            for running in nodes.live().filter_map(|(_, node)| node.0.as_ref()) {
+                match &running.get().1 {
+                    Software::Node(supervisor) => {
+                        if supervisor.is_up(progress) {
+                            down.remove(&supervisor.id);
+                        }
+                        if let Some((why, suspect)) = supervisor.unready(progress, run) {
+                            debts.push(Debt::new(NODES_RECOVER.name, why));
+                            suspects.push(suspect);
+                        }
+                        owed = owed.or_else(|| supervisor.owed(progress));
+                    }
+                    Software::Tests(tester) => {
+                        owed = owed.or_else(|| tester.owed().map(Complaint::from))
+                    }
+                    Software::Client(_) => {}
+                }
+            }
+            let of_clients = run.clients.unfinished(&|node| !down.contains(&node));
+            for debt in of_clients.into_iter().chain(run.recovery.unfinished(down)) {
+                suspects.push(Suspect {
+                    property: debt.property,
+                    hung: debt.node,
+                    ..Suspect::default()
+                });
+                debts.push(debt);
+            }
+            if owed.is_some() || progress.runs_to_the_end {
+                debts.push(Debt::default());
+            }
+            (progress.owed, progress.suspects) = (owed, suspects);
+            Debt::for_engine(debts)
+        })
+    }
+}
+
+impl Process for Server {
+    type Message = Packet;
+    type Timer = Wake;
+    type Record = ();
+    type Service = Requests;
+    type Config = Options;
+
+    const KINDS: &'static [&'static str] = Packet::KINDS;
+    const REPORTING: Reporting<Self> = Reporting::DEFAULT.revision(|_| Some(0));
+    const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
+
+    fn boot(options: &Options, _: &[()], ctx: &mut World) -> Self {
+        let server = enter(|progress, run| {
+            let ctx = &mut Ctx { world: ctx, progress, run };
+            Server(
+                Server::start(options, ctx).map_err(|stop| stop.end_run(ctx)).ok().map(Shared::new),
+            )
+        });
+        server.step(ctx, &|_, _| ());
+        server
+    }
+    fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut World) {
+        capture::see_arrived(EPOCH + ctx.true_now().0, [from, ctx.id()], packet);
+        self.step(ctx, &|computer, ctx| {
+            let (id, now) = (ctx.id(), ctx.now());
+            if id.is_client() && packet.can_be_answer() {
+                ctx.run.clients.exchanges.entry(id).or_default().received.insert(from, now);
+            }
+            computer.machine.receive(from, packet);
+        });
+    }
+    fn on_timer(&mut self, _: Wake, ctx: &mut World) {
+        self.step(ctx, &|computer, _| computer.alarm = Time::NEVER);
+    }
+    fn kind(packet: &Packet) -> usize {
+        packet.kind()
+    }
+    fn size(packet: &Packet) -> u32 {
+        packet.size()
+    }
+    fn state_summary(&self) -> String {
+        String::new()
+    }
+}
+
+impl Foreign for Server {
+    const LIBRARIES_CRASH: bool = true;
+
+    fn tester() -> Option<NodeId> {
+        progress::with(|it| it.tester)
+    }
+    fn take_seed() -> Option<u64> {
+        progress::with(|it| it.start.new_seed.take())
+    }
+    fn on_fault(step: &FaultStep<'_>) -> Option<Wake> {
+        capture::see_fault(EPOCH + step.at.0);
+        progress::with(|it| it.see_fault(step));
+        step.kind.is_for_servers().then_some(Wake)
+    }
+    fn is_awaited(fault: u32, line: &str) -> bool {
+        progress::with(|it| it.is_awaited(fault, line))
+    }
+    fn is_at_crash_point(fault: u32) -> bool {
+        progress::with(|it| it.crash_points.is_due(fault))
+    }
+    fn kind_name(_: &Packet) -> Option<Cow<'static, str>> {
+        None
+    }
+    fn show(packet: &Packet) -> String {
+        let Some(message) = packet.message() else { return packet.to_string() };
+        format!(
+            "{packet}: {}{message}",
+            message.http_kind().map_or(String::new(), |kind| format!("{kind} "))
+        )
+    }
+    fn is_too_early(fault: &PlannedFault) -> bool {
+        progress::with(|it| it.is_too_early(fault))
+    }
+    fn on_synced(&mut self, sync: u64, ctx: &mut World) {
+        self.step(ctx, &|computer, _| computer.machine.synced(sync));
+    }
+    fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
+        let Some(running) = &self.0 else { return Vec::new() };
+        let (computer, software) = &*running.get();
+        progress::with(|progress| {
+            if let Software::Node(supervisor) = software {
+                progress.nodes[supervisor.id.index()].unwritten =
+                    Some(computer.machine.unwritten());
+            }
+            computer.kill(progress)
+        })
+    }
+    fn reject(packet: &Packet) -> Option<Packet> {
+        progress::with(|it| it.choices.lives.answer(packet))
+    }
+    fn boot_library(options: &Options, ctx: &mut World) -> Option<Self> {
+        Some(Server::boot(options, &[], ctx))
+    }
+    fn on_call(&mut self, to: NodeId, request: &Request<Requests>, ctx: &mut World) {
+        let Op::Wire(body) = &request.op else { return };
+        self.step(ctx, &|computer, ctx| Client::call(to, body.clone(), computer, ctx));
+    }
+}

@@ -1,0 +1,303 @@
+//! Runs the programs of a node, as systemd and an operator would: the setup, the server, and commands beside it.
+//! It turns what its machine does into events of the [life cycle](super::life_cycle).
+
+mod exits;
+mod health;
+mod leads;
+mod orders;
+mod overdue;
+mod task;
+
+use super::computer::{Computer, describe, highlight};
+use super::life_cycle::{Action, Event, State, Status};
+use super::process::{Ctx, Step, Stop};
+use super::progress::{Past, Place, Progress};
+use crate::json::{printable, quoted};
+use crate::server::spec::options::Options;
+use crate::server::spec::policy::{PORT_TIME, Readiness};
+use crate::server::spec::roles::Role;
+use native::{End, HOME, Point, SHARED_MEMORY, Turn};
+use sim_core::{Highlight, NodeId, Span, Time, logs};
+use std::rc::Rc;
+use task::Task;
+
+/// How often a node looks at the others while the cluster starts.
+const POLL: Span = Span::millis(10);
+/// A server can open its port before it has checked all its settings. This time still belongs to its start.
+const START: Span = Span::secs(1);
+
+pub struct Supervisor {
+    pub id: NodeId,
+    role: Rc<Role>,
+    orders: orders::Orders,
+    health: health::Health,
+    /// Whether its first start is under test.
+    has_faults_at_start: bool,
+    sees_crash_points: bool,
+    has_one_processor: bool,
+    /// The setup, and after it the server.
+    service: Task,
+    command: Task,
+    /// Whether it has been ready since the faults. A service that may exit is not always ready.
+    has_recovered: bool,
+    /// Until when a fault of the disk excuses an exit.
+    excused_until: Option<Time>,
+    /// The epoch in which it leads.
+    epoch: Option<u64>,
+}
+
+impl Supervisor {
+    pub fn new(options: &Options, ctx: &mut Ctx<'_>) -> Supervisor {
+        let id = ctx.id();
+        let role = ctx.progress.roles.nodes[id.index()].clone();
+        leads::see_start(&role, ctx);
+        ctx.progress.apply(id, Event::MachineLost);
+        let (past, files) = (&mut ctx.progress.nodes[id.index()], ctx.world.files());
+        if let Some(pages) = past.unwritten.take() {
+            pages.write_to(files);
+        }
+        past.is_set_up &= [HOME, SHARED_MEMORY].iter().any(|path| files.find(path).is_ok());
+        Supervisor {
+            id,
+            orders: Default::default(),
+            health: Default::default(),
+            has_faults_at_start: options.faults_at_start,
+            sees_crash_points: false,
+            has_one_processor: options.processors == Some(1),
+            service: Task { start: role.at, ..Task::default() },
+            command: Task::default(),
+            role,
+            has_recovered: false,
+            excused_until: None,
+            epoch: None,
+        }
+    }
+
+    fn past<'a>(&self, progress: &'a Progress) -> &'a Past {
+        &progress.nodes[self.id.index()]
+    }
+
+    fn past_mut<'a>(&self, progress: &'a mut Progress) -> &'a mut Past {
+        &mut progress.nodes[self.id.index()]
+    }
+
+    /// Whether its server should run.
+    pub fn is_up(&self, progress: &Progress) -> bool {
+        !self.past(progress).has_ended() && progress.operator.stop(self.id).is_none()
+    }
+
+    pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
+        self.obey(computer, ctx)?;
+        if !self.sees_crash_points && ctx.progress.wants_crash_points() {
+            self.sees_crash_points = true;
+            computer.machine.end_turns_at_crash_points();
+        }
+        let turn = computer.turn(ctx);
+        let runs = self.past(ctx.progress).state().runs();
+        self.watch_disk(&turn, ctx);
+        self.read_logs(&turn, ctx);
+        if let Some(end) = &turn.end {
+            return Err(self.stop(end, self.is_at_start(ctx)));
+        }
+        if runs && (turn.has_listened || computer.has_reported_setup) {
+            let past = self.past_mut(ctx.progress);
+            past.listened_in = Some(past.starts);
+            ctx.progress.apply(self.id, Event::Sign(Readiness::Port));
+        }
+        ctx.progress.apply(self.id, Event::Sign(Readiness::AtOnce));
+        self.note_readiness(ctx);
+        self.has_recovered |= self.past(ctx.progress).is_ready()
+            && ctx.true_now() >= ctx.progress.deadlines.healed
+            && ctx.now() >= self.service.start + START;
+        if self.role.follows.is_none() && ctx.progress.epoch > self.epoch {
+            self.step_down(ctx);
+        }
+        for (job, end) in &turn.exits {
+            let status =
+                if turn.segfaults.contains(job) { Status::Segfault } else { Status::of(end) };
+            match Some(*job) == self.service.job {
+                true if runs => self.server_ended(end, status, ctx)?,
+                true => self.setup_ended(end, computer, ctx)?,
+                false if Some(*job) == self.command.job => self.command_ended(end, ctx),
+                false if Some(*job) == self.health.check.job => self.check_ended(end, ctx)?,
+                false => self.action_ended(*job, end, ctx)?,
+            }
+        }
+        let next_check = self.watch_health(computer, ctx)?;
+        self.note_readiness(ctx);
+        self.reach(turn.point.filter(|_| runs), ctx);
+        let next = self
+            .start_service(computer, ctx)?
+            .min(self.start_command(computer, ctx)?)
+            .min(self.watch_start(ctx)?);
+        computer.wake_at(next.min(next_check), ctx);
+        Ok(())
+    }
+
+    fn note_readiness(&self, ctx: &mut Ctx<'_>) {
+        let past = self.past_mut(ctx.progress);
+        if !past.is_ready() {
+            return;
+        }
+        // The first start of an image is its setup. Entry scripts sync little, and rely on a minute without a crash.
+        if !past.was_ready && self.role.policy.is_container && !self.has_faults_at_start {
+            ctx.world.files().store_all();
+        }
+        (past.was_ready, past.last_ready) = (true, ctx.world.true_now());
+    }
+
+    fn reach(&self, point: Option<Point>, Ctx { world, progress, .. }: &mut Ctx<'_>) {
+        // A job does its work before it is ready.
+        let state = match self.past(progress).state() {
+            state if state != State::Stopping && self.role.policy.is_job() => State::Ready,
+            state => state,
+        };
+        let service =
+            progress.group_of(self.id).map(|group| (group, &*progress.group_names[group]));
+        progress.crash_points.reach(
+            Place { node: self.id, service, state },
+            world.true_now(),
+            point,
+        );
+    }
+
+    fn read_logs(&mut self, turn: &Turn, ctx: &mut Ctx<'_>) {
+        for (job, bytes) in &turn.logs {
+            let is_service = Some(*job) == self.service.job;
+            let log = match self.orders.actions.get_mut(job) {
+                Some((_, log)) => log,
+                None if Some(*job) == self.health.check.job => &mut self.health.check.log,
+                None if is_service => &mut self.service.log,
+                None => &mut self.command.log,
+            };
+            let lines = log.add(bytes, ctx);
+            if is_service && self.past(ctx.progress).state().runs() && turn.end.is_none() {
+                lines.iter().for_each(|line| self.read(line, ctx));
+            }
+        }
+    }
+
+    fn read(&mut self, line: &str, ctx: &mut Ctx<'_>) {
+        let Role { ready, highlight, .. } = &*self.role;
+        if highlight.as_ref().is_some_and(|pattern| pattern.is_match(line)) {
+            let text = format!("{} | {}", self.id, printable(&logs::message(line), 300));
+            ctx.progress.highlights.push(Highlight { at: ctx.true_now(), text, kind: "log lines" });
+        }
+        if !self.past(ctx.progress).is_ready()
+            && ready.as_ref().is_some_and(|pattern| pattern.is_match(line))
+        {
+            ctx.progress.apply(self.id, Event::Sign(Readiness::LogLine));
+        }
+        self.read_role(line, ctx);
+    }
+
+    /// A node that must be ready before this one starts.
+    fn awaited(&self, Progress { nodes, .. }: &Progress) -> Option<NodeId> {
+        let unstarted = self.role.after_start.iter().filter(|node| nodes[node.index()].starts == 0);
+        self.role.after.iter().chain(unstarted).copied().find(|node| !nodes[node.index()].was_ready)
+    }
+
+    /// Docker would not wait here, but real programs take longer to start. The other service may need this one.
+    fn gives_head_start(&self, ctx: &Ctx<'_>) -> bool {
+        let is_starting = |node: &NodeId| {
+            let other = &ctx.progress.nodes[node.index()];
+            !other.was_ready && other.first_start.is_some_and(|at| ctx.true_now() < at + PORT_TIME)
+        };
+        !self.has_faults_at_start && self.role.after_start.iter().any(is_starting)
+    }
+
+    /// Starts the setup or the server if it is due. Returns when it needs the next step.
+    fn start_service(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Result<Time, Stop> {
+        if self.past(ctx.progress).state() != State::Waiting || !self.is_up(ctx.progress) {
+            return Ok(Time::NEVER);
+        } else if self.service.start > ctx.now() {
+            return Ok(self.service.start);
+        } else if self.awaited(ctx.progress).is_some() || self.gives_head_start(ctx) {
+            return Ok(ctx.now() + POLL);
+        }
+        let Role { server, setup, .. } = &*self.role;
+        let is_new = !self.past(ctx.progress).is_set_up;
+        // A setup that was interrupted starts again from nothing, as an operator would do it.
+        if is_new {
+            let files = ctx.world.files();
+            files.wipe();
+            files.follow(ctx.progress.disk_rules);
+            server.provide(files)?;
+            files.spare_files();
+        }
+        let due = Event::Due { needs_setup: is_new && setup.is_some() };
+        match (ctx.progress.apply(self.id, due), setup) {
+            (Action::RunSetup, Some(setup)) => {
+                self.service.begin(computer.spawn(&server.shell(setup), false, ctx)?, ctx.now())
+            }
+            _ => self.run_server(computer, ctx)?,
+        }
+        Ok(ctx.now())
+    }
+
+    fn run_server(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
+        ctx.files().show_damage();
+        ctx.progress.start.see_first_server();
+        ctx.progress.last_start = ctx.true_now();
+        let past = self.past_mut(ctx.progress);
+        (past.is_set_up, past.starts) = (true, past.starts + 1);
+        past.first_start.get_or_insert(ctx.world.true_now());
+        let version = past.version.as_ref().and_then(|name| self.role.versions.get(name));
+        let server = version.unwrap_or(&self.role.server);
+        let repair = self.role.repair.as_ref().filter(|_| past.starts > 1);
+        let repaired = repair.map(|command| ctx.progress.installed.after(command, server));
+        self.service
+            .begin(computer.spawn(repaired.as_ref().unwrap_or(server), true, ctx)?, ctx.now());
+        Ok(())
+    }
+
+    fn start_command(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Result<Time, Stop> {
+        let past = self.past(ctx.progress);
+        let next = self.role.commands.get(past.commands);
+        let Some((at, command)) = next.filter(|_| past.is_ready() && self.command.job.is_none())
+        else {
+            return Ok(Time::NEVER);
+        };
+        let due = self.command.start.max(Time::ZERO + at.unwrap_or_default());
+        if due <= ctx.now() {
+            highlight("commands", format!("{} runs {}", self.id, quoted(command.trim())), ctx);
+            self.command
+                .begin(computer.spawn(&self.role.server.shell(command), false, ctx)?, ctx.now());
+        }
+        Ok(due.max(ctx.now()))
+    }
+
+    /// Gives up if the clients have waited for this node through the whole scenario, although no fault occurred.
+    fn watch_start(&self, Ctx { world, progress, .. }: &Ctx<'_>) -> Result<Time, Stop> {
+        if progress.has_faults || progress.is_open() {
+            Ok(Time::NEVER)
+        } else if world.now() < progress.deadlines.healed {
+            Ok(progress.deadlines.healed)
+        } else if self.awaited(progress).is_some() || self.role.policy.is_job() {
+            Ok(Time::NEVER)
+        } else {
+            self.owed(progress).map_or(Ok(Time::NEVER), |why| Err(Stop::GivenUp(why)))
+        }
+    }
+
+    fn setup_ended(&mut self, end: &End, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
+        ctx.progress.apply(self.id, Event::SetupEnded);
+        if self.service.finish(end, ctx) {
+            computer.machine.unwritten().write_to(ctx.files());
+            ctx.files().store_all();
+            self.past_mut(ctx.progress).is_set_up = true;
+        } else if !ctx.progress.has_faults {
+            return Err(format!("the setup of {} {}", self.id, self.service.state()).into());
+        }
+        Ok(())
+    }
+
+    fn command_ended(&mut self, end: &End, ctx: &mut Ctx<'_>) {
+        if self.command.finish(end, ctx) {
+            self.past_mut(ctx.progress).commands += 1;
+        } else {
+            let text = format!("the command of {} has {}", self.id, describe(end));
+            highlight("failed commands", text, ctx);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+//! When a server with a health check or an image counts as ready.
+
+use super::task::{Failure, Task};
+use super::{START, Supervisor};
+use crate::json::quoted;
+use crate::server::runtime::computer::Computer;
+use crate::server::runtime::deadlines::Deadlines;
+use crate::server::runtime::life_cycle::{Event, State, Status};
+use crate::server::runtime::process::{Ctx, Step, Stop};
+use crate::server::runtime::progress::{Progress, Suspect};
+use crate::server::spec::policy::Readiness;
+use crate::workload::NODES_RECOVER;
+use native::{End, Signal};
+use sim_core::{Span, Time};
+
+/// How often it looks whether a check is due after the faults.
+const POLL: Span = Span::millis(500);
+/// The timeout of a check whose result no longer counts.
+const OUTDATED: Span = Span::secs(2);
+/// A server that has failed this often since the faults is in a crash loop, until it lives twice as long as before.
+const LOOP: u32 = 3;
+
+#[derive(Default)]
+pub struct Health {
+    pub check: Task,
+    /// The true times at which the last check began, and the last one that has passed.
+    begun: Time,
+    passed: Option<Time>,
+    /// After what time the running check was killed.
+    killed_after: Option<Span>,
+    /// The true time of the last step.
+    seen: Time,
+    /// How often its server has failed since the faults without a long life in between, and its last lifetime.
+    failures: u32,
+    life: Span,
+}
+
+impl Supervisor {
+    /// Only a check after this time shows a recovery. A service may notice only late that another one has restarted.
+    fn proof_time(&self, progress: &Progress) -> Time {
+        let Deadlines { healed, half_time, .. } = progress.deadlines;
+        match progress.runs_to_the_end && self.health.seen >= half_time {
+            true => half_time,
+            false => (healed.max(progress.last_start) + START).min(half_time),
+        }
+    }
+
+    /// Decides whether it is ready, and starts a check if one is due. Returns when it needs the next step.
+    pub(super) fn watch_health(
+        &mut self,
+        computer: &mut Computer,
+        ctx: &mut Ctx<'_>,
+    ) -> Result<Time, Stop> {
+        let (role, now) = (self.role.clone(), ctx.now());
+        let state = self.past(ctx.progress).state();
+        if !matches!(state, State::Starting | State::Ready) || !role.policy.is_watched() {
+            return Ok(Time::NEVER);
+        }
+        self.health.seen = ctx.true_now();
+        if now > self.service.start + self.health.life * 2 + START {
+            self.health.failures = 0;
+        }
+        let later = now + Span(ctx.progress.deadlines.healed.since(ctx.true_now()).0 / 2).max(POLL);
+        let patience = role.policy.port_time();
+        let Some(check) = &role.health else {
+            return Ok(self.wait_for_port(ctx).unwrap_or(later));
+        };
+        let proof = self.proof_time(ctx.progress);
+        if let Some(job) = self.health.check.job {
+            // A check that hangs since the faults cannot show a recovery, and must not keep the next one waiting.
+            let is_outdated = self.health.begun < proof && proof <= ctx.true_now();
+            let timeout = if is_outdated { check.timeout.min(OUTDATED) } else { check.timeout };
+            let end = self.health.check.start + timeout;
+            if end <= now {
+                self.health.killed_after = Some(timeout);
+                computer.machine.signal(job, Signal::Kill);
+            }
+            return Ok(end.clamp(now, later));
+        }
+        let last_look = ctx.progress.deadlines.last_look;
+        let proof = if ctx.progress.runs_to_the_end && last_look <= ctx.true_now() {
+            last_look
+        } else {
+            proof
+        };
+        if state == State::Ready && (ctx.true_now() < proof || self.health.passed >= Some(proof)) {
+            return Ok(later);
+        }
+        // Entry scripts run a server without a port for a moment, which an early check would take for the real one.
+        let first = if self.past(ctx.progress).listens() {
+            Time::ZERO
+        } else {
+            self.service.start + check.interval.min(patience)
+        };
+        let due = first.max(self.health.check.start);
+        if due <= now {
+            self.health.check.begin(computer.spawn(&check.command, false, ctx)?, now);
+            (self.health.begun, self.health.killed_after) = (ctx.true_now(), None);
+        }
+        Ok(due.max(now))
+    }
+
+    /// A worker has no port, and is ready after some time. Returns when it needs the next step.
+    fn wait_for_port(&self, ctx: &mut Ctx<'_>) -> Option<Time> {
+        let (past, policy) = (self.past(ctx.progress), &self.role.policy);
+        if past.is_ready() || past.listened_in.is_some() || policy.readiness != Readiness::Port {
+            return None;
+        }
+        let due = self.service.start + policy.port_time();
+        if ctx.now() < due {
+            return Some(due);
+        }
+        ctx.progress.apply(self.id, Event::Sign(Readiness::Port));
+        None
+    }
+
+    /// Before its server starts again by itself.
+    pub(super) fn see_exit(&mut self, life: Span, status: Status, ctx: &Ctx<'_>) {
+        let (Deadlines { healed, half_time, .. }, now) = (ctx.progress.deadlines, ctx.true_now());
+        self.health.failures += u32::from(now > healed && status != Status::Success);
+        self.health.life = life;
+        self.has_recovered &= !self.role.policy.is_watched() || now > half_time;
+    }
+
+    pub(super) fn check_ended(&mut self, end: &End, ctx: &mut Ctx<'_>) -> Step {
+        let is_current = self.health.check.start >= self.service.start;
+        let has_passed = self.health.check.finish(end, ctx) && is_current;
+        let event =
+            if has_passed { Event::Sign(Readiness::HealthCheck) } else { Event::CheckFailed };
+        ctx.progress.apply(self.id, event);
+        let past = self.past(ctx.progress);
+        self.health.passed = past.is_ready().then_some(self.health.begun);
+        if let Some(timeout) = self.health.killed_after.filter(|_| !past.is_ready()) {
+            self.health.check.failure = Some(Failure::Timeout(timeout));
+        }
+        if Status::of(end) == Status::NotExecuted && !past.was_ready {
+            return Err(format!(
+                "{} cannot run its health check. {}",
+                self.id,
+                self.last_check(ctx.progress).0
+            )
+            .into());
+        }
+        Ok(())
+    }
+
+    /// A sentence about its last check, or about its server if no check has failed; and that task.
+    pub(super) fn last_check(&self, progress: &Progress) -> (String, &Task) {
+        let has_run = self.health.check.has_run();
+        if self.health.failures >= LOOP {
+            let start = "Each start ends like the last one, in which its server";
+            return (format!("{start} {}", self.service.state()), &self.service);
+        }
+        let has_exited = self.service.job.is_none()
+            || self.service.failure.is_some() && !self.past(progress).listens();
+        let Some(check) = self.role.health.as_ref().filter(|_| has_run && !has_exited) else {
+            return (format!("Its server {}", self.service.state()), &self.service);
+        };
+        let words = match &check.command.args[..] {
+            [flag, text] if check.command.bin.ends_with("sh") && flag.ends_with('c') => {
+                text.clone()
+            }
+            args => format!("{} {}", check.command.bin, args.join(" ")),
+        };
+        let task = &self.health.check;
+        (format!("The check {} {}", quoted(words.trim()), task.state()), task)
+    }
+
+    /// What it has not done since the faults.
+    pub(super) fn unhealthy(&self, progress: &Progress) -> Option<(String, Suspect)> {
+        let is_in_crash_loop = self.health.failures >= LOOP;
+        let (has_passed, what) = match self.role.health {
+            _ if is_in_crash_loop => (false, "stay up"),
+            Some(_) => {
+                (self.health.passed >= Some(self.proof_time(progress)), "pass its health check")
+            }
+            None => (true, "become ready"),
+        };
+        if has_passed && self.has_recovered {
+            return None;
+        }
+        let (details, task) = self.last_check(progress);
+        let hung = task.may_hang().then_some(self.id);
+        let suspect = Suspect {
+            property: NODES_RECOVER.name,
+            hung,
+            details: Some(details),
+            is_in_crash_loop,
+        };
+        Some((format!("{} did not {what} again", self.id), suspect))
+    }
+}

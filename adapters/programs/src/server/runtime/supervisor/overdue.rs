@@ -1,0 +1,80 @@
+//! What a node has not done yet, in words.
+
+use super::Supervisor;
+use crate::json::quoted;
+use crate::server::runtime::life_cycle::State;
+use crate::server::runtime::progress::{Complaint, Progress, Suspect};
+use crate::server::spec::policy::Readiness;
+use crate::workload::NODES_RECOVER;
+use crate::workload::run::Run;
+
+impl Supervisor {
+    /// That it was ready once, and is not now.
+    pub fn unready(&self, progress: &Progress, run: &Run) -> Option<(String, Suspect)> {
+        let (id, past, policy) = (self.id, self.past(progress), &self.role.policy);
+        // A server in a new role may serve without the line of `ready`.
+        let has_served = self.role.ready.is_some() && run.recovery.recovered.contains(&id);
+        let why = match past.state() {
+            _ if !self.is_up(progress) => return None,
+            _ if policy.is_job() && past.starts > 1 => {
+                format!("the job of {id} started again, but did not end")
+            }
+            _ if !past.was_ready => return None,
+            _ if policy.is_watched() => return self.unhealthy(progress),
+            State::Ready => return None,
+            state if self.has_recovered || has_served && state != State::Stopping => return None,
+            _ => format!("{id} did not become ready again"),
+        };
+        Some((why, Suspect { property: NODES_RECOVER.name, hung: Some(id), ..Suspect::default() }))
+    }
+
+    /// What the scenario demands of this node that has not happened yet.
+    pub fn owed(&self, progress: &Progress) -> Option<Complaint> {
+        let (id, past) = (self.id, self.past(progress));
+        let why = if self.role.policy.is_job() && past.is_set_up && self.is_up(progress) {
+            format!("the job of {id} {}", self.service.state())
+        } else if !past.was_ready {
+            self.never_ready(progress)
+        } else if progress.operator.awaits_upgrade(id) {
+            format!("the upgrade of {id} has not ended")
+        } else {
+            let command = quoted(self.role.commands.get(past.commands)?.1.trim());
+            let state = if self.command.has_run() {
+                self.command.state()
+            } else {
+                "has not started".into()
+            };
+            format!("the command {command} of {id} {state}")
+        };
+        let tasks = [&self.service, &self.command, &self.health.check];
+        Some(Complaint { why, hung: tasks.iter().all(|task| task.may_hang()).then_some(id) })
+    }
+
+    fn never_ready(&self, progress: &Progress) -> String {
+        let (id, is_set_up, output) =
+            (self.id, self.past(progress).is_set_up, self.service.log.last_output());
+        if let Some(other) = self.awaited(progress) {
+            return format!("{id} waited for {other}, which never became ready");
+        }
+        match self.role.policy.readiness {
+            _ if !is_set_up && !self.service.has_run() => {
+                format!("the run ended before the time of {id}")
+            }
+            _ if !is_set_up => format!("the setup of {id} {}", self.service.state()),
+            _ if self.service.failure.is_some() => {
+                format!("{id} never became ready, and {}", self.service.state())
+            }
+            Readiness::HealthCheck => format!(
+                "{id} never passed its health check before `duration` was over. {}",
+                self.last_check(progress).0
+            ),
+            Readiness::LogLine | Readiness::AtOnce => {
+                format!("{id} wrote no line that matches `ready`{output}")
+            }
+            Readiness::Port => format!(
+                "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0. For a worker, write \
+                 ready = \"at-once\"{output}"
+            ),
+        }
+    }
+}

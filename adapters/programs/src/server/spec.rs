@@ -1,0 +1,19 @@
+//! What a scenario describes. Nothing here knows a run.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `options` `groups` `placeholders` | the section `[server]`; the nodes of its services; the names in its texts |
+//! | `installed` `roles` `steps` | its programs on the host; what each machine runs; the commands of its tests |
+//! | `compose` `images` `containers` | the services of a compose file; their images; what runs in them |
+//! | `policy` | when a service is ready, and what follows its exit |
+
+pub mod compose;
+pub mod containers;
+pub mod groups;
+pub mod images;
+pub mod installed;
+pub mod options;
+pub mod placeholders;
+pub mod policy;
+pub mod roles;
+pub mod steps;

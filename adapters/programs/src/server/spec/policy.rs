@@ -1,0 +1,90 @@
+//! When a service is ready, and what follows its exit. The scenario decides, else the compose file, else the image.
+
+use super::options::OnExit;
+use containers::compose::Restart;
+use sim_core::Span;
+
+/// How long a container may take to open a port: one that names ports, and one that names none.
+pub const PORT_TIME: Span = Span::secs(5);
+pub const WORKER_TIME: Span = Span::secs(2);
+
+#[derive(Clone, Copy, Debug)]
+pub struct Policy {
+    pub kind: Kind,
+    pub readiness: Readiness,
+    /// What follows an exit with the code 0, unless it is the end of a job; and any other end.
+    pub after_success: Then,
+    pub after_failure: Then,
+    /// Whether Docker's rules apply.
+    pub is_container: bool,
+    pub has_ports: bool,
+    /// The time between SIGTERM and SIGKILL, unless a fault has its own.
+    pub grace: Option<Span>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Server,
+    Job,
+    /// Docker would not start it again after a success, and nothing says whether that is meant.
+    ServerOrJob,
+}
+
+/// What makes a running service ready.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Readiness {
+    HealthCheck,
+    LogLine,
+    AtOnce,
+    /// A container that has no port becomes ready after some time.
+    Port,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Then {
+    Fail,
+    Restart,
+    StayDown,
+}
+
+impl Policy {
+    /// `restart` is None if the scenario decides.
+    pub fn new(readiness: Readiness, on_exit: OnExit, restart: Option<Restart>) -> Policy {
+        let kind = match (on_exit, restart) {
+            (OnExit::Done, _) => Kind::Job,
+            (_, Some(Restart::No | Restart::OnFailure)) if readiness != Readiness::HealthCheck => {
+                Kind::ServerOrJob
+            }
+            _ => Kind::Server,
+        };
+        let after_failure = match (on_exit, restart) {
+            (OnExit::Fail, _) | (OnExit::Done, None | Some(Restart::No)) => Then::Fail,
+            (OnExit::Restart | OnExit::Done, _) => Then::Restart,
+            (OnExit::StayDown, _) => Then::StayDown,
+        };
+        let after_success =
+            if restart == Some(Restart::OnFailure) { Then::Fail } else { after_failure };
+        Policy {
+            kind,
+            readiness,
+            after_success,
+            after_failure,
+            is_container: false,
+            has_ports: false,
+            grace: None,
+        }
+    }
+
+    pub fn is_job(&self) -> bool {
+        self.kind == Kind::Job
+    }
+
+    /// Whether it must stay healthy after the faults. Other servers only have to become ready once more.
+    pub fn is_watched(&self) -> bool {
+        !self.is_job() && (self.readiness == Readiness::HealthCheck || self.is_container)
+    }
+
+    pub fn port_time(&self) -> Span {
+        if self.has_ports { PORT_TIME } else { WORKER_TIME }
+    }
+}
