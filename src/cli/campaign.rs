@@ -87,8 +87,18 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
         Some("decisions") => "clients = [{}, {}, {}, { count = 8, reads = 10 }]\n",
         _ => "",
     };
+    // An election may have two leaders during a partition, and still promise one after it.
+    let options = entry.default_options();
+    let unites = entry
+        .promises(&options)
+        .iter()
+        .any(|one| one.property == "leader-again" && one.under.contains(&FaultKind::Cut));
+    let cuts = match unites && !entry.survives(&options).contains(&FaultKind::Cut) {
+        true => "nemesis = [{}, {}, {}, { kinds = [\"cut\"], beyond = true }]\n",
+        false => "",
+    };
     // In a slower network than the protocol has declared, nothing would be promised.
-    let networks = match entry.delay_bound(&entry.default_options()) {
+    let networks = match entry.delay_bound(&options) {
         Some((bound, _)) => [1, 4]
             .map(|part| {
                 format!("{{ delay = \"{}..{}\" }}", Span(bound.0 / 20), Span(bound.0 / part))
@@ -100,8 +110,8 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
     };
     format!(
         "title = \"Swarm test of {name}\"\nprotocol = \"{name}\"\nnodes = {{ any = {sizes:?} }}\n\
-         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n{readers}\n{clients}\n[nemesis]\n\
-         kinds = \"promised\"\nswarm = true\n"
+         duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n{readers}{cuts}\n{clients}\n\
+         [nemesis]\nkinds = \"promised\"\nswarm = true\n"
     )
 }
 

@@ -80,7 +80,10 @@ pub fn compare_showing(
         let theory = theory::beside(&predictions, &summary.own_measures, |name| {
             each.values().filter_map(|run| run.measured.get(name).copied()).collect()
         });
-        let measured = each.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
+        let mut measured = each.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
+        if !runner.entry().is_shipped() {
+            forget_unclaimed(&mut measured);
+        }
         let variant = runner.scenario.variant.clone().unwrap_or_default();
         contenders.push(Contender {
             name: name.clone(),
@@ -181,6 +184,16 @@ fn expected_statistics(runners: &[(String, Runner<'_>)]) -> Vec<(String, Statist
         }
     }
     all
+}
+
+/// These measures count facts that a user's protocol need not claim. If they are always 0, they were not measured.
+fn forget_unclaimed(runs: &mut BTreeMap<u64, Measured>) {
+    for names in [&["committed", "aborted"][..], &["dirty-reads"]] {
+        let is_empty = |run: &Measured| names.iter().all(|name| run.get(*name) == Some(&0));
+        if runs.values().all(is_empty) {
+            runs.values_mut().for_each(|run| run.retain(|name, _| !names.contains(&name.as_str())));
+        }
+    }
 }
 
 /// The measures to compare, in the order of the catalogue.

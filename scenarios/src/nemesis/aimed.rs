@@ -16,12 +16,24 @@ pub(crate) const KINDS: [FaultKind; 5] =
 /// Of each ten seeds, those from this one on aim. The others have each rhythm of [`partitions`](super::partitions).
 const FIRST: u64 = 5;
 
-/// Whether this seed aims its faults, if it can.
-pub(crate) fn is_wanted(scenario: &Scenario, entry: &dyn Entry, seed: u64) -> bool {
+/// What a seed has in place of the faults that come by the clock.
+pub(crate) enum Pattern {
+    Aimed,
+    Bursts,
+}
+
+pub(crate) fn pattern(seed: u64, kinds: &[FaultKind]) -> Option<Pattern> {
+    match seed % 10 {
+        FIRST.. if !kinds.is_empty() => Some(Pattern::Aimed),
+        1 | 3 | 4 if kinds.contains(&FaultKind::Delay) => Some(Pattern::Bursts),
+        _ => None,
+    }
+}
+
+/// Whether a scenario has these patterns.
+pub(crate) fn is_wanted(scenario: &Scenario, entry: &dyn Entry) -> bool {
     let aims = |it: &Nemesis| scenario.keys.aim.unwrap_or(it.swarm && it.moments.is_empty());
-    entry.adapter().has_unknown_messages
-        && seed % 10 >= FIRST
-        && scenario.nemesis.as_ref().is_some_and(aims)
+    entry.adapter().has_unknown_messages && scenario.nemesis.as_ref().is_some_and(aims)
 }
 
 /// The kinds of fault that can aim.

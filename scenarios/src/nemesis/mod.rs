@@ -9,6 +9,7 @@
 
 pub(crate) mod aimed;
 mod arguments;
+pub(crate) mod bursts;
 pub(crate) mod crash_points;
 pub(crate) mod holds;
 mod liars;

@@ -1,7 +1,10 @@
 //! Learns the types of a program's messages from a short run, and [aims](crate::nemesis::aimed) faults at them.
 
 use super::{Case, Extras, Runner};
-use crate::nemesis::{aimed, spare};
+use crate::nemesis::{
+    aimed::{self, Pattern},
+    bursts, spare,
+};
 use crate::plan::first_random;
 use sim_core::trace::TraceEffect;
 use sim_core::{Span, Time};
@@ -14,14 +17,17 @@ impl Runner<'_> {
     /// Replaces the random faults of some seeds.
     pub(super) fn aim(&self, case: &mut Case<'_>) {
         let (scenario, seed) = (case.scenario.as_ref(), case.seed);
-        let is_wanted = aimed::is_wanted(scenario, self.entry, seed) && !self.is_real_time();
+        let is_wanted = aimed::is_wanted(scenario, self.entry) && !self.is_real_time();
         let Some(nemesis) = scenario.nemesis.as_ref().filter(|_| is_wanted) else { return };
         let (cluster, first) = (self.cluster(case), first_random(scenario));
         let kinds = aimed::kinds(nemesis, &cluster);
-        if kinds.is_empty() || self.message_types().is_empty() {
-            return;
-        }
-        let mut faults = aimed::draw(&kinds, self.message_types(), scenario.duration, seed, first);
+        let mut faults = match aimed::pattern(seed, &kinds) {
+            Some(Pattern::Aimed) if !self.message_types().is_empty() => {
+                aimed::draw(&kinds, self.message_types(), scenario.duration, seed, first)
+            }
+            Some(Pattern::Bursts) => bursts::draw(&kinds, &cluster, seed, first),
+            _ => return,
+        };
         spare::apply(&mut faults, &scenario.keys.spared, &cluster, seed);
         // Kinds such as a slow disk cannot aim, and keep their times.
         case.plan

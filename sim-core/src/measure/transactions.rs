@@ -24,8 +24,8 @@ pub struct Transactions {
     seen: FxHashMap<u64, Option<bool>>,
     /// By transaction: the first vote of each node.
     votes: FxHashMap<u64, SmallVec<[(NodeId, bool); 2]>>,
-    /// The longest doubt that has ended: how long it lasted, whose it was, and its end.
-    longest_doubt: Option<(Span, Part, Time)>,
+    /// The longest doubt that has ended: how long it lasted, whose it was, its end, and whether that was a commit.
+    longest_doubt: Option<(Span, Part, Time, bool)>,
     /// Since when nodes are in doubt about a transaction: they voted yes and do not know the outcome. A crash does
     /// not end this.
     doubts: FxHashMap<Part, Time>,
@@ -61,7 +61,7 @@ impl Transactions {
                 if let Some(since) = self.doubts.remove(&(me, transaction)) {
                     self.in_doubt.push((at - since).0);
                     self.longest_doubt =
-                        self.longest_doubt.max(Some((at - since, (me, transaction), at)));
+                        self.longest_doubt.max(Some((at - since, (me, transaction), at, commits)));
                 }
             }
             Fact::Waits { transaction } => {
@@ -117,8 +117,7 @@ impl Transactions {
     pub fn long_doubt(&self, end: Time) -> Option<Highlight> {
         let open = self.oldest_doubt().map_or(Span::ZERO, |(since, _)| end - since);
         let (lasted, at, text) = match self.longest_doubt.filter(|(lasted, ..)| *lasted >= open) {
-            Some((lasted, (node, transaction), at)) => {
-                let commits = self.seen.get(&transaction) == Some(&Some(true));
+            Some((lasted, (node, transaction), at, commits)) => {
                 let verb = if commits { "commits" } else { "aborts" };
                 let (number, votes) = (Number(transaction), self.describe_votes(transaction));
                 let time = lasted.short();
@@ -197,6 +196,17 @@ mod tests {
         assert_eq!(transactions.totals()[1..3], [("committed", 1), ("aborted", 0)]);
         transactions.finish(at(11), &mut outcome);
         assert_eq!(samples(&outcome, "in-doubt"), [4, 5]);
+    }
+
+    #[test]
+    fn a_long_doubt_ends_with_the_outcome_of_its_own_node() {
+        let mut transactions = Transactions::default();
+        transactions.note(NodeId(1), at(1), &Fact::Votes { transaction: 7, yes: true });
+        transactions.note(NodeId(0), at(2), &Fact::Concludes { transaction: 7, commits: true });
+        transactions.note(NodeId(1), at(3), &Fact::Concludes { transaction: 7, commits: false });
+        assert!(
+            transactions.long_doubt(at(4)).is_some_and(|one| one.text.starts_with("n2 aborts"))
+        );
     }
 
     #[test]

@@ -7,11 +7,11 @@ use super::facts::Facts;
 use super::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
 use super::recovery::{Recovery, Scope};
 use checkers::model::TimedViolation;
-use checkers::properties::LEADER_AGAIN;
+use checkers::properties::{ALL_END, LEADER_AGAIN};
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
 use sim_core::fault::{Fault, Lasts};
-use sim_core::outcome::{Finding, Notes, Verdict};
+use sim_core::outcome::{Finding, Notes, Outcome, Verdict};
 use sim_core::trace::Recorded;
 use sim_core::{NodeId, RequestId, Span, Time};
 use std::cell::RefCell;
@@ -133,6 +133,7 @@ pub fn around(
     if is_fixed && run.recovery.scope == Scope::Keys {
         run.recovery.uncount(&mut output.outcome.counts);
     }
+    forget_open_doubts(&mut output.outcome);
     explain(&mut output.outcome.findings, &run);
     if let Some(written) = &mut output.written {
         // Clients add the final reads and their other tasks by themselves, wherever a shorter run ends.
@@ -160,6 +161,16 @@ fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
         true => Scope::All,
         false if heals && (workload == Workload::Bank || has_keys && has_faults) => Scope::Keys,
         false => Scope::Nothing,
+    }
+}
+
+/// A program can crash after it has stored an outcome, and before it states it. Only `all-end` allows for that.
+fn forget_open_doubts(outcome: &mut Outcome) {
+    if outcome.finding(ALL_END.name).is_some_and(|one| one.verdict == Verdict::Holds)
+        && let Some(open) = outcome.open_waits.remove("in-doubt")
+        && let Some(all) = outcome.samples.get_mut("in-doubt")
+    {
+        all.0.retain(|wait| !open.0.contains(wait));
     }
 }
 

@@ -37,8 +37,13 @@ pub(super) fn judge<S: Model>(
         }
         Judged::Beliefs | Judged::ByLoad(_) => HistoryVerdict::default(),
     };
-    let has_replies =
-        history.operations.iter().any(|one| matches!(one.returned, Some((_, Ending::Ok(_)))));
+    let has_replies = history.operations.iter().any(|one| match (&one.returned, &judged) {
+        // A transfer shows nothing about the transactions on lists.
+        (Some((_, Ending::Ok(reply))), Judged::Transactions(micros)) if verdicts.operations > 0 => {
+            !micros(&one.op, Some(reply)).is_empty()
+        }
+        (returned, _) => matches!(returned, Some((_, Ending::Ok(_)))),
+    });
     HistoryVerdict { property: judged.property().or(verdicts.property), has_replies, ..verdicts }
 }
 

@@ -179,7 +179,16 @@ fn properties(compared: &Compared, mut failed: Vec<Checked>, room: usize) -> Vec
         let mut keepers = same[0].keepers.clone();
         keepers.retain(|place| same.iter().all(|one| one.keepers.contains(place)));
         let words = if same.len() == 1 { "keep it" } else { "keep them" };
+        // Otherwise a contender without this check would look better.
+        let is_unchecked = |place: &usize| {
+            let tallies = &compared.contenders[*place].summary.properties;
+            tallies.iter().all(|tally| !names.contains(&tally.property))
+        };
+        let unchecked = Vec::from_iter((0..compared.contenders.len()).filter(is_unchecked));
         all.push(match keepers.is_empty() {
+            true if !unchecked.is_empty() => {
+                sentence.text("; ").clause(&unchecked, "have no such check", "")
+            }
             true => sentence,
             false => sentence.text("; ").clause(&keepers, words, ""),
         });

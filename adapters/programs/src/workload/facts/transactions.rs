@@ -87,9 +87,10 @@ impl Transactions {
         it.concluded.extend(is_new.then_some(node));
         it.committed_by = it.committed_by.or(commits.then_some(node));
         self.doubts.retain(|doubt| *doubt != (node, transaction));
+        // Diagrams have only the number.
+        let shown = quoted(&format!("{name} (number {transaction})"));
         let conflict = self.checker.conclude(node, transaction, commits).map(|found| {
-            let why =
-                found.why.replace(&format!(" {transaction},"), &format!(" {},", quoted(name)));
+            let why = found.why.replace(&format!(" {transaction},"), &format!(" {shown},"));
             Violation { why, ..found }
         });
         (

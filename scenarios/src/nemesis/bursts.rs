@@ -1,0 +1,49 @@
+//! Each link of a program delivers its messages in bursts, at its own times. Rounds then overlap with their retries,
+//! and nodes see them in different orders, as most mistakes in consensus need.
+
+use super::{ClusterInfo, MOST, numbered};
+use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Links, PlannedFault, Sides, Target};
+use sim_core::random::{Rng, Stream, key};
+use sim_core::{NodeId, Span, Time};
+
+/// In a larger cluster, only the links among this many nodes have bursts.
+const MOST_NODES: u32 = 5;
+
+/// The faults of a seed, numbered from `next`.
+pub(crate) fn draw(
+    kinds: &[FaultKind],
+    cluster: &ClusterInfo<'_>,
+    seed: u64,
+    mut next: u32,
+) -> Vec<PlannedFault> {
+    let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 42);
+    // It should be near the time after which nodes try again, which is not known.
+    let longest = rng.within(Span::millis(60), Span::millis(200));
+    let nodes =
+        Vec::from_iter((0..cluster.nodes.min(MOST_NODES)).map(|node| Target::Node(NodeId(node))));
+    let mut due = Vec::new();
+    for from in &nodes {
+        for to in nodes.iter().filter(|to| *to != from) {
+            let sides = Sides { groups: vec![vec![from.clone()], vec![to.clone()]], one_way: true };
+            due.push((Time::ZERO, Fault::Hold { links: Links::Between(sides) }));
+        }
+    }
+    if kinds.contains(&FaultKind::Crash) && rng.below(3) == 0 {
+        due.push((
+            Time::ZERO + longest,
+            Fault::Crash { nodes: vec![Target::Random], disk: DiskLoss::Synced },
+        ));
+    }
+    let mut faults = Vec::new();
+    while let Some((at, fault)) = due.iter_mut().min_by_key(|(at, _)| *at)
+        && at.0 < cluster.duration.0
+        && faults.len() < MOST
+    {
+        let (long, short) = (rng.within(Span::millis(1), longest), Span::millis(1));
+        let (lasts, pause) =
+            if fault.kind().is_crash() { (short, long * 4) } else { (long, short) };
+        faults.push(numbered((*at, fault.clone(), Lasts::For(lasts)), &mut next));
+        *at = *at + lasts + pause;
+    }
+    faults
+}
