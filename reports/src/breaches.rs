@@ -60,7 +60,17 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
             continue;
         }
         let at = first.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        let why = first.why.lines().next().unwrap_or_default().trim_end_matches(" Its output:");
+        let mut why = first
+            .why
+            .lines()
+            .next()
+            .unwrap_or_default()
+            .trim_end_matches(" Its output:")
+            .to_owned();
+        // Only these lines distinguish two exits.
+        for line in results::logs::exit_in(&first.why).map_or(Vec::new(), |(_, lines)| lines) {
+            why += &format!(" `{line}`");
+        }
         let (property, print) = (named(&first.property), &first.fingerprint);
         let (all, seed) = (words::seeds(&seeds), first.seed);
         let how = if seeds.len() < seeds_of(summary, &first.property).len() {

@@ -265,6 +265,7 @@ fn suite(
     }
     let warnings = warnings(summary, false).into_iter().map(|text| format!("\nWarning: {text}."));
     let notes = summary.notes.sentences().into_iter().map(|text| format!("\nNote: {text}."));
+    let notes = notes.chain(crate::measured::tested(summary).map(|text| format!("\n{text}")));
     let text = match search {
         Some((result, story)) => crate::explored::text(result, story, Colour::Never),
         None => crate::verdict::headline(summary) + &warnings.chain(notes).collect::<String>(),

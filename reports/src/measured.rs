@@ -215,6 +215,24 @@ pub(crate) fn hardness(summary: &Summary) -> Option<String> {
     ))
 }
 
+/// How much all runs of real servers have tested. None for other runs.
+pub(crate) fn tested(summary: &Summary) -> Option<String> {
+    let time = results::Span(summary.measure("fault-time")?.total).short();
+    let faults = words::counted(summary.measure("faults-struck")?.total, "fault");
+    let mut text = format!("Tested in all: {time} under faults, {faults}.");
+    if let Some(MeasureSummary { total, min, samples, .. }) = summary.measure("drivers-passed") {
+        text += &format!(" {} succeeded meanwhile", words::counted(*total, "driver"));
+        if *samples > 1 {
+            text += &format!("; the fewest in one run: {}", count(*min));
+        }
+        text += ".";
+    }
+    if let Some(repairs) = summary.measure("repairs") {
+        text += &format!(" `repair` succeeded {}.", words::counted(repairs.total, "time"));
+    }
+    Some(text)
+}
+
 /// Rounded down, so that only the whole is 100 %.
 fn percent(thousandths: u64) -> String {
     match thousandths {

@@ -426,6 +426,9 @@ impl Report<'_> {
             words::digest(summary.digest)
         );
         self.out.push('\n');
+        if let Some(tested) = measured::tested(summary) {
+            self.paragraph(&tested, anstyle::Style::new());
+        }
         self.paragraph(&run, DIM);
         let has_table = self.details.stories.is_empty() || self.details.verbose;
         if let Some(hardness) = measured::hardness(summary).filter(|_| !has_table) {

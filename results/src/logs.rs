@@ -67,6 +67,25 @@ pub fn weight(line: &str) -> Weight {
     }
 }
 
+/// If the reason of a violation quotes a program that has exited: its exit code, the last error before its last line,
+/// and that line, which may only be a summary. Stored failures have nothing but this text.
+#[doc(hidden)]
+pub fn exit_in(why: &str) -> Option<(&str, Vec<&str>)> {
+    let why = why.split(crate::outcome::LIKELY_CAUSE).next()?;
+    let (sentence, output) =
+        why.split_once(". Its output:").or(why.split_once(". It wrote nothing"))?;
+    let (_, code) = sentence.rsplit_once("exited with code ")?;
+    let quoted = output.lines().filter_map(|line| line.strip_prefix('`')?.split('`').next());
+    let mut lines = Vec::from_iter(quoted.map(|line| line.trim_start_matches(['…', ' '])));
+    lines.retain(|line| !line.is_empty() && !line.starts_with("thread \""));
+    let last = lines.pop();
+    let is_error = |line: &&str| {
+        weight(line) == Weight::Error
+            || ["--- FAIL", "FAILED ", "not ok "].iter().any(|start| line.starts_with(start))
+    };
+    Some((code, lines.into_iter().rfind(is_error).into_iter().chain(last).collect()))
+}
+
 /// Of a JSON line: its message, and then its other fields. Any other line stays as it is.
 pub fn message(line: &str) -> Cow<'_, str> {
     let Some(Value::Object(mut fields)) =

@@ -185,6 +185,14 @@ pub struct Outcome {
     #[serde(skip)]
     #[doc(hidden)]
     pub crash_points: Vec<(FaultId, Time, crate::NodeId, String)>,
+    /// When real servers had started, so that random faults could occur.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub started_at: Option<Time>,
+    /// Whether a test cannot pass even without faults, so that other seeds would show nothing new.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub has_unfit_test: bool,
     /// Measures with one number, by name.
     pub counts: BTreeMap<String, u64>,
     /// Those of them that depend on the length of a run, with their values at the end of `duration`.

@@ -129,7 +129,7 @@ impl Failure {
         finding: &Finding,
     ) -> Failure {
         // A search may have changed what the seed draws.
-        let drawn = runner.case(case.seed);
+        let drawn = runner.drawn(case.seed);
         let choices = (drawn.choices != case.choices).then(|| case.choices.clone());
         let nodes = (drawn.nodes != case.nodes || choices.is_some()).then_some(case.nodes);
         let mut failure = Failure {
@@ -174,7 +174,7 @@ impl Failure {
 
     /// The input of the run.
     pub fn case<'a>(&self, runner: &Runner<'a>) -> Case<'a> {
-        let drawn = runner.case(self.seed);
+        let drawn = runner.drawn(self.seed);
         let Overrides { choices, nodes, .. } = self.overrides.clone();
         let mut case = runner.case_of(&Input {
             seed: self.seed,

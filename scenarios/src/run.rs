@@ -7,23 +7,18 @@ mod aim;
 mod assumptions;
 pub(crate) mod bugs;
 mod foreign;
+mod seeds;
+mod start;
 
 use crate::campaign::corpus::Input;
 use crate::format::{self, Bound, Choices, Clients, Expect, Scenario, Subject, Wanted};
 use crate::nemesis::{self, ClusterInfo};
-use crate::tally::Collector;
 use crate::{plan, small};
-use common::run::DETERMINISTIC;
 use common::{Catalogue, Entry, External, Job, Options, RunOutput};
-use rayon::prelude::*;
 use sim_core::fault::{FaultKind, Plan};
-use sim_core::outcome::Outcome;
-use sim_core::summary::Summary;
 use sim_core::{ClientSettings, ScriptedOperation, Settings, Time};
 use std::borrow::Cow;
 use std::cell::Cell;
-use std::ops::Range;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The maximum number of configurations that the linearizability checker examines for a key.
 pub const BUDGET: u64 = 500_000;
@@ -47,6 +42,8 @@ pub struct Runner<'a> {
     external: Option<External>,
     idle_bugs: bugs::Idle,
     message_types: std::sync::OnceLock<Vec<String>>,
+    /// How long real servers need to start.
+    start_time: std::sync::OnceLock<sim_core::Span>,
 }
 
 #[doc(hidden)]
@@ -264,6 +261,7 @@ impl<'a> Runner<'a> {
             external,
             idle_bugs,
             message_types: Default::default(),
+            start_time: Default::default(),
         })
     }
 
@@ -330,13 +328,24 @@ impl<'a> Runner<'a> {
     /// Settings that would hide the bugs are changed before. So the same faults occur in a run without the bugs but
     /// with these settings.
     pub fn case(&self, seed: u64) -> Case<'a> {
+        self.case_while(seed, &|_| true)
+    }
+
+    fn case_while(&self, seed: u64, go_on: &dyn Fn(Time) -> bool) -> Case<'a> {
+        let mut case = self.drawn(seed);
+        self.aim(&mut case);
+        self.wait_for_start(&mut case, go_on);
+        case
+    }
+
+    /// The same without the changes of the faults for which programs must run.
+    #[doc(hidden)]
+    pub fn drawn(&self, seed: u64) -> Case<'a> {
         let (scenario, choices) = self.lay(self.scenario.swarm.draw(seed));
         let (drawn, options, load) = self.options_in(&scenario);
         let nodes = plan::nodes(&scenario.nodes, self.entry, &options, seed);
         let plan = plan::draw(&scenario, self.entry, &drawn, seed, nodes);
-        let mut case = Case { seed, choices, drawn, options, load, nodes, plan, scenario };
-        self.aim(&mut case);
-        case
+        Case { seed, choices, drawn, options, load, nodes, plan, scenario }
     }
 
     /// The case of an input, for which nothing is drawn.
@@ -475,116 +484,5 @@ impl<'a> Runner<'a> {
             small::add(case, &mut output.outcome, &mut again.trace.unwrap_or_default());
         }
         (!was_stopped.get()).then_some(output)
-    }
-
-    /// Runs every seed of a range on all cores and makes a summary.
-    ///
-    /// `seen` is called after each run, from any thread and in any order. If `stop` is set, runs that have not ended
-    /// are left out.
-    pub fn run_all(
-        &self,
-        seeds: Range<u64>,
-        stop: &AtomicBool,
-        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
-    ) -> Summary {
-        self.run_all_watched(seeds, stop, seen, &|_| ())
-    }
-
-    /// Like [`run_all`](Self::run_all). A program is slow, so `first_at` gets the virtual time of its first seed from
-    /// time to time.
-    pub fn run_all_watched(
-        &self,
-        seeds: Range<u64>,
-        stop: &AtomicBool,
-        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
-        first_at: &dyn Fn(Time),
-    ) -> Summary {
-        if self.external.is_none() || seeds.is_empty() {
-            return self.collect(seeds.clone(), stop, seen).sum_up(self, seeds.start);
-        }
-        // A program often does not work at all. Its first seed shows this before the others run.
-        let (case, mut first) = (self.case(seeds.start), Collector::default());
-        let is_stopped = |at| {
-            first_at(at);
-            stop.load(Ordering::Relaxed)
-        };
-        if let Some(RunOutput { outcome, .. }) =
-            self.run_until(&case, Extras::default(), &is_stopped)
-        {
-            seen(&case, &outcome);
-            let expect = self.expect(outcome.nodes);
-            first.add(outcome, &expect);
-        }
-        let mut summary = first.sum_up(self, seeds.start);
-        let causes = if summary.fired.is_empty() {
-            &["no-panic", "started", DETERMINISTIC][..]
-        } else {
-            &[DETERMINISTIC]
-        };
-        if summary
-            .broken
-            .iter()
-            .chain(&summary.undecided)
-            .any(|one| causes.contains(&&*one.property))
-        {
-            if seeds.end > seeds.start + 1 {
-                let (from, to) = (seeds.start + 1, seeds.end);
-                summary.notes.add(
-                    &format!(
-                        "the first seed did not work, so the others were left out; \
-                     `--seeds {from}..{to}` runs them"
-                    ),
-                    None,
-                );
-            }
-            return summary;
-        }
-        first.merge(self.collect(seeds.start + 1..seeds.end, stop, seen)).sum_up(self, seeds.start)
-    }
-
-    /// Runs every seed of a range on all cores. More seeds can be added to the result.
-    pub(crate) fn collect(
-        &self,
-        seeds: Range<u64>,
-        stop: &AtomicBool,
-        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
-    ) -> Collector {
-        let is_stopped = || stop.load(Ordering::Relaxed);
-        seeds
-            .into_par_iter()
-            .take_any_while(|_| !is_stopped())
-            .fold(Collector::default, |mut collector, seed| {
-                let case = self.case(seed);
-                if let Some(RunOutput { outcome, .. }) =
-                    self.run_unless(&case, Extras::default(), &is_stopped)
-                {
-                    seen(&case, &outcome);
-                    let idle_bugs = self.idle_bugs((&case, &outcome), &is_stopped);
-                    let expect = self.expect(outcome.nodes);
-                    collector.add_run(outcome, idle_bugs, &expect);
-                }
-                collector
-            })
-            .reduce(Collector::default, Collector::merge)
-    }
-
-    /// Runs every seed twice and returns the first one whose two runs differ.
-    pub fn run_twice(&self, seeds: Range<u64>, stop: &AtomicBool) -> Option<Unsteady> {
-        let differs = |seed: &u64| {
-            let digest =
-                |record| self.run(*seed, Extras { record, ..Extras::default() }).outcome.digest;
-            !stop.load(Ordering::Relaxed) && digest(false) != digest(self.external.is_some())
-        };
-        seeds.into_par_iter().find_first(differs).map(|seed| self.unsteady(seed))
-    }
-
-    /// Finds where the runs of a seed differ that is known to be not deterministic.
-    pub fn unsteady(&self, seed: u64) -> Unsteady {
-        let record = || self.run(seed, Extras { record: true, ..Extras::default() }).recording;
-        let step = match (record(), record()) {
-            (Some(first), Some(second)) => first.first_difference(&second),
-            _ => None,
-        };
-        Unsteady { seed, step }
     }
 }

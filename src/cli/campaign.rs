@@ -117,7 +117,7 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
 
 /// The kinds of fault that can occur in a search. Drawn settings can exclude a kind, so this asks several seeds.
 pub fn possible_faults(runner: &Runner<'_>, seeds: Range<u64>) -> Vec<FaultKind> {
-    let drawn = seeds.take(32).flat_map(|seed| runner.allowed(&runner.case(seed)));
+    let drawn = seeds.take(32).flat_map(|seed| runner.allowed(&runner.drawn(seed)));
     let mut kinds: Vec<FaultKind> = drawn.collect();
     kinds.sort_unstable();
     kinds.dedup();

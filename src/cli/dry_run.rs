@@ -11,7 +11,7 @@ use sim_core::NodeId;
 ///
 /// If a scenario file has no words for one of the faults.
 pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String> {
-    let case = runner.case(seed);
+    let case = if runner.waits_for_start() { runner.drawn(seed) } else { runner.case(seed) };
     if app.is_json() {
         app.say(&serde_json::to_string(&case.plan).map_err(|e| e.to_string())?);
         return Ok(Exit::Held);
@@ -30,6 +30,10 @@ pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String
         lines.push_str(&format!("  {:>9}  fault {}  {words}\n", strike.at.short(), strike.id));
     }
     lines.push_str(&format!("  {:>9}  all faults heal\n", case.plan.heal.short()));
+    if runner.waits_for_start() {
+        lines +=
+            "A slow start of the servers delays the random faults, and the end of all faults.\n";
+    }
     app.say(&lines);
     Ok(Exit::Held)
 }

@@ -137,7 +137,7 @@ impl Kept {
         let Kept { path, failure, .. } = self;
         let case = failure.case(runner);
         let duration = case.scenario.duration;
-        if failure.plan.heal != Time(duration.0) {
+        if failure.plan.heal != Time(duration.0) && !runner.waits_for_start() {
             return Err(format!(
                 "{}: its plan heals after {}, but its scenario after {duration}",
                 path.display(),

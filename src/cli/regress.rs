@@ -11,7 +11,7 @@ use crate::cli::{external, names, program, terminal};
 use crate::failures::plants_others;
 use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;
-use scenarios::fingerprint::fingerprint;
+use scenarios::fingerprint::is_known;
 use scenarios::format::Scenario;
 use scenarios::run::{Extras, Runner};
 use sim_core::outcome::Verdict;
@@ -189,8 +189,8 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, Error> {
             (Fate::Unknown, finding.why.clone())
         }
         (Some(finding), _) => {
-            let again = fingerprint(&finding.property, &finding.why);
-            let how = if again == verdict.fingerprint { "" } else { "fails in another way: " };
+            let is_same = is_known(&verdict.fingerprint, &finding.property, &finding.why);
+            let how = if is_same { "" } else { "fails in another way: " };
             (Fate::Broken, format!("{how}{}", finding.why))
         }
         (None, Replayed::Same) => (Fate::Holds, "the same run now passes this check".to_owned()),

@@ -71,7 +71,7 @@ impl Views {
     /// Checks before a run that it has what these files need.
     pub fn check(&self, runner: &Runner<'_>) -> Result<(), String> {
         let wants_packets = self.export.iter().any(|one| one.form == export::PCAP);
-        if wants_packets && !external::has_packets(&runner.case(0).options) {
+        if wants_packets && !external::has_packets(&runner.drawn(0).options) {
             return Err(format!(
                 "--export pcap is only for real servers (the protocol `server`), and this run has the protocol `{}`; \
                  for its messages, use --export perfetto=FILE or --trace",

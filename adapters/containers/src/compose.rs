@@ -89,6 +89,14 @@ pub struct Service {
     pub health: Option<Health>,
     /// When it restarts after an exit.
     pub restart: Restart,
+    /// The most restarts after a failure.
+    pub attempts: Option<u32>,
+    /// Whether another service waits for its completion, and cannot do without it.
+    pub must_complete: bool,
+    /// Its commands as the file has them. Messages quote these, because a variable may be a secret.
+    pub written: Written,
+    /// Those of its ports that it publishes, in the order of the file.
+    pub published: Vec<u16>,
     /// The signal as it is written, such as `SIGINT`.
     pub stop_signal: Option<String>,
     /// `stop_grace_period`.
@@ -103,6 +111,18 @@ pub struct Service {
     pub ports: Vec<u16>,
     /// Sorted by target, so a folder comes before the mounts inside it.
     pub mounts: Vec<Mount>,
+}
+
+/// Commands before their variables are filled in.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Written {
+    /// `entrypoint`.
+    pub entrypoint: Option<String>,
+    /// `command`.
+    pub command: Option<String>,
+    /// `healthcheck.test`, without `CMD` or `CMD-SHELL`.
+    pub health: Option<String>,
 }
 
 /// The state of another service that a service waits for.

@@ -12,7 +12,7 @@ mod spec;
 
 pub use runtime::cost::take_costs;
 pub use runtime::process::Server;
-pub use spec::compose::scenario_for;
+pub use spec::first_scenario::scenario_for;
 pub use spec::images::watch_unpacking;
 pub use spec::installed::is_allowed;
 
@@ -20,7 +20,7 @@ use crate::launch::dump::Dump;
 use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, run};
 use common::catalogue::base_options;
 use common::{Configured, Description, Protocol};
-use runtime::{progress, proof::Proofs};
+use runtime::{coverage, executions, proof::Proofs, rehearsal};
 use sim_core::fault::{Disturbs, FaultKind};
 use spec::{groups, installed, options};
 
@@ -49,6 +49,7 @@ impl Protocol for Server {
             })
             // We cannot know which nodes a server needs, and assume a majority of those that clients ask.
             .can_make_progress(Server::are_enough)
+            .measures([common::lock_measures(), coverage::measures()].concat())
             .validate(|options| options.check().err())
             .program(|| installed::load(options.config).map(|installed| installed.external()))
             .adapter(|adapter| {
@@ -66,11 +67,11 @@ impl Protocol for Server {
                     ("client.py", include_str!("../templates/client.py")),
                 ];
                 adapter.must_repeat = |job, outcome| {
-                    !job.record && Proofs::of(base_options(job.options)).must_repeat(outcome)
+                    !job.record
+                        && !rehearsal::is_only_start(job)
+                        && Proofs::of(base_options(job.options)).must_repeat(outcome)
                 };
-                adapter.around_run = |job, trace, go_on, simulate| {
-                    progress::around(job, |job| simulate(job, trace.clone(), go_on))
-                };
+                adapter.around_run = executions::around;
             })
     }
 }

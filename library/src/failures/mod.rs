@@ -198,7 +198,8 @@ impl<'a> FailureStore<'a> {
             failure.scenario == self.text
                 && !self.runner.is_real_time()
                 && failure.overrides.bugs == self.runner.planted
-                && failure.duration() == self.runner.scenario.duration
+                && (failure.duration() == self.runner.scenario.duration
+                    || self.runner.waits_for_start())
         });
         let strikes = failure.filter(|failure| {
             let case = failure.case(self.runner);

@@ -29,8 +29,32 @@ const NAME_ANOMALIES: [&str; 15] = [
 
 /// The fingerprint of a violation. It depends on the property and on the words of the reason, but not on numbers and
 /// names of nodes. For a history that no order explains, only the first operation counts, and for an anomaly only its
-/// name.
+/// name. If a real program has exited, its exit code and its last errors count, too.
 pub fn fingerprint(property: &str, why: &str) -> String {
+    let general = of_sentence(property, why);
+    let Some((code, lines)) = sim_core::logs::exit_in(why) else { return general };
+    let mut words = vec![general, code.to_owned()];
+    for line in lines {
+        let all = line.split(|c: char| !c.is_alphanumeric() && c != '_' && c != '-');
+        words.extend(all.filter(|word| !may_be_id(word)).map(str::to_owned));
+    }
+    words.dedup();
+    format!("{:06x}", hash_of(property, &words, false) >> 40)
+}
+
+/// Whether a violation has a stored fingerprint. Those of version 0.8 have no exit code and no errors.
+#[doc(hidden)]
+pub fn is_known(stored: &str, property: &str, why: &str) -> bool {
+    stored == fingerprint(property, why) || stored == of_sentence(property, why)
+}
+
+fn may_be_id(word: &str) -> bool {
+    word.len() < 2
+        || word.bytes().any(|byte| byte.is_ascii_digit())
+        || word.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+fn of_sentence(property: &str, why: &str) -> String {
     const BLAMES: &str = ", which no order";
     let why = &*without_circumstances(property, why);
     let reason = match (why.split_once(BLAMES), property) {
@@ -150,6 +174,24 @@ mod tests {
             assert_ne!(fingerprint(property, one), fingerprint(property, other), "{one}; {other}");
         }
         assert_ne!(fingerprint("one", "why"), fingerprint("other", "why"));
+    }
+
+    #[test]
+    fn the_code_and_the_last_errors_of_an_exit_count() {
+        let why = |code: u8, lines: &str| {
+            format!("a test exited with code {code}. Its output:\n`{}`", lines.replace('|', "`\n`"))
+        };
+        let of = |code, lines| fingerprint("finally", &why(code, lines));
+        assert_eq!(of(1, "hello|order 7 (ab-c3f) is missing"), of(1, "order 12 (beef) is missing"));
+        assert_ne!(of(1, "no order"), of(7, "no order"));
+        assert_ne!(of(1, "no order"), of(1, "no connection"));
+        assert_ne!(of(1, "KeyError|FAILED (errors=1)"), of(1, "OSError|FAILED (errors=1)"));
+        assert_ne!(
+            of(1, "--- FAIL: TestPay|FAIL|FAIL shop"),
+            of(1, "--- FAIL: TestBuy|FAIL|FAIL shop")
+        );
+        let stored = super::of_sentence("finally", &why(1, "no order"));
+        assert!(super::is_known(&stored, "finally", &why(1, "no order")));
     }
 
     #[test]

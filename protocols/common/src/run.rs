@@ -326,6 +326,9 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
             Verdict::Holds if judged.operations == 0 => {
                 (Verdict::NotJudged, "clients sent nothing that this check covers".to_owned())
             }
+            Verdict::Holds if !judged.has_replies && property == "serializable" => {
+                (Verdict::NotJudged, "no operation succeeded that this check covers".to_owned())
+            }
             Verdict::Holds if !judged.has_replies => {
                 (Verdict::NotJudged, "no operation succeeded".to_owned())
             }

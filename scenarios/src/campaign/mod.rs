@@ -22,7 +22,7 @@ use sim_core::outcome::Outcome;
 use std::collections::BTreeSet;
 use std::iter::StepBy;
 use std::ops::Range;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
 /// The number of seeds in a range. Only seeds of one range influence each other.
 pub const RANGE: u64 = 500;
@@ -220,7 +220,14 @@ pub fn run_divided(
                 true => search,
                 false => Search::Uniform,
             };
-            let mut hunt = Hunt { place, runner: &target.course, search, corpus, watch };
+            let mut hunt = Hunt {
+                place,
+                runner: &target.course,
+                search,
+                corpus,
+                watch,
+                last: u64::MAX.into(),
+            };
             result.cut = hunt.round(&seeds, result);
             told(place, result);
         }
@@ -252,6 +259,8 @@ struct Hunt<'a> {
     search: Search,
     corpus: Corpus,
     watch: &'a dyn Watch,
+    /// The search ends after the first seed with a test that cannot pass.
+    last: AtomicU64,
 }
 
 /// The input and the result of a run, and the planted bugs that did not act in it.
@@ -297,11 +306,15 @@ impl Hunt<'_> {
     /// of cores, so that few runs after a stop are wasted.
     fn batch(&self, seeds: &[u64]) -> Vec<(u64, Option<Ran>)> {
         let next = AtomicUsize::new(0);
+        let is_useful = |number: u64| number <= self.last.load(Ordering::Relaxed);
         let ran = (0..seeds.len()).into_par_iter().with_max_len(1).map(|_| {
             let number = seeds[next.fetch_add(1, Ordering::Relaxed)];
-            (number, self.one(number))
+            (number, if is_useful(number) { self.one(number) } else { None })
         });
         let mut ran: Vec<_> = ran.collect();
+        for (number, ran) in &mut ran {
+            ran.take_if(|_| !is_useful(*number));
+        }
         ran.sort_unstable_by_key(|(number, _)| *number);
         ran
     }
@@ -318,6 +331,9 @@ impl Hunt<'_> {
         let mut outcome =
             self.runner.run_unless(&case, extras, &|| self.watch.is_stopped())?.outcome;
         outcome.seed = number;
+        if outcome.has_unfit_test {
+            self.last.fetch_min(number, Ordering::Relaxed);
+        }
         self.watch.seen(&Run { target: self.place, number, case: &case, outcome: &outcome });
         let idle_bugs = self.runner.idle_bugs((&case, &outcome), &|| self.watch.is_stopped());
         Some((Input::of(case), outcome, idle_bugs))

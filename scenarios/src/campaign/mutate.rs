@@ -45,6 +45,9 @@ pub(super) fn mutate<'a>(
         input.plan.strikes.swap_remove(place);
     }
     let mut case = runner.case_of(&input);
+    // Real servers get their time of faults after their start.
+    let start = fresh.plan.heal.since(Time(fresh.scenario.duration.0));
+    case.plan.heal = Time(case.scenario.duration.0) + start;
     case.plan = fitting(input.plan, &case, runner);
     case
 }
@@ -150,7 +153,7 @@ fn number_anew(strikes: &mut [PlannedFault]) {
 /// Fits a plan to a case. Removes faults that the protocol does not promise to survive and nodes that do not exist.
 /// Limits Byzantine nodes, faulty clients and clock drift to what the protocol tolerates.
 fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
-    let heal = Time(case.scenario.duration.0);
+    let heal = case.plan.heal;
     let allowed = runner.allowed(case);
     let has_tests = common::Services::of(runner.entry(), &case.drawn).has_tests;
     plan.heal = heal;

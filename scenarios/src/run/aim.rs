@@ -41,7 +41,7 @@ impl Runner<'_> {
 
     fn message_types(&self) -> &[String] {
         self.message_types.get_or_init(|| {
-            let mut case = self.case(0);
+            let mut case = self.drawn(0);
             case.plan.strikes.clear();
             let end = Time::ZERO + LEAST.max(Span(case.plan.heal.0 / 4));
             let output = self

@@ -25,6 +25,17 @@ impl FileSystem {
         }
     }
 
+    /// In the first step after a crash: all that it has undone, as in [`Change::Lost`].
+    #[doc(hidden)]
+    pub fn lost(&self) -> &[String] {
+        for change in &self.changes {
+            if let Change::Lost { what } = change {
+                return what;
+            }
+        }
+        &[]
+    }
+
     /// Each file has its own random numbers, so that other rules tear it in a similar way.
     fn tear(&mut self, key: u64) {
         let (rng, waiting) = (&mut Rng::named(key, 0), self.uncommitted());

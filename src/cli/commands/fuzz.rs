@@ -126,7 +126,7 @@ fn stage<'a>(app: &App, args: &Fuzz, members: &[Member<'a>]) -> Result<Stage<'a>
         let bugs = names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         args.views.check(&runner)?;
-        warnings::of_retries(app, &runner, &runner.case(portion(args, source).seeds.start));
+        warnings::of_retries(app, &runner, &runner.drawn(portion(args, source).seeds.start));
         let read = |folder: &PathBuf| Corpus::read(folder, &runner, &source.text);
         let corpus = args.corpus.as_ref().map(read).unwrap_or_default();
         let known = corpus.known().to_vec();

@@ -196,9 +196,9 @@ impl Batch<'_> {
         }
         args.views.check(runner)?;
         if !args.views.is_empty() {
-            report::warn_if_huge(app, &runner.case(seed));
+            report::warn_if_huge(app, &runner.drawn(seed));
         }
-        warnings::of_retries(app, runner, &runner.case(seed));
+        warnings::of_retries(app, runner, &runner.drawn(seed));
         Ok(())
     }
 

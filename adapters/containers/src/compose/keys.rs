@@ -62,7 +62,7 @@ const INSIDE_SERVICE: [(&str, Keys); 4] = [
             ignored: "endpoint_mode labels mode placement resources rollback_config update_config",
         },
     ),
-    ("deploy.restart_policy", Keys { read: "condition", ignored: "delay max_attempts window" }),
+    ("deploy.restart_policy", Keys { read: "condition max_attempts", ignored: "delay window" }),
 ];
 
 /// Keys that are refused with any value, and the reason.

@@ -170,9 +170,16 @@ impl Loader<'_> {
         // Aliases are copies, so an `x-` key is not needed any more.
         for (_, section) in document.entries_mut().iter_mut().filter(|it| !it.0.starts_with("x-")) {
             section.visit(&mut |node| {
-                if let Some(text) = node.text() {
+                if let Some(written) = node.text() {
                     let text =
-                        variables::expand(self.reader, &node.place, &[scope.variables], text);
+                        variables::expand(self.reader, &node.place, &[scope.variables], written);
+                    if let Ok(text) = &text
+                        && text != written
+                    {
+                        self.reader
+                            .written
+                            .insert((node.place.clone(), text.clone()), written.to_owned());
+                    }
                     node.value = text.map_or_else(Value::Invalid, Value::Text);
                 }
             });

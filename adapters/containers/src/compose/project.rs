@@ -31,6 +31,8 @@ pub(super) fn services(
                 }
                 continue;
             };
+            services[other].must_complete |=
+                need.is_required && need.condition == Condition::Completed;
             services[other].aliases.extend(need.alias);
             if services[other].replicas > 0 && !edges[at].contains(&other) {
                 edges[at].push(other);

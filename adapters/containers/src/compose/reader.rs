@@ -1,5 +1,6 @@
 //! The state of reading one project: its files, its errors and notes, and its limits.
 
+use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
@@ -32,6 +33,8 @@ pub(super) struct Reader {
     pub(super) folder: PathBuf,
     pub(super) budget: Budget,
     pub(super) ignored: Vec<String>,
+    /// For each text with a variable, by its place and its value: how the file has it.
+    pub(super) written: BTreeMap<(Place, String), String>,
     files: Vec<PathBuf>,
     errors: Vec<(Place, String)>,
     notes: Vec<(Place, String)>,

@@ -7,7 +7,7 @@ use super::load::Model;
 use super::node::{Node, Value};
 use super::reader::Reader;
 use super::variables::{Variables, WHERE_TO_SET};
-use super::{Health, Restart, Service, dotenv, keys, scalars};
+use super::{Health, Restart, Service, Written, dotenv, keys, scalars};
 
 const TIME: &str = "a time such as `500ms`, `10s` or `1m30s`";
 const NUMBER: &str = "a whole number, such as `3`";
@@ -27,6 +27,11 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
     if !is_built && !is_reported && node.get("image").is_none_or(Node::is_empty) {
         reader.error(node, &format!("service `{name}` has no image. Add `image: NAME`"));
     }
+    let (restart, attempts) = restart(reader, node);
+    let published = ports(reader, node, "ports");
+    let mut ports = [published.clone(), ports(reader, node, "expose")].concat();
+    ports.sort_unstable();
+    ports.dedup();
     Service {
         name: name.to_owned(),
         place: node.place.to_string(),
@@ -43,14 +48,22 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
         replicas: replicas(reader, node),
         depends_on: Vec::new(),
         health: node.get("healthcheck").map(|it| health(reader, it)),
-        restart: restart(reader, node),
+        restart,
+        attempts,
+        must_complete: false,
+        written: Written {
+            entrypoint: written(reader, node, "entrypoint"),
+            command: written(reader, node, "command"),
+            health: written(reader, node, "healthcheck.test"),
+        },
+        published,
         stop_signal: reader.text(node, "stop_signal"),
         stop_grace: reader.parse(node, "stop_grace_period", TIME, scalars::duration),
         has_init: reader.flag(node, "init") == Some(true),
         is_read_only: reader.flag(node, "read_only") == Some(true),
         keeps_input_open: [reader.flag(node, "stdin_open"), reader.flag(node, "tty")]
             .contains(&Some(true)),
-        ports: ports(reader, node),
+        ports,
         mounts: Vec::new(),
     }
 }
@@ -69,6 +82,20 @@ fn command(reader: &mut Reader, service: &Node, key: &str) -> Option<Vec<String>
         reader.note(&node.place, note);
     }
     Some(words)
+}
+
+fn written(reader: &Reader, service: &Node, key: &str) -> Option<String> {
+    service.get(key)?;
+    let mut words = Vec::new();
+    for item in service.items_at(key) {
+        let text = item.text()?.to_owned();
+        if !(words.is_empty() && ["CMD", "CMD-SHELL"].contains(&text.as_str())) {
+            words.push(
+                reader.written.get(&(item.place.clone(), text.clone())).cloned().unwrap_or(text),
+            );
+        }
+    }
+    Some(words.join(" "))
 }
 
 fn env(reader: &mut Reader, service: &Node, variables: &Variables) -> Vec<(String, String)> {
@@ -188,47 +215,49 @@ fn health(reader: &mut Reader, check: &Node) -> Health {
     }
 }
 
-fn restart(reader: &mut Reader, service: &Node) -> Restart {
+fn restart(reader: &mut Reader, service: &Node) -> (Restart, Option<u32>) {
     let parse = |text: &str| match text.split_once(':').unwrap_or((text, "0")) {
-        ("" | "no" | "none" | "false", "0") => Some(Restart::No),
-        ("always" | "unless-stopped" | "any", "0") => Some(Restart::Always),
-        ("on-failure", attempts) => attempts.parse::<u32>().ok().map(|_| Restart::OnFailure),
+        ("" | "no" | "none" | "false", "0") => Some((Restart::No, 0)),
+        ("always" | "unless-stopped" | "any", "0") => Some((Restart::Always, 0)),
+        ("on-failure", attempts) => {
+            attempts.parse::<u32>().ok().map(|most| (Restart::OnFailure, most))
+        }
         _ => None,
     };
     let short =
         reader.parse(service, "restart", "`no`, `always`, `unless-stopped` or `on-failure`", parse);
-    match service.get("deploy.restart_policy") {
-        Some(policy) => reader
-            .parse(policy, "condition", "`none`, `any` or `on-failure`", parse)
-            .unwrap_or(Restart::Always),
-        None => short.unwrap_or(Restart::No),
-    }
+    let (restart, attempts) = match service.get("deploy.restart_policy") {
+        Some(policy) => (
+            reader
+                .parse(policy, "condition", "`none`, `any` or `on-failure`", parse)
+                .map_or(Restart::Always, |it| it.0),
+            reader.parse(policy, "max_attempts", NUMBER, |it| it.parse().ok()).unwrap_or(0),
+        ),
+        None => short.unwrap_or((Restart::No, 0)),
+    };
+    (restart, (restart == Restart::OnFailure && attempts > 0).then_some(attempts))
 }
 
-fn ports(reader: &mut Reader, service: &Node) -> Vec<u16> {
+fn ports(reader: &mut Reader, service: &Node, key: &str) -> Vec<u16> {
     let mut ports = Vec::new();
-    for key in ["ports", "expose"] {
-        for item in service.items_at(key) {
-            let long = item.text_at("target").map(|target| {
-                keys::check(reader, item, key, &keys::PORT);
-                format!("{target}/{}", item.text_at("protocol").unwrap_or("tcp"))
-            });
-            let Some(found) = long.as_deref().or(item.text()).and_then(scalars::ports) else {
-                reader.expected(
-                    item,
-                    key,
-                    "ports such as \"80\" or \"8080:80\", and set their variables",
-                );
-                continue;
-            };
-            if let Err(error) = reader.budget.charge(16 * found.len()) {
-                reader.error(item, &error);
-                return Vec::new();
-            }
-            ports.extend(found);
+    for item in service.items_at(key) {
+        let long = item.text_at("target").map(|target| {
+            keys::check(reader, item, key, &keys::PORT);
+            format!("{target}/{}", item.text_at("protocol").unwrap_or("tcp"))
+        });
+        let Some(found) = long.as_deref().or(item.text()).and_then(scalars::ports) else {
+            reader.expected(
+                item,
+                key,
+                "ports such as \"80\" or \"8080:80\", and set their variables",
+            );
+            continue;
+        };
+        if let Err(error) = reader.budget.charge(16 * found.len()) {
+            reader.error(item, &error);
+            return Vec::new();
         }
+        ports.extend(found);
     }
-    ports.sort_unstable();
-    ports.dedup();
     ports
 }

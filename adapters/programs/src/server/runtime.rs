@@ -8,6 +8,8 @@
 //! | `choices` `lives` | which of Linux's legal answers a run gets; what a machine keeps after a kill |
 //! | `operator` | the faults that need signals or commands |
 //! | `start` `proof` `cost` | the start that seeds share; which runs are repeated; where the time goes |
+//! | `executions` `rehearsal` | the runs behind one result; what only a run without faults can show |
+//! | `coverage` `lost_files` | how much a run has tested; the lost files that errors name |
 //! | `rules` | the rules that programs state |
 //! | `progress` | what the machines of a run share, and what they add to its result |
 
@@ -15,14 +17,18 @@ mod choices;
 mod client;
 mod computer;
 pub mod cost;
+pub mod coverage;
 mod deadlines;
+pub mod executions;
 mod life_cycle;
 mod lives;
 mod log;
+mod lost_files;
 mod operator;
 pub mod process;
-pub mod progress;
+mod progress;
 pub mod proof;
+pub mod rehearsal;
 mod rules;
 mod start;
 mod supervisor;

@@ -113,6 +113,19 @@ impl FirstRandom {
     }
 }
 
+/// A run with this option only measures the start of its servers, and ends after it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct OnlyStart;
+
+impl OnlyStart {
+    /// These options with it.
+    pub fn added_to(options: &Options) -> Options {
+        additions::join(additions::plain(options), additions::added(options).with(OnlyStart))
+    }
+}
+
 impl Default for Adapter {
     fn default() -> Adapter {
         Adapter {

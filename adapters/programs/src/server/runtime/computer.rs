@@ -165,6 +165,10 @@ impl Computer {
     fn read_rule(&mut self, line: &[u8], ctx: &mut Ctx<'_>) {
         match ctx.progress.rules.read(line, self.id, ctx.true_now()) {
             Line::Silent => {}
+            Line::Repaired => {
+                *ctx.progress.coverage.repairs.get_or_insert(0) += 1;
+                ctx.log("(`repair` has succeeded)".to_owned());
+            }
             Line::SetUp => self.has_reported_setup = true,
             Line::Event(text) => {
                 crate::workload::facts::claim(&String::from_utf8_lossy(line), ctx.world, ctx.run);

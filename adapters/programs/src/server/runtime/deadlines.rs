@@ -33,4 +33,10 @@ impl Deadlines {
             end: healed + settle,
         }
     }
+
+    /// The latest restart of a server that exits now. Docker waits for up to a minute, which could take all of the
+    /// recovery time from a correct service.
+    pub fn latest_restart(&self, now: Time) -> Time {
+        now.max(self.healed) + Span(self.settle.0 / 8)
+    }
 }

@@ -7,6 +7,9 @@ use sim_core::Span;
 
 /// The pause before a program runs again.
 pub const RETRY: Span = Span::secs(1);
+/// Docker's first and longest pause, and the lifetime after which it begins with the first one again.
+const PAUSES: (Span, Span) = (Span::millis(100), Span::secs(60));
+const LONG_LIFE: Span = Span::secs(10);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum State {
@@ -57,6 +60,10 @@ pub struct Exit {
     pub is_at_start: bool,
     /// Whether the service has never opened a port, and ends without any fault.
     pub ends_by_itself: bool,
+    /// Its restarts so far, the pause before the last one, and how long it has run since.
+    pub restarts: u32,
+    pub last_pause: Span,
+    pub life: Span,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -103,6 +110,10 @@ pub enum Action {
     /// To exit is a correct answer to a full or damaged disk, so it restarts.
     Excuse,
     StayDown,
+    /// It is an optional job that has failed.
+    Skip,
+    /// The run ends, because no restart is left.
+    Exhaust,
     /// The run ends with a violation.
     Fail,
     /// The run ends undecided.
@@ -133,7 +144,7 @@ fn after_exit(policy: &Policy, exit: Exit) -> (State, Action) {
     let then = match (exit.status, exit.disk) {
         (Status::Success, _) if is_job => return (State::Ended, Action::Complete),
         (Status::Success, Disk::Sound) => policy.after_success,
-        (Status::NotExecuted, Disk::Sound) if policy.is_job() => {
+        (Status::NotExecuted, Disk::Sound) if policy.is_job() && !policy.is_optional => {
             return (State::Waiting, Action::GiveUp);
         }
         // A wild pointer is no answer to an error.
@@ -141,9 +152,102 @@ fn after_exit(policy: &Policy, exit: Exit) -> (State, Action) {
         _ => return (State::Waiting, Action::Excuse),
     };
     match then {
-        Then::Restart => (State::Waiting, Action::Restart(RETRY)),
+        Then::Restart if policy.attempts.is_none_or(|most| exit.restarts < most) => {
+            (State::Waiting, Action::Restart(pause(policy, exit)))
+        }
+        _ if policy.is_optional => (State::Ended, Action::Skip),
+        Then::Restart => (State::Waiting, Action::Exhaust),
         _ if exit.is_at_start && !policy.is_job() => (State::Waiting, Action::GiveUp),
         Then::Fail => (State::Waiting, Action::Fail),
         Then::StayDown => (State::Ended, Action::StayDown),
+    }
+}
+
+fn pause(policy: &Policy, exit: Exit) -> Span {
+    if !policy.backs_off {
+        RETRY
+    } else if exit.life >= LONG_LIFE {
+        PAUSES.0
+    } else {
+        (exit.last_pause * 2).clamp(PAUSES.0, PAUSES.1)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Action::*, Event::*, State::*, *};
+    use crate::server::spec::options::OnExit;
+    use containers::compose::Restart as Docker;
+
+    fn policy(on_exit: OnExit, restart: Option<Docker>) -> Policy {
+        Policy::new(Readiness::Port, on_exit, restart)
+    }
+
+    #[test]
+    fn each_event_leads_to_its_state() {
+        let (server, job) = (policy(OnExit::Fail, None), policy(OnExit::Done, None));
+        let checked = Policy { readiness: Readiness::HealthCheck, ..server };
+        for (policy, state, event, result) in [
+            (server, Waiting, Due { needs_setup: true }, (SettingUp, RunSetup)),
+            (server, SettingUp, Sign(Readiness::Port), (SettingUp, Nothing)),
+            (server, SettingUp, StopOrdered, (SettingUp, Nothing)),
+            (server, SettingUp, SetupEnded, (Waiting, Nothing)),
+            (server, Waiting, Due { needs_setup: false }, (Starting, RunServer)),
+            (server, Starting, Sign(Readiness::Port), (Ready, Nothing)),
+            (job, Starting, Sign(Readiness::Port), (Starting, Nothing)),
+            (checked, Starting, Sign(Readiness::Port), (Starting, Nothing)),
+            (checked, Starting, Sign(Readiness::HealthCheck), (Ready, Nothing)),
+            (checked, Ready, CheckFailed, (Starting, Nothing)),
+            (server, Ready, StopOrdered, (Stopping, Terminate)),
+            (server, Ready, GraceOver, (Ready, Nothing)),
+            (server, Stopping, Sign(Readiness::Port), (Stopping, Nothing)),
+            (server, Stopping, StopOrdered, (Stopping, Nothing)),
+            (server, Stopping, GraceOver, (Stopping, Kill)),
+            (server, Stopping, Exited(Exit::default()), (Waiting, Rest)),
+            (server, Ready, MachineLost, (Waiting, Nothing)),
+            (job, Ended, MachineLost, (Ended, Nothing)),
+            (job, Ended, UpgradeBegins, (Waiting, Nothing)),
+        ] {
+            assert_eq!(next(&policy, state, event), result, "{state:?} {event:?}");
+        }
+    }
+
+    #[test]
+    fn each_exit_has_its_action() {
+        let (server, job) = (policy(OnExit::Fail, None), policy(OnExit::Done, None));
+        let (once, always) =
+            (policy(OnExit::Fail, Some(Docker::No)), policy(OnExit::Restart, Some(Docker::Always)));
+        let twice =
+            Policy { attempts: Some(2), ..policy(OnExit::Restart, Some(Docker::OnFailure)) };
+        let (failure, ms) = (Exit::default(), Span::millis);
+        let [success, missing, segfault] = [Status::Success, Status::NotExecuted, Status::Segfault]
+            .map(|status| Exit { status, ..failure });
+        let (early, finished) =
+            (Exit { is_at_start: true, ..failure }, Exit { ends_by_itself: true, ..success });
+        for (policy, exit, action) in [
+            (server, failure, Fail),
+            (server, finished, Fail),
+            (server, early, GiveUp),
+            (server, Exit { disk: Disk::Failing, ..failure }, Excuse),
+            (server, Exit { disk: Disk::Failing, ..segfault }, Fail),
+            (server, Exit { disk: Disk::Damaged, ..segfault }, Excuse),
+            (policy(OnExit::StayDown, None), failure, StayDown),
+            (policy(OnExit::Restart, None), early, Restart(RETRY)),
+            (job, success, Complete),
+            (job, early, Fail),
+            (job, missing, GiveUp),
+            (Policy { is_optional: true, ..job }, failure, Skip),
+            (once, finished, Complete),
+            (once, success, Fail),
+            (always, finished, Restart(ms(100))),
+            (always, Exit { last_pause: ms(400), ..failure }, Restart(ms(800))),
+            (always, Exit { last_pause: ms(51_200), ..failure }, Restart(ms(60_000))),
+            (always, Exit { last_pause: ms(400), life: ms(10_000), ..failure }, Restart(ms(100))),
+            (twice, Exit { restarts: 1, ..failure }, Restart(ms(100))),
+            (twice, Exit { restarts: 2, ..failure }, Exhaust),
+            (twice, success, Fail),
+        ] {
+            assert_eq!(next(&policy, Ready, Exited(exit)).1, action, "{policy:?} {exit:?}");
+        }
     }
 }

@@ -92,7 +92,10 @@ impl Log {
             );
             matches!(
                 words[..],
-                ["#" | "ℹ", "pass", "0"] | ["Ran", "0", "tests", ..] | [_, "skipped", .., "in", _]
+                ["#" | "ℹ", "pass", "0"]
+                    | ["Ran", "0", "tests", ..]
+                    | [_, "skipped", "in", _]
+                    | [_, "skipped", _, _, "in", _]
             )
         })
     }

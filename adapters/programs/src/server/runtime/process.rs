@@ -116,10 +116,10 @@ impl Server {
             };
             step.unwrap_or_else(|stop| stop.end_run(ctx));
             ctx.progress.see_step(ctx.true_now());
+            if tape::has_missed() || ctx.progress.rehearsal.end.is_some() {
+                ctx.abort(String::new());
+            }
         });
-        if tape::has_missed() {
-            world.abort(String::new());
-        }
     }
 
     /// Whether enough nodes are up to serve.

@@ -1,24 +1,24 @@
 //! How far the cluster of a run has started. A run that cannot follow its scenario has no verdict.
 
 mod crash_points;
-mod kinder;
+pub mod kinder;
 mod verdict;
 
 pub(super) use crash_points::Place;
 pub(super) use verdict::{Complaint, Suspect};
 
 use super::choices::Choices;
+use super::coverage::Coverage;
 use super::deadlines::Deadlines;
 use super::life_cycle::{self, Action, Event, State};
+use super::lost_files::Loss;
 use super::operator::Operator;
-use super::proof::Proofs;
+use super::rehearsal::{Question, Rehearsal};
 use super::rules::Rules;
 use super::start::{Phase, SharedStart};
-use crate::launch::program::permission;
-use crate::launch::{capture, dump, loops, tape};
+use crate::launch::tape;
 use crate::server::spec::groups;
 use crate::server::spec::installed::{self, Installed};
-use crate::server::spec::options::Options;
 use crate::server::spec::roles::Roles;
 use crate::workload::{Cluster, run};
 use common::catalogue::{added_options, base_options};
@@ -66,6 +66,13 @@ pub struct Progress {
     /// The faults of disks that no call has met so far, with their nodes.
     unfelt: Vec<(FaultId, FaultKind, Vec<NodeId>)>,
     pub(super) rules: Rules,
+    pub(super) rehearsal: Rehearsal,
+    pub(super) coverage: Coverage,
+    pub(super) losses: Vec<Loss>,
+    /// From when random faults can occur.
+    started_at: Option<Time>,
+    /// Whether a driver never passes without faults.
+    pub(super) has_unfit_test: bool,
     pub(super) operator: Operator,
     is_application: bool,
     must_all_serve: bool,
@@ -151,37 +158,14 @@ pub(super) fn with<T>(work: impl FnOnce(&mut Progress) -> T) -> T {
 }
 
 /// Calls `simulate` with all that the machines and clients of this job share.
-pub fn around(job: &Job<'_>, simulate: impl Fn(&Job<'_>) -> RunOutput) -> RunOutput {
-    let options: &Options = base_options(job.options);
-    let proofs = Proofs::of(options);
-    // A page stays open while its user edits the programs.
-    let is_page = permission::check_unsealed().is_err();
-    let is_cold = job.record || is_page || dump::wants_calls() || proofs.is_unsteady();
-    let key = (options, format!("{:?}", job.settings.costs));
-    let once = |without: &Harshness| {
-        tape::around(&key, is_cold, || {
-            sim_core::id::name_nodes_from(1);
-            capture::start_run();
-            let progress = Progress::new(job, without);
-            let mut job = job.clone();
-            job.settings.nodes += u32::from(progress.tester.is_some());
-            PROGRESS.set(progress);
-            let mut output = run::around(&job, &Servers, || simulate(&job));
-            let progress = PROGRESS.take();
-            let harshness = progress.harshness();
-            progress.conclude(&mut output);
-            (output, harshness)
-        })
-    };
-    let run = |without: &Harshness| loops::around(|| once(without));
-    let (mut output, harshness) = run(&Harshness::default());
-    if job.record {
-        proofs.see_cold_run(&output.outcome);
-    } else if !is_cold && let Some(trace) = &mut output.trace {
-        trace.details.needs =
-            kinder::needs(&output.outcome, &harshness, &|without| run(without).0.outcome);
-    }
-    output
+pub fn around(
+    progress: Progress,
+    job: &Job<'_>,
+    simulate: &dyn Fn() -> RunOutput,
+) -> (RunOutput, Progress) {
+    PROGRESS.set(progress);
+    let output = run::around(job, &Servers, simulate);
+    (output, PROGRESS.take())
 }
 
 fn awaited_lines(plan: &[PlannedFault]) -> Result<VecMap<u32, Regex>, String> {
@@ -217,7 +201,7 @@ impl Cluster for Servers {
 }
 
 impl Progress {
-    fn new(job: &Job<'_>, without: &Harshness) -> Progress {
+    pub fn new(job: &Job<'_>, without: &Harshness) -> Progress {
         let (options, clients) =
             (base_options(job.options), job.clients.as_ref().map_or(0, |_| job.settings.clients));
         let prepared = installed::load(options).and_then(|installed| {
@@ -271,6 +255,12 @@ impl Progress {
         })
     }
 
+    /// Prepares the run that measures the start of this job. Its first seed can go on from a copy.
+    pub(super) fn only_start(&mut self, job: &Job<'_>) {
+        self.deadlines.setup_complete = Deadlines::new(job.plan.heal, Span::ZERO).setup_complete;
+        self.start.is_worth_a_copy = true;
+    }
+
     /// A shared start must be the same with and without them.
     pub(super) fn wants_crash_points(&self) -> bool {
         self.crash_points.is_awaited()
@@ -308,6 +298,12 @@ impl Progress {
         {
             self.uncopied = Duration::ZERO;
             tape::copy(tape::Purpose::Later);
+        }
+        if self.started_at.is_none() && (self.has_started() || self.first_random.is_none()) {
+            self.started_at = Some(now);
+            self.rehearsal.answer(&Question::Starts, true);
+        } else if self.first_call.is_some_and(|first| now > first + run::RECOVERY) {
+            self.rehearsal.answer(&Question::Starts, false);
         }
     }
 
@@ -366,11 +362,14 @@ impl Progress {
         Some(format!("fault {id} ({words})"))
     }
 
+    fn has_started(&self) -> bool {
+        self.has_served || self.roles.clients.is_empty() && self.is_open()
+    }
+
     /// Whether a random fault would hit the start.
     pub(super) fn is_too_early(&self, planned: &PlannedFault) -> bool {
-        let has_started = self.has_served || self.roles.clients.is_empty() && self.is_open();
         let is_random = self.first_random.is_some_and(|first| planned.id.fault >= first.0);
-        is_random && !has_started
+        is_random && !self.has_started()
     }
 
     /// Returns whether it is the first one of its fault.
@@ -433,6 +432,7 @@ impl Progress {
                 self.nodes[node.index()].damage = Some(step.kind);
             }
         }
+        self.coverage.see_faults(step.at.min(self.deadlines.healed), !self.active.is_empty());
         // After any other fault, the cluster may need the damaged data for the first time.
         for past in self.nodes.iter_mut().filter(|_| step.phase != FaultPhase::Idle) {
             past.is_disturbed = past.damage.is_some();

@@ -1,6 +1,9 @@
 //! The rules that programs report as lines of JSON, in the format of the Antithesis SDKs, and the results of tests.
 
+mod lenient;
+
 use crate::json::printable;
+use crate::server::spec::installed::REPAIRED;
 use native::LONGEST_RULE;
 use serde::Deserialize;
 use serde_json::Value;
@@ -65,6 +68,7 @@ enum Type {
 pub enum Line {
     Silent,
     SetUp,
+    Repaired,
     /// An event for the log.
     Event(String),
     Violation(String),
@@ -102,6 +106,10 @@ impl Rules {
         self.by_name.get_mut(name).into_iter().for_each(|state| state.doubt = why);
     }
 
+    pub fn has_violation(&self) -> bool {
+        self.by_name.values().any(|state| state.violation.is_some())
+    }
+
     pub fn fail(&mut self, name: &str, why: String, values: Values, at: Time) {
         if let Some(state) = self.by_name.get_mut(name) {
             state.violation.get_or_insert((at, why, values));
@@ -109,7 +117,14 @@ impl Rules {
     }
 
     pub fn read(&mut self, line: &[u8], node: NodeId, at: Time) -> Line {
-        let read = self.try_read(line, node, at);
+        let read = match self.try_read(line, node, at) {
+            // Its start can be enough to show a violation.
+            read @ Ok(Line::Violation(_)) => read,
+            _ if line.len() > LONGEST_RULE => {
+                Err("wrote a line of rules with more than 1 MiB, which was ignored")
+            }
+            read => read,
+        };
         if read.is_err() {
             self.declare(
                 READABLE,
@@ -121,23 +136,15 @@ impl Rules {
     }
 
     fn try_read(&mut self, line: &[u8], node: NodeId, at: Time) -> Result<Line, &'static str> {
-        if line.len() > LONGEST_RULE {
-            return Err("wrote a line of rules with more than 1 MiB, which was ignored");
-        }
         let text = String::from_utf8_lossy(line);
         let text = text.trim_start_matches('\u{feff}').trim();
         if text.is_empty() {
             return Ok(Line::Silent);
         }
-        // Python writes these numbers, which JSON does not have.
-        let finite = || {
-            ["-Infinity", "Infinity", "NaN"]
-                .iter()
-                .fold(text.to_owned(), |all, it| all.replace(it, "null"))
-        };
-        let Ok(Value::Object(mut line)) =
-            serde_json::from_str(text).or_else(|_| serde_json::from_str(&finite()))
-        else {
+        if text == REPAIRED {
+            return Ok(Line::Repaired);
+        }
+        let Some(mut line) = lenient::parse(text) else {
             return Err("wrote a line of rules that is no JSON object, which was ignored");
         };
         if line.get("antithesis_setup").is_some_and(|it| it["status"] == "complete") {
@@ -334,6 +341,21 @@ mod tests {
         lines.extend([failure, pass]);
         let all = verdicts(&lines);
         assert_eq!((all[0], all.len()), (Verdict::Broken, MOST_RULES + 2));
+    }
+
+    #[test]
+    fn no_details_cost_a_verdict() {
+        let deep = "[".repeat(500) + &"]".repeat(500);
+        for details in
+            [r#"{"a":"\udcff\"}"}"#, r#""\ud83d""#, "1e999", "\"a\tb\"", "{'a': None}", &deep]
+        {
+            for (condition, verdict) in [(false, Verdict::Broken), (true, Verdict::Holds)] {
+                let rest = format!(r#""details":{details},"condition":{condition}"#);
+                assert_eq!(verdicts(&[line("always", &rest)]), [verdict], "{details}");
+            }
+        }
+        let long = format!(r#""condition":false,"details":"{}"#, "a".repeat(LONGEST_RULE));
+        assert_eq!(verdicts(&[line("always", &long)]), [Verdict::Broken]);
     }
 
     #[test]

@@ -31,7 +31,7 @@ pub struct SharedStart {
     pub phase: Phase,
     /// By phase.
     seeds: [u64; 3],
-    is_worth_a_copy: bool,
+    pub is_worth_a_copy: bool,
     /// The seed that the world has yet to take over.
     pub new_seed: Option<u64>,
     /// The clients that still load their libraries, and since when the servers have waited for them.

@@ -10,8 +10,10 @@ mod task;
 
 use super::computer::{Computer, describe, highlight};
 use super::life_cycle::{Action, Event, State, Status};
+use super::lost_files::Loss;
 use super::process::{Ctx, Step, Stop};
 use super::progress::{Past, Place, Progress};
+use super::rehearsal::Question;
 use crate::json::{printable, quoted};
 use crate::server::spec::options::Options;
 use crate::server::spec::policy::{PORT_TIME, Readiness};
@@ -40,6 +42,8 @@ pub struct Supervisor {
     command: Task,
     /// Whether it has been ready since the faults. A service that may exit is not always ready.
     has_recovered: bool,
+    /// How often it has restarted by itself since its machine or an operator started it, and the last pause.
+    restarts: (u32, Span),
     /// Until when a fault of the disk excuses an exit.
     excused_until: Option<Time>,
     /// The epoch in which it leads.
@@ -48,11 +52,18 @@ pub struct Supervisor {
 
 impl Supervisor {
     pub fn new(options: &Options, ctx: &mut Ctx<'_>) -> Supervisor {
-        let id = ctx.id();
+        let (id, at) = (ctx.id(), ctx.true_now());
         let role = ctx.progress.roles.nodes[id.index()].clone();
         leads::see_start(&role, ctx);
         ctx.progress.apply(id, Event::MachineLost);
         let (past, files) = (&mut ctx.progress.nodes[id.index()], ctx.world.files());
+        if !files.lost().is_empty() {
+            let changes = files.lost().to_vec();
+            ctx.progress.losses.push(Loss { node: id, at, changes });
+        }
+        if role.repair.is_some() {
+            ctx.progress.coverage.repairs.get_or_insert(0);
+        }
         if let Some(pages) = past.unwritten.take() {
             pages.write_to(files);
         }
@@ -68,6 +79,7 @@ impl Supervisor {
             command: Task::default(),
             role,
             has_recovered: false,
+            restarts: Default::default(),
             excused_until: None,
             epoch: None,
         }
@@ -102,6 +114,7 @@ impl Supervisor {
         if runs && (turn.has_listened || computer.has_reported_setup) {
             let past = self.past_mut(ctx.progress);
             past.listened_in = Some(past.starts);
+            ctx.progress.rehearsal.answer(&Question::OpensPort(self.id), true);
             ctx.progress.apply(self.id, Event::Sign(Readiness::Port));
         }
         ctx.progress.apply(self.id, Event::Sign(Readiness::AtOnce));

@@ -2,8 +2,10 @@
 
 use super::computer::{Computer, describe, highlight};
 use super::deadlines::Deadlines;
+use super::life_cycle::Status;
 use super::log::Log;
 use super::process::{Ctx, Step, Stop};
+use super::rehearsal::{ATTEMPTS, Question};
 use super::rules::Values;
 use super::start::Phase;
 use crate::json::{printable, quoted};
@@ -32,6 +34,8 @@ pub struct Tester {
     free: Vec<Time>,
     /// The shortest time in which each driver has passed.
     lengths: VecMap<usize, Span>,
+    /// How often each driver has failed before it first passed.
+    failures: VecMap<usize, u32>,
     /// The rounds of all drivers that are left after the faults: one for each node of the largest service.
     rounds: usize,
     /// Whether the time was too short for one of them.
@@ -60,6 +64,16 @@ impl Tester {
         let Ctx { world, progress, run } = ctx;
         let Installed { template, unused, .. } = &*progress.installed;
         steps.draw_from(template, progress.start.seed(Phase::Start), world.rng());
+        if let Some(Question::NeverPasses(text)) = &progress.rehearsal.subject
+            && steps.commands.iter().all(|it| it.text != *text)
+        {
+            // The seed of the rehearsal has drawn other drivers.
+            steps.commands.retain(|it| it.company != Company::Singleton);
+            steps.commands.extend(template.iter().find(|it| it.text == *text).cloned());
+        }
+        if steps.commands.iter().any(|it| it.stage == Stage::Drivers) {
+            progress.coverage.drivers_passed = Some(0);
+        }
         for command in template.iter().filter(|it| it.is_drawn()) {
             progress
                 .rules
@@ -87,6 +101,7 @@ impl Tester {
             free: Vec::new(),
             drawn: None,
             lengths: VecMap::new(),
+            failures: VecMap::new(),
             rounds: ctx.progress.groups.iter().map(Vec::len).fold(1, usize::max),
             is_hurried: false,
             attempts: None,
@@ -124,7 +139,7 @@ impl Tester {
         self.ready_since = self.ready_since.or(Some(now)).filter(|_| is_ready);
         while self.advance(computer, ctx)? {}
         if now + POLL * 2 >= self.deadlines.end {
-            self.judge_open(computer, ctx);
+            self.judge_open(computer, ctx)?;
         }
         if self.stage.is_some() {
             let pause =
@@ -149,6 +164,13 @@ impl Tester {
         let (Some(stage), now) = (self.stage, ctx.true_now()) else { return Ok(false) };
         let Some(place) = self.free.iter().position(|at| *at <= now) else { return Ok(false) };
         let next = match stage {
+            // The services may only seem to be ready.
+            _ if matches!(ctx.progress.rehearsal.subject, Some(Question::OpensPort(_))) => None,
+            Stage::Drivers
+                if matches!(ctx.progress.rehearsal.subject, Some(Question::Completes(_))) =>
+            {
+                None
+            }
             Stage::Drivers if !ctx.progress.is_open() => None,
             Stage::Drivers if now < self.deadlines.healed => self.next_driver(ctx),
             _ if !self.running.is_empty() || !self.may_go_on(stage, ctx) => None,
@@ -272,21 +294,33 @@ impl Tester {
             (format!("{} {}", self.name(command), describe(end)), running.log.output_of_test());
         let code = self.steps.allowed_codes.iter().any(|code| *end == End::Exited((*code).into()));
         let is_allowed = stage == Stage::Drivers && (running.is_allowed || code);
-        match (end, stage) {
-            (End::Exited(0), _) if running.log.has_passed_no_test() && stage != Stage::First => {
-                match is_drawn {
-                    true => _ = self.pending.insert(command),
-                    false => {
-                        return Err(format!(
-                            "{what}, but it skipped all its cases, or found none{output}"
-                        )
-                        .into());
-                    }
-                }
+        if *end == End::Exited(0) && running.log.has_passed_no_test() && stage != Stage::First {
+            let note = format!(
+                "{} passed, but seems to have skipped all its cases, or found none",
+                self.name(command)
+            );
+            ctx.run.notes.add(&note, None);
+        }
+        if stage == Stage::Drivers && Status::of(end) == Status::Failure {
+            let failures = self.failures.entry(command).or_default();
+            *failures += 1;
+            let (is_hopeless, is_rehearsal) =
+                (*failures >= ATTEMPTS, ctx.progress.rehearsal.subject.is_some());
+            if is_hopeless || !(is_rehearsal || is_allowed && ctx.progress.has_faults) {
+                self.check_fitness(command, &format!("It {}{output}", describe(end)), ctx)?;
             }
+            if is_rehearsal {
+                self.pending.insert(command);
+                return Ok(());
+            }
+        }
+        match (end, stage) {
             (End::Exited(0), Stage::Drivers) => {
                 let shortest = self.lengths.entry(command).or_insert(now - start);
                 *shortest = (now - start).min(*shortest);
+                ctx.progress.rehearsal.answer(&self.question(command), false);
+                *ctx.progress.coverage.drivers_passed.get_or_insert(0) +=
+                    u64::from(is_drawn && ctx.progress.has_faults);
             }
             (End::Exited(0), _) => {}
             (End::Exited(126 | 127), _) => {
@@ -329,6 +363,27 @@ impl Tester {
         Ok(())
     }
 
+    fn question(&self, command: usize) -> Question {
+        Question::NeverPasses(self.steps.commands[command].text.clone())
+    }
+
+    /// A driver that never passes without faults shows nothing about them. A violated rule still counts.
+    fn check_fitness(&self, command: usize, how: &str, ctx: &mut Ctx<'_>) -> Step {
+        if self.stage != Some(Stage::Drivers)
+            || self.lengths.contains_key(&command)
+            || ctx.progress.rules.has_violation()
+        {
+            return Ok(());
+        }
+        ctx.progress.rehearsal.answer(&self.question(command), true);
+        if !ctx.progress.rehearsal.ask(self.question(command)) {
+            return Ok(());
+        }
+        ctx.progress.has_unfit_test = true;
+        Err(format!("{} never passes, even in a run without faults. {how}", self.name(command))
+            .into())
+    }
+
     /// What to do if a driver has failed only because it could not reach a service.
     fn advice(&self, running: &Running, end: &End, ctx: &Ctx<'_>) -> String {
         let is_driver = self.steps.commands[running.command].stage == Stage::Drivers;
@@ -352,9 +407,21 @@ impl Tester {
     }
 
     /// The recovery time is over. A command that has had less than a third of it stays undecided.
-    fn judge_open(&mut self, computer: &Computer, ctx: &mut Ctx<'_>) {
+    fn judge_open(&mut self, computer: &Computer, ctx: &mut Ctx<'_>) -> Step {
         let now = ctx.true_now();
-        let Some(stage) = self.stage.filter(|stage| *stage != Stage::First) else { return };
+        let Some(stage) = self.stage.filter(|stage| *stage != Stage::First) else { return Ok(()) };
+        for Running { command, start, log, .. } in self.running.values() {
+            if now - *start >= self.deadlines.share {
+                self.check_fitness(
+                    *command,
+                    &format!("It did not end{}", log.output_of_test()),
+                    ctx,
+                )?;
+            }
+        }
+        if let Some(((_, last, _), command)) = self.attempts.as_ref().zip(self.pending.first()) {
+            self.check_fitness(*command, last, ctx)?;
+        }
         let within = format!("within {} after all faults had healed", self.deadlines.settle);
         let oldest = self.running.values().next();
         let repeated = self.attempts.as_ref().zip(self.pending.first());
@@ -378,6 +445,7 @@ impl Tester {
             self.running.clear();
             self.enter(None);
         }
+        Ok(())
     }
 
     /// What has not happened yet.

@@ -1,7 +1,7 @@
 //! Turns the services of a compose file into groups.
 
 use super::groups;
-use super::options::{OnExit, Options, Paths, paths};
+use super::options::{OnExit, Options, paths};
 use crate::launch::program::permission;
 use containers::compose::{self, Condition, Project, Restart, Service};
 use std::borrow::Cow;
@@ -105,19 +105,4 @@ pub fn save_command(options: &Options) -> String {
     format!(
         "docker compose{files}{profiles} pull --ignore-buildable && docker compose{files}{profiles} build && {save}"
     )
-}
-
-/// A scenario for a compose file, and the command that saves its images. If the file cannot run as it is, the scenario
-/// comes with the reason, because its keys can often help.
-pub fn scenario_for(file: &str) -> (String, Result<String, String>) {
-    let options = Options { compose: Some(Paths::One(file.into())), ..Options::default() };
-    let project = project(&options).unwrap_or_default();
-    let all = Vec::from_iter(project.iter().flat_map(|it| services(it)));
-    let own = all.iter().find(|(_, it)| it.is_built).or(all.last());
-    let port = own.and_then(|(_, it)| it.ports.first()).unwrap_or(&80);
-    let text = include_str!("../../../templates/compose.toml")
-        .replace("PORT", &port.to_string())
-        .replace("SERVICE", own.map_or("web", |(name, _)| name))
-        .replace("\"FILE\"", &serde_json::Value::from(file).to_string());
-    (text, expand(&options).map(|it| save_command(&it)))
 }

@@ -6,7 +6,7 @@ use super::roles::Start;
 use super::{compose, groups, images};
 use crate::json::printable;
 use crate::launch::program::hash;
-use containers::compose::{Condition, Restart, Service, Source};
+use containers::compose::{Condition, Restart, Service, Source, Written};
 use containers::image::Config;
 use native::{Container, Content, Exec, HOME, Mount};
 use sim_core::Span;
@@ -41,11 +41,25 @@ pub struct HealthCheck {
     pub command: Start,
     pub interval: Span,
     pub timeout: Span,
+    /// The time after a start in which the command may still be missing.
+    pub start_period: Span,
+    /// How messages quote it.
+    pub shown: String,
 }
 
 impl HealthCheck {
     pub fn new(command: Start) -> HealthCheck {
-        HealthCheck { command, interval: HEALTH_TIME, timeout: HEALTH_TIME }
+        let shown = match &command.args[..] {
+            [flag, text] if command.bin.ends_with("sh") && flag.ends_with('c') => text.clone(),
+            args => format!("{} {}", command.bin, args.join(" ")),
+        };
+        HealthCheck {
+            command,
+            interval: HEALTH_TIME,
+            timeout: HEALTH_TIME,
+            start_period: Span::ZERO,
+            shown,
+        }
     }
 }
 
@@ -104,11 +118,13 @@ pub fn describe(options: &Options) -> String {
     let mut lines = Vec::new();
     for (name, it) in compose::services(&project) {
         lines.push(format!("{name} ({}) runs the image {}", it.place, it.image));
-        let health = it.health.as_ref().and_then(|it| it.command.clone());
-        for (what, words) in
-            [("entry point", &it.entrypoint), ("command", &it.command), ("health check", &health)]
+        let Written { entrypoint, command, health, .. } = &it.written;
+        for (what, text) in
+            [("entry point", entrypoint), ("command", command), ("health check", health)]
         {
-            lines.extend(words.as_ref().map(|words| format!("  its {what} is {words:?}")));
+            if let Some(text) = text {
+                lines.push(format!("  its {what} is {text:?}"));
+            }
         }
         for mount in &it.mounts {
             if let Source::Host(path) = &mount.source {
@@ -285,6 +301,7 @@ impl Contained {
     /// `env` has the defaults.
     pub fn exec(&self, start: &Start, mut env: Texts, is_service: bool) -> Exec {
         env.extend(self.config.env.iter().cloned().chain(start.env.clone()));
+        super::installed::set_paths_of_rules(&mut env);
         // The last folder has the module `splitbrain`.
         let path = env.entry("PYTHONPATH".into()).or_default();
         path.extend([if path.is_empty() { "" } else { ":" }, native::PROVIDED]);
@@ -306,11 +323,12 @@ impl Contained {
         let [interval, timeout] =
             [both().find_map(|it| it.interval), both().find_map(|it| it.timeout)]
                 .map(|time| time.filter(|it| !it.is_zero()).map_or(HEALTH_TIME, span));
-        Some(HealthCheck {
-            command: Start { bin: bin.clone(), args: args.into(), ..server.clone() },
-            interval,
-            timeout,
-        })
+        let start_period = both().find_map(|it| it.start_period).map_or(Span::ZERO, span);
+        let check =
+            HealthCheck::new(Start { bin: bin.clone(), args: args.into(), ..server.clone() });
+        let written = self.service.as_ref().and_then(|it| it.written.health.clone());
+        let shown = written.filter(|text| !text.is_empty()).unwrap_or(check.shown);
+        Some(HealthCheck { command: check.command, interval, timeout, start_period, shown })
     }
 
     pub fn has_ports(&self) -> bool {

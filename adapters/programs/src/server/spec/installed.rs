@@ -19,10 +19,13 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 const SYSTEM_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const RULES: &str = "/dev/rules/sdk.jsonl";
+/// The line that says there that `repair` has succeeded.
+pub const REPAIRED: &str = "repaired";
 /// The variables that containers get, too.
 const EVERYWHERE: [(&str, &str); 3] = [
     ("ANTITHESIS_OUTPUT_DIR", "/dev/rules"),
-    ("ANTITHESIS_SDK_LOCAL_OUTPUT", "/dev/rules/sdk.jsonl"),
+    ("ANTITHESIS_SDK_LOCAL_OUTPUT", RULES),
     ("PYTHONUNBUFFERED", "1"),
 ];
 
@@ -218,6 +221,7 @@ impl Installed {
     pub fn command(&self, start: &Start) -> Command {
         let (Launch { path, args, .. }, mut env) = (&self.programs[&start.bin], self.env.clone());
         env.extend(start.env.clone());
+        set_paths_of_rules(&mut env);
         // The last folder has the module `splitbrain`.
         env.entry("PYTHONPATH".into())
             .and_modify(|path| *path = format!("{HOME}:{path}:{PROVIDED}"))
@@ -238,7 +242,8 @@ impl Installed {
 
     /// A shell that runs a command, and then becomes the server.
     pub fn after(&self, command: &str, server: &Start) -> Start {
-        let mut shell = server.shell(r#"sh -c "$0" || true; exec "$@""#);
+        let mut shell = server
+            .shell(&format!(r#"if sh -c "$0"; then echo {REPAIRED} >> {RULES}; fi; exec "$@""#));
         shell.args.push(command.into());
         if let Some(group) = &server.container {
             shell.args.extend(self.containers.groups[group].arguments(server));
@@ -251,6 +256,13 @@ impl Installed {
 
     pub fn external(&self) -> External {
         External { versions: self.versions.clone(), is_real_time: false, refused: Vec::new() }
+    }
+}
+
+/// With the paths of a compose file or an image, rules would go to an ordinary file, and be lost.
+pub fn set_paths_of_rules(env: &mut Texts) {
+    for (name, value) in EVERYWHERE.into_iter().filter(|(name, _)| name.starts_with("ANTITHESIS")) {
+        env.insert(name.into(), value.into());
     }
 }
 

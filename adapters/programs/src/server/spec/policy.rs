@@ -15,6 +15,11 @@ pub struct Policy {
     /// What follows an exit with the code 0, unless it is the end of a job; and any other end.
     pub after_success: Then,
     pub after_failure: Then,
+    /// The most restarts after failures, and whether the pauses before them grow.
+    pub attempts: Option<u32>,
+    pub backs_off: bool,
+    /// Whether it is a job without which the other services go on.
+    pub is_optional: bool,
     /// Whether Docker's rules apply.
     pub is_container: bool,
     pub has_ports: bool,
@@ -69,6 +74,9 @@ impl Policy {
             readiness,
             after_success,
             after_failure,
+            attempts: None,
+            backs_off: restart.is_some_and(|it| it != Restart::No),
+            is_optional: false,
             is_container: false,
             has_ports: false,
             grace: None,

@@ -2,7 +2,7 @@
 
 use super::containers::{Containers, HealthCheck};
 use super::groups::{name_of, nodes_named};
-use super::options::{Group, Options, SHELL, Texts};
+use super::options::{Group, OnExit, Options, SHELL, Texts};
 use super::placeholders::Placeholders;
 use super::policy::{Policy, Readiness};
 use super::steps::Steps;
@@ -230,7 +230,12 @@ impl Roles {
             let readiness =
                 if role.health.is_some() { Readiness::HealthCheck } else { role.policy.readiness };
             let on_exit = options.groups[name].on_exit.unwrap_or(options.on_exit);
+            let service = it.service.as_ref().filter(|_| restart.is_some());
+            // Only another service that waits for it has made it a job.
+            let is_awaited = options.groups[name].on_exit == Some(OnExit::Done);
             role.policy = Policy {
+                attempts: service.and_then(|it| it.attempts),
+                is_optional: is_awaited && service.is_some_and(|it| !it.must_complete),
                 is_container: true,
                 has_ports: it.has_ports(),
                 grace: it.grace(),

@@ -16,8 +16,14 @@ pub struct Harshness {
     pub choices: Vec<Choice>,
 }
 
+impl Harshness {
+    pub fn all() -> Harshness {
+        Harshness { disk: true, ext4: false, choices: Choice::ALL.to_vec() }
+    }
+}
+
 impl Progress {
-    pub(super) fn harshness(&self) -> Harshness {
+    pub fn harshness(&self) -> Harshness {
         let (is_tested, is_ext4) = (self.has_tested_disk, self.disk_rules == DiskRules::Ext4);
         let choices = self.choices.taken.iter().copied().collect();
         Harshness { disk: is_tested && !is_ext4, ext4: is_tested && is_ext4, choices }

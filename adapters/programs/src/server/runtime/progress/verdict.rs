@@ -1,6 +1,7 @@
 //! Completes the result of a run with what only the machines know.
 
 use super::Progress;
+use crate::server::runtime::lost_files;
 use crate::server::spec::policy::Readiness;
 use crate::server::spec::roles::Roles;
 use crate::workload::NODES_RECOVER;
@@ -39,6 +40,8 @@ pub struct Suspect {
 impl Progress {
     pub fn conclude(mut self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
         outcome.nodes -= u32::from(self.tester.is_some());
+        (outcome.started_at, outcome.has_unfit_test) = (self.started_at, self.has_unfit_test);
+        self.coverage.report(self.deadlines.healed, outcome);
         if self.is_application && self.roles.clients.is_empty() {
             outcome
                 .findings
@@ -96,6 +99,9 @@ impl Progress {
         }
         for finding in outcome.findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
             self.add_details(finding);
+        }
+        if let Some(trace) = trace {
+            lost_files::explain(&self.losses, outcome, trace);
         }
         if let Some(kind) = self.fatal_damage {
             for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {

@@ -2,9 +2,11 @@
 
 use super::{START, Supervisor};
 use crate::server::runtime::computer::{describe, highlight};
-use crate::server::runtime::life_cycle::{Action, Disk, Event, Exit, RETRY, Status};
+use crate::server::runtime::life_cycle::{Action, Disk, Event, Exit, RETRY, State, Status};
 use crate::server::runtime::process::{Ctx, Step, Stop};
 use crate::server::runtime::progress::Complaint;
+use crate::server::runtime::rehearsal::Question;
+use crate::server::spec::policy::Kind;
 use native::{End, Turn};
 use sim_core::Span;
 use sim_core::outcome::LIKELY_CAUSE;
@@ -34,23 +36,48 @@ impl Supervisor {
             && (!past.is_ready() || ctx.now() < self.service.start + START && !was_asked)
     }
 
-    fn exit(&self, status: Status, ctx: &Ctx<'_>) -> Exit {
+    fn exit(&self, status: Status, ctx: &mut Ctx<'_>) -> Exit {
         let past = self.past(ctx.progress);
         let disk = match past.damage {
             _ if self.excused_until < Some(ctx.now()) => Disk::Sound,
             Some(_) => Disk::Damaged,
             None => Disk::Failing,
         };
-        let ends_by_itself = past.listened_in.is_none() && !ctx.progress.has_faults;
-        Exit { status, disk, is_at_start: self.is_at_start(ctx), ends_by_itself }
+        let may_be_job = self.role.policy.kind == Kind::ServerOrJob
+            && status == Status::Success
+            && past.listened_in.is_none()
+            && past.state() != State::Stopping;
+        let ends_by_itself = may_be_job
+            && (!ctx.progress.has_faults
+                || ctx.progress.rehearsal.ask(Question::Completes(self.id)));
+        let ((restarts, last_pause), life) = (self.restarts, ctx.now().since(self.service.start));
+        Exit {
+            status,
+            disk,
+            is_at_start: self.is_at_start(ctx),
+            ends_by_itself,
+            restarts,
+            last_pause,
+            life,
+        }
     }
 
     pub(super) fn server_ended(&mut self, end: &End, status: Status, ctx: &mut Ctx<'_>) -> Step {
-        let (id, life) = (self.id, ctx.now().since(self.service.start));
-        let action = ctx.progress.apply(id, Event::Exited(self.exit(status, ctx)));
+        let (id, exit) = (self.id, self.exit(status, ctx));
+        let action = ctx.progress.apply(id, Event::Exited(exit));
         self.service.finish(end, ctx);
         let (then, pause) = match action {
-            Action::Restart(pause) => (", and started again", pause),
+            Action::Restart(pause) => {
+                self.restarts = (exit.restarts + 1, pause);
+                let longest =
+                    ctx.progress.deadlines.latest_restart(ctx.true_now()).since(ctx.true_now());
+                (", and started again", pause.min(longest.max(RETRY)))
+            }
+            Action::Skip => {
+                self.past_mut(ctx.progress).was_ready = true;
+                (", and the others went on, because of `required: false`", RETRY)
+            }
+            Action::Exhaust => return Err(self.exhausted(end, ctx)),
             Action::Excuse => (" after a fault of the disk, and started again", RETRY),
             Action::StayDown => (", and stayed down", RETRY),
             Action::Rest => {
@@ -69,9 +96,22 @@ impl Supervisor {
         ctx.run.notes.add(&(describe(end) + then), [id.to_string()]);
         highlight("exits of servers", format!("the server of {id} has {}", describe(end)), ctx);
         (self.service.start, self.excused_until) = (ctx.now() + pause, None);
-        self.see_exit(life, status, ctx);
+        self.see_exit(exit.life, status, ctx);
         self.lose_role(ctx);
         Ok(())
+    }
+
+    fn exhausted(&self, end: &End, ctx: &mut Ctx<'_>) -> Stop {
+        ctx.progress.fatal_damage = self.past(ctx.progress).damage;
+        let (id, most, output) = (self.id, self.restarts.0, self.service.log.last_output());
+        let what = format!(
+            "{id} stays down, because `restart` is `on-failure:{most}`. It {}",
+            describe(end)
+        );
+        match ctx.progress.has_faults || self.past(ctx.progress).was_ready {
+            true => Stop::Crashed(what, output),
+            false => (what + &output).into(),
+        }
     }
 
     fn rest(&mut self, end: &End, ctx: &mut Ctx<'_>) {
@@ -80,14 +120,16 @@ impl Supervisor {
             text += &format!(" with exit code {code}");
         }
         (self.service.start, self.service.failure) = (ctx.now(), None);
+        self.restarts = Default::default();
         highlight("exits of servers", text, ctx);
         self.lose_role(ctx);
     }
 
     fn complete(&self, ctx: &mut Ctx<'_>) {
         self.past_mut(ctx.progress).was_ready = true;
+        ctx.progress.rehearsal.answer(&Question::Completes(self.id), true);
         if !self.role.policy.is_job() {
-            let note = "exited with code 0 before the faults, and counted as a job";
+            let note = "exited with code 0 without any fault, and counted as a job";
             ctx.run.notes.add(note, [self.id.to_string()]);
         }
     }

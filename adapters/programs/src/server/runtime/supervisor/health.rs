@@ -8,6 +8,8 @@ use crate::server::runtime::deadlines::Deadlines;
 use crate::server::runtime::life_cycle::{Event, State, Status};
 use crate::server::runtime::process::{Ctx, Step, Stop};
 use crate::server::runtime::progress::{Progress, Suspect};
+use crate::server::runtime::rehearsal::Question;
+use crate::server::runtime::start::Phase;
 use crate::server::spec::policy::Readiness;
 use crate::workload::NODES_RECOVER;
 use native::{End, Signal};
@@ -60,7 +62,13 @@ impl Supervisor {
         if now > self.service.start + self.health.life * 2 + START {
             self.health.failures = 0;
         }
-        let later = now + Span(ctx.progress.deadlines.healed.since(ctx.true_now()).0 / 2).max(POLL);
+        // A shared start must not depend on the duration.
+        let later = match ctx.progress.start.phase {
+            Phase::Own => {
+                now + Span(ctx.progress.deadlines.healed.since(ctx.true_now()).0 / 2).max(POLL)
+            }
+            _ => now + POLL,
+        };
         let patience = role.policy.port_time();
         let Some(check) = &role.health else {
             return Ok(self.wait_for_port(ctx).unwrap_or(later));
@@ -110,7 +118,9 @@ impl Supervisor {
         if ctx.now() < due {
             return Some(due);
         }
-        ctx.progress.apply(self.id, Event::Sign(Readiness::Port));
+        if !(policy.has_ports && ctx.progress.rehearsal.ask(Question::OpensPort(self.id))) {
+            ctx.progress.apply(self.id, Event::Sign(Readiness::Port));
+        }
         None
     }
 
@@ -133,7 +143,12 @@ impl Supervisor {
         if let Some(timeout) = self.health.killed_after.filter(|_| !past.is_ready()) {
             self.health.check.failure = Some(Failure::Timeout(timeout));
         }
-        if Status::of(end) == Status::NotExecuted && !past.was_ready {
+        let is_early = self
+            .role
+            .health
+            .as_ref()
+            .is_some_and(|it| ctx.now() < self.service.start + it.start_period);
+        if Status::of(end) == Status::NotExecuted && !past.was_ready && !is_early {
             return Err(format!(
                 "{} cannot run its health check. {}",
                 self.id,
@@ -156,14 +171,8 @@ impl Supervisor {
         let Some(check) = self.role.health.as_ref().filter(|_| has_run && !has_exited) else {
             return (format!("Its server {}", self.service.state()), &self.service);
         };
-        let words = match &check.command.args[..] {
-            [flag, text] if check.command.bin.ends_with("sh") && flag.ends_with('c') => {
-                text.clone()
-            }
-            args => format!("{} {}", check.command.bin, args.join(" ")),
-        };
         let task = &self.health.check;
-        (format!("The check {} {}", quoted(words.trim()), task.state()), task)
+        (format!("The check {} {}", quoted(check.shown.trim()), task.state()), task)
     }
 
     /// What it has not done since the faults.

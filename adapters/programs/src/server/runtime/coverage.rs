@@ -1,0 +1,51 @@
+//! How much a run has tested.
+
+use sim_core::measure::{OwnMeasure, Stake};
+use sim_core::outcome::Outcome;
+use sim_core::{Span, Time, own_measure};
+
+#[derive(Default)]
+pub struct Coverage {
+    /// The time with an active fault, without the period that began at `since`.
+    fault_time: Span,
+    since: Option<Time>,
+    /// None if the scenario has no drivers, or no `repair`.
+    pub drivers_passed: Option<u64>,
+    pub repairs: Option<u64>,
+}
+
+pub fn measures() -> Vec<OwnMeasure> {
+    vec![
+        own_measure!("fault-time", Time, "time in which a fault was active").means(Stake::Neutral),
+        own_measure!(
+            "drivers-passed",
+            Count,
+            "drivers that succeeded from the first fault until all had healed"
+        )
+        .means(Stake::Neutral),
+        own_measure!("repairs", Count, "times that the command of `repair` succeeded")
+            .means(Stake::Neutral),
+    ]
+}
+
+impl Coverage {
+    /// After each start and end of a fault.
+    pub fn see_faults(&mut self, at: Time, is_any_active: bool) {
+        self.fault_time += at.since(self.since.unwrap_or(at));
+        self.since = is_any_active.then_some(at);
+    }
+
+    pub fn report(&mut self, healed: Time, outcome: &mut Outcome) {
+        self.see_faults(healed.min(Time::ZERO + outcome.lasted), false);
+        let all = [
+            ("fault-time", Some(self.fault_time.0)),
+            ("drivers-passed", self.drivers_passed),
+            ("repairs", self.repairs),
+        ];
+        for (name, value) in all {
+            if let Some(value) = value {
+                outcome.counts.insert(name.into(), value);
+            }
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! Some things show only in a run without faults, such as whether a service is a job. A run that needs to know stops,
+//! and starts again after such a *rehearsal*. All seeds of a scenario get the same answer.
+
+use common::catalogue::added_options;
+use common::{Job, OnlyStart};
+use sim_core::fault::Plan;
+use sim_core::{NodeId, Span, Time};
+
+/// How long a rehearsal waits for one service, and for the whole application.
+const FOR_SERVICE: Span = Span::secs(60);
+const FOR_ALL: Span = Span::secs(120);
+/// How often it lets a driver fail.
+pub const ATTEMPTS: u32 = 8;
+
+/// The answer is no, unless a rehearsal shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Question {
+    /// A worker can inherit the ports of its image.
+    OpensPort(NodeId),
+    /// Whether it exits with the code 0.
+    Completes(NodeId),
+    /// Whether the services and the clients start.
+    Starts,
+    NeverPasses(String),
+}
+
+pub type Answers = Vec<(Question, bool)>;
+
+/// Why a run ends here.
+pub enum Break {
+    Asks(Question),
+    Answers(bool),
+}
+
+#[derive(Default)]
+pub struct Rehearsal {
+    /// If this run is one: what it is for.
+    pub subject: Option<Question>,
+    pub known: Answers,
+    pub end: Option<Break>,
+}
+
+impl Rehearsal {
+    pub fn ask(&mut self, question: Question) -> bool {
+        // Only the question for a port may lead to a rehearsal inside another one.
+        let may_ask = match &self.subject {
+            None => true,
+            Some(Question::OpensPort(_)) => false,
+            Some(_) => matches!(question, Question::OpensPort(_)),
+        };
+        if !may_ask {
+            return false;
+        }
+        let answer =
+            self.known.iter().find(|(known, _)| *known == question).map(|(_, answer)| *answer);
+        if answer.is_none() {
+            self.end.get_or_insert(Break::Asks(question));
+        }
+        answer == Some(true)
+    }
+
+    /// Ends the run if it is the rehearsal for this question.
+    pub fn answer(&mut self, question: &Question, answer: bool) {
+        if self.subject.as_ref() == Some(question) {
+            self.end.get_or_insert(Break::Answers(answer));
+        }
+    }
+}
+
+pub fn is_only_start(job: &Job<'_>) -> bool {
+    added_options(job.options).find::<OnlyStart>().is_some()
+}
+
+impl Question {
+    /// The job of its rehearsal. It has nothing of the seed and the plan, which a shrunk failure may change.
+    pub fn job<'a>(&self, usual: &Job<'a>) -> Job<'a> {
+        let mut job = usual.clone();
+        let heal = match self {
+            Question::OpensPort(_) | Question::Completes(_) => Time::ZERO + FOR_SERVICE,
+            Question::NeverPasses(_) => Time::ZERO + FOR_ALL,
+            Question::Starts => usual.plan.heal.max(Time::ZERO + FOR_ALL),
+        };
+        job.plan = Plan { strikes: Vec::new(), messages: Vec::new(), heal };
+        (job.seed, job.settle, job.limit) = (0, Some(Span::secs(1)), u64::MAX);
+        (job.record, job.digest, job.brief) = (false, true, false);
+        match (self, &mut job.clients) {
+            (Question::Starts | Question::NeverPasses(_), Some(clients)) => {
+                clients.persists_from = heal
+            }
+            _ => (job.clients, job.settings.clients) = (None, 0),
+        }
+        job
+    }
+}

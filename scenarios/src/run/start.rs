@@ -1,0 +1,41 @@
+//! Moves the random faults of real servers behind their start, so that a slow start does not use up `duration`.
+
+use super::{Case, Extras, Runner};
+use crate::plan::first_random;
+use common::OnlyStart;
+use sim_core::{Span, Time};
+
+/// A start that takes less than this part of the duration moves nothing.
+const NEGLIGIBLE: u64 = 20;
+
+impl Runner<'_> {
+    /// Whether all faults may heal later than `duration` says.
+    #[doc(hidden)]
+    pub fn waits_for_start(&self) -> bool {
+        self.entry.adapter().starts_slowly && self.scenario.nemesis.is_some()
+    }
+
+    /// Written faults keep their times. `go_on` can stop the run that measures the start.
+    pub(super) fn wait_for_start(&self, case: &mut Case<'_>, go_on: &dyn Fn(Time) -> bool) {
+        if !self.waits_for_start() {
+            return;
+        }
+        let start = *self.start_time.get_or_init(|| self.measure_start(go_on));
+        if start * NEGLIGIBLE < case.scenario.duration {
+            return;
+        }
+        let first = first_random(&case.scenario);
+        for fault in case.plan.strikes.iter_mut().filter(|one| one.id.fault >= first) {
+            fault.at = fault.at + start;
+        }
+        case.plan.heal = case.plan.heal + start;
+    }
+
+    /// It is rounded up to a tenth of a second, and zero if the servers do not start.
+    fn measure_start(&self, go_on: &dyn Fn(Time) -> bool) -> Span {
+        let mut case = self.drawn(0);
+        case.options = OnlyStart::added_to(&case.options);
+        let outcome = self.entry.run_while(&case.job(Extras::default()), go_on).outcome;
+        Span(outcome.started_at.unwrap_or_default().0.next_multiple_of(Span::millis(100).0))
+    }
+}
