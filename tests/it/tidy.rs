@@ -409,6 +409,13 @@ fn the_parts_for_programs_form_no_circle() {
             found.extend(is_used.then(|| format!("{} uses {other}", source.name)));
         }
     }
+    for source in sources() {
+        if source.name.starts_with("adapters/programs/src/server/spec")
+            && source.text.contains("runtime::")
+        {
+            found.push(format!("{} uses runtime", source.name));
+        }
+    }
     none("a part uses one beside or above it", &found);
 }
 

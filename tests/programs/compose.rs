@@ -49,7 +49,7 @@ fn layer() -> Vec<u8> {
 }
 
 /// It has `images.tar` with the image `app`, and a folder `own` that each service mounts.
-fn room() -> Room {
+pub fn room() -> Room {
     let (room, layer, mut tar) = (Room::new(), layer(), tar::Builder::new(Vec::new()));
     let hash = |bytes: &[u8]| {
         String::from_iter(Sha256::digest(bytes).iter().map(|it| format!("{it:02x}")))
@@ -71,7 +71,7 @@ fn room() -> Room {
 }
 
 /// `services` are the lines of the compose file. `APP` stands for the usual keys.
-fn write(room: &Room, services: &[&str], script: &str) {
+pub fn write(room: &Room, services: &[&str], script: &str) {
     let services = services.join("\n  ").replace("APP", "<<: *app");
     room.write(
         "compose.yaml",
@@ -80,7 +80,7 @@ fn write(room: &Room, services: &[&str], script: &str) {
     room.write("own/main.sh", format!("{script}\nsleep 1000 & wait"));
 }
 
-fn run(room: &Room, services: &[&str], script: &str, keys: &[&str]) -> Said {
+pub fn run(room: &Room, services: &[&str], script: &str, keys: &[&str]) -> Said {
     write(room, services, script);
     let head = "title = 'A test'\nprotocol = 'server'\nduration = '12s'\nsettle = '12s'\nseeds = 1\n\
                 server.compose = 'compose.yaml'\nserver.images = 'images.tar'\n";

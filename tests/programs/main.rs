@@ -17,6 +17,7 @@
 //! | [`collection`] | servers with one typical mistake each, under the default swarm |
 //! | [`applications`] | services, and the tests and rules of an application |
 //! | [`compose`] | root folders, images and compose files |
+//! | [`life_cycle`] | readiness, restarts and rehearsals of services, and what their reports say |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
 //! | [`disk`] | the rules and faults of the disk, and crash points |
 //! | [`loads`] | the loads `queue` and `bank` |
@@ -39,6 +40,7 @@ mod compose;
 mod disk;
 mod facts;
 mod hardness;
+mod life_cycle;
 mod loads;
 mod mistakes;
 mod native;
@@ -184,6 +186,7 @@ fn main() -> ExitCode {
         applications::all(),
         operation::all(),
         compose::all(),
+        life_cycle::all(),
         disk::all(),
         loads::all(),
         capture::all(),
