@@ -218,7 +218,9 @@ pub(crate) fn hardness(summary: &Summary) -> Option<String> {
 /// How much all runs of real servers have tested. None for other runs.
 pub(crate) fn tested(summary: &Summary) -> Option<String> {
     let time = results::Span(summary.measure("fault-time")?.total).short();
-    let faults = words::counted(summary.measure("faults-struck")?.total, "fault");
+    // Without any, the headline says so.
+    let faults = summary.measure("faults-struck").filter(|it| it.total > 0)?;
+    let faults = words::counted(faults.total, "injected fault");
     let mut text = format!("Tested in all: {time} under faults, {faults}.");
     if let Some(MeasureSummary { total, min, samples, .. }) = summary.measure("drivers-passed") {
         text += &format!(" {} succeeded meanwhile", words::counted(*total, "driver"));

@@ -79,11 +79,14 @@ pub fn exit_in(why: &str) -> Option<(&str, Vec<&str>)> {
     let mut lines = Vec::from_iter(quoted.map(|line| line.trim_start_matches(['…', ' '])));
     lines.retain(|line| !line.is_empty() && !line.starts_with("thread \""));
     let last = lines.pop();
-    let is_error = |line: &&str| {
-        weight(line) == Weight::Error
-            || ["--- FAIL", "FAILED ", "not ok "].iter().any(|start| line.starts_with(start))
-    };
-    Some((code, lines.into_iter().rfind(is_error).into_iter().chain(last).collect()))
+    let says_failure =
+        |line: &str| line.to_lowercase().contains("fail") || line.starts_with("not ok ");
+    // Go ends with a bare `FAIL`, and the name of the package.
+    lines.retain(|line| *line != "FAIL");
+    let error = lines.iter().rfind(|line| weight(line) == Weight::Error || says_failure(line));
+    let is_summary = last.is_some_and(|line| says_failure(line) && line.split(' ').count() <= 4);
+    let before = error.or(lines.last().filter(|_| is_summary));
+    Some((code, before.copied().into_iter().chain(last).collect()))
 }
 
 /// Of a JSON line: its message, and then its other fields. Any other line stays as it is.

@@ -4,6 +4,7 @@ mod bully;
 mod tpc;
 
 use crate::room::Room;
+use splitbrain::sim_core::fault::{Fault, Lasts, PlannedFault};
 use splitbrain::sim_core::outcome::{Outcome, Verdict};
 use splitbrain::testing::{Runner, read};
 
@@ -60,4 +61,34 @@ fn a_shipped_scenario_for_another_protocol_names_the_command_that_fits() {
     let said =
         Room::new().run("run two-phase-commit/blocks --set protocol=saga-transfer").refused();
     assert!(said.err.contains("compare saga-transfer two-phase-commit"), "{}", said.err);
+}
+
+/// All faults of 100 seeds.
+fn faults(keys: &str) -> Vec<PlannedFault> {
+    let (all, text) = (
+        splitbrain::all(),
+        format!(
+            "title = 'a'\nprotocol = 'raft'\nnodes = 3\nduration = '9s'\nnemesis.swarm = true\n{keys}"
+        ),
+    );
+    let scenario = read(text.as_bytes(), "own", &all).unwrap_or_else(|why| panic!("{why}"));
+    let runner = Runner::new(all, "own", &scenario, &scenario.subjects[0], &[]).expect("known");
+    (0..100).flat_map(|seed| runner.case(seed).plan.strikes).collect()
+}
+
+#[test]
+fn a_swarm_can_keep_all_nodes() {
+    let loses_one = |keys: &str| {
+        faults(&format!("nemesis.kinds = ['crash']\n{keys}"))
+            .iter()
+            .any(|one| one.lasts == Lasts::Forever)
+    };
+    assert!(loses_one("") && !loses_one("nemesis.forever = false"));
+}
+
+#[test]
+fn many_reads_come_with_short_holds() {
+    let holds =
+        |keys| faults(keys).iter().filter(|one| matches!(one.fault, Fault::Hold { .. })).count();
+    assert!(holds("clients.gets = 30") > holds("") + 1_000);
 }

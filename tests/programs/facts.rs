@@ -8,10 +8,11 @@ pub fn all() -> Vec<Test> {
         return Vec::new();
     }
     tests![
-        Python an_election_must_end_with_one_leader,
-        Python long_a_commit_must_keep_its_votes_and_its_answers,
-        Python long_servers_lead_one_epoch_only_in_different_shards,
-    ]
+            Python an_election_must_end_with_one_leader,
+            Python long_a_commit_must_keep_its_votes_and_its_answers,
+            Python long_servers_lead_one_epoch_only_in_different_shards,
+    Python long_some_seeds_deliver_messages_in_bursts,
+        ]
 }
 
 /// Runs a start with one changed piece of text.
@@ -62,4 +63,14 @@ fn long_servers_lead_one_epoch_only_in_different_shards() {
         );
         has(&room.run(&format!("--allow {bin} run s.toml")).ended(code).out, &["single-leader"]);
     }
+}
+
+fn long_some_seeds_deliver_messages_in_bursts() {
+    let room = Room::new();
+    room.run("new start --start election --language python").ended(0);
+    room.write("node.py", room.read("start/node.py"));
+    let plan =
+        |words: &str| room.run(&format!("--allow node.py run --dry-run {words}")).ended(0).out;
+    let named = "--set nemesis.aim=true --set nemesis.kinds=[\"delay\"]";
+    assert!(plan(&format!("start/swarm.toml --seed 1 {named}")).matches("hold").count() > 100);
 }

@@ -34,6 +34,15 @@ fn a_slow_service_is_awaited_and_must_be_ready_again() {
         room.run(&format!("--allow compose.yaml replay s.toml --seed 0 --dump {ready}d")).ended(0);
         assert!(room.read(&format!("{ready}d/test.log")).starts_with(ready));
     }
+    let late = format!("sleep 11; {LISTEN}");
+    has(
+        &run(&room, &["web: { APP }"], &late, &[KILL]).ended(0).out,
+        &["not judged", "only after the faults"],
+    );
+    has(
+        &run(&room, &["web: { APP, ports: [80] }"], "", &[KILL]).ended(0).out,
+        &["not judged", "never opened"],
+    );
     let locked = format!("test ! -e lock || sleep 99; : > lock; sleep 7; {LISTEN}");
     has(&run(&room, &web, &locked, &[KILL]).ended(1).out, &["web did not become ready again"]);
 }
@@ -85,7 +94,7 @@ fn long_random_faults_get_their_time_after_the_start() {
     let faults = "faults = [{ at = '5s', kill = 'web', for = '2s' }, { at = '6s', cut = 'web | test', for = '2s' }]";
     let test = "server.test = { from = 'web', drivers = 'true', pause = '1s' }";
     let said = run(&room, &["web: { APP }"], "", &[faults, test]);
-    has(&said.ended(0).out, &["3s under faults, 2 faults. 7 drivers succeeded"]);
+    has(&said.ended(0).out, &["3s under faults, 2 injected faults. 7 drivers succeeded"]);
 }
 
 fn long_a_driver_that_never_passes_stops_the_command() {
@@ -135,6 +144,8 @@ fn long_no_report_has_the_value_of_a_variable() {
     let refusal = room.run("run s.toml").ended(2).err;
     has(&said.out, &["sh ./check ${WORD}"]);
     has(&refusal, &["/own/main.sh $WORD"]);
+    let one_word = web.replace("sh, ./check, '", "'check ");
+    has(&run(&room, &[&one_word], "", &[]).ended(3).out, &["no program \"check ${WORD}\""]);
     let stored =
         room.files("failures").into_iter().map(|name| room.read(&format!("failures/{name}")));
     assert!(stored.chain([said.out, refusal]).all(|text| !text.contains("made-up-word")));

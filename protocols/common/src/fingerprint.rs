@@ -49,7 +49,15 @@ pub fn is_known(stored: &str, property: &str, why: &str) -> bool {
 }
 
 fn may_be_id(word: &str) -> bool {
-    word.len() < 2
+    // Random letters change their case more often than a name such as `KeyError`.
+    let humps = word
+        .as_bytes()
+        .windows(2)
+        .filter(|two| two[0].is_ascii_lowercase() && two[1].is_ascii_uppercase())
+        .count();
+    humps > 0 && word.contains('_')
+        || humps > 1 && humps * 6 >= word.len()
+        || word.len() < 2
         || word.bytes().any(|byte| byte.is_ascii_digit())
         || word.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
@@ -183,6 +191,8 @@ mod tests {
         };
         let of = |code, lines| fingerprint("finally", &why(code, lines));
         assert_eq!(of(1, "hello|order 7 (ab-c3f) is missing"), of(1, "order 12 (beef) is missing"));
+        assert_eq!(of(1, "no req_eAycTae"), of(1, "no xKqTweRbA"));
+        assert_ne!(of(1, "order lost|1 test failed"), of(1, "charged twice|1 test failed"));
         assert_ne!(of(1, "no order"), of(7, "no order"));
         assert_ne!(of(1, "no order"), of(1, "no connection"));
         assert_ne!(of(1, "KeyError|FAILED (errors=1)"), of(1, "OSError|FAILED (errors=1)"));

@@ -144,7 +144,9 @@ impl Computer {
         self.follow_phase(ctx);
         let installed = &ctx.progress.installed;
         Ok(match installed.exec(start, &self.host_name, is_main) {
-            Some(command) => self.machine.exec(&command)?,
+            Some(command) => {
+                self.machine.exec(&command).map_err(|why| installed.containers.as_written(why))?
+            }
             None => {
                 self.machine.spawn(&installed.command(start), is_main && self.id.is_client())?
             }

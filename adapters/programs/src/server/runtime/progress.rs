@@ -119,6 +119,7 @@ pub(super) struct Past {
     pub first_start: Option<Time>,
     /// The last of these starts after which its server has opened a port.
     pub listened_in: Option<u32>,
+    pub first_port: Option<Time>,
     pub was_ready: bool,
     pub last_ready: Time,
     /// The name of the version that its next start runs.

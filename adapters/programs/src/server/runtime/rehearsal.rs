@@ -8,7 +8,7 @@ use sim_core::{NodeId, Span, Time};
 
 /// How long a rehearsal waits for one service, and for the whole application.
 const FOR_SERVICE: Span = Span::secs(60);
-const FOR_ALL: Span = Span::secs(120);
+const FOR_ALL: Span = Span::secs(300);
 /// How often it lets a driver fail.
 pub const ATTEMPTS: u32 = 8;
 

@@ -1,7 +1,7 @@
 //! The groups that have their own files. What they run comes from the scenario, else from the compose file, else from
 //! the image.
 
-use super::options::{Group, Options, Texts, paths};
+use super::options::{Group, Options, SHELL, Texts, paths};
 use super::roles::Start;
 use super::{compose, groups, images};
 use crate::json::printable;
@@ -190,6 +190,26 @@ impl Containers {
                 .then(|| ("the hash of the mounts".into(), hash::of_bytes(hashes.as_bytes()))),
         );
         Ok(all)
+    }
+
+    /// An error names the program of a command. If that has the value of a variable, it quotes the command instead.
+    pub fn as_written(&self, mut error: String) -> String {
+        for service in self.groups.values().flat_map(|it| &it.service) {
+            let Written { entrypoint, command, health, .. } = &service.written;
+            let check = service.health.as_ref().and_then(|it| it.command.clone());
+            for (words, written) in
+                [(&service.entrypoint, entrypoint), (&service.command, command), (&check, health)]
+            {
+                if let (Some([program, ..]), Some(written)) = (words.as_deref(), written)
+                    && written.contains('$')
+                    && !written.contains(program)
+                    && program != SHELL
+                {
+                    error = error.replace(&format!("{program:?}"), &format!("{written:?}"));
+                }
+            }
+        }
+        error
     }
 
     fn prepare(

@@ -13,6 +13,7 @@ const LOCK_FILES: [(&[&str], &str); 2] = [
     (&["mysql", "mysql-server", "percona-server"], "/var/run/mysqld/*.lock /var/lib/mysql/*.lock"),
 ];
 
+const HTTP: [u16; 6] = [80, 3000, 5601, 8000, 8080, 9200];
 /// The usual ports of SSH, mail, DNS, databases and brokers.
 const NOT_HTTP: [u16; 16] =
     [22, 25, 53, 1025, 1433, 1883, 2181, 2222, 3306, 4222, 5432, 5672, 6379, 9092, 11211, 27017];
@@ -47,13 +48,15 @@ fn rank(service: &Service) -> impl Ord + use<> {
     let is_tool = TOOLS.contains(&image_name(service));
     let [publishes, exposes] =
         [&service.published, &service.ports].map(|ports| http_port(ports).is_some());
+    let is_usual = http_port(&service.published).is_some_and(|port| HTTP.contains(&port));
     (
+        lock_files(service).is_none(),
         !is_tool,
         publishes,
         exposes,
+        is_usual,
         service.is_built,
         service.depends_on.len(),
-        lock_files(service).is_none(),
     )
 }
 

@@ -22,7 +22,9 @@ pub struct Policy {
     pub is_optional: bool,
     /// Whether Docker's rules apply.
     pub is_container: bool,
+    /// Whether it or its image names a port, and whether it publishes one.
     pub has_ports: bool,
+    pub publishes: bool,
     /// The time between SIGTERM and SIGKILL, unless a fault has its own.
     pub grace: Option<Span>,
 }
@@ -79,6 +81,7 @@ impl Policy {
             is_optional: false,
             is_container: false,
             has_ports: false,
+            publishes: false,
             grace: None,
         }
     }

@@ -238,6 +238,7 @@ impl Roles {
                 is_optional: is_awaited && service.is_some_and(|it| !it.must_complete),
                 is_container: true,
                 has_ports: it.has_ports(),
+                publishes: it.service.as_ref().is_some_and(|it| !it.published.is_empty()),
                 grace: it.grace(),
                 ..Policy::new(readiness, on_exit, restart)
             };

@@ -7,7 +7,7 @@ use crate::server::spec::roles::Roles;
 use crate::workload::NODES_RECOVER;
 use common::RunOutput;
 use sim_core::fault::FaultKind;
-use sim_core::outcome::{Finding, LIKELY_CAUSE, NoEffect, Verdict};
+use sim_core::outcome::{Finding, LIKELY_CAUSE, NoEffect, Outcome, Verdict};
 use sim_core::{Highlight, NodeId};
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
@@ -48,18 +48,7 @@ impl Progress {
                 .retain(|one| ["no-panic", NODES_RECOVER.name].contains(&&*one.property));
         }
         self.installed.containers.notes.iter().for_each(|note| outcome.notes.add(note, None));
-        for ((node, role), past) in (0..).map(NodeId).zip(&self.roles.nodes).zip(&self.nodes) {
-            if role.policy.is_container
-                && role.policy.readiness == Readiness::Port
-                && !past.has_ended()
-            {
-                let what = if past.listened_in.is_some() { "open a port" } else { "keep running" };
-                outcome.notes.add(
-                    &format!("had no health check, and only had to {what}"),
-                    [node.to_string()],
-                );
-            }
-        }
+        self.note_weak_readiness(outcome);
         std::mem::take(&mut self.crash_points).report(outcome);
         for (id, kind, _) in std::mem::take(&mut self.unfelt) {
             let why = match kind {
@@ -150,6 +139,37 @@ impl Progress {
             step: None,
             beyond: Vec::new(),
         });
+    }
+
+    /// Without a health check, a container may have counted as ready although it was still starting.
+    fn note_weak_readiness(&self, outcome: &mut Outcome) {
+        for ((node, role), past) in (0..).map(NodeId).zip(&self.roles.nodes).zip(&self.nodes) {
+            let policy = &role.policy;
+            if !policy.is_container || policy.readiness != Readiness::Port || past.has_ended() {
+                continue;
+            }
+            let what = if past.first_port.is_some() { "open a port" } else { "keep running" };
+            outcome
+                .notes
+                .add(&format!("had no health check, and only had to {what}"), [node.to_string()]);
+            let doubt = match past.first_port {
+                None if policy.publishes => "never opened a published port",
+                Some(at) if at > self.deadlines.healed && self.has_faults => {
+                    "first opened a port only after the faults"
+                }
+                _ => continue,
+            };
+            for finding in &mut outcome.findings {
+                if finding.property == NODES_RECOVER.name && finding.verdict == Verdict::Holds {
+                    (finding.verdict, finding.why) =
+                        (Verdict::NotJudged, format!("{node} {doubt}"));
+                    let note = format!(
+                        "{doubt}. Add a health check, or write ready = \"at-once\" for a worker"
+                    );
+                    outcome.notes.add(&note, [node.to_string()]);
+                }
+            }
+        }
     }
 
     fn add_details(&self, Finding { property, why, .. }: &mut Finding) {

@@ -125,9 +125,17 @@ impl Supervisor {
     }
 
     /// Before its server starts again by itself.
-    pub(super) fn see_exit(&mut self, life: Span, status: Status, ctx: &Ctx<'_>) {
+    pub(super) fn see_exit(&mut self, life: Span, status: Status, ctx: &mut Ctx<'_>) {
         let (Deadlines { healed, half_time, .. }, now) = (ctx.progress.deadlines, ctx.true_now());
         self.health.failures += u32::from(now > healed && status != Status::Success);
+        if self.role.policy.is_watched()
+            && now > half_time
+            && status != Status::Success
+            && self.health.failures < LOOP
+        {
+            let note = "still failed long after the faults. A longer `settle` shows whether this is a crash loop";
+            ctx.run.notes.add(note, [self.id.to_string()]);
+        }
         self.health.life = life;
         self.has_recovered &= !self.role.policy.is_watched() || now > half_time;
     }

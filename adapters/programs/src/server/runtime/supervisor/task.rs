@@ -53,6 +53,7 @@ impl Task {
         match &self.failure {
             Some(Failure::Ended(end, output)) => describe(end) + output,
             Some(Failure::Timeout(timeout)) => format!("did not end within {timeout}"),
+            None if self.job.is_none() => format!("is not running{}", self.log.last_output()),
             None => format!("has not ended{}", self.log.last_output()),
         }
     }
