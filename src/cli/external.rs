@@ -12,8 +12,12 @@ pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
     let all = protocols().into_iter().fold(own, Catalogue::and);
     let is_named =
         |what: &str| all.iter().any(|one| needs_path(one) && what.starts_with(one.name()));
+    let has_measure =
+        |of: Catalogue, name: &str| of.all_measures().iter().any(|one| one.name == name);
     let has_them = match command {
-        Command::Explain(args) => is_named(&args.what),
+        Command::Explain(args) => {
+            is_named(&args.what) || has_measure(all, &args.what) && !has_measure(own, &args.what)
+        }
         Command::List(args) => {
             args.protocol.is_some() || matches!(args.what, Some(Kind::Protocols))
         }
