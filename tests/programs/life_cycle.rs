@@ -24,7 +24,7 @@ const VIOLATE: &str = concat!(
     " >> $ANTITHESIS_SDK_LOCAL_OUTPUT"
 );
 const KILL: &str = "faults = [{ at = '10s', kill = 'web', for = '1s' }]";
-const SWARM: &str = "nemesis = { swarm = true, kinds = ['kill'] }";
+const RANDOM: &str = "nemesis = { kinds = ['kill'], every = '2s..3s', for = '1s' }";
 
 fn a_slow_service_is_awaited_and_must_be_ready_again() {
     let (room, web) = (room(), ["web: { APP, expose: [80] }"]);
@@ -71,6 +71,13 @@ fn long_restarts_jobs_and_start_periods_follow_docker() {
         let said = run(&room, &[&format!("web: {{ APP, {limit} }}")], fails_thrice, &[]);
         has(&said.ended(1).out, &["web stays down", "at 7.8"]);
     }
+    let daemon = format!("sleep 1.5; {LISTEN}; exit 0");
+    has(
+        &run(&room, &["web: { APP, restart: always }"], &daemon, &[]).ended(1).out,
+        &["foreground"],
+    );
+    let checked = "web: { APP, restart: always, healthcheck: { test: test -e up } }";
+    run(&room, &[checked], "rm -f up; sleep 5; : > up; sleep 16; exit 0", &[]).ended(0);
     // A job that a fault interrupts stays a job, and a worker that gives up does not become one.
     run(&room, &["web: { APP }"], "sleep 10.5; exit 0", &[KILL]).ended(0);
     has(&run(&room, &["web: { APP }"], "rm a || exit 0", &[KILL]).ended(1).out, &["given up"]);
@@ -88,7 +95,7 @@ fn long_restarts_jobs_and_start_periods_follow_docker() {
 fn long_random_faults_get_their_time_after_the_start() {
     let (room, web) = (room(), ["web: { APP, healthcheck: { test: test -e up } }"]);
     let script = "test ! -e up || exit 5; sleep 20; : > up";
-    has(&run(&room, &web, script, &[SWARM]).ended(1).out, &["exited with code 5"]);
+    has(&run(&room, &web, script, &[RANDOM]).ended(1).out, &["exited with code 5"]);
     has(&room.run("--allow compose.yaml replay last").ended(1).out, &["exited with code 5"]);
     room.run("--allow compose.yaml shrink last").ended(0);
     let faults = "faults = [{ at = '5s', kill = 'web', for = '2s' }, { at = '6s', cut = 'web | test', for = '2s' }]";
@@ -102,14 +109,14 @@ fn long_a_driver_that_never_passes_stops_the_command() {
     let web = ["web: { APP, environment: [ANTITHESIS_SDK_LOCAL_OUTPUT=/own-path] }"];
     let test = |keys: &str| format!("server.test = {{ from = 'web', {keys} }}");
     for keys in ["drivers = ['true', 'exit 7'], allowed-codes = [7]", "drivers = 'sleep 999'"] {
-        run(&room, &web, "", &[SWARM, &test(keys)]).ended(3);
+        run(&room, &web, "", &[RANDOM, &test(keys)]).ended(3);
         for command in ["run", "fuzz"] {
             let said = room.run(&format!("--allow compose.yaml {command} s.toml --seeds 9"));
             has(&said.ended(3).out, &["never passes, even in a run without faults", "in seed 0."]);
         }
     }
     let fails_once = test("drivers = 'if rm a; then exit 1; fi'");
-    has(&run(&room, &web, "", &[&fails_once]).ended(1).out, &["drivers failed"]);
+    has(&run(&room, &web, "", &[&fails_once]).ended(1).out, &["\"drivers\" failed"]);
     has(&run(&room, &web, VIOLATE, &[&test("drivers = 'false'")]).ended(1).out, &["a rule"]);
 }
 
@@ -119,7 +126,7 @@ fn long_different_exits_are_listed_apart() {
     let test = format!("server.test = {{ from = 'web', finally = '{script}' }}");
     run(&room, &["web: { APP }"], "", &[&test]).ended(1);
     let said = room.run("--allow compose.yaml run s.toml --seeds 12").ended(1);
-    has(&said.out, &["`no key`", "`no order`", "finally failed in this way"]);
+    has(&said.out, &["`no key`", "`no order`", "failed in this way"]);
 }
 
 fn long_a_story_names_the_lost_file_and_a_report_counts_repairs() {

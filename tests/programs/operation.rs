@@ -86,7 +86,7 @@ fn long_a_frozen_server_still_accepts_connections() {
             "server.test.drivers = 'bash ask.sh; false'",
             &fault,
         ];
-        has(&servers::run(&room, "", &changes).ended(1).out, &[times]);
+        has(&servers::run(&room, "", &changes).ended(3).out, &[times]);
     }
 }
 

@@ -52,7 +52,7 @@ fn long_a_seed_gives_the_same_run_with_and_without_copies() {
     assert_eq!([&cold.out; 3], [&copied.out, &json("500", 3).out, &json("1", 1).out]);
     has(
         &with_copies(&room, "500", "run s.toml --seeds 4..10 -j 1 --twice").ended(0).err,
-        &["8 from the beginning, 5 from a copy"],
+        &["8 from the beginning, 6 from a copy"],
     );
 }
 

@@ -1,6 +1,7 @@
 //! The machine of a node or client: its turns become packets, log lines and one timer.
 
 use super::cost::Cost;
+use super::life_cycle::Status;
 use super::process::{Ctx, Stop, Wake};
 use super::progress::{self, Progress};
 use super::rules::Line;
@@ -144,9 +145,7 @@ impl Computer {
         self.follow_phase(ctx);
         let installed = &ctx.progress.installed;
         Ok(match installed.exec(start, &self.host_name, is_main) {
-            Some(command) => {
-                self.machine.exec(&command).map_err(|why| installed.containers.as_written(why))?
-            }
+            Some(command) => self.machine.exec(&command)?,
             None => {
                 self.machine.spawn(&installed.command(start), is_main && self.id.is_client())?
             }
@@ -195,6 +194,18 @@ impl Computer {
         let (mut turn, took) =
             self.cost.measure(phase, || self.machine.turn(self.id, clocks, ctx.files()));
         ctx.progress.uncopied += took;
+        // The machine reports a program that cannot start in the output of its job.
+        for (job, _) in turn.exits.iter().filter(|(_, end)| Status::of(end) == Status::NotExecuted)
+        {
+            if let Some(bytes) = turn.logs.get_mut(job) {
+                *bytes = ctx
+                    .progress
+                    .installed
+                    .containers
+                    .as_written(String::from_utf8_lossy(bytes).into())
+                    .into();
+            }
+        }
         loops::see(&turn, ctx.true_now().0);
         if turn.end.is_some() {
             // How far it came before a limit depends on the host, so nothing of it may reach the digest.

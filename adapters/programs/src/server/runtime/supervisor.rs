@@ -113,6 +113,9 @@ impl Supervisor {
         }
         if runs && (turn.has_listened || computer.has_reported_setup) {
             let past = self.past_mut(ctx.progress);
+            if !past.listens() {
+                self.health.port_opened = ctx.world.true_now();
+            }
             past.listened_in = Some(past.starts);
             past.first_port.get_or_insert(ctx.world.true_now());
             ctx.progress.rehearsal.answer(&Question::OpensPort(self.id), true);

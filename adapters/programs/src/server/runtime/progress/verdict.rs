@@ -180,10 +180,18 @@ impl Progress {
         if let Some(details) = &suspect.details {
             why.insert_str(cause.unwrap_or(why.len()), &format!(". {details}"));
         }
-        if suspect.is_in_crash_loop && cause.is_none() {
+        if suspect.is_in_crash_loop && self.has_faults && cause.is_none() {
             *why += LIKELY_CAUSE;
             *why += "another service stays down, or a fault has left a bad file. `repair` can run what an operator \
                      would do about that";
+        } else if let Some(start) =
+            self.started_at.filter(|at| 2 * at.0 > self.deadlines.settle.0 && cause.is_none())
+            && property == NODES_RECOVER.name
+        {
+            *why += &format!(
+                "{LIKELY_CAUSE}the first start took {}, so `settle` may be too short",
+                start.short()
+            );
         }
         *why += self.threads_of(suspect.hung);
     }

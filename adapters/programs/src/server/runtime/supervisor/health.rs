@@ -28,6 +28,10 @@ pub struct Health {
     /// The true times at which the last check began, and the last one that has passed.
     begun: Time,
     passed: Option<Time>,
+    /// When its server first opened a port after its last start.
+    pub port_opened: Time,
+    /// Whether it was healthy until it exited with 0 near the end. Its next start cannot be judged.
+    is_recycling: bool,
     /// After what time the running check was killed.
     killed_after: Option<Span>,
     /// The true time of the last step.
@@ -126,11 +130,16 @@ impl Supervisor {
 
     /// Before its server starts again by itself.
     pub(super) fn see_exit(&mut self, life: Span, status: Status, ctx: &mut Ctx<'_>) {
-        let (Deadlines { healed, half_time, .. }, now) = (ctx.progress.deadlines, ctx.true_now());
-        self.health.failures += u32::from(now > healed && status != Status::Success);
+        let (Deadlines { healed, half_time, share, end, .. }, now) =
+            (ctx.progress.deadlines, ctx.true_now());
+        // A server that goes to the background ends its container at once, with the code 0.
+        let is_brief = self.past(ctx.progress).listens() && now < self.health.port_opened + START;
+        let has_failed = status != Status::Success || is_brief;
+        self.health.is_recycling = !has_failed && now + share > end && self.health.passed.is_some();
+        self.health.failures += u32::from(now > healed && has_failed);
         if self.role.policy.is_watched()
             && now > half_time
-            && status != Status::Success
+            && has_failed
             && self.health.failures < LOOP
         {
             let note = "still failed long after the faults. A longer `settle` shows whether this is a crash loop";
@@ -147,7 +156,11 @@ impl Supervisor {
             if has_passed { Event::Sign(Readiness::HealthCheck) } else { Event::CheckFailed };
         ctx.progress.apply(self.id, event);
         let past = self.past(ctx.progress);
-        self.health.passed = past.is_ready().then_some(self.health.begun);
+        if past.is_ready() {
+            (self.health.passed, self.health.is_recycling) = (Some(self.health.begun), false);
+        } else if !self.health.is_recycling {
+            self.health.passed = None;
+        }
         if let Some(timeout) = self.health.killed_after.filter(|_| !past.is_ready()) {
             self.health.check.failure = Some(Failure::Timeout(timeout));
         }
@@ -172,7 +185,11 @@ impl Supervisor {
         let has_run = self.health.check.has_run();
         if self.health.failures >= LOOP {
             let start = "Each start ends like the last one, in which its server";
-            return (format!("{start} {}", self.service.state()), &self.service);
+            let how = match self.service.failure {
+Some(_) => self.service.state(),
+None => "exited with code 0 just after it had opened a port. It must stay in the foreground".into(),
+};
+            return (format!("{start} {how}"), &self.service);
         }
         let has_exited = self.service.job.is_none()
             || self.service.failure.is_some() && !self.past(progress).listens();
@@ -202,7 +219,7 @@ impl Supervisor {
             property: NODES_RECOVER.name,
             hung,
             details: Some(details),
-            is_in_crash_loop,
+            is_in_crash_loop: is_in_crash_loop && self.service.failure.is_some(),
         };
         Some((format!("{} did not {what} again", self.id), suspect))
     }
