@@ -82,9 +82,18 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
     let sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| sizes.contains(n)).collect();
     let sizes = if sizes.is_empty() { vec![*entry.sizes().start()] } else { sizes };
     let clients = if entry.loads().is_empty() { "" } else { "[clients]\ncount = 3\n" };
+    // A user's own load can have the name of one of ours.
+    let generator =
+        schemars::generate::SchemaSettings::default().with(|it| it.inline_subschemas = true);
+    let load = entry.load_schema(&mut generator.into_generator()).to_value();
+    let has = |keys: [&str; 2]| keys.iter().all(|key| load["properties"].get(key).is_some());
     let readers = match entry.loads().first().copied() {
-        Some("kv") => "clients = [{}, {}, {}, { count = 8, keys = 1, gets = 30 }]\n",
-        Some("decisions") => "clients = [{}, {}, {}, { count = 8, reads = 10 }]\n",
+        Some("kv") if has(["keys", "gets"]) => {
+            "clients = [{}, {}, {}, { count = 8, keys = 1, gets = 30 }]\n"
+        }
+        Some("decisions") if has(["rivals", "reads"]) => {
+            "clients = [{}, {}, {}, { count = 8, reads = 10 }]\n"
+        }
         _ => "",
     };
     // An election may have two leaders during a partition, and still promise one after it.
@@ -268,4 +277,17 @@ pub fn complain(
 ) -> Exit {
     let unwritten = reports.into_iter().flatten().filter_map(Result::err).chain(store);
     unwritten.fold(exit, |exit, problem| exit.and(app.complain(problem)))
+}
+
+#[cfg(all(test, feature = "paxos"))]
+mod tests {
+    #[test]
+    fn a_generated_swarm_draws_many_readers() {
+        for name in ["multi-paxos", "paxos"] {
+            let all = protocols::all();
+            let text = super::swarm_of(all.iter().find(|entry| entry.name() == name).unwrap());
+            assert!(text.contains("count = 8"), "{text}");
+            assert!(scenarios::format::read(text.as_bytes(), name, &all).is_ok(), "{text}");
+        }
+    }
 }
