@@ -393,10 +393,10 @@ impl<'t> File<'t> {
         value(written, found)
     }
 
-    /// Takes the key `forever` out of `[nemesis]`.
+    /// Takes the key `forever` out of `[nemesis]`. None for its default.
     pub(super) fn forever(&mut self, found: &mut Diagnostics) -> Option<bool> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
-        value(table.remove("forever")?, found)
+        value(table.remove("forever")?, found).filter(|forever: &bool| !forever)
     }
 
     /// Takes the key `aim` out of `[nemesis]`.
