@@ -137,7 +137,13 @@ impl Kept {
         let Kept { path, failure, .. } = self;
         let case = failure.case(runner);
         let duration = case.scenario.duration;
-        if failure.plan.heal != Time(duration.0) && !runner.waits_for_start() {
+        // This is more than any start of real servers that is measured.
+        let start = if runner.waits_for_start() {
+            duration + sim_core::Span::secs(600)
+        } else {
+            sim_core::Span::ZERO
+        };
+        if !(Time(duration.0)..=Time(duration.0) + start).contains(&failure.plan.heal) {
             return Err(format!(
                 "{}: its plan heals after {}, but its scenario after {duration}",
                 path.display(),

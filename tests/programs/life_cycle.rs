@@ -5,15 +5,16 @@ use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {
     tests![
-        Native a_slow_service_is_awaited_and_must_be_ready_again,
-        Native new_finds_the_service_of_the_users_and_known_images,
-        Native long_restarts_jobs_and_start_periods_follow_docker,
-        Native long_random_faults_get_their_time_after_the_start,
-        Native long_a_driver_that_never_passes_stops_the_command,
-        Native long_different_exits_are_listed_apart,
-        Native long_a_story_names_the_lost_file_and_a_report_counts_repairs,
-        Native long_no_report_has_the_value_of_a_variable,
-    ]
+            Native a_slow_service_is_awaited_and_must_be_ready_again,
+            Native new_finds_the_service_of_the_users_and_known_images,
+    Native the_facts_of_an_application_are_judged,
+            Native long_restarts_jobs_and_start_periods_follow_docker,
+            Native long_random_faults_get_their_time_after_the_start,
+            Native long_a_driver_that_never_passes_stops_the_command,
+            Native long_different_exits_are_listed_apart,
+            Native long_a_story_names_the_lost_file_and_a_report_counts_repairs,
+            Native long_no_report_has_the_value_of_a_variable,
+        ]
 }
 
 /// The image cannot open a port, but this has the same effect.
@@ -156,4 +157,14 @@ fn long_no_report_has_the_value_of_a_variable() {
     let stored =
         room.files("failures").into_iter().map(|name| room.read(&format!("failures/{name}")));
     assert!(stored.chain([said.out, refusal]).all(|text| !text.contains("made-up-word")));
+}
+
+fn the_facts_of_an_application_are_judged() {
+    let (room, web) = (room(), ["web: { APP, scale: 2 }"]);
+    let decides = r#"echo '{"splitbrain":"decides","slot":1,"value":"'$HOSTNAME'"}'"#;
+    has(&run(&room, &web, decides, &[]).ended(1).out, &["agreement failed"]);
+    let leads = "server.leads = '^I lead {epoch}'";
+    has(&run(&room, &web, "echo I lead 1", &[leads]).ended(0).out, &["as shards do"]);
+    let said = run(&room, &web, "echo I lead 1", &[leads, "server.shard = 'all'"]);
+    has(&said.ended(1).out, &["single-leader failed"]);
 }

@@ -22,6 +22,10 @@ pub trait Cluster {
     fn must_recover(&self) -> bool {
         false
     }
+    /// Whether it has tests or named services.
+    fn is_application(&self) -> bool {
+        false
+    }
     /// Whether a node that has served must not refuse after the faults.
     fn must_all_serve(&self) -> bool {
         false

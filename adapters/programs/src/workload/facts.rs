@@ -256,6 +256,21 @@ impl<P: Process> Invariant<P> for Stated {
     }
 }
 
+/// Whether the stated facts decide this property, so that it needs no client.
+pub fn decide(property: &str) -> bool {
+    let all = [
+        SINGLE_LEADER,
+        LEADER_AGAIN,
+        AGREEMENT,
+        READABLE,
+        OUTCOMES_AGREE,
+        OUTCOME_STANDS,
+        EVERY_YES,
+        ALL_END,
+    ];
+    all.iter().any(|one| one.name == property)
+}
+
 fn has(property: Property) -> bool {
     run::with(|run| run.facts.evidence(property.name)).is_some_and(|evidence| evidence.count > 0)
 }

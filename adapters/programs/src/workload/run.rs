@@ -115,7 +115,7 @@ pub fn around(
         ..Run::default()
     };
     run.recovery.must_all_serve = cluster.must_all_serve();
-    run.facts.leaders.is_only_evidence = job.clients.is_none();
+    run.facts.leaders.is_only_evidence = job.clients.is_none() && !cluster.is_application();
     RUN.set(run);
     let mut output = simulate();
     let mut run = RUN.take();

@@ -193,6 +193,9 @@ impl Cluster for Servers {
     fn has_libraries(&self) -> bool {
         true
     }
+    fn is_application(&self) -> bool {
+        with(|it| it.is_application)
+    }
     fn must_all_serve(&self) -> bool {
         with(|it| it.must_all_serve)
     }

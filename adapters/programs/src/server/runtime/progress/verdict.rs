@@ -4,7 +4,7 @@ use super::Progress;
 use crate::server::runtime::lost_files;
 use crate::server::spec::policy::Readiness;
 use crate::server::spec::roles::Roles;
-use crate::workload::NODES_RECOVER;
+use crate::workload::{NODES_RECOVER, facts};
 use common::RunOutput;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Finding, LIKELY_CAUSE, NoEffect, Outcome, Verdict};
@@ -43,9 +43,10 @@ impl Progress {
         (outcome.started_at, outcome.has_unfit_test) = (self.started_at, self.has_unfit_test);
         self.coverage.report(self.deadlines.healed, outcome);
         if self.is_application && self.roles.clients.is_empty() {
-            outcome
-                .findings
-                .retain(|one| ["no-panic", NODES_RECOVER.name].contains(&&*one.property));
+            outcome.findings.retain(|one| {
+                ["no-panic", NODES_RECOVER.name].contains(&&*one.property)
+                    || facts::decide(&one.property)
+            });
         }
         self.installed.containers.notes.iter().for_each(|note| outcome.notes.add(note, None));
         self.note_weak_readiness(outcome);
