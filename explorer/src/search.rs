@@ -7,6 +7,7 @@ use crate::{Model, Reduction, Scope};
 use rayon::prelude::*;
 use results::explored::{Bounds, Stage};
 use rustc_hash::FxHashSet;
+use sim_core::CompactSort;
 use sim_core::drive::handlers::{Handlers, Sort};
 use sim_core::drive::order::{Happening, Order, Turn};
 use sim_core::{NodeId, Rng, Time};
@@ -30,7 +31,7 @@ pub fn stages(most: Bounds) -> Vec<Bounds> {
         all = (0..=most).flat_map(with).collect();
     }
     // Two events of one kind usually give more states than one each of two kinds.
-    all.sort_by_key(|bounds| (bounds.iter().sum::<u8>(), bounds.iter().copied().max()));
+    all.compact_sort_by_key(|bounds| (bounds.iter().sum::<u8>(), bounds.iter().copied().max()));
     all.into_iter().map(Bounds::of).collect()
 }
 

@@ -6,6 +6,7 @@
 
 mod explore;
 mod fuzz;
+mod known;
 mod places;
 #[doc(hidden)]
 pub mod seeds;

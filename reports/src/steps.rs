@@ -17,7 +17,12 @@ const LEFT: usize = 29;
 /// The steps from `from` until `until`, both included: the time, the number of the step, the node, what it received
 /// (`◄`), and what it did (`►` for what it sent).
 pub fn steps(trace: &Trace, from: Time, until: Time, layout: impl Into<Layout>) -> String {
-    let layout = layout.into();
+    list(trace, from, until, false, layout.into())
+}
+
+/// The same. `with_states` adds the new state of the node to each step that has changed it.
+#[doc(hidden)]
+pub fn list(trace: &Trace, from: Time, until: Time, with_states: bool, layout: Layout) -> String {
     let first = trace.steps.partition_point(|step| step.at < from);
     let after = trace.steps.partition_point(|step| step.at <= until).max(first);
     let mut lost = trace.lost.iter().filter(|lost| lost.at >= from && lost.at <= until).peekable();
@@ -26,15 +31,7 @@ pub fn steps(trace: &Trace, from: Time, until: Time, layout: impl Into<Layout>) 
         while let Some(lost) = lost.next_if(|lost| lost.at < step.at) {
             out.push_str(&gone(lost, layout));
         }
-        let who = step.node.as_ref().map_or("fault".to_owned(), NodeId::to_string);
-        let style = if step.node.is_none() { BAD } else { NAME };
-        let before = format!("{:>13} {:>7}  ", clock(step.at), step.number);
-        out.push_str(&line(
-            &before,
-            (&who, style),
-            &told(step, trace.details.timers_of(place)),
-            layout,
-        ));
+        out.push_str(&one_step(trace, place, with_states, layout));
     }
     for lost in lost {
         out.push_str(&gone(lost, layout));
@@ -44,6 +41,49 @@ pub fn steps(trace: &Trace, from: Time, until: Time, layout: impl Into<Layout>) 
         return format!("no step from {from} to {until}; the run has {all} steps\n");
     }
     out
+}
+
+fn one_step(trace: &Trace, place: usize, with_state: bool, layout: Layout) -> String {
+    let step = &trace.steps[place];
+    let who = step.node.as_ref().map_or("fault".to_owned(), NodeId::to_string);
+    let style = if step.node.is_none() { BAD } else { NAME };
+    let before = format!("{:>13} {:>7}  ", clock(step.at), step.number);
+    let mut text = told(step, trace.details.timers_of(place));
+    if let Some(state) = step.state.as_ref().filter(|_| with_state) {
+        let _ = write!(text, "\nstate: {}", plain(state));
+    }
+    line(&before, (&who, style), &text, layout)
+}
+
+/// The states of the nodes before the step at this place of the trace, and then that step.
+#[doc(hidden)]
+pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) -> String {
+    let (mut lives, mut states) = (crate::lives::Lives::default(), vec![None; nodes as usize]);
+    for step in &trace.steps[..place] {
+        lives.advance(step);
+        if let Some(state) = step.node.and_then(|node| states.get_mut(node.0 as usize)) {
+            *state = step.state.as_ref().or(*state);
+        }
+    }
+    let heading = format!("The nodes before step {}", trace.steps[place].number);
+    let mut out = layout.colour.paint(NAME, &heading) + "\n";
+    for (node, state) in (0..).map(NodeId).zip(states) {
+        let text = match state {
+            _ if !lives.knows(node) => "has not started".to_owned(),
+            _ if lives.of(node).is_down => "is down".to_owned(),
+            Some(state) => plain(state).to_string(),
+            None => "runs, and shows no state".to_owned(),
+        };
+        let mut name = node.to_string();
+        for line in wrap(&text, layout.width - 8) {
+            let _ = writeln!(out, "  {:<4} {line}", std::mem::take(&mut name));
+        }
+    }
+    format!(
+        "{out}\n{}\n{}",
+        layout.colour.paint(NAME, "This step"),
+        one_step(trace, place, true, layout)
+    )
 }
 
 /// Which events a [`log`] has.

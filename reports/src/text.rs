@@ -396,6 +396,10 @@ impl Report<'_> {
                     "Shrink it:  {}",
                     colour.paint(NAME, &format!("{program} shrink {file}"))
                 ));
+                if self.summary.protocol == "server" {
+                    let command = format!("{} --dump DIR", breach.replay);
+                    self.line(&format!("Look inside:  {}", colour.paint(NAME, &command)));
+                }
             }
         }
     }

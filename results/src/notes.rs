@@ -36,6 +36,12 @@ impl Notes {
         self.add(TRIED, is_tried.then(|| name.to_owned()));
     }
 
+    /// The names of the crash points that were passed.
+    #[doc(hidden)]
+    pub fn reached_crash_points(&self) -> Option<&BTreeSet<String>> {
+        self.0.get(REACHED)
+    }
+
     /// The number of crash points that no crash has hit.
     #[doc(hidden)]
     pub fn untried_crash_points(&self) -> usize {

@@ -193,6 +193,10 @@ pub struct Outcome {
     #[serde(skip)]
     #[doc(hidden)]
     pub has_unfit_test: bool,
+    /// The files of the user that real programs have opened, by their paths from the current directory, with hashes.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub files: Vec<(String, String)>,
     /// Measures with one number, by name.
     pub counts: BTreeMap<String, u64>,
     /// Those of them that depend on the length of a run, with their values at the end of `duration`.

@@ -22,6 +22,9 @@ pub const SCHEMA: &str = "splitbrain.failure/1";
 /// The maximum size of a failure file in bytes.
 pub const LARGEST: usize = 64 << 20;
 
+/// How the name of a file starts in `depends-on`.
+const FILE: &str = "the file ";
+
 /// A run that violated a property.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
@@ -132,10 +135,12 @@ impl Failure {
         let drawn = runner.drawn(case.seed);
         let choices = (drawn.choices != case.choices).then(|| case.choices.clone());
         let nodes = (drawn.nodes != case.nodes || choices.is_some()).then_some(case.nodes);
+        let files =
+            outcome.files.iter().map(|(name, hash)| (format!("{FILE}{name}"), hash.clone()));
         let mut failure = Failure {
             schema: SCHEMA.into(),
             engine: env!("CARGO_PKG_VERSION").into(),
-            depends_on: runner.versions().into_iter().collect(),
+            depends_on: runner.versions().into_iter().chain(files).collect(),
             written_by: "splitbrain".into(),
             protocol: runner.entry().name().into(),
             seed: case.seed,
@@ -278,6 +283,12 @@ impl Failure {
         };
         let changed: Vec<String> = versions.iter().filter_map(changed).collect();
         (!changed.is_empty() && self.is_as_written()).then(|| changed.join(", "))
+    }
+
+    /// The files of the user that its programs have opened, with their hashes.
+    #[doc(hidden)]
+    pub fn files(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.depends_on.iter().filter_map(|(name, hash)| Some((name.strip_prefix(FILE)?, &**hash)))
     }
 
     /// Why a replay differs, as far as the file shows it. The text ends a sentence.

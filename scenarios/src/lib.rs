@@ -13,6 +13,7 @@
 //! | [`mutants`] | planted bugs, and the checks that detect them |
 //! | [`explicit`] | the run of one seed as a scenario without random choices |
 //! | [`mod@shrink`] | reduces a failure to a small scenario |
+//! | `nearby` | tests a fix with runs that are similar to its failure |
 //! | [`library`] | the scenarios that ship with splitbrain |
 //! | [`failure`] | failure files, from which a run is replayed |
 
@@ -30,6 +31,8 @@ pub mod measured;
 pub mod mutants;
 #[doc(hidden)]
 pub mod near;
+#[doc(hidden)]
+pub mod nearby;
 pub mod nemesis;
 pub mod plan;
 pub mod run;

@@ -455,6 +455,18 @@ impl<'a> Runner<'a> {
         output
     }
 
+    /// Runs a case in one execution, which takes nothing from earlier ones. A debugger can stop before `step`.
+    #[doc(hidden)]
+    pub fn run_once(&self, case: &Case<'_>, extras: Extras, step: Option<u64>) -> RunOutput {
+        let options = &step
+            .map_or(case.options.clone(), |step| common::run::with_breakpoint(&case.options, step));
+        // A failure of foreign code would run again to confirm its digest.
+        let mut output =
+            self.entry.run(&Job { options, digest: false, record: true, ..case.job(extras) });
+        output.outcome.digest = output.recording.as_ref().map_or(0, |recording| recording.digest());
+        output
+    }
+
     /// Runs a case, but gives it up as soon as `is_stopped` returns true.
     pub fn run_unless(
         &self,

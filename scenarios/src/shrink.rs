@@ -24,12 +24,13 @@
 //! | `lists` | fewer faults, operations and messages, alone and together |
 //! | `fewer` | fewer nodes and clients, and other seeds |
 //! | `simpler` | rounder numbers, fewer keys |
-//! | `servers` | fewer steps in another order, for real servers |
+//! | `servers` `crash_points` | fewer steps in another order, for real servers; a crash point for a lucky time |
 //! | `work` | a limit on the steps of all runs |
 
 pub mod ddmin;
 
 mod bench;
+mod crash_points;
 mod fewer;
 mod lists;
 mod servers;

@@ -3,6 +3,7 @@
 mod advice;
 mod check;
 mod explore;
+mod replay;
 mod shared;
 #[cfg(feature = "programs")]
 mod test;
@@ -14,6 +15,7 @@ pub use check::Check;
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Arg, Args, Parser, Subcommand, ValueEnum};
 pub use explore::Explore;
+pub use replay::{Inside, Replay};
 use scenarios::campaign::Search;
 pub use shared::*;
 use std::path::PathBuf;
@@ -193,39 +195,6 @@ pub struct Run {
     pub runs: Runs,
 }
 
-/// Arguments of `replay`.
-#[derive(Debug, Args)]
-#[command(mut_arg("report", help("Write an HTML page about the run")))]
-pub struct Replay {
-    /// Failure files, scenarios together with `--seed`, or `last` for the latest failure
-    #[arg(required = true, value_name = "FAILURE|SCENARIO|last", env = "SPLITBRAIN_REPLAY")]
-    pub what: Vec<String>,
-    #[command(flatten)]
-    pub seed: Seed,
-    #[command(flatten)]
-    pub subjects: Subjects,
-    #[command(flatten)]
-    pub settings: Settings,
-    /// List every step up to a time (`5.4s`) or a step number (`1207`)
-    #[arg(long, value_name = "T|STEP", conflicts_with = "show")]
-    pub until: Option<String>,
-    /// List every step between two times, for example `5s..5.4s`
-    #[arg(long, value_name = "T..T")]
-    pub show: Option<String>,
-    #[command(flatten)]
-    pub views: Views,
-    #[command(flatten)]
-    pub junit: Junit,
-    /// Write the log and the files of each server or program, at the failure, into this new directory
-    #[arg(long, value_name = "DIR")]
-    pub dump: Option<PathBuf>,
-    /// With --dump: also write all system calls, as strace does, and the packets of servers with all their bytes
-    #[arg(long, requires = "dump")]
-    pub calls: bool,
-    #[command(flatten)]
-    pub failures: Failures,
-}
-
 /// Arguments of `play`.
 #[derive(Debug, Args)]
 #[command(mut_arg("protocol", help("Protocol to run, if the scenario has several")))]
@@ -361,6 +330,8 @@ pub struct Shrink {
     #[arg(long, value_name = "N", default_value_t = scenarios::shrink::BUDGET)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=10_000_000))]
     pub runs: u64,
+    #[command(flatten)]
+    pub nearby: Nearby,
     #[command(flatten)]
     pub max_time: MaxTime,
     #[command(flatten)]

@@ -1,11 +1,10 @@
-//! `replay --dump`: the logs and the files of the nodes at a failure.
+//! `replay --dump`: the logs and the files of the nodes at one time.
 
-use crate::cli::external;
 use crate::cli::files::write_whole;
-use crate::cli::report::One;
-use scenarios::run::{Extras, Runner};
-use sim_core::outcome::Verdict;
-use sim_core::trace::{TraceCause, TraceEffect, TraceStep};
+
+use scenarios::run::Runner;
+
+use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use sim_core::{NodeId, Time};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -28,15 +27,14 @@ pub fn check(folder: &Path, runner: &Runner<'_>) -> Result<(), String> {
     }
 }
 
-/// Writes the state at the first violation, or else at the end. Returns a sentence about it.
+/// `run` repeats the run of the trace.
 pub fn write(
     folder: &Path,
     has_calls: bool,
-    One { runner, case, outcome, trace, .. }: &One<'_>,
-) -> Result<String, String> {
-    let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
-    let end = Time::ZERO + outcome.lasted;
-    let at = broken.filter_map(|finding| finding.at).fold(end, Time::min);
+    trace: &Trace,
+    at: Time,
+    run: &mut dyn FnMut(),
+) -> Result<(), String> {
     let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= at)];
     let wrong = |why| format!("cannot write into {}: {why}", folder.display());
     std::fs::create_dir_all(folder).map_err(wrong)?;
@@ -53,14 +51,13 @@ pub fn write(
         write_whole(&folder.join(format!("{node}.log")), log.as_bytes())?;
     }
     let changes_disk = |step: &&TraceStep| {
-        step.node.is_some_and(|node| !node.is_client())
-            && (step.cause == TraceCause::Boot
-                || step.effects.iter().any(|it| matches!(it, TraceEffect::File { .. })))
+        step.node.is_none()
+            || step.node.is_some_and(|node| !node.is_client())
+                && (step.cause == TraceCause::Boot
+                    || step.effects.iter().any(|it| matches!(it, TraceEffect::File { .. })))
     };
     let step = steps.iter().rfind(changes_disk).map_or(0, |step| step.number);
-    let run =
-        || external::dump_files(folder, step, || drop(runner.run_case(case, Extras::default())));
-    let written = if has_calls { external::dump_calls(folder, run) } else { run() };
-    written.map_err(wrong)?;
-    Ok(format!("The logs and files at {} are in {}", at.short(), folder.display()))
+    let mut run = || programs::dump_files(folder, step, &mut *run);
+    let written = if has_calls { programs::dump_calls(folder, run) } else { run() };
+    written.map_err(wrong)
 }

@@ -96,8 +96,7 @@ pub fn has_packets(options: &protocols::Options) -> bool {
 
 #[cfg(feature = "programs")]
 pub use programs::{
-    capture_packets, dump_calls, dump_files, free_copies, is_building, is_stuck, scenario_for,
-    seal, take_costs,
+    capture_packets, free_copies, is_building, is_stuck, scenario_for, seal, take_costs,
 };
 
 #[cfg(not(feature = "programs"))]
@@ -117,15 +116,6 @@ mod without_programs {
     }
     pub fn capture_packets(_: &dyn Fn()) -> std::io::Result<Vec<u8>> {
         Err(std::io::ErrorKind::Unsupported.into())
-    }
-    pub fn dump_files(_: &std::path::Path, _: u64, _: impl FnOnce()) -> std::io::Result<()> {
-        Ok(())
-    }
-    pub fn dump_calls(
-        _: &std::path::Path,
-        run: impl FnOnce() -> std::io::Result<()>,
-    ) -> std::io::Result<()> {
-        run()
     }
     pub fn as_recorded(_: &super::Failure, _: &mut super::Scenario) {}
     pub fn protocols() -> Vec<super::Catalogue> {

@@ -184,8 +184,3 @@ fn newest(folder: &Path) -> Result<PathBuf, String> {
     let newest = written.max().map(|(_, path)| path);
     newest.ok_or_else(|| format!("there are no failure files in {}", folder.display()))
 }
-
-/// Why a run differs from the recorded one. The text ends a sentence.
-pub fn why_it_departs(failure: &Failure, runner: &Runner<'_>) -> String {
-    failure.changed_versions(&runner.versions()).unwrap_or_else(|| failure.why_it_departs())
-}

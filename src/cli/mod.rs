@@ -7,16 +7,21 @@ pub mod campaign;
 pub mod commands;
 pub mod corpus;
 mod deadline;
+mod departure;
 pub mod dry_run;
+#[cfg(feature = "programs")]
 mod dump;
 pub mod error;
 pub mod external;
 pub mod failure_file;
 pub mod files;
 mod junit;
+#[cfg_attr(not(feature = "programs"), path = "no_look.rs")]
+mod look;
 pub mod measures;
 mod members;
 pub mod names;
+mod nearby;
 mod outputs;
 pub mod parse;
 pub mod program;

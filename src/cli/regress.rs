@@ -4,20 +4,23 @@
 use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args;
 use crate::cli::error::Error;
-use crate::cli::failure_file::{Kept, why_it_departs};
+use crate::cli::failure_file::Kept;
+use crate::cli::nearby::{Nearby, OWN_RUN};
 use crate::cli::report::layout;
 use crate::cli::sources::{self, Source};
-use crate::cli::{external, names, program, terminal};
+use crate::cli::{departure, external, names, program, terminal};
 use crate::failures::plants_others;
 use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;
 use scenarios::fingerprint::is_known;
 use scenarios::format::Scenario;
+use scenarios::nearby::property_of;
 use scenarios::run::{Extras, Runner};
 use sim_core::outcome::Verdict;
 use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 /// The regression scenarios to run, and how.
 pub struct Regressions<'a> {
@@ -29,8 +32,8 @@ pub struct Regressions<'a> {
     pub bugs: &'a [String],
     /// Scenarios that the command line names: they run anyway.
     pub but: &'a [String],
-    /// The number of threads.
-    pub jobs: Option<usize>,
+    /// The number of threads, and how a fix is tested.
+    pub nearby: Nearby<'a>,
 }
 
 impl Regressions<'_> {
@@ -77,8 +80,13 @@ impl Regressions<'_> {
             let bugs = names::bugs_of(app.catalogue, subject, self.bugs);
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let seeds = scenario.own_seeds();
-            let run = || runner.run_all(seeds.clone(), &app.stop, &|_, _| ());
-            let summary = on_cores(self.jobs, |_| run())?;
+            let steps = AtomicU64::new(0);
+            let run = || {
+                runner.run_all(seeds.clone(), &app.stop, &|_, outcome| {
+                    steps.store(outcome.steps, Relaxed)
+                })
+            };
+            let summary = on_cores(self.nearby.jobs, |_| run())?;
             if summary.seeds.run == 0 {
                 app.junit.skip(&source.name, "did not run");
                 break;
@@ -86,10 +94,45 @@ impl Regressions<'_> {
             let mut known = of_scenario(scenario, &summary);
             if plants_others(&runner, self.bugs) {
                 excuse(&mut known);
+            } else if let Some(property) =
+                property_of(scenario).filter(|_| known.fate == Fate::Holds)
+            {
+                self.nearby.check(
+                    app,
+                    &runner,
+                    scenario,
+                    (property, steps.into_inner()),
+                    &mut known,
+                )?;
             }
             all.push(known);
         }
         Ok(all)
+    }
+}
+
+/// For a regression that the command line names, and whose own run has passed in this many steps.
+pub fn check_named(app: &App, runner: &Runner<'_>, steps: u64, nearby: Nearby<'_>) -> Exit {
+    let Some(property) = property_of(runner.scenario) else { return Exit::Held };
+    check_fix(app, runner, (Kind::Regression, runner.scenario), (property, steps), nearby)
+}
+
+/// Tries the nearby runs of one scenario, and prints their result.
+pub fn check_fix(
+    app: &App,
+    runner: &Runner<'_>,
+    (kind, scenario): (Kind, &Scenario),
+    passed: (&str, u64),
+    nearby: Nearby<'_>,
+) -> Exit {
+    let mut known = Known::new(kind, runner.name.clone(), Fate::Holds, String::new());
+    known.protocol = Some(runner.entry().name().into());
+    match nearby.check(app, runner, scenario, passed, &mut known) {
+        Err(why) => app.complain(why),
+        Ok(()) if known.why.is_empty() => Exit::Held,
+        // Scripts expect one line for a run that passes.
+        Ok(()) if app.is_json() && known.fate == Fate::Holds => Exit::Held,
+        Ok(()) => tell(app, &[known]),
     }
 }
 
@@ -195,7 +238,8 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, Error> {
         }
         (None, Replayed::Same) => (Fate::Holds, "the same run now passes this check".to_owned()),
         (None, Replayed::Departs(place)) => {
-            let (after, by, why) = (place.after, place.by, why_it_departs(failure, &runner));
+            let (after, by, why) =
+                (place.after, place.by, departure::why(failure, &runner, &outcome));
             let place = format!("the run has changed between steps {after} and {by}");
             (Fate::Holds, format!("{place}: {why}"))
         }
@@ -219,20 +263,24 @@ fn files(folder: &Path, ending: &str) -> Result<Vec<PathBuf>, String> {
     Ok(files)
 }
 
-/// Prints the results of known failures. Regressions that pass are only counted, unless more details are wanted.
+/// Prints the results of known failures. Other regressions that pass than those with nearby runs are only counted.
 pub fn tell(app: &App, all: &[Known]) -> Exit {
     app.junit.add(|report| report.add_known(all));
     let passes = |one: &Known| one.kind == Kind::Regression && one.fate == Fate::Holds;
+    let is_nearby = |one: &Known| one.why.starts_with(OWN_RUN);
     for one in all {
         if app.is_json() {
             app.say(&one.json());
         } else if passes(one) {
-            if app.manner.verbose {
+            if app.manner.verbose || is_nearby(one) && !app.manner.quiet {
                 let why = if one.why.is_empty() { "passes" } else { &one.why };
                 app.say(&format!("REGRESSION       {}: {why}", one.file));
             }
         } else if one.fate != Fate::Holds || !app.manner.quiet {
             app.say(&one.wrapped(layout(app)));
+            if one.fate == Fate::Broken && is_nearby(one) {
+                app.say(&format!("                 Replay it:  {}", one.replay));
+            }
         }
     }
     let regressions = all.iter().filter(|one| one.kind == Kind::Regression).count();

@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 34] = [
+const MAY_USE: [(&str, &[&str]); 35] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -56,6 +56,7 @@ const MAY_USE: [(&str, &[&str]); 34] = [
     ),
     ("adapters/native", &["sim-core", "sockets"]),
     ("adapters/sockets", &["sim-core"]),
+    ("adapters/inspect", &["sim-core", "native", "programs"]),
     ("adapters/shims", &[]),
     ("adapters/containers", &[]),
     ("adapters/wasi", &["sim-core"]),
@@ -91,6 +92,7 @@ const MAY_USE: [(&str, &[&str]); 34] = [
             "scenarios",
             "reports",
             "live",
+            "inspect",
             "programs",
             "splitbrain-lib",
             "wasi-host",

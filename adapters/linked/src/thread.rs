@@ -74,7 +74,7 @@ pub fn isolated(
     let watchdog = Watchdog { seed: job.seed, hang, step: 0, waited: Duration::ZERO };
     let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
     if warm.insert(protocol) {
-        let short = Job { limit: job.limit.min(WARM_UP), budget: 0, ..job.clone() };
+        let short = Job { limit: job.limit.min(WARM_UP), budget: 0, record: false, ..job.clone() };
         on_new_thread((&short, None), watchdog, go_on, simulate);
     }
     drop(warm);

@@ -37,6 +37,8 @@ mod trace;
 mod transfer;
 mod users;
 
+pub use exec::interpreter_in;
+
 use crate::abi::{EIO, Error, c_int};
 use crate::kernel::thread::State;
 use crate::kernel::{Kernel, Result};

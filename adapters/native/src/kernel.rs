@@ -11,6 +11,7 @@
 //! | `socket` `network` | a socket; the way of its packets |
 //! | `paths` `pseudo_files` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
 //! | `lower` `overlay` | the files of the host or of an image; how guests change them |
+//! | `checkout` | the user's own files, which look the same on every computer |
 //! | `container` `user` | the start of a command in a container; the ids of a process |
 //! | `name_server` `aio` `rules` | host names; asynchronous requests; the device for the rules of programs |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
@@ -23,6 +24,7 @@
 
 pub mod aio;
 mod breakpoints;
+mod checkout;
 mod choices;
 pub mod clock;
 mod container;
@@ -143,6 +145,8 @@ pub struct Kernel {
     /// If the program lies below `/data` on the host: the entry of `/data` that contains it.
     own_folder: Option<String>,
     pub overlay: Overlay,
+    pub project: std::sync::Arc<crate::Project>,
+    pub probe: Option<Rc<dyn crate::probe::Probe>>,
     /// The texts of further pseudo-files, by name.
     pub provided: VecMap<&'static str, &'static str>,
     pub ends_turns_at_lines: bool,
@@ -203,6 +207,8 @@ impl Kernel {
             mapped: VecMap::new(),
             own_folder: None,
             overlay: Overlay::default(),
+            project: Default::default(),
+            probe: None,
             provided: VecMap::new(),
             ends_turns_at_lines: false,
             crash_points: CrashPoints::default(),

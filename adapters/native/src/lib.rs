@@ -11,8 +11,10 @@
 //! | `real` | the real processes: their start, their registers and their memory. `real/sys.rs` has all unsafe code |
 //! | `kernel` | the state of the simulated kernel, and its scheduler |
 //! | `calls` | the system calls, with one file for each group |
+//! | `project` `probe` | the fixed path of the user's files; what a debugger sees |
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[doc(hidden)]
 mod abi;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod calls;
@@ -24,6 +26,11 @@ mod kernel;
 mod machine;
 mod point;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[doc(hidden)]
+pub mod probe;
+mod project;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[doc(hidden)]
 mod real;
 
 #[doc(hidden)]
@@ -32,6 +39,8 @@ pub use choice::Choice;
 pub use container::{Container, Content, Exec, Image, ImageFile, Mount};
 #[doc(hidden)]
 pub use point::{Call, Point, Side};
+#[doc(hidden)]
+pub use project::{HERE, Project};
 pub use sim_core::foreign::guest::{Clocks, End};
 
 use sim_core::NodeId;
@@ -150,6 +159,12 @@ pub struct Turn {
     /// The jobs of `exits` that have died of SIGSEGV.
     #[doc(hidden)]
     pub segfaults: Vec<Job>,
+    /// The processes that have crashed, each with its job and a line about its stack.
+    #[doc(hidden)]
+    pub crashes: Vec<(Job, String)>,
+    /// The files of the project and of mounts that it has used for the first time, by their real paths.
+    #[doc(hidden)]
+    pub opened: Vec<String>,
     /// The choices that have changed an answer for the first time.
     #[doc(hidden)]
     pub choices: Vec<Choice>,
@@ -185,6 +200,8 @@ pub struct ThreadReport {
     pub id: i32,
     /// Continues a sentence about the thread, such as "waits in pause()".
     pub activity: String,
+    /// If it waits in a call: since when, as [`Clocks::now`].
+    pub waits_since: Option<u64>,
 }
 
 impl std::fmt::Display for ThreadReport {

@@ -2,14 +2,16 @@
 
 use crate::kernel::Kernel;
 use crate::kernel::network::host_name;
+use crate::probe::{Inside, Probe};
 use crate::{
-    Choice, Clocks, Command, Container, Exec, Host, Job, Loop, Signal, ThreadReport, Turn,
+    Choice, Clocks, Command, Container, Exec, Host, Job, Loop, Project, Signal, ThreadReport, Turn,
 };
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
 use sockets::tcp::Tcp;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 pub use crate::kernel::{Edits, Unwritten};
 
@@ -39,7 +41,23 @@ impl Machine {
     ///
     /// Why it cannot start, as a sentence.
     pub fn start(command: &Command, name: &str, seed: u64) -> Result<Machine, String> {
+        Machine::start_in(Arc::default(), command, name, seed)
+    }
+
+    /// The same with a project. The command has its fixed paths.
+    ///
+    /// # Errors
+    ///
+    /// As for [`start`](Machine::start).
+    #[doc(hidden)]
+    pub fn start_in(
+        project: Arc<Project>,
+        command: &Command,
+        name: &str,
+        seed: u64,
+    ) -> Result<Machine, String> {
         let mut kernel = Kernel::new(name, None, seed)?;
+        kernel.project = project;
         kernel.spawn(command, true).map(|_| Machine(kernel))
     }
 
@@ -88,6 +106,30 @@ impl Machine {
     #[doc(hidden)]
     pub fn exec(&mut self, command: &Exec) -> Result<Job, String> {
         self.0.spawn_in_container(command)
+    }
+
+    /// Before its first program, and outside of a container: gives the project its fixed paths.
+    #[doc(hidden)]
+    pub fn show(&mut self, project: Arc<Project>) {
+        self.0.project = project;
+    }
+
+    /// Lets a debugger follow it. Copies have none.
+    #[doc(hidden)]
+    pub fn attach(&mut self, probe: std::rc::Rc<dyn Probe>) {
+        self.0.probe = Some(probe);
+    }
+
+    /// What a debugger sees.
+    #[doc(hidden)]
+    pub fn inside(&self) -> Inside<'_> {
+        Inside(&self.0)
+    }
+
+    /// The functions that a thread is in, as the rest of a sentence. Empty if they are unknown.
+    #[doc(hidden)]
+    pub fn stack(&self, thread: i32) -> String {
+        self.0.stack(thread)
     }
 
     /// Hides a path of the host from its programs, even if the path is created later.

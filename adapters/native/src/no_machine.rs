@@ -3,13 +3,14 @@
 #![allow(missing_docs)] // see `machine.rs`
 
 use crate::{
-    Choice, Clocks, Command, Container, Exec, Host, Job, Loop, Signal, ThreadReport, Turn,
+    Choice, Clocks, Command, Container, Exec, Host, Job, Loop, Project, Signal, ThreadReport, Turn,
 };
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
 use sockets::tcp::Tcp;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 const UNSUPPORTED: &str = "executables run in virtual time only on Linux with x86-64";
 
@@ -49,6 +50,16 @@ impl Unwritten {
 impl Machine {
     pub fn start(_: &Command, _: &str, _: u64) -> Result<Machine, String> {
         Err(UNSUPPORTED.into())
+    }
+    #[doc(hidden)]
+    pub fn start_in(_: Arc<Project>, _: &Command, _: &str, _: u64) -> Result<Machine, String> {
+        Err(UNSUPPORTED.into())
+    }
+    #[doc(hidden)]
+    pub fn show(&mut self, _: Arc<Project>) {}
+    #[doc(hidden)]
+    pub fn stack(&self, _: i32) -> String {
+        String::new()
     }
     pub fn on_network(_: Host, _: u64) -> Result<Machine, String> {
         Err(UNSUPPORTED.into())

@@ -35,4 +35,6 @@ pub use launch::{TICK, USER, launch, prepare, start_ticks};
 pub use memory::{Mapping, Memory, bytes_of, text_of, words};
 pub use shared::{SCRATCH, SHARED_FD, Shared};
 pub use spin::{Spin, find_spin, head_of_loop, step_over};
+pub use stack::padded;
+pub use sys::WithoutInterrupts;
 pub use tracee::{Registers, SignalInfo, Stop, Tracee};

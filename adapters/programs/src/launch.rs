@@ -11,14 +11,17 @@
 //! | `dump` | copies the simulated disks and the logs of calls into a folder |
 //! | `capture` | records the packets of servers as a pcap file |
 //! | `threads` | says where the threads of a machine wait |
+//! | `opened` `watch` | the user's files that a run depends on; how a debugger reaches its machines |
 
 pub mod capture;
 pub mod dump;
 pub mod guest;
 pub mod loops;
+pub mod opened;
 pub mod options;
 pub mod output;
 pub mod program;
 pub mod stage;
 pub mod tape;
 pub mod threads;
+pub mod watch;

@@ -33,7 +33,8 @@ pub use workload::operations::{Delivery, Load};
 #[doc(hidden)]
 pub use {
     launch::tape::free_copies,
-    server::{scenario_for, take_costs, watch_unpacking},
+    launch::watch::{Scene, Watcher, watch},
+    server::{scenario_for, take_costs, violated_rule, watch_unpacking},
 };
 
 /// The name of the protocol in scenario files.

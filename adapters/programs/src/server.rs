@@ -12,6 +12,7 @@ mod spec;
 
 pub use runtime::cost::take_costs;
 pub use runtime::process::Server;
+pub use runtime::rules::violated_rule;
 pub use spec::first_scenario::scenario_for;
 pub use spec::images::watch_unpacking;
 pub use spec::installed::is_allowed;

@@ -9,6 +9,7 @@
 use crate::linearizable::key_op::KeyOp;
 use crate::model::{Access, Model};
 use rustc_hash::FxHashMap;
+use sim_core::CompactSort;
 
 /// The result for one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,7 +103,7 @@ fn verdict(zones: &[Zone]) -> Zones {
         None => Zones::Linearizable,
         Some(pair) => {
             let mut operations: Vec<_> = pair.iter().flat_map(|zone| zone.operations()).collect();
-            operations.sort_unstable();
+            operations.compact_sort_by(Ord::cmp);
             operations.dedup();
             Zones::Broken(operations)
         }

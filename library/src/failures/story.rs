@@ -1,8 +1,10 @@
 //! The story of a failure: which property it violates, and how it happened.
 
+use reports::Layout;
 use reports::words::join;
 use scenarios::failure::Failure;
 use scenarios::run::{Case, Extras, Runner};
+use sim_core::outcome::Outcome;
 use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
 
@@ -27,6 +29,27 @@ pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
     let show = failure.order.is_some() || is_stall && shows_states(runner, failure.steps);
     let extras = Extras { trace: true, show, ..Extras::default() };
     runner.run_case(&case, extras).trace.unwrap_or_default()
+}
+
+/// Executes a case once, so that a debugger can stop before a step. Returns its outcome, and the nodes at that step.
+///
+/// # Errors
+///
+/// If the run has no such step.
+pub fn at_step(
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    step: u64,
+    layout: Layout,
+) -> Result<(Outcome, String), String> {
+    let ran =
+        runner.run_once(case, Extras { trace: true, show: true, ..Extras::default() }, Some(step));
+    let (outcome, trace) = (ran.outcome, ran.trace.unwrap_or_default());
+    let Some(place) = trace.steps.iter().position(|one| one.number == step) else {
+        return Err(format!("this run has the steps 1 to {}; write one of them", outcome.steps));
+    };
+    let text = reports::steps::states_before(&trace, place, case.nodes, layout);
+    Ok((outcome, text))
 }
 
 /// A story for a file. It names the planted bugs, because nothing else in the file does.

@@ -13,6 +13,9 @@
 //! failures to `target/splitbrain/TEST/` and reduces the first one to a small scenario. Unless `CI` is set, this
 //! scenario becomes a new regression, for you to commit. The panic ends with a command that replays only this failure:
 //! `SPLITBRAIN_REPLAY=… cargo test TEST -- --exact`. `SPLITBRAIN_SEEDS` replaces the seeds of the test.
+//!
+//! If a regression passes, runs with similar timing must pass too; `SPLITBRAIN_NEARBY` sets their number. With
+//! `SPLITBRAIN_STEP=N`, a replay prints the nodes before step N, and calls `splitbrain_breakpoint` there.
 
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
 
@@ -20,7 +23,7 @@ use super::places::Places;
 use super::seeds::Seeds;
 use super::watching::Watching;
 use crate::failures::file::write_whole;
-use crate::failures::{FailureStore, Find, breach_of, plants_others};
+use crate::failures::{FailureStore, Find, breach_of};
 use protocols::catalogue::Named;
 use protocols::run::DETERMINISTIC;
 use protocols::{Catalogue, Entry, Options, Protocol};
@@ -28,9 +31,9 @@ use scenarios::campaign::{self, Portion, Search, Target};
 use scenarios::failure::Failure;
 use scenarios::format::{self, Count, Expect, LineLasts, Nemesis, Scenario, Subject};
 use scenarios::nemesis::{ClusterInfo, default_duration};
-use scenarios::plan;
-use scenarios::run::{Extras, Runner};
+use scenarios::run::Runner;
 use scenarios::shrink::{Task, shrink};
+use scenarios::{nearby, plan};
 use sim_core::foreign::is_foreign;
 use sim_core::settings::NetworkSettings;
 use sim_core::{Client, Process, Service, Span, SpanRange, Time};
@@ -375,6 +378,14 @@ where
         let written = shrunk.and_then(|shrunk| {
             let mut scenario = shrunk.scenario;
             scenario.title = format!("{} fails", failure.verdict.property);
+            let search = nearby::Search::new(
+                self.catalogue,
+                runner,
+                &scenario,
+                task.property,
+                shrunk.outcome.steps,
+            );
+            scenario.keys.regression = search.measure(super::known::number("SPLITBRAIN_NEARBY")?);
             format::write(&scenario, &self.catalogue, std::slice::from_ref(&failure.verdict.why))
         });
         if let Ok(text) = written {
@@ -391,60 +402,6 @@ where
         ));
         story
     }
-
-    /// Runs the regression scenarios. One that plants another bug than this test documents that bug, and is left out.
-    fn play_kept(&self, places: &Places) -> Result<(), String> {
-        let entries = std::fs::read_dir(&places.regressions).into_iter().flatten().flatten();
-        let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
-        files.retain(|path| path.extension().is_some_and(|ending| ending == "toml"));
-        files.sort();
-        for path in files {
-            let text =
-                std::fs::read_to_string(&path).map_err(|e| format!("{}: {e}", path.display()))?;
-            let name = path.display().to_string();
-            let scenario = format::read(text.as_bytes(), &name, &self.catalogue)
-                .map_err(|problems| problems.to_string())?;
-            for (scenario, subject) in scenario.members() {
-                let runner = Runner::new(self.catalogue, &name, scenario, subject, &self.bugs)?;
-                if plants_others(&runner, &self.bugs) {
-                    continue;
-                }
-                self.play_one(&runner, &text, places)?;
-            }
-        }
-        Ok(())
-    }
-
-    fn play_one(&self, runner: &Runner<'_>, text: &str, places: &Places) -> Result<(), String> {
-        let store = FailureStore::new(runner, text, &places.failures);
-        for seed in runner.scenario.own_seeds() {
-            let case = runner.case(seed);
-            store.see(&case, &runner.run_case(&case, Extras::default()).outcome);
-        }
-        let Some(story) = stories(&store) else { return Ok(()) };
-        let name = &runner.name;
-        Err(format!("the regression {name} fails again\n\n{story}"))
-    }
-
-    /// Replays one failure file.
-    pub(super) fn replay(&self, places: &Places, path: &Path) -> Result<(), String> {
-        let failed = |why: String| format!("SPLITBRAIN_REPLAY={}: {why}", path.display());
-        let bytes = std::fs::read(path).map_err(|e| failed(e.to_string()))?;
-        let failure = Failure::read(&bytes).map_err(failed)?;
-        let scenario = format::read(failure.scenario.as_bytes(), &failure.name, &self.catalogue)
-            .map_err(|problems| failed(problems.to_string()))?;
-        let (name, scenario) = scenario.called(&failure.name);
-        let bugs = &failure.overrides.bugs;
-        let runner = Runner::new(self.catalogue, name, &scenario, &scenario.subjects[0], bugs)?;
-        let case = failure.case(&runner);
-        let outcome = runner.run_case(&case, Extras::default()).outcome;
-        if let Some(misfit) = outcome.finding(DETERMINISTIC).filter(|_| failure.order.is_some()) {
-            return Err(failed(format!("{}; run the test without this variable", misfit.why)));
-        }
-        let store = FailureStore::new(&runner, &failure.scenario, &places.failures);
-        store.see(&case, &outcome);
-        stories(&store).map_or(Ok(()), Err)
-    }
 }
 
 /// The failures of the lowest seed, the earliest first.
@@ -459,7 +416,7 @@ fn first_run(store: &FailureStore<'_>) -> Vec<Find> {
 }
 
 /// The story of the first failure, and what else failed in its run.
-fn stories(store: &FailureStore<'_>) -> Option<String> {
+pub(super) fn stories(store: &FailureStore<'_>) -> Option<String> {
     let finds = first_run(store);
     let (first, later) = finds.split_first()?;
     let mut story = store.story_of(&breach_of(&first.failure, first.seed), first);

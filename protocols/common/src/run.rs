@@ -47,7 +47,7 @@ use ending::{Ended, until_recovered};
 use findings::Findings;
 use goals::Goals;
 use liveness::NO_CLIENTS;
-use sim_core::drive::replay::Recording;
+use sim_core::drive::replay::{Breakpoint, Recording};
 use sim_core::fault::{DiskLoss, Disturbance, Fault, Plan};
 use sim_core::foreign::is_foreign;
 use sim_core::measure::OwnMeasure;
@@ -121,6 +121,15 @@ impl Job<'_> {
     fn settings_and_plan(&self) -> (Settings, Plan) {
         (self.settings.clone(), self.plan.clone())
     }
+}
+
+/// These options with a breakpoint before a step.
+#[doc(hidden)]
+pub fn with_breakpoint(options: &Options, step: u64) -> Options {
+    additions::join(
+        additions::plain(options),
+        additions::added(options).with(Breakpoint::before(step)),
+    )
 }
 
 /// The result of a run and its records.

@@ -205,6 +205,7 @@ fn document<'t>(
     let costs = file.plain("costs", found);
     let clocks = file.plain("clocks", found);
     let explore = file.plain("explore", found);
+    let regression = file.plain("regression", found);
     let clients = file.take("clients").map(|(_, clients)| clients);
     let (clients, loads) = clients::read(
         clients,
@@ -290,6 +291,7 @@ fn document<'t>(
             forever,
             crash_points,
             explore,
+            regression,
             ..keys
         },
     })

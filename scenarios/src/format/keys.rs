@@ -29,6 +29,9 @@ pub struct Keys {
     /// The section `[explore]`. `Scenario` cannot get a field for it either.
     #[doc(hidden)]
     pub explore: super::Explore,
+    /// The same for `[regression]`.
+    #[doc(hidden)]
+    pub regression: super::Regression,
 }
 
 impl fmt::Debug for Keys {

@@ -37,6 +37,7 @@ mod lay;
 mod like;
 mod line;
 mod problem;
+mod regression;
 mod renamed;
 mod scenario;
 mod schema;
@@ -61,6 +62,8 @@ pub use explore::Explore;
 pub use fault::{FaultLine, Leap, LineLasts, Repeat, Wait, What};
 pub use keys::Keys;
 pub use problem::{Mark, Problem, Problems};
+#[doc(hidden)]
+pub use regression::Regression;
 #[doc(hidden)]
 #[allow(deprecated)]
 pub use renamed::{Measure, Options, ProtocolWords, Section, Unit, Vocabulary};

@@ -93,6 +93,7 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
         "The requests and the bounds of the command `explore`.",
         of::<super::Explore>(g),
     );
+    key("regression", "What `shrink` has measured before the fix.", of::<super::Regression>(g));
     key(
         "expect",
         "Required results, in addition to the promises of the protocol.",

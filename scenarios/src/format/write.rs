@@ -74,6 +74,11 @@ pub fn write(
     }
     swarm(&scenario.swarm, &mut out);
     expect(&scenario.expect, &mut out);
+    if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(&scenario.keys.regression) {
+        let mut block = Block::section("regression");
+        block.options(&keys.into_iter().filter(|(_, value)| !value.is_null()).collect());
+        block.end(&mut out);
+    }
     Ok(out)
 }
 

@@ -16,6 +16,7 @@ const LAST: [usize; 3] = [4, 16, 64];
 impl Bench<'_> {
     pub(super) fn rounds_for_servers(&mut self) -> End {
         self.fewer_faults_and_less_time();
+        self.prefer_crash_points();
         self.write_operations();
         self.only_last_operations();
         self.write_messages();

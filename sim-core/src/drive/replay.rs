@@ -214,9 +214,57 @@ pub fn departure(recorded: &[(u64, u64)], run: &[(u64, u64)], steps: u64) -> Opt
 pub struct Recording {
     digest: Digest,
     steps: Vec<u64>,
+    breakpoint: Option<Breakpoint>,
+}
+
+/// An added option for a recorded run: it calls `splitbrain_breakpoint` before the step with this number.
+#[doc(hidden)]
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Breakpoint(u64);
+
+impl Breakpoint {
+    /// The one before this step.
+    pub fn before(step: u64) -> Breakpoint {
+        Breakpoint(step)
+    }
+}
+
+/// Debuggers stop here. The manual has this name.
+#[inline(never)]
+fn splitbrain_breakpoint(step: u64) {
+    // The text keeps the compiler from merging it with another function.
+    std::hint::black_box((step, "splitbrain_breakpoint"));
 }
 
 impl Recording {
+    /// A recording for a run that starts now.
+    #[doc(hidden)]
+    pub fn with(breakpoint: Option<Breakpoint>) -> Recording {
+        let recording = Recording { breakpoint, ..Recording::default() };
+        recording.pass_breakpoint();
+        recording
+    }
+
+    fn pass_breakpoint(&self) {
+        let next = self.steps.len() as u64 + 1;
+        if self.breakpoint == Some(Breakpoint(next)) {
+            splitbrain_breakpoint(next);
+        }
+    }
+
+    #[inline(never)]
+    fn end_step(&mut self) {
+        self.steps.push(self.digest.value());
+        self.pass_breakpoint();
+    }
+
+    /// The digest of the whole run.
+    #[doc(hidden)]
+    pub fn digest(&self) -> u64 {
+        self.digest.value()
+    }
+
     /// The first step at which two recordings differ.
     pub fn first_difference(&self, other: &Recording) -> Option<u64> {
         let common = self.steps.iter().zip(&other.steps);
@@ -229,15 +277,15 @@ impl Recording {
 impl<P: Process> Observer<P> for Recording {
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
         self.digest.observe(nodes, step);
-        self.steps.push(self.digest.value());
+        self.end_step();
     }
     fn client(&mut self, step: &ClientStep<'_, P>) {
         Observer::<P>::client(&mut self.digest, step);
-        self.steps.push(self.digest.value());
+        self.end_step();
     }
     fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
         self.digest.fault(nodes, step);
-        self.steps.push(self.digest.value());
+        self.end_step();
     }
     fn lost(&mut self, lost: &Lost) {
         Observer::<P>::lost(&mut self.digest, lost);

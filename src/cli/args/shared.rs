@@ -176,6 +176,16 @@ pub struct Regressions {
     #[arg(id = "regressions", long, value_name = "DIR", env = "SPLITBRAIN_REGRESSIONS")]
     #[arg(default_value = Regressions::DEFAULT)]
     pub folder: PathBuf,
+    #[command(flatten)]
+    pub nearby: Nearby,
+}
+
+/// `--nearby`.
+#[derive(Debug, Args)]
+pub struct Nearby {
+    /// Number of runs with similar timing that test a fix; 0 turns them off [default: what `shrink` has chosen]
+    #[arg(id = "nearby", long, value_name = "N", env = "SPLITBRAIN_NEARBY")]
+    pub runs: Option<u16>,
 }
 
 impl Regressions {

@@ -7,6 +7,7 @@ use crate::cli::corpus::Corpus;
 use crate::cli::error::Error;
 use crate::cli::members::{self, Member};
 use crate::cli::names;
+use crate::cli::nearby::Nearby;
 use crate::cli::program;
 use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
@@ -104,7 +105,11 @@ fn known(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Result<Vec<Known>, S
         protocols: targets.iter().map(|target| target.course.entry().name()).collect(),
         bugs: &args.subjects.bug,
         but: &args.scenarios,
-        jobs: args.jobs.count,
+        nearby: Nearby {
+            runs: args.regressions.nearby.runs,
+            jobs: args.jobs.count,
+            failures: &args.failures.folder,
+        },
     };
     let mut known = regressions.play(app)?;
     if let Some(folder) = &args.corpus {

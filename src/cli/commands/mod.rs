@@ -33,6 +33,7 @@ use std::sync::atomic::Ordering;
 /// Runs the command that the user has typed.
 pub fn run(catalogue: Catalogue, cli: Cli, typed: &ArgMatches) -> ExitCode {
     external::allow(&cli);
+    crate::cli::look::show_stacks();
     external::show_unpacking(cli.manner.quiet);
     let catalogue = external::catalogue(catalogue, &cli.command);
     let app = App::new(catalogue, cli.manner, Outputs::of(&cli, typed));

@@ -2,23 +2,26 @@
 
 use crate::cli::app::{App, Exit};
 use crate::cli::args::{Replay, Views};
-use crate::cli::dump;
+use crate::cli::departure::departs;
 use crate::cli::error::Error;
-use crate::cli::failure_file::{Kept, failure_file, why_it_departs};
+use crate::cli::failure_file::{Kept, failure_file};
+use crate::cli::look::{self, Look};
 use crate::cli::members::{self, Member};
 use crate::cli::names;
+use crate::cli::nearby::Nearby;
 use crate::cli::program;
+use crate::cli::regress;
 use crate::cli::report::{self, One};
 use crate::cli::sources;
 use crate::cli::warnings;
-use crate::failures::story::about_property;
+use crate::failures::story::{about_property, at_step};
 use protocols::RunOutput;
 use reports::junit;
 use reports::{Colour, Layout, json, steps, story};
-use scenarios::failure::{Failure, Replayed};
+use scenarios::explicit::as_it_ran;
 use scenarios::run::{Case, Runner};
 use scenarios::tally;
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::outcome::Verdict;
 use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
 use sim_core::{Span, Time};
@@ -121,15 +124,20 @@ fn show(
 ) -> Result<Exit, String> {
     let (args, path) = (task.args, |typed: &Path| task.path(typed));
     let name = format!("{} {} seed {}", runner.entry().name(), runner.name, case.seed);
-    let dump = args.dump.as_deref().map(path);
-    dump.iter().try_for_each(|folder| dump::check(folder, runner))?;
+    if let Some(step) = args.step {
+        return show_step(app, runner, case, kept, step);
+    }
+    let mut look = Look::new(&args.inside, args.inside.dump.as_deref().map(path), runner)?;
     report::warn_if_huge(app, case);
     warnings::of_retries(app, runner, case);
     let wanted = &args.views;
     wanted.check(runner)?;
-    let RunOutput { outcome, trace, .. } = runner.run_case(case, wanted.extras());
+    let RunOutput { outcome, trace, .. } = match &mut look {
+        Some(look) => look.survey(runner, case, wanted.extras()),
+        None => runner.run_case(case, wanted.extras()),
+    };
     let trace = trace.unwrap_or_default();
-    if kept.is_some_and(|kept| departs(app, runner, &kept.failure, &outcome)) {
+    if kept.is_some_and(|kept| departs(app, runner, case, &kept.failure, &outcome)) {
         wanted.write_trace(&trace, &path)?;
         task.add_case(
             app,
@@ -141,21 +149,16 @@ fn show(
     let reproduce = &kept.map_or_else(|| report::by_seed(runner, case.seed), Kept::replay_line);
     let one = One { runner, case, outcome: &outcome, trace: &trace, reproduce };
     wanted.write(app, &one, &path)?;
-    if let Some(folder) = &dump {
-        let done = dump::write(folder, args.calls, &one)?;
-        if !app.is_json() {
-            app.say(&done);
-        }
-    }
     if let Some((from, until)) = window(args, &trace)? {
-        app.say(&steps::steps(&trace, from, until, report::layout(app)));
+        app.say(&steps::list(&trace, from, until, app.manner.verbose, report::layout(app)));
     }
     let unused = reports::text::without_effect(&runner.sum_up_one(case, &outcome));
     if app.is_json() {
         unused.iter().for_each(|text| app.warn(text));
         app.say(&json::outcome(&outcome));
-    } else {
-        app.say(&findings(&one, kept, &unused, report::layout(app)));
+    } else if args.inside.exec.is_none() && args.inside.gdb.is_none() {
+        let hints = if look.is_none() { look::hints(&one) } else { "\n".into() };
+        app.say(&(findings(&one, kept, &unused, report::layout(app)) + &hints));
     }
     let required = report::as_required(runner, &outcome);
     let verdict = required.verdict();
@@ -171,57 +174,55 @@ fn show(
         };
         task.add_case(app, &name, result);
     }
-    Ok(verdict.into())
+    let then = match look {
+        Some(look) => look.take(app, &one, kept.map(|kept| &*kept.failure.verdict.property))?,
+        None if Exit::from(verdict) == Exit::Held => check_fix(app, args, &one, kept),
+        None => Exit::Held,
+    };
+    Ok(then.and(verdict.into()))
 }
 
-/// Whether a run differs from the recorded one although the same version recorded it. If so, prints where. What a seed
-/// does can change with the version, so a difference from an older run is only mentioned.
-pub(super) fn departs(
+/// After a run that has passed: tries the nearby runs, if it was a failure once.
+fn check_fix(app: &App, args: &Replay, one: &One<'_>, kept: Option<&Kept>) -> Exit {
+    let One { runner, case, outcome, .. } = *one;
+    let nearby = Nearby { runs: args.nearby.runs, jobs: None, failures: &args.failures.folder };
+    match kept.map(|kept| &kept.failure) {
+        None if args.seed.number.is_none() => {
+            regress::check_named(app, runner, outcome.steps, nearby)
+        }
+        // With another version, the code need not have changed at all.
+        Some(failure) if failure.order.is_none() && !failure.is_from_another_version() => {
+            regress::check_fix(
+                app,
+                runner,
+                (reports::known::Kind::Failure, &as_it_ran(runner, case)),
+                (&failure.verdict.property, outcome.steps),
+                nearby,
+            )
+        }
+        _ => Exit::Held,
+    }
+}
+
+fn show_step(
     app: &App,
     runner: &Runner<'_>,
-    failure: &Failure,
-    outcome: &Outcome,
-) -> bool {
-    let Replayed::Departs(place) = failure.compare(outcome) else { return false };
-    let versions =
-        runner.external().and_then(|program| failure.changed_versions(&program.versions));
-    if versions.is_some() || runner.is_real_time() {
-        let why = versions.unwrap_or_else(|| "the program runs in real time".into());
-        let property = &failure.verdict.property;
-        let result = match outcome.finding(property).map(|finding| finding.verdict) {
-            Some(Verdict::Broken) => "still violate",
-            Some(Verdict::Holds) if runner.is_real_time() => "did not violate, this time,",
-            Some(Verdict::Holds) => "no longer violate",
-            _ => "no longer lead to a verdict on",
-        };
-        let text =
-            format!("The same faults {result} {property}. This is not the recorded run: {why}.");
-        if app.is_json() {
-            app.warn(&text)
-        } else {
-            app.say(&text)
-        }
-        return false;
+    case: &Case<'_>,
+    kept: Option<&Kept>,
+    step: u64,
+) -> Result<Exit, String> {
+    if runner.external().is_some() {
+        return Err(
+            "--step is for Rust nodes; for real programs, use --on NODE --gdb --at T".into()
+        );
     }
-    if failure.is_from_another_version() && failure.is_as_written() {
-        let this = env!("CARGO_PKG_VERSION");
-        app.warn(&format!(
-            "this failure was recorded with version {}, and runs differ since; this is the run of \
-             version {this} with the same faults",
-            failure.engine
-        ));
-        return false;
+    let (outcome, nodes) = at_step(runner, case, step, report::layout(app))
+        .map_err(|why| format!("--step {step}: {why}"))?;
+    if kept.is_some_and(|kept| kept.failure.digest != scenarios::failure::hex(outcome.digest)) {
+        app.warn("this is not the recorded run; `replay` without --step says why");
     }
-    app.say(&format!(
-        "CHANGED {} · seed {} differs from the recorded run; the first difference is between \
-         steps {} and {}\n        {}",
-        runner.name,
-        failure.seed,
-        place.after,
-        place.by,
-        why_it_departs(failure, runner),
-    ));
-    true
+    app.say(&if app.is_json() { json::outcome(&outcome) } else { nodes });
+    Ok(report::as_required(runner, &outcome).verdict().into())
 }
 
 /// Everything that failed or was not decided. The property of the failure file comes first.

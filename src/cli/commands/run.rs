@@ -8,6 +8,7 @@ use crate::cli::dry_run::dry_run;
 use crate::cli::measures::Measures;
 use crate::cli::members::{self, Member};
 use crate::cli::names;
+use crate::cli::nearby::Nearby;
 use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::report::{self, layout};
@@ -89,6 +90,14 @@ pub(super) fn run_all(
     Ok(campaign::complain(app, exit, [batch.measures.map(|measures| measures.write()), None], []))
 }
 
+fn nearby(args: &Runs) -> Nearby<'_> {
+    Nearby {
+        runs: args.regressions.nearby.runs,
+        jobs: args.jobs.count,
+        failures: &args.failures.folder,
+    }
+}
+
 /// Runs the known failures of the regressions folder first, unless only one run is requested.
 fn regressions(app: &App, args: &Runs, subjects: &Subjects, members: &[Member<'_>]) -> Exit {
     if args.seeds.one.number.is_some() || args.dry_run {
@@ -99,7 +108,7 @@ fn regressions(app: &App, args: &Runs, subjects: &Subjects, members: &[Member<'_
         protocols: members.iter().map(|one| one.subject.protocol.as_str()).collect(),
         bugs: &subjects.bug,
         but: &Vec::from_iter(members.iter().map(|one| one.source.name.clone())),
-        jobs: args.jobs.count,
+        nearby: nearby(args),
     };
     regressions.play(app).map_or_else(|why| app.complain(why), |known| regress::tell(app, &known))
 }
@@ -173,7 +182,8 @@ impl Batch<'_> {
                     sides.push((scenario.variant.clone(), summary.clone()));
                     let expectations =
                         if app.is_stopped() { Vec::new() } else { judged(source, &sides) };
-                    let exit = between(app, source, &expectations);
+                    let exit =
+                        between(app, source, &expectations).and(self.check_fix(&store, &summary));
                     // The report has no suite for a whole scenario, so its last one takes these cases.
                     summary.expectations.extend(expectations);
                     campaign::add_suite(app, &summary, &store, &[]);
@@ -182,6 +192,16 @@ impl Batch<'_> {
             );
             self.exit = self.exit.max(done.unwrap_or_else(|why| app.complain(why)));
             self.left -= 1;
+        }
+    }
+
+    /// Tries the nearby runs of a regression whose own seed has passed.
+    fn check_fix(&self, store: &FailureStore<'_>, summary: &Summary) -> Exit {
+        match store.steps_of(summary.first_seed) {
+            Some(steps) if Exit::of(summary) == Exit::Held && self.args.seeds.range().is_none() => {
+                regress::check_named(self.app, store.runner, steps, nearby(self.args))
+            }
+            _ => Exit::Held,
         }
     }
 

@@ -1,8 +1,8 @@
 //! `shrink`: reduces a failure to the smallest scenario that still fails in the same way.
 
-use super::replay::departs;
-use crate::cli::app::{App, Exit};
+use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::{Shrink, Subjects};
+use crate::cli::departure::departs;
 use crate::cli::error::Error;
 use crate::cli::failure_file::{Kept, failure_file};
 use crate::cli::files::write_whole;
@@ -15,7 +15,8 @@ use crate::failures::story::about_property;
 use protocols::RunOutput;
 use reports::story;
 use scenarios::failure::{Failure, Replayed};
-use scenarios::format::Scenario;
+use scenarios::format::{Regression, Scenario};
+use scenarios::nearby::Search;
 use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Breaks, End, ROUNDS, Shrunk, Size, Task, shrink};
 use scenarios::tally;
@@ -29,6 +30,9 @@ use std::time::Duration;
 
 /// The default of `--max-time` for real programs. Models have none, so their result is the same on every machine.
 const TIME_FOR_PROGRAMS: Span = Span::secs(600);
+/// Their nearby runs get this much more.
+const TIME_FOR_NEARBY: Span = Span::secs(300);
+
 /// The time between two looks at the clock and at Ctrl-C.
 const POLL: Duration = Duration::from_millis(50);
 
@@ -102,7 +106,7 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
         !matches!(failure.compare(&brief.outcome), Replayed::Departs(_))
     };
     let in_full = || runner.run_case(&case, Extras::default()).outcome;
-    if !repeats_briefly && departs(app, &runner, failure, &in_full()) {
+    if !repeats_briefly && departs(app, &runner, &case, failure, &in_full()) {
         return Ok(Exit::Unsteady);
     }
     let task = Task {
@@ -114,10 +118,34 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     };
     let shrunk = watched(app, &task, limit, &counter);
     counter.clear();
-    let shrunk = shrunk?;
+    let mut shrunk = shrunk?;
+    shrunk.scenario.keys.regression = measure(app, args, &runner, &shrunk, &counter)?;
     counter.tell_end(shrunk.runs);
     write(app, args, failure, &shrunk)?;
     Ok(if app.is_stopped() { Exit::Interrupted } else { Exit::Held })
+}
+
+/// Counts the nearby runs that fail, so that a later pass has a meaning.
+fn measure(
+    app: &App,
+    args: &Shrink,
+    runner: &Runner<'_>,
+    shrunk: &Shrunk,
+    counter: &Counter,
+) -> Result<Regression, String> {
+    let limit =
+        args.max_time.limit.or(runner.external().map(|_| TIME_FOR_PROGRAMS + TIME_FOR_NEARBY));
+    let is_over = || {
+        app.is_stopped()
+            || limit.is_some_and(|limit| counter.elapsed() >= Duration::from_nanos(limit.0))
+    };
+    let seen = |done, all| counter.show(|| format!("{done} of {all} nearby runs"));
+    let Shrunk { scenario, breaks, outcome, .. } = shrunk;
+    let mut search = Search::new(app.catalogue, runner, scenario, &breaks.property, outcome.steps);
+    (search.seen, search.is_stopped) = (&seen, &is_over);
+    let measured = on_cores(None, |_| search.measure(args.nearby.runs));
+    counter.clear();
+    measured
 }
 
 /// Shrinks on this thread. A second one shows the progress, and ends the search at the time limit or after Ctrl-C.
@@ -191,6 +219,11 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
     out.push('\n');
     for line in &notes {
         out.push_str(&format!("  {line}\n"));
+    }
+    if let Regression { nearby: Some(runs), failed: Some(failed), .. } = scenario.keys.regression {
+        out.push_str(&format!(
+            "  {failed} of {runs} nearby runs fail too; they will test your fix\n"
+        ));
     }
     let file = program::quoted(&path.to_string_lossy());
     out.push_str(&format!("\nRun it:  {} run {file}\n", program::typed()));

@@ -1,5 +1,5 @@
 //! execve(2). Linux would look for interpreters and loaders on the host. So in a container, and for a file of the
-//! simulated disk, we find them ourselves.
+//! simulated disk or the project, we find them ourselves.
 
 mod elf;
 
@@ -9,13 +9,12 @@ use crate::kernel::signals::Action;
 use crate::kernel::thread::Thread;
 use crate::kernel::timers::TimerKey;
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{SCRATCH, bytes_of, prepare, words};
+use crate::real::{SCRATCH, bytes_of, padded, prepare, words};
 use elf::Program;
+pub use elf::interpreter_in;
 
 /// Linux follows this many first lines of scripts.
 const MOST_INTERPRETERS: usize = 5;
-/// The real path lies on the new stack. It gets this length, so that no address depends on the place of an image.
-const REAL_PATH: usize = 1_023;
 /// The rest of the scratch page.
 const LIST: (u64, usize) = (SCRATCH + 1_024, 3_072);
 
@@ -53,7 +52,7 @@ impl Kernel {
 
     fn execute_path(&mut self, text: &str, mut args: Address, env: Address) -> Result {
         let mut program = self.program(text)?;
-        if self.overlay.root.is_none() && !program.is_on_disk {
+        if self.overlay.root.is_none() && program.path == program.real {
             // A script sees the name with which it was called.
             let means_the_same = text.starts_with('/')
                 && !text.starts_with("/proc/")
@@ -65,12 +64,13 @@ impl Kernel {
                 env,
             )?;
             self.process().user.execute(0, program.owner);
-            self.host_files.insert(program.path);
+
             self.note_executable(text, None);
             return Err(Error::NoReturn);
         }
         let (mut first, mut depth) = (vec![text.to_owned()], 0);
-        while let Some(interpreter) = program.interpreter() {
+        while let Some(mut interpreter) = program.interpreter() {
+            interpreter[0] = self.project.fixed(&interpreter[0]);
             depth += 1;
             require(depth <= MOST_INTERPRETERS, ELOOP)?;
             program = self.program(&interpreter[0])?;
@@ -80,11 +80,14 @@ impl Kernel {
             let old = args.non_null().map_or(Ok(Vec::new()), |at| self.memory().pointers(at))?;
             args = self.write_list(&first, old.get(1..).unwrap_or_default(), true)?;
         }
-        let loader = program.loader()?.map(|path| self.program(&path)).transpose()?;
-        let loaded = loader.as_ref().unwrap_or(&program);
-        require(loaded.loader()?.is_none(), ENOEXEC)?;
-        let padding = "/".repeat(REAL_PATH.checked_sub(loaded.real.len()).ok_or(ENAMETOOLONG)?);
-        self.replace_program(text, &(padding + &loaded.real), args, env)?;
+        let mut loader = None;
+        if (self.overlay.root.is_some() || program.is_on_disk)
+            && let Some(path) = program.loader()?
+        {
+            require(loader.insert(self.program(&path)?).loader()?.is_none(), ENOEXEC)?;
+        }
+        let real = padded(&loader.as_ref().unwrap_or(&program).real).ok_or(ENAMETOOLONG)?;
+        self.replace_program(text, &real, args, env)?;
         if self.complete(text, &program, loader.as_ref()).is_err() {
             // The old program is gone, so Linux does the same.
             self.end_process(self.pid(), SIGSEGV);
@@ -105,9 +108,7 @@ impl Kernel {
             (AT_GID, groups[0]),
             (AT_EGID, groups[1]),
         ])?;
-        let mut name = bytes_of(text);
-        name.resize(REAL_PATH, 0);
-        self.memory().write(Address(stack.get(AT_EXECFN)), &name)
+        stack.rename(text)
     }
 
     /// Lets Linux load the file at a path of the host.

@@ -110,7 +110,9 @@ impl Kernel {
             Some(Entry::Lower(file)) => {
                 let real = file.is(S_IFREG).then_some(&file.data.target);
                 let content = real.map(std::fs::File::open).transpose().map_err(host_error)?;
-                self.host_files.extend(real.cloned());
+                if content.is_some() {
+                    self.note_use(&file);
+                }
                 Source::Lower((file, content).into())
             }
         };

@@ -52,6 +52,7 @@ impl Kernel {
     pub fn thread_reports(&self) -> Vec<ThreadReport> {
         let mut reports = Vec::new();
         for (id, thread) in &self.threads {
+            let mut waits_since = None;
             let activity = match thread.state {
                 State::Ended => continue,
                 _ if self.is_stopped(Some(thread.pid)) => "is stopped by SIGSTOP".into(),
@@ -61,11 +62,12 @@ impl Kernel {
                 State::Waits(Wait::Rest) => "polls without blocking".into(),
                 State::Waits(Wait::Spin(_)) => "spins in a loop without system calls".into(),
                 State::Waits(_) => {
+                    waits_since = self.clock.in_world(thread.ran_until);
                     let arguments = Caller::new(self, thread).arguments();
                     format!("waits in {}", call_text(&Request::of(&thread.registers), &arguments))
                 }
             };
-            reports.push(thread.report(*id, activity));
+            reports.push(ThreadReport { waits_since, ..thread.report(*id, activity) });
         }
         reports
     }

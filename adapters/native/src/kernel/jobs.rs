@@ -9,12 +9,18 @@ use super::thread::Thread;
 use super::{Id, Kernel, paths};
 use crate::abi::*;
 use crate::{Command, End, Signal, real};
+use std::os::unix::fs::FileExt as _;
 
 impl Kernel {
     /// Loads a program. The main one has the standard streams of the machine, which ends with it.
     pub fn spawn(&mut self, command: &Command, is_main: bool) -> Result<Id, String> {
-        let (real, registers) =
-            real::launch(command, &self.shared, [self.entropy.bits(), self.entropy.bits()])?;
+        let name = &*command.path.to_string_lossy();
+        let command = &self.with_interpreter(command);
+        let path = &*command.path.to_string_lossy();
+        let on_host = self.project.real(path);
+        let padded = on_host.as_deref().and_then(real::padded);
+        let random = [self.entropy.bits(), self.entropy.bits()];
+        let (real, registers) = real::launch(command, padded.as_deref(), &self.shared, random)?;
         if self.last_id == 0 && self.overlay.root.is_none() {
             // Programs put their id into names that must be unique among the nodes.
             self.last_id = 999 + self.entropy.below(4_000_000) as Id;
@@ -23,8 +29,13 @@ impl Kernel {
         self.threads.insert(id, Thread::new(real, id, registers));
         self.processes.insert(id, Process::first(real, id, self.clock.now));
         self.current = id;
-        self.own_folder = self.own_folder.take().or_else(|| paths::own_folder(&command.path));
-        self.note_executable(&command.path.to_string_lossy(), None);
+        let own_folder = paths::own_folder(on_host.as_deref().unwrap_or(name).as_ref());
+        self.own_folder = self.own_folder.take().or(own_folder);
+        let resolved = padded.and_then(|_| {
+            self.memory().first_stack(registers.rsp).and_then(|stack| stack.rename(name)).ok()?;
+            Some(self.find_text(Fd::CWD, path, true).ok()?.path)
+        });
+        self.note_executable(name, resolved);
         let (input, outputs) = if is_main {
             self.main = Some(id);
             (
@@ -46,8 +57,23 @@ impl Kernel {
         Ok(id)
     }
 
+    /// For a script of the project, Linux would give the real path to its interpreter.
+    fn with_interpreter(&self, command: &Command) -> Command {
+        let (mut command, mut head) = (command.clone(), [0; 256]);
+        let script = command.path.to_string_lossy().into_owned();
+        if let Some(real) = self.project.real(&script)
+            && std::fs::File::open(real).and_then(|file| file.read_at(&mut head, 0)).is_ok()
+            && let Some(mut words) = crate::calls::interpreter_in(&head)
+            && std::path::Path::new(&words[0]).is_file()
+        {
+            command.path = self.project.fixed(&words.remove(0)).into();
+            command.args = [words, vec![script], command.args].concat();
+        }
+        command
+    }
+
     pub fn spawn_test(&mut self, command: &Command, directory: &str) -> Result<Id, String> {
-        let directory = self.overlay.add(directory)?;
+        let directory = self.project.fixed(&self.overlay.add(directory)?);
         let job = self.spawn(command, false)?;
         self.process().directory = directory;
         self.jobs.remove(&job);

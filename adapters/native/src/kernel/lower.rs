@@ -1,10 +1,10 @@
 //! The files below the simulated disk: those of the host, or the mounts of a container. Nothing writes to them.
 
 use super::Result;
+use super::checkout::in_checkout;
 use super::disk::errno;
 use super::paths::{Entry, host_error, is_within};
 use crate::abi::*;
-use crate::real::USER;
 use crate::{Container, Content, ImageFile, Mount};
 use sim_core::drive::replay::stable_hash;
 use sim_core::files::path::{self, Tree};
@@ -21,6 +21,8 @@ pub struct LowerFile {
     pub path: String,
     pub device: u64,
     pub data: ImageFile,
+    /// Whether it belongs to the project or to a mount.
+    pub is_of_user: bool,
 }
 
 impl LowerFile {
@@ -32,7 +34,7 @@ impl LowerFile {
 pub fn empty_directory(path: &str, mode: mode_t) -> Entry {
     let data =
         ImageFile { mode: S_IFDIR | mode, inode: stable_hash(&path), ..ImageFile::default() };
-    Entry::Lower(LowerFile { path: path.into(), device: INVENTED, data })
+    Entry::Lower(LowerFile { path: path.into(), device: INVENTED, data, is_of_user: false })
 }
 
 /// The entry at `real`, which guests see at `path`. `owner` translates its ids, which differ between hosts.
@@ -59,7 +61,12 @@ pub fn on_host(
                 inode: it.ino(),
                 target: real.into(),
             };
-            Ok(Some(Entry::Lower(LowerFile { path: path.into(), device: it.dev(), data })))
+            Ok(Some(Entry::Lower(LowerFile {
+                path: path.into(),
+                device: it.dev(),
+                data,
+                is_of_user: false,
+            })))
         }
     }
 }
@@ -135,19 +142,27 @@ impl Root {
         let found = match content {
             Content::Image(image) => image.file(path).map(|data| match data.mode & S_IFMT {
                 S_IFLNK => Entry::Link(data.target),
-                _ => Entry::Lower(LowerFile { path: path.into(), device: IMAGE, data }),
+                _ => Entry::Lower(LowerFile {
+                    path: path.into(),
+                    device: IMAGE,
+                    data,
+                    is_of_user: false,
+                }),
             }),
             Content::Host(folder) => {
                 let real = format!("{}{rest}", folder.trim_end_matches('/'));
                 let real = if real.is_empty() { "/" } else { &real };
-                let owner = |ids: [u32; 2]| match target.is_empty() {
-                    true => [0, 1].map(|at| if ids[at] == self.owner[at] { 0 } else { ids[at] }),
-                    false => [USER; 2],
+                let owner = |ids: [u32; 2]| {
+                    [0, 1].map(|at| if ids[at] == self.owner[at] { 0 } else { ids[at] })
                 };
                 // Linux must not follow a link that an image or a mount has covered with a directory.
                 let is_plain =
                     !self.has_link_above(real, rest) && !["/dev", "/proc", "/sys"].contains(&real);
-                if is_plain { on_host(real, path, &owner)? } else { None }
+                match is_plain {
+                    true if target.is_empty() => on_host(real, path, &owner)?,
+                    true => in_checkout(real, path, rest)?,
+                    false => None,
+                }
             }
             Content::Text(text) if rest.is_empty() => Some(Entry::Text(text.clone().into())),
             Content::Memory if rest.is_empty() => Some(empty_directory(path, 0o1777)),

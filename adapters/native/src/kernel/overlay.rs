@@ -165,11 +165,11 @@ impl Kernel {
         Ok(())
     }
 
-    fn copy_content(&mut self, LowerFile { path, data, .. }: &LowerFile) -> Result<FileId> {
+    fn copy_content(&mut self, file @ LowerFile { path, data, .. }: &LowerFile) -> Result<FileId> {
         if data.size > LARGEST_FILE {
             return Err(self.disk_error(ErrorKind::FileTooLarge));
         }
-        self.host_files.insert(data.target.clone());
+        self.note_use(file);
         self.provide(path, &std::fs::read(&data.target).map_err(host_error)?)
     }
 

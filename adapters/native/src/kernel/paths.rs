@@ -5,7 +5,7 @@
 
 use super::descriptor::{NamedFile, OpenFile, Source};
 use super::disk::errno;
-use super::lower::{LowerFile, empty_directory, names_on_host, on_host};
+use super::lower::{LowerFile, empty_directory, name_below, names_on_host, on_host};
 use super::pseudo_files::{Device, is_hidden};
 use super::{Kernel, Result, require};
 use crate::HOME;
@@ -85,6 +85,8 @@ impl Kernel {
 
     pub fn find_text(&self, base: Fd, text: &str, follows: bool) -> Result<Found> {
         require(!text.is_empty(), ENOENT)?;
+        let redirected = self.project.redirect(text);
+        let text = redirected.as_deref().unwrap_or(text);
         let start = match base {
             _ if text.starts_with('/') => String::new(),
             Fd::CWD => self.processes[&self.pid()].directory.clone(),
@@ -123,7 +125,10 @@ impl Kernel {
             (_, Some(root)) => root.entry(path)?,
             _ if path == RUNTIME => Some(empty_directory(path, 0o755)),
             _ if OF_THE_HOST.iter().any(|it| is_within(path, it)) => None,
-            _ => on_host(path, path, &|_| [USER; 2])?,
+            _ => match self.project.real(path) {
+                Some(real) => self.in_project(path, &real)?,
+                None => on_host(path, path, &|_| [USER; 2])?,
+            },
         };
         Ok(entry.filter(
             |it| !matches!(it, Entry::Lower(file) if self.overlay.hides(&file.data.target)),
@@ -136,7 +141,13 @@ impl Kernel {
         match &self.overlay.root {
             _ if is_hidden(directory) => {}
             Some(root) => names.extend(root.names(directory)),
-            None => names.extend(names_on_host(directory)),
+            None => match self.project.real(directory) {
+                Some(real) => {
+                    names.extend(names_on_host(&(real + "/")));
+                    names.extend(name_below(directory, crate::HERE));
+                }
+                None => names.extend(names_on_host(directory)),
+            },
         }
         let with_type = |name: String| {
             let kind =

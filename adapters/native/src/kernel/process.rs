@@ -3,12 +3,13 @@
 use super::aio::Context;
 use super::breakpoints::Breakpoints;
 use super::descriptor::Descriptor;
-use super::signals::{Action, Pending, Signal};
+use super::signals::{Action, Pending, Signal, signal_name};
 use super::thread::{State, Wait};
 use super::user::User;
 use super::{Id, Kernel};
 use crate::HOME;
 use crate::abi::*;
+use crate::probe::Event;
 use crate::real::{Tracee, USER};
 use sim_core::sorted::VecMap;
 
@@ -32,6 +33,8 @@ pub struct Process {
     pub start: u64,
     /// The addresses at which its arguments start, its environment starts, and that ends.
     pub texts: [u64; 3],
+    /// The address of its auxiliary vector.
+    pub vector: u64,
     /// Those of Linux AIO, by their addresses.
     pub contexts: VecMap<u64, Context>,
     pub executable: String,
@@ -76,6 +79,7 @@ impl Process {
             user: User::new([USER; 2], Vec::new(), true),
             start,
             texts: [0; 3],
+            vector: 0,
             contexts: VecMap::new(),
             executable: String::new(),
             directory: HOME.to_owned(),
@@ -114,15 +118,22 @@ impl Kernel {
         let path = path.or_else(|| self.memory().executable()).unwrap_or_default();
         let name = name.rsplit('/').next().unwrap_or_default().as_bytes();
         let stack = self.thread().registers.rsp;
-        self.process().texts = self.memory().first_stack(stack).map_or([0; 3], |it| it.texts);
+        let stack = self.memory().first_stack(stack);
+        (self.process().texts, self.process().vector) =
+            stack.map(|it| (it.texts, it.vector_at)).unwrap_or_default();
         self.thread().name =
             std::array::from_fn(|at| *name.get(at).filter(|_| at < 15).unwrap_or(&0));
-        self.host_files.insert(path.clone());
+        let real = self.project.real(&path);
+        let is_of_user = real.is_some() && !path.starts_with(crate::project::BUILT);
+        self.note_host_file(real.as_ref().unwrap_or(&path), is_of_user);
         self.process().executable = path;
     }
 
     /// Ends the real process, and removes its threads.
     pub(super) fn kill(&mut self, pid: Id) {
+        if self.threads.contains_key(&pid) {
+            self.tell_probe(pid, Event::Ends);
+        }
         let Some(first) = self.threads.remove(&pid) else { return };
         let others =
             Vec::from_iter(self.threads.values().filter(|it| it.pid == pid).map(|it| it.real));
@@ -130,8 +141,19 @@ impl Kernel {
         self.threads.retain(|_, thread| thread.pid != pid);
     }
 
+    fn report_crash(&mut self, pid: Id, signal: c_int) {
+        let id = self.current;
+        let Some(thread) = self.threads.get(&id).filter(|thread| thread.pid == pid) else { return };
+        let report = thread.report(id, format!("got {}{}", signal_name(signal), self.stack(id)));
+        self.turn.crashes.push((self.processes[&pid].job, report.to_string()));
+        self.tell_probe(pid, Event::Crashes(signal));
+    }
+
     /// `status` is that of `wait4`: the exit code in the second byte, or the signal in the first one.
     pub fn end_process(&mut self, pid: Id, status: c_int) {
+        if [SIGSEGV, SIGABRT, libc::SIGBUS, SIGILL, libc::SIGFPE, SIGTRAP].contains(&status) {
+            self.report_crash(pid, status);
+        }
         Vec::from_iter(self.threads_of(pid))
             .into_iter()
             .for_each(|id| self.release_robust_futexes(id));

@@ -4,6 +4,7 @@
 
 use super::descriptor::OpenFile;
 use super::{Kernel, Result};
+use crate::probe::Event;
 use crate::{End, LONGEST_RULE, MOST_OUTPUT};
 use sim_core::sorted::VecMap;
 
@@ -38,6 +39,9 @@ impl Kernel {
             self.rules.bytes += kept;
             if whole.is_some() {
                 self.finish_rule(open_file.id);
+                if let Some(line) = self.turn.rules.last() {
+                    self.tell_probe(self.pid(), Event::States(line));
+                }
             }
             if self.rules.bytes > MOST_OUTPUT {
                 return Err(self.end(End::TooMuchOutput));

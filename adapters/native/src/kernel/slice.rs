@@ -6,6 +6,7 @@ use super::scheduler::{Effect, LEAD};
 use super::signals::bit;
 use super::thread::{State, Wait};
 use crate::abi::*;
+use crate::probe::Inside;
 use crate::real::{Spin, Stop, TICK, find_spin, step_over};
 use crate::{End, MOST_MEMORY};
 use sim_core::Rng;
@@ -63,6 +64,7 @@ impl Kernel {
             return;
         };
         thread.registers = registers;
+        thread.ran_until = clock.now;
         thread.busy_slices += 1;
         match end {
             SliceEnd::Call => thread.state = State::Calls,
@@ -107,7 +109,10 @@ impl Kernel {
             let found = steps.take().map_or(Ok(None), |steps| find_spin(real, steps, known));
             let stop = match found {
                 Ok(Some(spin)) => return SliceEnd::Spin(spin),
-                Ok(None) => real.run(),
+                Ok(None) => match &self.probe {
+                    None => real.run(),
+                    Some(probe) => probe.run(Inside(self), real),
+                },
                 Err(stop) => stop,
             };
             match stop {

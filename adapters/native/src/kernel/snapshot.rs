@@ -114,6 +114,8 @@ impl Kernel {
             mapped: self.mapped.clone(),
             own_folder: self.own_folder.clone(),
             overlay: self.overlay.clone(),
+            project: self.project.clone(),
+            probe: None,
             provided: self.provided.clone(),
             crash_points: self.crash_points.clone(),
             loops: self.loops.clone(),

@@ -30,6 +30,8 @@ pub struct Thread {
     pub name: [u8; 16],
     /// The virtual time in which it has run.
     pub work: u64,
+    /// The end of its last slice.
+    pub ran_until: u64,
     /// How often it has looked for something to do, since it has waited or worked.
     pub polls: u32,
     /// How often it has passed the breakpoint of a loop since its last call.
@@ -98,6 +100,7 @@ impl Thread {
             robust_list: Address::NULL,
             name: [0; 16],
             work: 0,
+            ran_until: 0,
             polls: 0,
             rounds: 0,
             naps: 0,
@@ -112,7 +115,13 @@ impl Thread {
     }
 
     pub fn report(&self, id: Id, activity: String) -> ThreadReport {
-        ThreadReport { name: self.printable_name(), process: self.pid, id, activity }
+        ThreadReport {
+            name: self.printable_name(),
+            process: self.pid,
+            id,
+            activity,
+            waits_since: None,
+        }
     }
 }
 

@@ -22,9 +22,11 @@ pub const TICK: u64 = 10_000_000;
 
 const IN_DOCKER: &str = "In Docker, add `--security-opt seccomp=unconfined`";
 
-/// Starts a program, and returns it before its first instruction. `random` is for its `AT_RANDOM`.
+/// Starts a program, and returns it before its first instruction. `random` is for its `AT_RANDOM`. Linux loads
+/// the file `real`, if there is one.
 pub fn launch(
     command: &Command,
+    real: Option<&str>,
     shared: &Shared,
     random: [u64; 2],
 ) -> Result<(Tracee, Registers), String> {
@@ -35,6 +37,7 @@ pub fn launch(
     let args = command.args.iter().map(|arg| text(arg.as_ref()));
     let args = Result::<Vec<_>, _>::from_iter([Ok(path.clone())].into_iter().chain(args))?;
     let env = Result::<Vec<_>, _>::from_iter(command.env.iter().map(|it| text(it)))?;
+    let path = real.map_or(Ok(path), |real| text(real.as_ref()))?;
     let tracee = sys::spawn((&path, &args, &env), shared.file.as_fd(), &filter::program())
         .map(Tracee)
         .map_err(|(step, why)| explain(step, why, command))?;

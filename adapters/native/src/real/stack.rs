@@ -1,15 +1,24 @@
 //! What Linux puts on the stack of a new program: its arguments, its environment, and the auxiliary vector.
 
-use super::memory::{Memory, words};
+use super::memory::{Memory, bytes_of, words};
 use crate::abi::*;
 
 /// The most pointers that fit into the 2 MiB for arguments.
 const MOST_POINTERS: usize = 1 << 18;
 
+/// The real path of a program lies on its stack. It gets this length, so that no address depends on it.
+const REAL_PATH: usize = 1_023;
+
+/// The same path with that length.
+pub fn padded(path: &str) -> Option<String> {
+    Some("/".repeat(REAL_PATH.checked_sub(path.len())?) + path)
+}
+
 pub struct FirstStack {
     memory: Memory,
     /// The addresses at which the arguments start, the environment starts, and that ends.
     pub texts: [u64; 3],
+    pub vector_at: u64,
     /// See getauxval(3). Each entry has its key, its value, and the address of the value.
     vector: Vec<[u64; 3]>,
 }
@@ -17,6 +26,13 @@ pub struct FirstStack {
 impl FirstStack {
     pub fn get(&self, key: u64) -> u64 {
         self.vector.iter().find(|it| it[0] == key).map_or(0, |it| it[1])
+    }
+
+    /// Replaces the [`padded`] path by the name that the program expects.
+    pub fn rename(&self, name: &str) -> Result<(), Error> {
+        let mut name = bytes_of(name);
+        name.resize(REAL_PATH, 0);
+        self.memory.write(Address(self.get(AT_EXECFN)), &name)
     }
 
     pub fn set(&self, entries: &[(u64, u64)]) -> Result<(), Error> {
@@ -50,8 +66,8 @@ impl Memory {
     pub fn first_stack(self, stack: u64) -> Result<FirstStack, Error> {
         let [count, arguments] = self.words(Address(stack))?;
         let env = self.pointers(Address(stack + 8 * (count + 2)))?;
-        let mut it = FirstStack { memory: self, texts: [0; 3], vector: Vec::new() };
         let mut at = stack + 8 * (count + 3 + env.len() as u64);
+        let mut it = FirstStack { memory: self, texts: [0; 3], vector_at: at, vector: Vec::new() };
         while let [key @ 1..=u64::MAX, value] = self.words(Address(at))? {
             it.vector.push([key, value, at + 8]);
             at += 16;

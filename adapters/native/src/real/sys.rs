@@ -2,6 +2,7 @@
 
 use libc::*;
 use nix::errno::Errno;
+use nix::sys::signal::{self, SaFlags, SigAction, SigHandler, SigSet};
 use std::cell::Cell;
 use std::ffi::{CStr, CString};
 use std::os::fd::{AsRawFd as _, BorrowedFd};
@@ -124,6 +125,24 @@ pub fn wait(thread: pid_t, options: c_int) -> Result<Option<c_int>, Errno> {
 pub fn signal(process: pid_t, thread: pid_t, signal: c_int) {
     // SAFETY: The call has no pointers.
     unsafe { syscall(SYS_tgkill, process, thread, signal) };
+}
+
+/// While it exists, this process ignores Ctrl-C, which is meant for a debugger in the same terminal.
+pub struct WithoutInterrupts(SigAction);
+
+impl WithoutInterrupts {
+    pub fn begin() -> Option<WithoutInterrupts> {
+        let ignore = SigAction::new(SigHandler::SigIgn, SaFlags::empty(), SigSet::empty());
+        // SAFETY: This installs no handler, and the old one is only put back.
+        unsafe { signal::sigaction(signal::SIGINT, &ignore) }.ok().map(WithoutInterrupts)
+    }
+}
+
+impl Drop for WithoutInterrupts {
+    fn drop(&mut self) {
+        // SAFETY: It was the handler of this signal before.
+        let _ = unsafe { signal::sigaction(signal::SIGINT, &self.0) };
+    }
 }
 
 /// The requests of `ptrace` that let a thread run, or set a value.

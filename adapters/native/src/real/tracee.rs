@@ -62,12 +62,17 @@ impl Tracee {
         self.go(Request::Continue)
     }
 
-    pub(super) fn step(self) -> Stop {
+    pub fn step(self) -> Stop {
         self.go(Request::Step(0))
     }
 
     pub fn registers(self) -> Option<Registers> {
         ptrace::getregs(self.pid()).ok()
+    }
+
+    /// In the format of the instruction `xsave`.
+    pub fn vector_registers(self) -> Option<Vec<u8>> {
+        sys::vector_registers(self.0).ok()
     }
 
     /// It continues with these registers, and skips the call at which it is stopped.

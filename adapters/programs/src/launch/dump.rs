@@ -1,13 +1,15 @@
 //! Copies the simulated disks of all nodes at one step of a run into a real folder, and logs their calls there.
 
+use super::watch::{self, HasMachine, Scene, Watcher};
 use sim_core::files::{FileId, FileSystem};
-use sim_core::{Invariant, NodeId, Nodes, Process, Step, Violation};
+use sim_core::{FaultStep, Invariant, NodeId, Nodes, Step, Time, Violation};
 use std::cell::RefCell;
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::fmt::Display;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 const PAGE: usize = 4_096;
 
@@ -17,7 +19,7 @@ thread_local! {
     static RESULT: RefCell<io::Result<()>> = const { RefCell::new(Ok(())) };
 }
 
-/// Calls `run`, and writes the files that each node has after this step of a node into `folder/NODE`.
+/// Calls `run`, and writes the files that each node has after this step of a node or a fault into `folder/NODE`.
 ///
 /// # Errors
 ///
@@ -91,23 +93,39 @@ pub fn write_calls(name: &dyn Display, machine: &mut native::Machine) {
 }
 
 /// It checks nothing, but only an observer sees the disks of nodes that are down.
-#[derive(Default)]
-pub struct Dump;
+pub struct Dump(Option<Rc<dyn Watcher>>);
 
-impl<P: Process> Invariant<P> for Dump {
+impl Default for Dump {
+    fn default() -> Dump {
+        Dump(watch::watcher())
+    }
+}
+
+impl<P: HasMachine> Invariant<P> for Dump {
     const PROPERTIES: &'static [&'static str] = &[];
 
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
+        self.after(step.number, step.at, nodes);
+        Ok(())
+    }
+
+    fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
+        self.after(step.number, step.at, nodes);
+    }
+}
+
+impl Dump {
+    fn after(&self, step: u64, at: Time, scene: &dyn Scene) {
         if let Some((_, folder)) = WANTED.with_borrow_mut(|it| {
-            it.take_if(|(number, _)| *number <= step.number && !super::tape::has_missed())
+            it.take_if(|(number, _)| *number <= step && !super::tape::has_missed())
         }) {
             let mut disks =
-                (0..nodes.len() as u32).filter_map(|node| Some((NodeId(node), nodes.files(node)?)));
+                (0..scene.count()).map(NodeId).filter_map(|node| Some((node, scene.disk(node)?)));
             RESULT.set(disks.try_for_each(|(node, disk)| {
                 copy(disk, disk.find("/")?, &folder.join(node.to_string()))
             }));
         }
-        Ok(())
+        self.0.iter().for_each(|watcher| watcher.see_moment(at, scene));
     }
 }
 

@@ -49,6 +49,15 @@ pub trait Guest {
         String::new()
     }
 
+    /// A line about the stack with which it has crashed, if the engine knows it.
+    fn crash(&self) -> String {
+        String::new()
+    }
+
+    fn machine(&mut self) -> Option<&mut ::native::Machine> {
+        None
+    }
+
     fn dirty_pages(&self) -> Option<DirtyPages> {
         None
     }

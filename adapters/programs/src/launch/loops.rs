@@ -1,7 +1,7 @@
 //! A thread that counts while it spins reaches the limit of work. Its seed then runs again, with a breakpoint in that
 //! loop. Each run finds its own loops, so that it does not depend on earlier runs.
 
-use super::dump;
+use super::{dump, watch};
 use native::{Loop, Turn};
 use std::cell::RefCell;
 
@@ -13,20 +13,34 @@ type Found = (Loop, u64);
 
 thread_local! {
     static KNOWN: RefCell<Vec<Found>> = const { RefCell::new(Vec::new()) };
+    /// Those of the last run, and those with which the next one starts.
+    static LAST: RefCell<Vec<Found>> = const { RefCell::new(Vec::new()) };
+    static KEPT: RefCell<Vec<Found>> = const { RefCell::new(Vec::new()) };
     static FOUND: RefCell<Option<Found>> = const { RefCell::new(None) };
+}
+
+/// The next run is the same as the last one, and need not find its loops again.
+pub fn keep_for_next_run() {
+    KEPT.set(LAST.take());
 }
 
 /// Calls `run` until it finds no new loop.
 pub fn around<T>(run: impl Fn() -> T) -> T {
-    let mut loops = Vec::new();
+    let mut loops = KEPT.take();
     loop {
         KNOWN.set(loops);
         FOUND.take();
+        if let Some(watcher) = watch::watcher() {
+            watcher.see_start();
+        }
         let result = run();
         loops = KNOWN.take();
         match FOUND.take() {
             Some(new) if loops.len() < MOST_LOOPS && !loops.contains(&new) => loops.push(new),
-            _ => return result,
+            _ => {
+                LAST.set(loops);
+                return result;
+            }
         }
         dump::forget_calls();
     }

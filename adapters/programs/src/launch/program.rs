@@ -20,6 +20,7 @@ pub use compiler::is_building;
 use crate::launch::guest::native::{self, Executable};
 use crate::launch::guest::{Interpreter, Language, Tapes};
 use crate::launch::options::{Engine, Machine, Options};
+use ::native::Project;
 use common::External;
 use common::catalogue::{added_options, base_options};
 use kind::Kind;
@@ -213,7 +214,7 @@ impl Program {
                 versions.push((name.to_owned(), interpreter.version.clone()));
                 Form::LockStep(interpreter)
             }
-            _ => Form::Native(executable(&path, script, &options.args, &mut versions)?),
+            _ => Form::Native(executable(&path, &kind, &options.args, &mut versions)?),
         };
         versions.insert(0, ("the hash of the program".to_owned(), hash));
         Ok(Program {
@@ -257,13 +258,15 @@ impl Program {
 /// Prepares a program for the native engine, and adds what its runs depend on to `versions`.
 fn executable(
     path: &Path,
-    script: Option<(Language, &PathBuf)>,
+    kind: &Kind,
     args: &[String],
     versions: &mut Vec<(String, String)>,
 ) -> Result<Executable, String> {
-    let (start, first) = with_interpreter(path, script);
-    let environment = surroundings::environment();
-    let executable = Executable::new(start, [&first, args].concat(), environment.clone());
+    let mut project = Project::here();
+    let (start, first) = fixed_start(path, kind, &mut project);
+    let environment = surroundings::environment(&project);
+    let args = first.into_iter().chain(args.iter().map(|arg| project.fixed(arg))).collect();
+    let executable = Executable::new(start, args, environment.clone(), project);
     let own = path.canonicalize().ok();
     let mut libraries = executable.files_at_start()?;
     libraries.retain(|library| Some(library) != own.as_ref());
@@ -271,15 +274,17 @@ fn executable(
     Ok(executable)
 }
 
-/// The executable that runs a program, and its first arguments.
-fn with_interpreter(path: &Path, script: Option<(Language, &PathBuf)>) -> (PathBuf, Vec<String>) {
-    let text = |path: &Path| path.to_string_lossy().into_owned();
-    match script.map(|(language, name)| (Interpreter::check(language, name), name)) {
-        None => (path.to_owned(), Vec::new()),
-        // The name may be that of a slow script which only finds the interpreter.
-        Some((Ok(interpreter), _)) => (interpreter.path, vec![text(path)]),
-        Some((Err(_), name)) => (permission::locate(name), vec![text(path)]),
+/// The executable that runs a program, and its first arguments, with the paths that machines have for them.
+fn fixed_start(path: &Path, kind: &Kind, project: &mut Project) -> (PathBuf, Vec<String>) {
+    if matches!(kind, Kind::Go | Kind::Cargo) {
+        project.add_built(&path.to_string_lossy());
     }
+    let fixed = |path: &Path| project.fixed(&path.to_string_lossy());
+    let Kind::Script(language, name) = kind else { return (fixed(path).into(), Vec::new()) };
+    // The name may be that of a slow script which only finds the interpreter.
+    let interpreter =
+        Interpreter::check(*language, name).map_or_else(|_| permission::locate(name), |it| it.path);
+    (fixed(&interpreter).into(), vec![fixed(path)])
 }
 
 /// The folders of the interpreters that the scripts in this folder start.
@@ -300,22 +305,19 @@ pub struct Launch {
 }
 
 /// Prepares a server or a client that the command line allows.
-pub fn launch(path: &Path) -> Result<Launch, String> {
+pub fn launch(path: &Path, project: &mut Project) -> Result<Launch, String> {
     let unbuilt = |why| format!("cannot build {}: {why}", path.display());
-    let path = match Kind::of(path)? {
-        Kind::Script(language, name) => {
-            let (hash, (path, args)) =
-                (hash::of_file(path), with_interpreter(path, Some((language, &name))));
-            return Ok(Launch { path, args, hash });
-        }
+    let kind = Kind::of(path)?;
+    let real = match kind {
         Kind::Wasi | Kind::Foreign => {
             return Err(format!("{} is no program for x86-64", path.display()));
         }
         Kind::Cargo => cargo::build(path).map_err(unbuilt)?,
         Kind::Go => go::executable(path).map_err(unbuilt)?,
-        Kind::Executable => path.to_owned(),
+        Kind::Executable | Kind::Script(..) => path.to_owned(),
     };
-    Ok(Launch { hash: hash::of_file(&path), path, args: Vec::new() })
+    let (path, args) = fixed_start(&real, &kind, project);
+    Ok(Launch { hash: hash::of_file(&real), path, args })
 }
 
 fn read_module(path: &Path) -> std::io::Result<Vec<u8>> {

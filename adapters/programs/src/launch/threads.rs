@@ -2,35 +2,63 @@
 
 use crate::json::printable;
 use native::{Machine, ThreadReport};
+use sim_core::{CompactSort, NodeId, Time};
 
-/// The most lines, and the most characters of one.
+/// The most lines, and the most characters of a call and of a whole line.
 const LINES: usize = 16;
-const LENGTH: usize = 200;
+const CALL: usize = 150;
+const LENGTH: usize = 500;
 
-/// Lines that follow a sentence. Fingerprints leave out what stands in backticks.
-pub fn describe(machine: &Machine) -> String {
-    let threads = machine.busy_thread().map_or_else(|| machine.threads(), |busy| vec![busy]);
-    // The threads of a pool differ only in their numbers.
-    let shape = |it: &ThreadReport| {
-        let call = it.activity.split("0x").next().unwrap_or_default();
-        it.name.replace(|letter: char| letter.is_ascii_digit(), "") + call
-    };
-    let mut groups = Vec::<(String, &ThreadReport, usize)>::new();
-    for thread in &threads {
-        let shape = shape(thread);
-        match groups.iter_mut().find(|group| group.0 == shape) {
-            Some((.., others)) => *others += 1,
-            None => groups.push((shape, thread, 0)),
+/// The most threads whose stacks are read.
+const STACKS: usize = 200;
+
+/// Threads that do the same.
+struct Group<'a> {
+    shape: String,
+    first: &'a ThreadReport,
+    stack: String,
+    others: usize,
+}
+
+/// A line that follows a sentence. Fingerprints leave out what stands in backticks.
+pub fn line(text: &str) -> String {
+    format!("\n`{}`", printable(text, LENGTH).replace('`', "'"))
+}
+
+/// One line for each group. With `node`, each names it.
+pub fn describe(machine: &Machine, node: Option<NodeId>) -> String {
+    let mut threads = machine.busy_thread().map_or_else(|| machine.threads(), |busy| vec![busy]);
+    // Of a deadlock, the threads that have waited longest are the cause.
+    threads.compact_sort_by_key(|thread| thread.waits_since);
+    let mut groups = Vec::<Group<'_>>::new();
+    for (place, thread) in threads.iter().enumerate() {
+        // Where a busy thread has reached its limit depends on the host.
+        let has_stack = place < STACKS && machine.busy_thread().is_none();
+        let stack = if has_stack { machine.stack(thread.id) } else { String::new() };
+        // The threads of a pool differ only in their numbers.
+        let call = thread.activity.split("0x").next().unwrap_or_default();
+        let shape = (thread.name.clone() + call)
+            .replace(|letter: char| letter.is_ascii_digit(), "")
+            + &stack;
+        match groups.iter_mut().find(|group| group.shape == shape) {
+            Some(group) => group.others += 1,
+            None => groups.push(Group { shape, first: thread, stack, others: 0 }),
         }
     }
-    let mut text = String::new();
-    for (_, thread, others) in groups.iter().take(LINES) {
+    let (mut text, place) =
+        (String::new(), node.map(|node| format!(" on {node}")).unwrap_or_default());
+    for Group { first, stack, others, .. } in groups.iter().take(LINES) {
+        let ThreadReport { name, id, activity, waits_since, .. } = first;
+        let since =
+            waits_since.map(|at| format!(" since {}", Time(at).short())).unwrap_or_default();
         let others = if *others > 0 { format!(" (and {others} like it)") } else { String::new() };
-        text +=
-            &format!("\n`{}{others}`", printable(&thread.to_string(), LENGTH).replace('`', "'"));
+        text += &line(&format!(
+            "thread \"{name}\" ({id}){place} {}{since}{stack}{others}",
+            printable(activity, CALL)
+        ));
     }
     if groups.len() > LINES {
-        text += "\n`replay with --dump DIR --calls shows the other threads`";
+        text += "\n`thread \"…\": the core files of replay --dump DIR have the others`";
     }
     text
 }

@@ -6,12 +6,16 @@ use crate::json::{Json, quoted};
 use crate::launch::guest::{self, Guest};
 use crate::launch::options::{Machine, Options};
 use crate::launch::output::{Lines, Log};
+use crate::launch::program::surroundings;
+use crate::launch::watch::{self, HasMachine};
 use crate::maelstrom::address::{Address, Service};
 use crate::maelstrom::message::Message;
 use crate::workload::{Op, Requests, Workload, check_reply, is_unnumbered};
 use crate::workload::{facts, run};
+use native::{Command, Host, Job, Project};
 use serde::Serialize;
 use serde_json::{Value, json};
+use sim_core::files::FileSystem;
 use sim_core::foreign::{Foreign, Hooks, Shared};
 use sim_core::{Context, NodeId, Process, Reporting, Request, RequestId, Span, Time};
 use std::borrow::Cow;
@@ -40,6 +44,8 @@ struct Running {
     id: NodeId,
     /// None after it has failed.
     guest: Option<Box<dyn Guest>>,
+    /// A debugger can still look at it then.
+    failed: Option<Box<dyn Guest>>,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
     epoch: u64,
     wake: Option<Time>,
@@ -72,9 +78,12 @@ impl Node {
         run::with(|run| {
             let ctx = &mut Ctx { world, run };
             if let Err(why) = event(node, ctx).and_then(|()| node.read_inbox(ctx)) {
-                let threads = node.guest.take().map(|guest| guest.threads()).unwrap_or_default();
-                let threads = if node.hangs { &threads } else { "" };
-                ctx.run.last_output = Some(node.log.last_output() + threads);
+                let threads = node
+                    .guest
+                    .as_ref()
+                    .map(|guest| if node.hangs { guest.threads() } else { guest.crash() });
+                node.failed = node.guest.take();
+                ctx.run.last_output = Some(node.log.last_output() + &threads.unwrap_or_default());
                 ctx.world.abort(format!("{} {why}", node.id));
             }
         });
@@ -288,6 +297,7 @@ impl Process for Node {
         let node = Node(Shared::new(Running {
             id: ctx.id(),
             guest: None,
+            failed: None,
             has_written: false,
             hangs: false,
             epoch: EPOCH + ctx.rng().below(1_000_000),
@@ -311,7 +321,10 @@ impl Process for Node {
             ctx.run.facts.forget(ctx.id());
             node.greetings = greetings(ctx);
             let guest = shared::with(|it| it.stage.start(ctx.id(), ctx.rng().bits()));
-            node.guest = Some(guest.map_err(|why| format!("did not start: {why}"))?);
+            let guest = node.guest.insert(guest.map_err(|why| format!("did not start: {why}"))?);
+            if let Some((watcher, machine)) = watch::watcher().zip(guest.machine()) {
+                watcher.see_machine(ctx.id(), machine);
+            }
             node.greet(ctx);
             node.turn(Input::Time, ctx)
         });
@@ -349,6 +362,34 @@ impl Process for Node {
     }
     fn size(message: &Message) -> u32 {
         message.body.len() as u32
+    }
+}
+
+impl HasMachine for Node {
+    fn with_machine(&self, work: &mut dyn FnMut(&mut native::Machine)) {
+        let Running { guest, failed, .. } = &mut *self.0.get();
+        guest
+            .as_mut()
+            .or(failed.as_mut())
+            .and_then(|guest| guest.machine())
+            .into_iter()
+            .for_each(work);
+    }
+
+    fn spare_machine(
+        id: NodeId,
+        nodes: u32,
+        _: &mut FileSystem,
+    ) -> Result<native::Machine, String> {
+        let mut machine =
+            native::Machine::on_network(Host { id, nodes, clients: 0, processors: None }, 0)?;
+        machine.show(Project::here().into());
+        Ok(machine)
+    }
+
+    fn spawn(_: NodeId, copy: &mut native::Machine, words: &[String]) -> Result<Job, String> {
+        let env = surroundings::environment(&Project::here());
+        copy.spawn(&Command { path: words[0].clone().into(), args: words[1..].into(), env }, false)
     }
 }
 

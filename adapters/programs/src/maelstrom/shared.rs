@@ -61,6 +61,7 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
     let mut output = run::around(job, &Nodes, simulate);
     let (Shared { journal, stage, .. }, outcome) = (SHARED.take(), &mut output.outcome);
     output.trace.iter_mut().for_each(|trace| journal.complete(trace));
+    outcome.files = crate::launch::opened::take();
     outcome.is_real_time = stage.is_real_time();
     stage.fallback().into_iter().for_each(|note| outcome.notes.add(&note, None));
     if stage.has_real_files() && outcome.fired.of(FaultKind::Crash) > 0 {

@@ -29,7 +29,7 @@ pub mod process;
 mod progress;
 pub mod proof;
 pub mod rehearsal;
-mod rules;
+pub mod rules;
 mod start;
 mod supervisor;
 mod tester;

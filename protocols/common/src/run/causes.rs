@@ -2,6 +2,7 @@
 
 use super::Job;
 use super::simulation::Simulation;
+use sim_core::CompactSort;
 use sim_core::environment::Holdup;
 use sim_core::foreign::Delays;
 use sim_core::{Highlight, Rng, Span, SpanRange};
@@ -66,7 +67,7 @@ fn round_trip(job: &Job<'_>) -> Span {
     // Not every distribution has a formula for its median.
     let (delays, mut rng) = (Delays::of(&job.settings.network), Rng::at(0));
     let mut trips = [0; 101].map(|_| (delays.draw(&mut rng) + delays.draw(&mut rng)).0);
-    trips.sort_unstable();
+    trips.compact_sort_by(Ord::cmp);
     Span(trips[trips.len() / 2]) + job.settings.costs.message
 }
 

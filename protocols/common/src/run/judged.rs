@@ -57,8 +57,8 @@ pub(super) fn in_order<'a, S: Model>(
 }
 
 fn indices(order: &[RequestId], count: usize, id: &dyn Fn(usize) -> RequestId) -> Vec<usize> {
-    let mut by_id: BTreeMap<RequestId, usize> =
-        (0..count).map(|index| (id(index), index)).collect();
+    let mut by_id = BTreeMap::new();
+    by_id.extend((0..count).map(|index| (id(index), index)));
     order.iter().filter_map(|request| by_id.remove(request)).collect()
 }
 
@@ -89,8 +89,8 @@ fn as_transactions(mut transactions: Vec<Transaction>) -> HistoryVerdict {
     let seen = |worst: &serializable::Anomaly| {
         worst.transactions.iter().filter_map(|one| transactions[*one].returned).max()
     };
-    let keys: BTreeSet<&str> =
-        transactions.iter().flat_map(|one| &one.micros).map(serializable::Micro::key).collect();
+    let mut keys = BTreeSet::new();
+    keys.extend(transactions.iter().flat_map(|one| &one.micros).map(serializable::Micro::key));
     HistoryVerdict {
         verdict: judgement.verdict,
         why: judgement.why(),

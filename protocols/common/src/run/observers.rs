@@ -57,7 +57,8 @@ impl General {
     ) -> Box<General> {
         let heal = job.plan.heal;
         let is_recorded = trace.is_some() || job.record || job.reach;
-        let records = (trace, job.record.then(Recording::default), job.reach.then(Reach::default));
+        let recording = job.record.then(|| Recording::with(job.added().find().copied()));
+        let records = (trace, recording, job.reach.then(Reach::default));
         Box::new(General {
             digest: job.digest.then(Digest::default),
             measures: Measures::new(heal),

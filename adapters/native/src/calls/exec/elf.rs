@@ -38,16 +38,19 @@ pub struct Segment {
     in_memory: u64,
 }
 
+/// For the start of a script: its interpreter, and the argument for that.
+pub fn interpreter_in(head: &[u8]) -> Option<Vec<String>> {
+    let line = text_of(head.strip_prefix(b"#!")?.split(|byte| b"\n\0".contains(byte)).next()?);
+    let blank = [' ', '\t'];
+    let words = Vec::from_iter(
+        line.trim_matches(blank).splitn(2, blank).map(|it| it.trim_matches(blank).to_owned()),
+    );
+    Some(words).filter(|words| !words[0].is_empty())
+}
+
 impl Program {
-    /// For a script: its interpreter, and the argument for that.
     pub fn interpreter(&self) -> Option<Vec<String>> {
-        let line =
-            text_of(self.head.strip_prefix(b"#!")?.split(|byte| b"\n\0".contains(byte)).next()?);
-        let blank = [' ', '\t'];
-        let words = Vec::from_iter(
-            line.trim_matches(blank).splitn(2, blank).map(|it| it.trim_matches(blank).to_owned()),
-        );
-        Some(words).filter(|words| !words[0].is_empty())
+        interpreter_in(&self.head)
     }
 
     fn read(&self, offset: u64, length: usize) -> Result<Vec<u8>> {
@@ -102,6 +105,7 @@ impl Kernel {
         require(status.is(S_IFREG) && status.mode & 0o111 != 0, EACCES)?;
         let (file, real) = match &entry {
             Entry::Lower(it) => {
+                self.note_use(it);
                 (File::open(&it.data.target).map_err(host_error)?, it.data.target.clone())
             }
             Entry::Disk(id) => {

@@ -1,12 +1,12 @@
 //! An executable in virtual time: the crate `native` answers its system calls.
 
 use super::{DirtyPages, Guest};
-use crate::launch::{dump, loops, threads};
-use native::Choice;
+use crate::launch::{dump, loops, opened, threads};
+use native::{Choice, Project};
 use sim_core::files::FileSystem;
 use std::ffi::OsString;
 use std::path::PathBuf;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use wasi_host::{Clocks, Input, Turn};
 
 /// A trial start ends after this many turns, even if the program has not waited for input.
@@ -30,22 +30,33 @@ pub fn availability() -> Result<(), Option<&'static str>> {
 }
 
 /// An executable with its arguments and its environment.
-pub struct Executable(native::Command);
+pub struct Executable(native::Command, Arc<Project>);
 
 impl Executable {
-    pub fn new(path: PathBuf, args: Vec<String>, env: Vec<OsString>) -> Executable {
-        Executable(native::Command { path, args, env })
+    pub fn new(
+        path: PathBuf,
+        args: Vec<String>,
+        env: Vec<OsString>,
+        project: Project,
+    ) -> Executable {
+        Executable(native::Command { path, args, env }, project.into())
     }
 
     pub fn start(&self, name: &str, seed: u64) -> Result<Native, String> {
         // We hold the files of the host that the guests have opened.
         super::child::allow_many_pipes();
-        let mut machine = native::Machine::start(&self.0, name, seed)?;
+        let mut machine = native::Machine::start_in(self.1.clone(), &self.0, name, seed)?;
         machine.log_calls(dump::wants_calls());
         if Choice::ThreadSwitches.stream(!seed).below(SWITCHING) == 0 {
             machine.choose(&[Choice::ThreadSwitches]);
         }
-        Ok(Native { name: name.into(), loops: 0, machine, refusals: Vec::new() })
+        Ok(Native {
+            name: name.into(),
+            loops: 0,
+            machine,
+            refusals: Vec::new(),
+            crash: String::new(),
+        })
     }
 
     /// Starts it once, and returns the files of the host that it loads before it waits for input.
@@ -69,6 +80,7 @@ pub struct Native {
     name: String,
     machine: native::Machine,
     refusals: Vec<String>,
+    crash: String,
     /// The number of loops that it interrupts.
     loops: usize,
 }
@@ -87,6 +99,10 @@ impl Guest for Native {
         }
         let turn = self.machine.turn(clocks, files);
         loops::see(&turn, clocks.now);
+        opened::see(&turn);
+        if let Some((_, crash)) = turn.crashes.last() {
+            self.crash = threads::line(crash);
+        }
         let native::Turn { stdout, stderr, refusals, wake, end, .. } = turn;
         self.refusals.extend(refusals);
         dump::write_calls(&self.name, &mut self.machine);
@@ -98,7 +114,15 @@ impl Guest for Native {
     }
 
     fn threads(&self) -> String {
-        threads::describe(&self.machine)
+        threads::describe(&self.machine, None)
+    }
+
+    fn crash(&self) -> String {
+        self.crash.clone()
+    }
+
+    fn machine(&mut self) -> Option<&mut native::Machine> {
+        Some(&mut self.machine)
     }
 
     fn dirty_pages(&self) -> Option<DirtyPages> {

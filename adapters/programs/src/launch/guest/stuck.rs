@@ -63,6 +63,19 @@ impl<G: Guest> Guest for Watched<G> {
         self.guest.take_refusals()
     }
 
+    fn threads(&self) -> String {
+        // A later run leaves out the turn that reaches a limit, and must give the same text.
+        if lock(&ENDS).contains_key(&self.process) { String::new() } else { self.guest.threads() }
+    }
+
+    fn crash(&self) -> String {
+        self.guest.crash()
+    }
+
+    fn machine(&mut self) -> Option<&mut native::Machine> {
+        self.guest.machine()
+    }
+
     fn dirty_pages(&self) -> Option<DirtyPages> {
         self.guest.dirty_pages()
     }

@@ -13,7 +13,7 @@ fn package_of(path: &Path) -> (&Path, &Path) {
     if path.is_dir() { (path, Path::new(".")) } else { (path.parent().unwrap_or(path), path) }
 }
 
-/// The executable of a package, or of a single file. It lies in Go's own cache, because runs depend on its path.
+/// The executable of a package, or of a single file. It lies in Go's own cache.
 pub fn executable(path: &Path) -> Result<PathBuf, String> {
     let (package, target) = package_of(path);
     let run = |go: &mut Command| {
@@ -22,8 +22,10 @@ pub fn executable(path: &Path) -> Result<PathBuf, String> {
         })
     };
     let cache = PathBuf::from(run(Command::new("go").args(["env", "GOCACHE"]))?.trim());
-    let executable =
-        cache.join("splitbrain").join(hash::of_bytes(path.as_os_str().as_encoded_bytes()));
+    let executable = cache
+        .join("splitbrain-programs")
+        .join(hash::of_bytes(path.as_os_str().as_encoded_bytes()))
+        .join("main");
     run(Command::new("go").args(BUILD).arg(&executable).arg(target))?;
     match std::fs::read(&executable).map_err(|why| why.to_string())?.starts_with(b"!<arch>") {
         true => Err(LIBRARY.into()),

@@ -2,6 +2,8 @@
 
 use super::hash;
 use crate::launch::guest::native::HOME;
+use native::Project;
+use sim_core::CompactSort;
 use std::ffi::OsString;
 use std::path::PathBuf;
 
@@ -67,16 +69,26 @@ fn is_passed_on(name: &str) -> bool {
 }
 
 /// The environment of the nodes, in the order of its names.
-pub fn environment() -> Vec<OsString> {
+pub fn environment(project: &Project) -> Vec<OsString> {
     let own = std::env::vars_os().filter(|(name, _)| is_passed_on(&name.to_string_lossy()));
     let all = own.chain(FIXED.map(|(name, value)| (name.into(), value.into())));
-    let all = all.map(|(name, value)| OsString::from_iter([name, "=".into(), value]));
-    std::collections::BTreeSet::from_iter(all).into_iter().collect()
+    let fixed = |paths: &str| {
+        Vec::from_iter(paths.split(':').map(|path| project.fixed(path))).join(":").into()
+    };
+    let mut all = Vec::from_iter(all.map(|(name, value): (OsString, OsString)| {
+        let value = value.to_str().filter(|_| name != "PWD").map_or(value.clone(), fixed);
+        OsString::from_iter([name, "=".into(), value])
+    }));
+    all.compact_sort_by(Ord::cmp);
+    all
 }
 
 /// What a failure records, by name. The environment may contain secrets, so it records only a hash of it.
 pub fn versions(libraries: &[PathBuf], environment: &[OsString]) -> Vec<(String, String)> {
-    let libraries = String::from_iter(libraries.iter().map(|path| hash::of_file(path)));
+    // The order of their paths depends on the place of the project.
+    let mut hashes = Vec::from_iter(libraries.iter().map(|path| hash::of_file(path)));
+    hashes.compact_sort_by(Ord::cmp);
+    let libraries = hashes.concat();
     let read = |path| std::fs::read_to_string(path).unwrap_or_default();
     let processors = read("/proc/cpuinfo");
     let field = |name: &str| {

@@ -154,13 +154,22 @@ impl Taped {
         self.tell(("choose", choices), |it| it.choose(choices));
     }
 
-    /// Where its threads wait. Unless this `is_needed`, no program is executed only to learn it.
-    pub fn threads(&self, is_needed: bool) -> String {
+    /// Does nothing if a tape answers for it.
+    pub fn with_machine(&self, work: &mut dyn FnMut(&mut Machine)) {
+        PLAYER.with_borrow_mut(|player| {
+            if let State::Live(machines, _) = &mut player.state {
+                machines.get_mut(&self.0).into_iter().for_each(work);
+            }
+        });
+    }
+
+    /// Where its threads wait.
+    pub fn threads(&self, node: NodeId) -> String {
         PLAYER.with_borrow_mut(|player| {
             let key = (player.place, self.0);
             let found = match &mut player.state {
                 State::Live(machines, tape) => {
-                    let text = threads::describe(&machines[&self.0]);
+                    let text = threads::describe(&machines[&self.0], Some(node));
                     tape.iter_mut().for_each(|tape| _ = tape.threads.insert(key, text.clone()));
                     Some(text)
                 }
@@ -172,7 +181,7 @@ impl Taped {
                 }),
                 State::Missed => None,
             };
-            if found.is_none() && is_needed {
+            if found.is_none() {
                 player.state = State::Missed;
             }
             found.unwrap_or_default()

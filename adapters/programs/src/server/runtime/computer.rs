@@ -7,9 +7,11 @@ use super::progress::{self, Progress};
 use super::rules::Line;
 use super::start::Phase;
 use crate::launch::tape::Taped;
-use crate::launch::{capture, dump, loops};
+use crate::launch::{capture, dump, loops, opened, watch};
 use crate::server::spec::roles::Start;
-use native::{Choice, Clocks, Container, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME};
+use native::{
+    Choice, Clocks, Command, Container, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME,
+};
 use sim_core::{Highlight, NodeId, Rng, Span, Time};
 use sockets::Packet;
 
@@ -59,6 +61,45 @@ fn container_of(id: NodeId, Progress { roles, installed, .. }: &Progress) -> Opt
     ))
 }
 
+/// It has its files and the names of the others.
+pub fn empty_machine(host: Host, seed: u64, progress: &Progress) -> Result<Machine, String> {
+    let mut machine = Machine::on_network(host, seed)?;
+    machine.provide("splitbrain.py", PYTHON_MODULE);
+    match container_of(host.id, progress) {
+        Some(container) => machine.contain(&container),
+        None => machine.show(progress.installed.project.clone()),
+    }
+    machine.name_hosts(&progress.hosts);
+    progress.installed.hidden.iter().for_each(|path| machine.hide(path));
+    Ok(machine)
+}
+
+/// Starts a program of the command line on a copy of the machine of a node, or of the tests.
+pub fn spawn_on_copy(
+    id: NodeId,
+    copy: &mut Machine,
+    words: &[String],
+    progress: &Progress,
+) -> Result<Job, String> {
+    let Progress { roles, installed, .. } = progress;
+    let server = roles.nodes.get(id.index()).map(|role| &role.server);
+    let usual =
+        server.or(roles.test.as_ref().map(|test| &test.surroundings)).cloned().unwrap_or_default();
+    let start = Start { bin: words[0].clone(), args: words[1..].into(), ..usual };
+    if let Some(command) =
+        installed.exec(&start, &container_of(id, progress).unwrap_or_default().name, false)
+    {
+        return copy.exec(&command);
+    }
+    let command =
+        Command { env: installed.variables(&start), path: start.bin.into(), args: start.args };
+    if server.is_some() {
+        copy.spawn(&command, false)
+    } else {
+        copy.spawn_test(&command, &installed.here)
+    }
+}
+
 impl Computer {
     pub fn new(processors: Option<u32>, ctx: &mut Ctx<'_>) -> Result<Computer, Stop> {
         let Ctx { world, progress, .. } = ctx;
@@ -75,13 +116,10 @@ impl Computer {
         let (seed, ahead) = draw(key, id);
         let container = container_of(id, progress);
         let machine = Taped::new(&(host, seed, awaits_lines), || {
-            let mut machine = Machine::on_network(host, seed)?;
+            let mut machine = empty_machine(host, seed, progress)?;
             machine.log_calls(dump::wants_calls());
-            machine.provide("splitbrain.py", PYTHON_MODULE);
-            container.iter().for_each(|it| machine.contain(it));
-            machine.name_hosts(&progress.hosts);
             machine.end_turns_at_lines(awaits_lines);
-            progress.installed.hidden.iter().for_each(|path| machine.hide(path));
+            watch::watcher().iter().for_each(|watcher| watcher.see_machine(id, &mut machine));
             Ok(machine)
         })?;
         let choices = choices_of(id, progress);
@@ -137,7 +175,7 @@ impl Computer {
     }
 
     pub fn threads(&self, progress: &Progress) -> String {
-        self.machine.threads(!progress.is_attempt)
+        if progress.is_attempt { String::new() } else { self.machine.threads(self.id) }
     }
 
     /// The machine of a client ends with its main program, and so does the container of a node.
@@ -207,6 +245,14 @@ impl Computer {
             }
         }
         loops::see(&turn, ctx.true_now().0);
+        opened::see(&turn);
+        for (_, crash) in &turn.crashes {
+            highlight(
+                "crashes",
+                format!("on {}, {}", self.id, crate::json::printable(crash, 500)),
+                ctx,
+            );
+        }
         if turn.end.is_some() {
             // How far it came before a limit depends on the host, so nothing of it may reach the digest.
             ctx.files().wipe();
@@ -248,7 +294,12 @@ impl Computer {
 impl Drop for Computer {
     fn drop(&mut self) {
         if !self.id.is_client() && !std::thread::panicking() {
-            progress::with(|it| it.threads.insert(self.id, self.threads(it)));
+            progress::with(|progress| {
+                if progress.may_hang(self.id) {
+                    let threads = self.threads(progress);
+                    progress.see_threads(self.id, threads);
+                }
+            });
         }
     }
 }

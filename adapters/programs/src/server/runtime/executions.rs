@@ -5,7 +5,7 @@ use super::progress::{self, Progress};
 use super::proof::Proofs;
 use super::rehearsal::{self, Answers, Break, Question, Rehearsal};
 use crate::launch::program::permission;
-use crate::launch::{capture, dump, loops, tape};
+use crate::launch::{capture, dump, loops, opened, tape};
 use crate::server::spec::options::Options;
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
@@ -101,6 +101,7 @@ impl Executions<'_> {
         });
         let (harshness, end) = (progress.harshness(), progress.rehearsal.end.take());
         progress.conclude(&mut output);
+        output.outcome.files = opened::take();
         (output, harshness, end)
     }
 }

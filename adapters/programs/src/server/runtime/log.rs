@@ -84,6 +84,10 @@ impl Log {
         }
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.last.is_empty()
+    }
+
     /// Whether it ends with the summary of Node.js, pytest or unittest for a run without any executed case.
     pub fn has_passed_no_test(&self) -> bool {
         self.last.iter().rev().take(LAST_LINES).any(|(_, line)| {

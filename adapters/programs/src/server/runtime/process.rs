@@ -1,17 +1,20 @@
 //! A machine as a process of the world: each event is followed by a turn.
 
 use super::client::Client;
-use super::computer::{Computer, EPOCH};
+use super::computer::{self, Computer, EPOCH};
 use super::progress::{self, Progress};
 use super::progress::{Complaint, Suspect};
 use super::supervisor::Supervisor;
 use super::tester::Tester;
+use crate::launch::watch::HasMachine;
 use crate::launch::{capture, tape};
 use crate::server::spec::options::Options;
 use crate::workload::run::{self, Run};
 use crate::workload::{Debt, NODES_RECOVER, Op, Requests};
+use native::{Host, Job, Machine};
 use serde::Serialize;
 use sim_core::fault::PlannedFault;
+use sim_core::files::FileSystem;
 use sim_core::foreign::{Foreign, Hooks, Shared};
 use sim_core::sorted::VecSet;
 use sim_core::{Context, FaultStep, NodeId, Nodes, Process, Reporting, Request, Time};
@@ -214,6 +217,27 @@ impl Process for Server {
     }
     fn state_summary(&self) -> String {
         String::new()
+    }
+}
+
+impl HasMachine for Server {
+    fn with_machine(&self, work: &mut dyn FnMut(&mut Machine)) {
+        self.0.iter().for_each(|running| running.get().0.machine.with_machine(work));
+    }
+
+    fn spare_machine(id: NodeId, nodes: u32, disk: &mut FileSystem) -> Result<Machine, String> {
+        progress::with(|progress| {
+            if let Some(pages) =
+                progress.nodes.get(id.index()).and_then(|past| past.unwritten.as_ref())
+            {
+                pages.write_to(disk);
+            }
+            computer::empty_machine(Host { id, nodes, clients: 0, processors: None }, 0, progress)
+        })
+    }
+
+    fn spawn(id: NodeId, copy: &mut Machine, words: &[String]) -> Result<Job, String> {
+        progress::with(|progress| computer::spawn_on_copy(id, copy, words, progress))
     }
 }
 

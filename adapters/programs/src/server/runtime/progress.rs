@@ -5,7 +5,7 @@ pub mod kinder;
 mod verdict;
 
 pub(super) use crash_points::Place;
-pub(super) use verdict::{Complaint, Suspect};
+pub(super) use verdict::{Complaint, STARTED, Suspect};
 
 use super::choices::Choices;
 use super::coverage::Coverage;
@@ -47,7 +47,9 @@ pub struct Progress {
     pub(super) roles: Roles,
     pub(super) nodes: Vec<Past>,
     /// What the threads of each node did last.
-    pub(super) threads: VecMap<NodeId, String>,
+    threads: VecMap<NodeId, String>,
+    /// The property of a test that got no answer, and what the threads of each service did at the end of that life.
+    pub(super) unanswered: Option<(&'static str, VecMap<NodeId, String>)>,
     /// The further names of machines.
     pub(super) hosts: Vec<(String, NodeId)>,
     /// The nodes of each service.

@@ -248,6 +248,15 @@ impl Rules {
     }
 }
 
+/// The name of the rule whose violation a line reports.
+pub fn violated_rule(line: &[u8]) -> Option<String> {
+    let mut rules = Rules::default();
+    match rules.read(line, NodeId(0), Time::ZERO) {
+        Line::Violation(_) => rules.by_name.keys().next().cloned(),
+        _ => None,
+    }
+}
+
 const MALFORMED: &str = "wrote a rule without a valid `antithesis_assert`, `assert_type`, `message` or `condition`, \
     which was ignored";
 
@@ -278,7 +287,11 @@ fn name_for(message: &str) -> String {
 fn from_here(file: &str) -> String {
     let (here, file) = (std::env::current_dir().unwrap_or_default(), file.replace("/./", "/"));
     let path = std::path::Path::new(&file);
-    path.strip_prefix(here).unwrap_or(path).display().to_string()
+    path.strip_prefix(native::HERE)
+        .or(path.strip_prefix(here))
+        .unwrap_or(path)
+        .display()
+        .to_string()
 }
 
 /// Of a list, only the first item counts: one example explains a violation best.

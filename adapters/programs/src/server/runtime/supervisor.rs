@@ -15,6 +15,7 @@ use super::process::{Ctx, Step, Stop};
 use super::progress::{Past, Place, Progress};
 use super::rehearsal::Question;
 use crate::json::{printable, quoted};
+use crate::launch::threads;
 use crate::server::spec::options::Options;
 use crate::server::spec::policy::{PORT_TIME, Readiness};
 use crate::server::spec::roles::Role;
@@ -179,6 +180,9 @@ impl Supervisor {
     }
 
     fn read_logs(&mut self, turn: &Turn, ctx: &mut Ctx<'_>) {
+        for (_, crash) in turn.crashes.iter().filter(|(job, _)| Some(*job) == self.service.job) {
+            self.service.crash = threads::line(crash);
+        }
         for (job, bytes) in &turn.logs {
             let is_service = Some(*job) == self.service.job;
             let log = match self.orders.actions.get_mut(job) {

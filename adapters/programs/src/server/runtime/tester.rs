@@ -5,6 +5,7 @@ use super::deadlines::Deadlines;
 use super::life_cycle::Status;
 use super::log::Log;
 use super::process::{Ctx, Step, Stop};
+use super::progress::STARTED;
 use super::rehearsal::{ATTEMPTS, Question};
 use super::rules::Values;
 use super::start::Phase;
@@ -57,6 +58,20 @@ struct Running {
     log: Log,
     /// Whether a line has matched `allowed-output`.
     is_allowed: bool,
+}
+
+impl Running {
+    /// Whether its output names no other cause than a missing answer.
+    fn seems_unanswered(&self) -> bool {
+        self.is_allowed || self.log.sign_of_outage().is_some() || self.log.is_empty()
+    }
+}
+
+/// Lets the first failure of the tests show the threads of the services.
+fn suspect_hang(property: &'static str, ctx: &mut Ctx<'_>) {
+    if !ctx.progress.rules.has_violation() {
+        ctx.progress.unanswered = Some((property, VecMap::new()));
+    }
 }
 
 impl Tester {
@@ -294,6 +309,9 @@ impl Tester {
             (format!("{} {}", self.name(command), describe(end)), running.log.output_of_test());
         let code = self.steps.allowed_codes.iter().any(|code| *end == End::Exited((*code).into()));
         let is_allowed = stage == Stage::Drivers && (running.is_allowed || code);
+        // A service that is not ready refuses at once, and has let no driver pass.
+        let may_hang = (code || running.seems_unanswered())
+            && (!self.lengths.is_empty() || now - start >= CALM);
         if *end == End::Exited(0) && running.log.has_passed_no_test() && stage != Stage::First {
             let note = format!(
                 "{} passed, but seems to have skipped all its cases, or found none",
@@ -307,7 +325,12 @@ impl Tester {
             let (is_hopeless, is_rehearsal) =
                 (*failures >= ATTEMPTS, ctx.progress.rehearsal.subject.is_some());
             if is_hopeless || !(is_rehearsal || is_allowed && ctx.progress.has_faults) {
-                self.check_fitness(command, &format!("It {}{output}", describe(end)), ctx)?;
+                self.check_fitness(
+                    command,
+                    &format!("It {}{output}", describe(end)),
+                    may_hang,
+                    ctx,
+                )?;
             }
             if is_rehearsal {
                 self.pending.insert(command);
@@ -349,7 +372,16 @@ impl Tester {
                 }
             }
             _ => {
+                if stage == Stage::Drivers
+                    && may_hang
+                    && ctx.progress.disturbance_since(start).is_none()
+                {
+                    suspect_hang(stage.name(), ctx);
+                }
                 let advice = match is_allowed {
+                    true if may_hang => format!(
+                        "{LIKELY_CAUSE}a service hangs, or is slow. This failure is allowed only after a fault"
+                    ),
                     true => format!(
                         "{LIKELY_CAUSE}a service was not ready. This failure is allowed only after a fault"
                     ),
@@ -368,7 +400,7 @@ impl Tester {
     }
 
     /// A driver that never passes without faults shows nothing about them. A violated rule still counts.
-    fn check_fitness(&self, command: usize, how: &str, ctx: &mut Ctx<'_>) -> Step {
+    fn check_fitness(&self, command: usize, how: &str, may_hang: bool, ctx: &mut Ctx<'_>) -> Step {
         if self.stage != Some(Stage::Drivers)
             || self.lengths.contains_key(&command)
             || ctx.progress.rules.has_violation()
@@ -380,6 +412,9 @@ impl Tester {
             return Ok(());
         }
         ctx.progress.has_unfit_test = true;
+        if may_hang {
+            suspect_hang(STARTED, ctx);
+        }
         Err(format!("{} never passes, even in a run without faults. {how}", self.name(command))
             .into())
     }
@@ -415,12 +450,13 @@ impl Tester {
                 self.check_fitness(
                     *command,
                     &format!("It did not end{}", log.output_of_test()),
+                    true,
                     ctx,
                 )?;
             }
         }
         if let Some(((_, last, _), command)) = self.attempts.as_ref().zip(self.pending.first()) {
-            self.check_fitness(*command, last, ctx)?;
+            self.check_fitness(*command, last, true, ctx)?;
         }
         let within = format!("within {} after all faults had healed", self.deadlines.settle);
         let oldest = self.running.values().next();
@@ -441,6 +477,11 @@ impl Tester {
         if let Some((_, why, values)) =
             hung.into_iter().chain(failed).find(|(since, ..)| now - *since >= self.deadlines.share)
         {
+            if stage == Stage::Drivers
+                || oldest.is_some_and(|it| now - it.start >= self.deadlines.share)
+            {
+                suspect_hang(stage.name(), ctx);
+            }
             ctx.progress.rules.fail(stage.name(), why, values, self.deadlines.end);
             self.running.clear();
             self.enter(None);

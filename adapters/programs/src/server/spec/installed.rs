@@ -11,7 +11,7 @@ use crate::launch::guest::native::files_at_start;
 use crate::launch::program::{self, Launch, permission, surroundings};
 use crate::workload::MOST_NODES;
 use common::External;
-use native::{Command, Exec, HOME, Host, Machine, PROVIDED};
+use native::{Command, Exec, HOME, Host, Machine, PROVIDED, Project};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sim_core::sorted::VecMap;
@@ -44,6 +44,7 @@ pub struct Installed {
     pub unused: Option<String>,
     /// The current directory, in which tests start.
     pub here: String,
+    pub project: Arc<Project>,
     /// The folders of failures. They change between a run and its replay.
     pub hidden: Vec<String>,
 }
@@ -116,9 +117,7 @@ impl Installed {
         let (mut installed, mut path) = (Installed::default(), String::new());
         installed.containers = Containers::new(options)?;
         installed.versions = std::mem::take(&mut installed.containers.versions);
-        if options.test.is_some() || !installed.containers.groups.is_empty() {
-            installed.find_folders()?;
-        }
+        installed.find_folders()?;
         if let Some(folder) = options.test.as_ref().and_then(|test| test.template.as_deref()) {
             (installed.template, installed.unused) = steps::read_template(folder)?;
         }
@@ -130,7 +129,10 @@ impl Installed {
         }
         let mut later = String::new();
         for name in options.programs() {
-            let launch = program::launch(&permission::locate(name.as_ref()))?;
+            let launch = program::launch(
+                &permission::locate(name.as_ref()),
+                Arc::make_mut(&mut installed.project),
+            )?;
             // Commands find the tools that lie beside a server.
             // A folder of the system comes last, so that it does not hide the Python of the client.
             let own = launch
@@ -161,7 +163,7 @@ impl Installed {
             .filter(|it| !here.starts_with(it))
             .map(|it| text(&it))
             .collect();
-        self.here = text(&here);
+        (self.here, self.project) = (text(&here), Project::here().into());
         Ok(())
     }
 
@@ -185,7 +187,11 @@ impl Installed {
             true => program::interpreters_behind(folder),
             false => vec![Path::new(&self.here).join(folder)],
         };
-        folders.iter().flat_map(real).map(|folder| text(&folder) + ":").collect()
+        folders
+            .iter()
+            .flat_map(real)
+            .map(|folder| self.project.fixed(&text(&folder)) + ":")
+            .collect()
     }
 
     /// The files of the host that the programs load at their start.
@@ -207,6 +213,7 @@ impl Installed {
             self.programs.keys().filter_map(|name| starts.clone().find(|start| start.bin == *name))
         {
             let (mut machine, mut disk) = (Machine::on_network(host, 0)?, FileSystem::default());
+            machine.show(self.project.clone());
             start.provide(&mut disk)?;
             machine.spawn(&self.command(start), true)?;
             all.extend(files_at_start(machine, disk));
@@ -219,15 +226,24 @@ impl Installed {
     }
 
     pub fn command(&self, start: &Start) -> Command {
-        let (Launch { path, args, .. }, mut env) = (&self.programs[&start.bin], self.env.clone());
+        let Launch { path, args, .. } = &self.programs[&start.bin];
+        Command {
+            path: path.clone(),
+            args: [&args[..], &start.args].concat(),
+            env: self.variables(start),
+        }
+    }
+
+    /// Those of a program outside of a container.
+    pub fn variables(&self, start: &Start) -> Vec<std::ffi::OsString> {
+        let mut env = self.env.clone();
         env.extend(start.env.clone());
         set_paths_of_rules(&mut env);
         // The last folder has the module `splitbrain`.
         env.entry("PYTHONPATH".into())
             .and_modify(|path| *path = format!("{HOME}:{path}:{PROVIDED}"))
             .or_insert(format!("{HOME}:{PROVIDED}"));
-        let env = env.iter().map(|(name, value)| format!("{name}={value}").into()).collect();
-        Command { path: path.clone(), args: [&args[..], &start.args].concat(), env }
+        env.iter().map(|(name, value)| format!("{name}={value}").into()).collect()
     }
 
     /// None if it runs on the files of the host.

@@ -70,6 +70,18 @@ impl Placeholders<'_> {
         Ok(filled + text)
     }
 
+    /// A container has only the files of the host that it mounts, or that its root has.
+    fn is_contained(&self) -> bool {
+        let Placeholders { options, count, own, .. } = *self;
+        let has_it =
+            |name| nodes_named(name, options, count).is_ok_and(|nodes| nodes.contains(&own));
+        own.0 < count && options.root.is_some()
+            || options
+                .groups
+                .iter()
+                .any(|(name, group)| options.is_contained(group) && has_it(name))
+    }
+
     fn value(&self, name: &str) -> Result<String, String> {
         Ok(match (self.options.values.get(name), name) {
             (Some(value), _) => value.clone(),
@@ -83,7 +95,10 @@ impl Placeholders<'_> {
             {
                 super::containers::HERE.into()
             }
-            (_, "here") => std::env::current_dir().unwrap_or_default().display().to_string(),
+            (_, "here") => {
+                let real = std::env::current_dir().unwrap_or_default().display().to_string();
+                if self.is_contained() { real } else { native::Project::here().fixed(&real) }
+            }
             _ => {
                 let own = String::from_iter(
                     self.options.values.keys().map(|name| format!("{{{name}}}, ")),

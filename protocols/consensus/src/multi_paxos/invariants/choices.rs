@@ -11,6 +11,7 @@ use crate::multi_paxos::promises::{
 use checkers::safety::{Ring, named};
 use common::ballot::{Ballot, Begun};
 use common::quorum::majority;
+use sim_core::CompactSort;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
     Cause, Effect, Fact, Invariant, Machine, NodeId, NodeSet, RequestId, Service, VecMap, Violation,
@@ -229,7 +230,7 @@ impl Choices {
         }
         if let Some(acceptors) = change {
             self.acceptors.push((slot + self.window, acceptors));
-            self.acceptors.sort_by_key(|(from, _)| *from);
+            self.acceptors.compact_sort_by_key(|(from, _)| *from);
         }
         None
     }

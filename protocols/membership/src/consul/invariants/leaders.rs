@@ -38,7 +38,8 @@ fn check_proposals(step: &Step<'_, Agent>, due: &[Update]) -> Result<(), Violati
 
 /// The sessions whose lock-delay runs, each once.
 fn delayed(catalog: &Catalog) -> impl Iterator<Item = SessionId> {
-    let mut all: BTreeSet<SessionId> = catalog.store.delays.values().map(|(id, _)| *id).collect();
+    let mut all = BTreeSet::<SessionId>::new();
+    all.extend(catalog.store.delays.values().map(|(id, _)| *id));
     if let Lock::Delayed(id, _) = catalog.lock {
         all.insert(id);
     }

@@ -11,7 +11,10 @@ use sim_core::outcome::{Finding, LIKELY_CAUSE, NoEffect, Outcome, Verdict};
 use sim_core::{Highlight, NodeId};
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
-const STARTED: &str = "started";
+pub const STARTED: &str = "started";
+
+/// The lines about the threads of all services together.
+const MOST_THREADS: usize = 18;
 
 /// Why a run does not follow its scenario.
 #[derive(Clone)]
@@ -135,7 +138,7 @@ impl Progress {
             property,
             verdict,
             promised: true,
-            why: why + self.threads_of(hung),
+            why: why + self.threads_of(hung) + &self.threads_of_services(STARTED),
             at: None,
             step: None,
             beyond: Vec::new(),
@@ -173,7 +176,39 @@ impl Progress {
         }
     }
 
+    /// Whether the verdict can need the threads of this node. To read their stacks takes time.
+    pub fn may_hang(&self, node: NodeId) -> bool {
+        let complaints = self.given_up.iter().chain(&self.owed).map(|one| one.hung);
+        complaints.chain(self.suspects.iter().map(|one| one.hung)).any(|hung| hung == Some(node))
+            || self
+                .unanswered
+                .as_ref()
+                .is_some_and(|(_, all)| !all.contains_key(&node) && self.tester != Some(node))
+    }
+
+    pub fn see_threads(&mut self, node: NodeId, threads: String) {
+        if let Some((_, all)) = &mut self.unanswered {
+            all.entry(node).or_insert(threads.clone());
+        }
+        self.threads.insert(node, threads);
+    }
+
+    fn threads_of_services(&self, property: &str) -> String {
+        let Some((_, all)) = self.unanswered.as_ref().filter(|one| one.0 == property) else {
+            return String::new();
+        };
+        // Few services get many lines each.
+        let lines = all
+            .values()
+            .flat_map(|text| text.lines().skip(1).take((MOST_THREADS / all.len()).max(3)));
+        lines.flat_map(|line| ["\n", line]).collect()
+    }
+
     fn add_details(&self, Finding { property, why, .. }: &mut Finding) {
+        why.insert_str(
+            why.find(LIKELY_CAUSE).unwrap_or(why.len()),
+            &self.threads_of_services(property),
+        );
         let Some(suspect) = self.suspects.iter().find(|one| one.property == property) else {
             return;
         };

@@ -103,7 +103,8 @@ impl Supervisor {
 
     fn exhausted(&self, end: &End, ctx: &mut Ctx<'_>) -> Stop {
         ctx.progress.fatal_damage = self.past(ctx.progress).damage;
-        let (id, most, output) = (self.id, self.restarts.0, self.service.log.last_output());
+        let (id, most, output) =
+            (self.id, self.restarts.0, self.service.log.last_output() + &self.service.crash);
         let what = format!(
             "{id} stays down, because `restart` is `on-failure:{most}`. It {}",
             describe(end)
@@ -135,8 +136,10 @@ impl Supervisor {
     }
 
     pub(super) fn stop(&self, end: &End, is_at_start: bool) -> Stop {
-        let (what, output) =
-            (format!("{} {}", self.id, describe(end)), self.service.log.last_output());
+        let (what, output) = (
+            format!("{} {}", self.id, describe(end)),
+            self.service.log.last_output() + &self.service.crash,
+        );
         if *end == End::NeverWaits {
             // It may only wait for another of its threads, which runs at the same time on a real machine.
             let hint = match self.has_one_processor {

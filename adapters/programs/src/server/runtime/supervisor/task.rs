@@ -13,6 +13,8 @@ pub struct Task {
     /// When it started, or may start again.
     pub start: Time,
     pub log: Log,
+    /// A line about the last of its processes that has crashed.
+    pub crash: String,
     /// How its last attempt failed.
     pub failure: Option<Failure>,
 }
@@ -26,6 +28,7 @@ pub enum Failure {
 impl Task {
     pub fn begin(&mut self, job: Job, start: Time) {
         (self.job, self.start, self.log) = (Some(job), start, Log::default());
+        self.crash.clear();
     }
 
     /// Returns whether it has succeeded.
@@ -33,7 +36,7 @@ impl Task {
         self.log.add(b"\n", ctx);
         (self.job, self.start, self.failure) = (None, ctx.now(), None);
         if *end != End::Exited(0) {
-            self.failure = Some(Failure::Ended(end.clone(), self.log.last_output()));
+            self.failure = Some(Failure::Ended(end.clone(), self.log.last_output() + &self.crash));
             self.start = ctx.now() + RETRY;
         }
         self.failure.is_none()

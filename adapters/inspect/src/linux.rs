@@ -1,0 +1,134 @@
+//! Follows an execution, and passes its events to the tools.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `history` `plan` | the steps and the processes of a run; where the tools act |
+//! | `process` `sysroot` | the mappings and libraries of a process; a folder in which gdb finds them |
+//! | `stacks` | the functions of a thread, for reports |
+//! | `cores` `core_file` | which core files are written; their format |
+//! | `exec` | a command on a copy of a machine |
+//! | `gdb` | the debugger |
+
+mod core_file;
+mod cores;
+mod exec;
+mod gdb;
+mod history;
+mod plan;
+mod process;
+mod stacks;
+mod sysroot;
+
+pub use gdb::check as check_gdb;
+pub use history::History;
+
+use crate::{Request, Seen};
+use native::Machine;
+use native::probe::{Event, Inside, Probe, STACKS, Stop, Tracee};
+use plan::Plan;
+use programs::{Scene, Watcher};
+use sim_core::{NodeId, Time};
+use std::cell::RefCell;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+/// Lets the reports on crashes and hangs name functions.
+pub fn show_stacks() {
+    let _ = STACKS.set(stacks::describe);
+}
+
+/// Calls `run`, whose job must be recorded. Its programs do not see the folder `dump`.
+pub fn survey(dump: Option<&Path>, run: &mut dyn FnMut()) -> History {
+    follow(State { hidden: dump.map(Path::to_owned), ..State::default() }, false, run).history
+}
+
+/// Calls `run`, which must repeat the run of the survey, in one execution.
+///
+/// # Errors
+///
+/// If the run has no such node or process. `run` is not called then.
+pub fn look(history: &History, request: &Request, run: &mut dyn FnMut()) -> Result<Seen, String> {
+    let plan = Plan::new(history, request)?;
+    let gdb = plan.route.clone().map(|route| gdb::Session::new(route, request));
+    let state = State { hidden: request.dump.clone(), plan, gdb, ..State::default() };
+    let State { mut seen, gdb, .. } = follow(state, true, run);
+    seen.errors.extend(gdb.and_then(|session| session.finish().err()));
+    Ok(seen)
+}
+
+fn follow(state: State, repeats: bool, run: &mut dyn FnMut()) -> State {
+    let state = Rc::new(RefCell::new(state));
+    programs::watch(Rc::new(RunWatcher(state.clone())), repeats, run);
+    state.take()
+}
+
+#[derive(Default)]
+struct State {
+    /// It gets files between the two executions.
+    hidden: Option<PathBuf>,
+    /// That of this execution so far.
+    history: History,
+    plan: Plan,
+    gdb: Option<gdb::Session>,
+    seen: Seen,
+}
+
+struct RunWatcher(Rc<RefCell<State>>);
+
+impl Watcher for RunWatcher {
+    fn see_start(&self) {
+        self.0.borrow_mut().history = History::default();
+    }
+
+    fn see_machine(&self, node: NodeId, machine: &mut Machine) {
+        let state = &mut *self.0.borrow_mut();
+        state.history.nodes.insert(node, node.to_string());
+        if let Some(folder) = &state.hidden {
+            machine.hide(&folder.to_string_lossy());
+        }
+        machine.attach(Rc::new(MachineProbe(self.0.clone(), node)));
+    }
+
+    fn see_moment(&self, at: Time, scene: &dyn Scene) {
+        let State { history, plan, gdb, seen, .. } = &mut *self.0.borrow_mut();
+        history.moments.push(at);
+        for (_, time) in plan.stops.iter().filter(|(moment, _)| *moment == history.now()) {
+            if let Some(cores) = &plan.cores {
+                cores.write_all(scene, history, seen);
+            }
+            if let Some((node, command)) = &plan.exec {
+                match exec::run(scene, *node, *time, command) {
+                    Ok(text) => seen.outputs.push(text),
+                    Err(why) => seen.errors.push(format!("--exec at {}: {why}", time.short())),
+                }
+            }
+        }
+        if let Some(session) = gdb {
+            session.see_moment(scene, history);
+        }
+    }
+}
+
+struct MachineProbe(Rc<RefCell<State>>, NodeId);
+
+impl Probe for MachineProbe {
+    fn run(&self, machine: Inside<'_>, thread: Tracee) -> Stop {
+        let State { history, gdb, .. } = &mut *self.0.borrow_mut();
+        let life = history.see_slice(self.1, machine);
+        match gdb {
+            Some(session) => session.run(machine, life, history),
+            None => thread.run(),
+        }
+    }
+
+    fn see(&self, machine: Inside<'_>, process: i32, event: Event<'_>) {
+        let State { history, plan, gdb, seen, .. } = &mut *self.0.borrow_mut();
+        let Some(incident) = history.see_event(self.1, process, event) else { return };
+        if let Some(cores) = &plan.cores {
+            cores.see_incident(machine, incident, history, seen);
+        }
+        if let Some(session) = gdb {
+            session.see_incident(machine, incident, history);
+        }
+    }
+}

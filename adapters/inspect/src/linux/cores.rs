@@ -1,0 +1,106 @@
+//! The core files of `--dump`: of each process at its time, of the last crash of each node, and of the violated rule.
+
+use super::history::{History, Kind, Life};
+use super::process::Process;
+use super::{core_file, sysroot};
+use crate::Seen;
+use native::probe::Inside;
+use programs::Scene;
+use sim_core::NodeId;
+use std::path::{Path, PathBuf};
+
+pub struct Cores {
+    pub folder: PathBuf,
+    /// None: all nodes.
+    pub node: Option<NodeId>,
+    pub incidents: Vec<usize>,
+}
+
+impl Cores {
+    pub fn write_all(&self, scene: &dyn Scene, history: &History, seen: &mut Seen) {
+        for life in history.alive.values().map(|life| &history.lives[*life]) {
+            if self.node.is_some_and(|node| node != life.node) {
+                continue;
+            }
+            scene.with_machine(life.node, &mut |machine| match self.write(
+                machine.inside(),
+                life,
+                &life.process.to_string(),
+                0,
+            ) {
+                Ok(command) => {
+                    seen.cores.push((format!("{} on {}", life.name(), life.node), command))
+                }
+                Err(why) => seen.errors.push(why),
+            });
+        }
+    }
+
+    pub fn see_incident(
+        &self,
+        machine: Inside<'_>,
+        number: usize,
+        history: &History,
+        seen: &mut Seen,
+    ) {
+        if !self.incidents.contains(&number) {
+            return;
+        }
+        let incident = &history.incidents[number];
+        let life = &history.lives[incident.life];
+        let (name, signal) = match incident.kind {
+            Kind::Crash(signal) => ("crash", signal),
+            Kind::Rule(_) => ("rule", 0),
+        };
+        let about =
+            format!("{} on {}, when it {}", life.name(), life.node, incident.kind.describe());
+        match self.write(machine, life, name, signal) {
+            Ok(command) => seen.cores.insert(0, (about, command)),
+            Err(why) => seen.errors.push(why),
+        }
+    }
+
+    /// Returns the command that opens it.
+    fn write(
+        &self,
+        machine: Inside<'_>,
+        life: &Life,
+        name: &str,
+        signal: i32,
+    ) -> Result<Vec<String>, String> {
+        let mut threads = machine.threads();
+        threads.retain(|thread| thread.process == life.process);
+        // Debuggers start in the first thread.
+        threads.sort_by_key(|thread| thread.id != machine.current());
+        let process =
+            Process::of(machine, threads.first().map_or(life.process, |thread| thread.id));
+        let (mut command, mut links) = (vec!["gdb".to_owned()], Vec::new());
+        if sysroot::is_needed(&process) {
+            let root = self.folder.join(format!("{}.sysroot", life.node));
+            command.extend(["-iex".into(), format!("set sysroot {}", root.display())]);
+            links = sysroot::fill(&root, &process);
+        }
+        let path_of = |real: &str| {
+            links.iter().find(|link| link.0 == real).map_or(real.into(), |link| link.1.clone())
+        };
+        let path = self.folder.join(format!("{}.{name}.core", life.node));
+        let core = core_file::Core {
+            machine,
+            process: &process,
+            threads: &threads,
+            signal,
+            path_of: &path_of,
+        };
+        core.write(&path).map_err(|why| format!("cannot write {}: {why}", path.display()))?;
+        command.push(process.program().map_or("--core".into(), |real| shown(&path_of(real))));
+        command.push(shown(&path));
+        Ok(command)
+    }
+}
+
+fn shown(path: &Path) -> String {
+    path.strip_prefix(std::env::current_dir().unwrap_or_default())
+        .unwrap_or(path)
+        .display()
+        .to_string()
+}

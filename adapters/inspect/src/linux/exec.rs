@@ -1,0 +1,97 @@
+//! Runs a command on a copy of a machine and its disk. The programs of the copy go on, but reach no other machine.
+
+use native::{Clocks, End, Job, Machine};
+use programs::Scene;
+use sim_core::files::FileSystem;
+use sim_core::{NodeId, Span, Time};
+
+/// The most virtual time of a command, and the most bytes of its output.
+const LONGEST: Span = Span::secs(60);
+const MOST_OUTPUT: usize = 16 << 20;
+
+/// The wall clock of servers at the time 0, for a node that is down.
+const EPOCH: u64 = 1_735_689_600_000_000_000;
+
+const SHELL: &str = "/bin/sh";
+
+struct Copy {
+    machine: Machine,
+    disk: FileSystem,
+    clocks: Clocks,
+}
+
+/// Returns its output, between a heading and its result.
+pub fn run(scene: &dyn Scene, node: NodeId, at: Time, command: &str) -> Result<String, String> {
+    let (mut disk, now) = (scene.disk(node).cloned().unwrap_or_default(), scene.clock(node, at).0);
+    let mut live = None;
+    scene.with_machine(node, &mut |machine| {
+        if !machine.threads().is_empty() && machine.busy_thread().is_none() {
+            live = Some((
+                machine.inside().clocks(),
+                machine.snapshot().and_then(|saved| saved.restore()),
+            ));
+        }
+    });
+    let state = if live.is_some() { "" } else { " (it is down: the copy has only its disk)" };
+    let (clocks, machine) = match live {
+        Some((clocks, Some(machine))) => (clocks, machine),
+        Some(_) => {
+            return Err(format!(
+                "{node} cannot be copied while it starts or ends a process; try 1ms earlier"
+            ));
+        }
+        None => (Clocks { now, wall: EPOCH + now }, scene.spare_machine(node, &mut disk)?),
+    };
+    let mut copy = Copy { machine, disk, clocks };
+    copy.wait_until(now);
+    // The command is not under test.
+    copy.machine.choose(&[]);
+    let mut start =
+        |words: &[String]| scene.spawn(node, &mut copy.machine, words).map(|job| copy.finish(job));
+    let (mut output, mut result) = start(&[SHELL, "-c", command].map(String::from))?;
+    if output.starts_with(&format!("error: the image has no program {SHELL:?}")) {
+        (output, result) = start(&Vec::from_iter(command.split_whitespace().map(String::from)))?;
+    }
+    let end = if output.is_empty() || output.ends_with('\n') { "" } else { "\n" };
+    Ok(format!("--- {node} at {}{state}\n{output}{end}--- the command {result}\n", at.short()))
+}
+
+impl Copy {
+    fn wait_until(&mut self, time: u64) {
+        let waited = time.saturating_sub(self.clocks.now);
+        self.clocks = Clocks { now: self.clocks.now + waited, wall: self.clocks.wall + waited };
+    }
+
+    /// Returns the output of a job, and the rest of a sentence about its end.
+    fn finish(&mut self, job: Job) -> (String, String) {
+        let (mut output, deadline) = (Vec::new(), self.clocks.now + LONGEST.0);
+        let result = loop {
+            let mut turn = self.machine.turn(self.clocks, &mut self.disk);
+            output.append(turn.logs.entry(job).or_default());
+            match turn.exits.iter().find(|exit| exit.0 == job).map(|exit| &exit.1) {
+                Some(End::Exited(code)) => break format!("exited with code {code}"),
+                Some(End::Crashed(why)) => break format!("ended, because {why}"),
+                _ if turn.end.is_some() => {
+                    break "ended with the copy, which has exited or reached a limit".into();
+                }
+                _ if output.len() > MOST_OUTPUT => {
+                    break format!("wrote more than {} MiB", MOST_OUTPUT >> 20);
+                }
+                _ => {}
+            }
+            let syncs = self.disk.finish_syncs();
+            syncs.iter().for_each(|sync| self.machine.synced(*sync));
+            match turn.wake {
+                _ if !syncs.is_empty() => {}
+                Some(time) if time < deadline => self.wait_until(time),
+                _ => break format!("did not end within {LONGEST}. The copy reaches no other node"),
+            }
+        };
+        // Bytes from a disk must not control the terminal.
+        let is_hidden = |letter: char| letter.is_control() && !"\n\t".contains(letter);
+        (
+            String::from_utf8_lossy(&output).replace("\r\n", "\n").replace(is_hidden, "\u{fffd}"),
+            result,
+        )
+    }
+}

@@ -1,0 +1,257 @@
+//! Decides when gdb gets a stop. A stop takes no virtual time and draws no number.
+//!
+//! Addresses are fixed, so a program that starts again has its code in the same place. For gdb, it is the same process
+//! with new threads.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `connection` | starts gdb, and exchanges packets with it |
+//! | `target` | answers its requests |
+//! | `traps` | runs a thread with its breakpoints and watchpoints |
+
+mod connection;
+mod target;
+mod traps;
+
+pub use connection::check;
+
+use super::history::{History, Kind};
+use super::plan::{Route, Start};
+use crate::Request;
+use connection::Connection;
+use gdbstub::common::Signal;
+use gdbstub::stub::MultiThreadStopReason as Reason;
+use native::probe::{Inside, Registers, Stop};
+use programs::Scene;
+use sim_core::Time;
+use std::io::Write as _;
+use target::{Stopped, tid};
+use traps::{Hit, Traps};
+
+pub struct Session {
+    route: Route,
+    request: Request,
+    state: State,
+    /// The life that gdb has seen last, and its thread that ran last.
+    life: usize,
+    last_thread: i32,
+    /// Whether gdb had a stop since the last tick. That tick then measures our own work.
+    has_stopped: bool,
+}
+
+enum State {
+    Waiting,
+    Attached(Box<Connection>),
+    Failed(String),
+}
+
+/// Where a thread stops.
+#[derive(Clone, Copy)]
+struct Place<'a> {
+    machine: Inside<'a>,
+    history: &'a History,
+    life: usize,
+    thread: i32,
+    /// Inside a slice, the machine has only the old ones.
+    registers: Option<Registers>,
+}
+
+impl Place<'_> {
+    fn time(&self) -> Time {
+        // The step that runs is not in the history yet.
+        Time(self.machine.clocks().now).max(self.history.time_after(self.history.now()))
+    }
+
+    fn say(&self, what: &str) {
+        let life = &self.history.lives[self.life];
+        note(&format!("at {}, {} on {} {what}", self.time().short(), life.name(), life.node));
+    }
+
+    fn signal(&self, signal: Signal) -> Reason<u64> {
+        Reason::SignalWithThread { tid: tid(self.thread), signal }
+    }
+}
+
+fn note(text: &str) {
+    let _ = writeln!(std::io::stderr(), "[splitbrain: {text}]");
+}
+
+impl Session {
+    pub fn new(route: Route, request: &Request) -> Session {
+        let life = route.lives[0];
+        Session {
+            route,
+            request: request.clone(),
+            state: State::Waiting,
+            life,
+            last_thread: 0,
+            has_stopped: false,
+        }
+    }
+
+    /// None unless gdb waits for a stop.
+    fn connection(&mut self) -> Option<&mut Connection> {
+        match &mut self.state {
+            State::Attached(connection) if connection.is_open() => Some(connection),
+            _ => None,
+        }
+    }
+
+    fn is_due(&self, history: &History) -> bool {
+        matches!((&self.state, self.route.start), (State::Waiting, Start::At(moment)) if moment <= history.now())
+    }
+
+    /// Returns when gdb continues or has left. The first stop starts it.
+    fn stop(&mut self, place: Place<'_>, reason: Reason<u64>) {
+        let stopped = Stopped::at(place);
+        (self.has_stopped, self.life) = (true, place.life);
+        match &mut self.state {
+            State::Waiting => {
+                let opened = Connection::open(&self.request, stopped);
+                self.state = opened
+                    .map_or_else(State::Failed, |connection| State::Attached(connection.into()));
+            }
+            State::Attached(connection) => connection.report(stopped, reason),
+            State::Failed(_) => {}
+        }
+    }
+
+    pub fn see_moment(&mut self, scene: &dyn Scene, history: &History) {
+        let mut known =
+            self.route.lives.iter().copied().take_while(|life| *life < history.lives.len());
+        let Some(life) = known.find(|life| history.lives[*life].end > history.now()) else {
+            return;
+        };
+        let failure = self.route.failure.as_ref().filter(|failure| failure.0 == history.now());
+        let failure =
+            failure.map(|(_, property)| format!("is stopped, because \"{property}\" fails now"));
+        let is_due = self.is_due(history);
+        let (what, signal) = match (self.connection().map(Connection::is_interrupted), failure) {
+            (None, _) if !is_due => return,
+            (_, Some(failure)) => (failure, Signal::SIGTRAP),
+            (Some(false), _) => return,
+            _ => ("is stopped".into(), Signal::SIGINT),
+        };
+        scene.with_machine(history.lives[life].node, &mut |machine| {
+            let (machine, process) = (machine.inside(), history.lives[life].process);
+            if let Some(thread) = machine.threads().iter().find(|thread| thread.process == process)
+            {
+                let place = Place { machine, history, life, thread: thread.id, registers: None };
+                place.say(&what);
+                self.stop(place, place.signal(signal));
+            }
+        });
+    }
+
+    pub fn see_incident(&mut self, machine: Inside<'_>, number: usize, history: &History) {
+        let incident = &history.incidents[number];
+        let is_followed = self.connection().is_some() && self.route.lives.contains(&incident.life);
+        if !is_followed && self.route.start != Start::Incident(number) {
+            return;
+        }
+        let signal = match incident.kind {
+            Kind::Crash(libc::SIGSEGV) => Signal::SIGSEGV,
+            Kind::Crash(libc::SIGABRT) => Signal::SIGABRT,
+            Kind::Crash(libc::SIGBUS) => Signal::SIGBUS,
+            Kind::Crash(libc::SIGILL) => Signal::SIGILL,
+            Kind::Crash(libc::SIGFPE) => Signal::SIGFPE,
+            Kind::Crash(_) | Kind::Rule(_) => Signal::SIGTRAP,
+        };
+        let place = Place {
+            machine,
+            history,
+            life: incident.life,
+            thread: machine.current(),
+            registers: None,
+        };
+        place.say(&incident.kind.describe());
+        self.stop(place, place.signal(signal));
+    }
+
+    /// Runs the current thread up to a stop that it would also have without gdb.
+    pub fn run(&mut self, machine: Inside<'_>, life: usize, history: &History) -> Stop {
+        let (thread, real) = (machine.current(), machine.thread(machine.current()).1);
+        if !self.route.lives.contains(&life) {
+            return real.run();
+        }
+        let place = || Place { machine, history, life, thread, registers: real.registers() };
+        if self.is_due(history) {
+            place().say("is stopped");
+            self.stop(place(), Reason::DoneStep);
+        }
+        loop {
+            while let Some(reason) = self.pending(place()) {
+                self.stop(place(), reason);
+            }
+            self.last_thread = thread;
+            let Some(connection) = self.connection() else { return real.run() };
+            match connection.traps().run(thread, real) {
+                Hit::Nothing => {}
+                Hit::Breakpoint => self.stop(place(), Reason::SwBreak(tid(thread))),
+                Hit::Watchpoint(addr, kind) => {
+                    self.stop(place(), Reason::Watch { tid: tid(thread), kind, addr })
+                }
+                Hit::Shared(registers) => {
+                    self.stop(
+                        Place { registers: Some(*registers), ..place() },
+                        Reason::SwBreak(tid(thread)),
+                    );
+                    return Stop::Signal(libc::SIGTRAP);
+                }
+                Hit::Other(Stop::Signal(libc::SIGSTOP))
+                    if std::mem::take(&mut self.has_stopped) => {}
+                Hit::Other(stop) => {
+                    // The call may be answered much later, just before this thread runs again.
+                    self.last_thread = if stop == Stop::Call { 0 } else { thread };
+                    return stop;
+                }
+            }
+        }
+    }
+
+    /// What gdb must learn before a thread runs.
+    fn pending(&mut self, place: Place<'_>) -> Option<Reason<u64>> {
+        let (is_new, last) =
+            (std::mem::replace(&mut self.life, place.life) != place.life, self.last_thread);
+        let (connection, (process, real, _)) =
+            (self.connection()?, place.machine.thread(place.thread));
+        if connection.is_interrupted() {
+            place.say("is stopped");
+            return Some(place.signal(Signal::SIGINT));
+        }
+        let traps: &mut Traps = connection.traps();
+        let changed = traps.changed_watchpoint(real);
+        let exists = |id| {
+            place
+                .machine
+                .threads()
+                .iter()
+                .any(|thread| (thread.process, thread.id) == (process, id))
+        };
+        if is_new {
+            place.say("has started again");
+        } else if let Some((addr, kind)) = changed {
+            return Some(Reason::Watch {
+                tid: tid(if exists(last) { last } else { place.thread }),
+                kind,
+                addr,
+            });
+        }
+        let (stepping, from) = traps.step?;
+        let is_over =
+            if stepping == place.thread { place.registers?.rip != from } else { !exists(stepping) };
+        (is_over || is_new).then(|| place.signal(Signal::SIGTRAP))
+    }
+
+    /// After the run: waits until gdb has ended.
+    pub fn finish(self) -> Result<(), String> {
+        match self.state {
+            State::Waiting => {
+                Err("--gdb: the process does not run again after this time; name an earlier one"
+                    .into())
+            }
+            State::Failed(why) => Err(why),
+            State::Attached(connection) => connection.close(),
+        }
+    }
+}

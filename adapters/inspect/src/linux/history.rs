@@ -1,0 +1,135 @@
+//! The steps and the processes of a run. Each execution of it gives them the same numbers.
+
+use native::probe::{Address, Event, Inside, Memory};
+use sim_core::{NodeId, Time};
+use std::collections::BTreeMap;
+
+/// The most bytes of a command line.
+const LONGEST: u64 = 4_096;
+
+/// A point in a run: the number of steps of nodes and faults that have ended.
+pub type Moment = usize;
+
+/// What a survey has found.
+#[derive(Default)]
+pub struct History {
+    /// The time of each step.
+    pub(super) moments: Vec<Time>,
+    /// The nodes and clients that have machines, with their names.
+    pub(super) nodes: BTreeMap<NodeId, String>,
+    pub(super) lives: Vec<Life>,
+    /// The current life of each process.
+    pub(super) alive: BTreeMap<(NodeId, i32), usize>,
+    pub(super) incidents: Vec<Incident>,
+}
+
+/// The time in which one process runs one program.
+pub struct Life {
+    pub node: NodeId,
+    pub process: i32,
+    pub executable: String,
+    pub command: String,
+    /// The moments after which it starts and ends.
+    pub start: Moment,
+    pub end: Moment,
+}
+
+/// A point inside a step at which the stack explains something.
+pub struct Incident {
+    pub life: usize,
+    pub after: Moment,
+    pub kind: Kind,
+}
+
+#[derive(PartialEq, Eq)]
+pub enum Kind {
+    /// With its signal.
+    Crash(i32),
+    /// The first violation of the rule with this name.
+    Rule(String),
+}
+
+impl Life {
+    pub fn is_like(&self, other: &Life) -> bool {
+        (self.node, &self.executable, &self.command)
+            == (other.node, &other.executable, &other.command)
+    }
+
+    /// Its id, and the start of its command line.
+    pub fn name(&self) -> String {
+        let command = self.command.replace(&format!("{}/", native::HERE), "");
+        format!("process {} ({})", self.process, String::from_iter(command.chars().take(60)))
+    }
+}
+
+impl Kind {
+    /// The rest of a sentence about a process.
+    pub fn describe(&self) -> String {
+        match self {
+            Kind::Crash(_) => "crashes".into(),
+            Kind::Rule(name) => format!("reports the violation of \"{name}\""),
+        }
+    }
+}
+
+impl History {
+    pub(super) fn now(&self) -> Moment {
+        self.moments.len()
+    }
+
+    /// After all steps up to this time.
+    pub(super) fn moment_at(&self, time: Time) -> Moment {
+        self.moments.partition_point(|at| *at <= time)
+    }
+
+    /// The time of the step after a moment, or else of the last step so far.
+    pub(super) fn time_after(&self, moment: Moment) -> Time {
+        self.moments.get(moment).or(self.moments.last()).copied().unwrap_or_default()
+    }
+
+    /// Returns the life of the thread that is about to run.
+    pub(super) fn see_slice(&mut self, node: NodeId, machine: Inside<'_>) -> usize {
+        let (process, thread, _) = machine.thread(machine.current());
+        let executable = machine.executable(process);
+        if let Some(&life) = self.alive.get(&(node, process)) {
+            if self.lives[life].executable == executable {
+                return life;
+            }
+            self.lives[life].end = self.now();
+        }
+        let arguments = machine.arguments(process);
+        let length = arguments.end.saturating_sub(arguments.start).min(LONGEST);
+        let bytes =
+            Memory(thread).read(Address(arguments.start), length as usize).unwrap_or_default();
+        let command =
+            String::from_utf8_lossy(&bytes).replace(char::is_control, " ").trim().to_owned();
+        self.alive.insert((node, process), self.lives.len());
+        let (start, end) = (self.now(), Moment::MAX);
+        self.lives.push(Life { node, process, executable: executable.into(), command, start, end });
+        self.lives.len() - 1
+    }
+
+    /// Returns the number of the incident, if it is one.
+    pub(super) fn see_event(
+        &mut self,
+        node: NodeId,
+        process: i32,
+        event: Event<'_>,
+    ) -> Option<usize> {
+        let life = *self.alive.get(&(node, process))?;
+        let kind = match event {
+            Event::Ends => {
+                self.lives[life].end = self.now();
+                self.alive.remove(&(node, process));
+                return None;
+            }
+            Event::Crashes(signal) => Kind::Crash(signal),
+            Event::States(line) => Kind::Rule(programs::violated_rule(line)?),
+        };
+        if matches!(kind, Kind::Rule(_)) && self.incidents.iter().any(|known| known.kind == kind) {
+            return None;
+        }
+        self.incidents.push(Incident { life, after: self.now(), kind });
+        Some(self.incidents.len() - 1)
+    }
+}

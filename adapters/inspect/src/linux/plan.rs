@@ -1,0 +1,202 @@
+//! Turns the names and times of a request into the moments and processes of a run.
+
+use super::cores::Cores;
+use super::history::{History, Kind, Life, Moment};
+use crate::Request;
+use sim_core::{NodeId, Span, Time};
+use std::cmp::Reverse;
+
+/// These only start the program that the user means.
+const WRAPPERS: [&str; 13] = [
+    "ash",
+    "bash",
+    "busybox",
+    "dash",
+    "dumb-init",
+    "gosu",
+    "sh",
+    "sleep",
+    "su",
+    "tail",
+    "tee",
+    "timeout",
+    "tini",
+];
+
+/// A crash counts as the place of a violation that follows within this time.
+const SOON: Span = Span::secs(1);
+
+/// The most processes that an error lists.
+const LISTED: usize = 20;
+
+/// That of a survey is empty.
+#[derive(Default)]
+pub struct Plan {
+    /// For the core files and the command.
+    pub stops: Vec<(Moment, Time)>,
+    pub cores: Option<Cores>,
+    pub exec: Option<(NodeId, String)>,
+    pub route: Option<Route>,
+}
+
+/// What gdb follows.
+#[derive(Clone)]
+pub struct Route {
+    /// A process, and those that replace it.
+    pub lives: Vec<usize>,
+    pub start: Start,
+    /// The violation, unless it is an incident of these lives.
+    pub failure: Option<(Moment, String)>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Start {
+    /// Then, or else before the next instruction of the process.
+    At(Moment),
+    Incident(usize),
+}
+
+impl Plan {
+    pub fn new(history: &History, request: &Request) -> Result<Plan, String> {
+        let node = request.on.as_ref().map(|name| node_named(history, name)).transpose()?;
+        let times = if request.at.is_empty() { &[request.end][..] } else { &request.at };
+        let stops = Vec::from_iter(times.iter().map(|time| (history.moment_at(*time), *time)));
+        let cores = request.dump.clone().map(|folder| {
+            let mut incidents = Vec::new();
+            for node in history.nodes.keys().filter(|other| node.is_none_or(|node| node == **other))
+            {
+                incidents.extend(last_crash(history, *node, stops[0].0));
+                incidents
+                    .extend(violation(history, *node, request).filter(|_| request.at.is_empty()));
+            }
+            Cores { folder, node, incidents }
+        });
+        let exec = node.zip(request.exec.clone());
+        if let Some((client, _)) = exec.as_ref().filter(|(node, _)| node.is_client()) {
+            return Err(format!("--exec cannot run on the client {client}; name a node"));
+        }
+        let route = node
+            .filter(|_| request.gdb.is_some())
+            .map(|node| route(history, node, request))
+            .transpose()?;
+        Ok(Plan { stops, cores, exec, route })
+    }
+}
+
+fn node_named(history: &History, name: &str) -> Result<NodeId, String> {
+    if history.nodes.is_empty() {
+        return Err(
+            "--on needs a Linux program in virtual time; find the failure with --engine native"
+                .into(),
+        );
+    }
+    // The names of compose services can have letters that those of nodes cannot.
+    let plain = |name: &str| name.to_lowercase().replace(['_', '.'], "-");
+    let found = history.nodes.iter().find(|(_, own)| plain(own) == plain(name));
+    found.map(|(node, _)| *node).ok_or_else(|| {
+        let names = Vec::from_iter(history.nodes.values().cloned()).join(", ");
+        format!("--on {name}: this run has no such node; write one of: {names}")
+    })
+}
+
+fn last_crash(history: &History, node: NodeId, before: Moment) -> Option<usize> {
+    history.incidents.iter().rposition(|one| {
+        matches!(one.kind, Kind::Crash(_))
+            && one.after < before
+            && history.lives[one.life].node == node
+    })
+}
+
+fn violation(history: &History, node: NodeId, request: &Request) -> Option<usize> {
+    let rule = Kind::Rule(request.property.clone()?);
+    history
+        .incidents
+        .iter()
+        .position(|one| one.kind == rule && history.lives[one.life].node == node)
+}
+
+fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, String> {
+    let History { lives, incidents, .. } = history;
+    let fits = |life: &Life| {
+        life.node == node
+            && match &request.process {
+                Some(text) => {
+                    text.parse().map_or(life.command.contains(text), |id: i32| life.process == id)
+                }
+                None => true,
+            }
+    };
+    let end = history.moment_at(request.end);
+    let is_recent =
+        |crash: &usize| history.time_after(incidents[*crash].after) + SOON >= request.end;
+    let incident = violation(history, node, request)
+        .or(last_crash(history, node, end).filter(is_recent))
+        .filter(|incident| fits(&lives[incidents[*incident].life]));
+    let culprit = incident.map(|incident| incidents[incident].life);
+    // Before the steps of that time, so that `0s` is before the first instruction.
+    let moment =
+        request.at.first().map_or(end, |time| history.moments.partition_point(|at| at < time));
+    if let Some((incident, life)) = incident.zip(culprit).filter(|_| request.at.is_empty()) {
+        return Ok(Route {
+            lives: successors(lives, life),
+            start: Start::Incident(incident),
+            failure: None,
+        });
+    }
+    let left = Vec::from_iter(
+        (0..lives.len()).filter(|life| fits(&lives[*life]) && lives[*life].end >= moment),
+    );
+    let rank = |life: &usize| {
+        let Life { executable, start, end, .. } = &lives[*life];
+        let is_wrapper = WRAPPERS.contains(&executable.rsplit('/').next().unwrap_or_default());
+        (
+            Some(*life) == culprit,
+            !is_wrapper,
+            history.time_after(*end) - history.time_after(*start),
+            Reverse(*life),
+        )
+    };
+    let main =
+        left.iter().copied().max_by_key(rank).ok_or_else(|| no_process(history, node, request))?;
+    let first =
+        left.iter().copied().find(|life| lives[*life].is_like(&lives[main])).unwrap_or(main);
+    let mut followed = successors(lives, first);
+    // A worker has the same command line as its parent.
+    if culprit == Some(main) && !followed.contains(&main) {
+        followed = successors(lives, main);
+    }
+    let failure =
+        request.property.clone().filter(|_| culprit.is_none()).map(|property| (end, property));
+    Ok(Route { lives: followed, start: Start::At(moment), failure })
+}
+
+/// A life, and each next one with the same command line that starts after its end.
+fn successors(lives: &[Life], first: usize) -> Vec<usize> {
+    let (mut all, mut last) = (vec![first], &lives[first]);
+    for (number, life) in lives.iter().enumerate().skip(first + 1) {
+        if life.is_like(last) && life.start >= last.end {
+            all.push(number);
+            last = life;
+        }
+    }
+    all
+}
+
+fn no_process(history: &History, node: NodeId, request: &Request) -> String {
+    let time = request.at.first().unwrap_or(&request.end).short();
+    let which = request
+        .process
+        .as_ref()
+        .map(|text| format!(" that fits --process {text}"))
+        .unwrap_or_default();
+    let mut text = format!(
+        "{node} has no process{which} at {time} or later. Choose one with --process and --at:"
+    );
+    let mut own = Vec::from_iter(history.lives.iter().filter(|life| life.node == node));
+    own.sort_by_key(|life| Reverse(life.end - life.start));
+    for life in own.iter().take(LISTED) {
+        let [start, end] = [life.start, life.end].map(|moment| history.time_after(moment).short());
+        text += &format!("\n  {} runs from {start} to {end}", life.name());
+    }
+    text
+}

@@ -1,0 +1,104 @@
+//! The functions on the stack of a thread, as a part of a sentence.
+
+mod module;
+
+use super::process::Process;
+use module::{Frame, Module};
+use native::probe::Inside;
+
+/// The most frames that are read, and the most of the user's functions that are shown.
+const DEEPEST: usize = 48;
+const SHOWN: usize = 3;
+
+/// Functions and source files of languages and their libraries.
+const STANDARD_NAMES: [&str; 9] =
+    ["__", "_start", "std::", "core::", "alloc::", "<std::", "<core::", "<alloc::", "runtime."];
+const STANDARD_FILES: [&str; 4] = ["/rustc/", "/usr/include/", "/usr/lib/", "library/"];
+const STANDARD_LIBRARIES: [&str; 6] =
+    ["libc.", "libc-", "ld-", "libpthread", "libstdc++", "libgcc"];
+
+struct Function {
+    name: Option<String>,
+    /// Its file and line.
+    source: Option<(String, u32)>,
+    /// The name of its program or library, and the address in that file.
+    place: (String, u64),
+}
+
+fn base(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+impl Function {
+    fn is_standard(&self) -> bool {
+        let starts =
+            |text: &str, starts: &[&str]| starts.iter().any(|start| text.starts_with(start));
+        self.name.as_ref().is_some_and(|name| starts(name, &STANDARD_NAMES))
+            || self.source.as_ref().is_some_and(|(file, _)| starts(file, &STANDARD_FILES))
+            || starts(&self.place.0, &STANDARD_LIBRARIES)
+    }
+
+    fn text(&self) -> String {
+        match (&self.name, &self.source) {
+            (Some(name), Some((file, line))) if !self.is_standard() => {
+                format!("{name} ({}:{line})", base(file))
+            }
+            (Some(name), _) => name.clone(),
+            (None, _) => format!("{}+{:#x}", self.place.0, self.place.1),
+        }
+    }
+}
+
+/// Such as ", in pthread_mutex_lock < move (till.c:79) < serve (till.c:95)".
+pub fn describe(machine: Inside<'_>, thread: i32) -> String {
+    let all = functions(machine, thread);
+    // A static program has the C library inside, but without its lines.
+    let with_lines =
+        all.iter().find(|one| !one.is_standard() && one.source.is_some()).map(|one| &one.place.0);
+    let is_own = |one: &Function| {
+        !one.is_standard() && (one.source.is_some() || with_lines != Some(&one.place.0))
+    };
+    let first = all.iter().position(is_own).unwrap_or(all.len().min(1));
+    let called = all[..first].last();
+    let callers = all.iter().skip(first + 1).filter(|one| is_own(one) && one.name.is_some());
+    let own = all.get(first).into_iter().chain(callers).take(SHOWN);
+    let texts = Vec::from_iter(called.into_iter().chain(own).map(Function::text));
+    if texts.is_empty() { String::new() } else { format!(", in {}", texts.join(" < ")) }
+}
+
+/// From the innermost one, with those that the compiler has inlined.
+fn functions(machine: Inside<'_>, thread: i32) -> Vec<Function> {
+    let (process, mut all) = (Process::of(machine, thread), Vec::new());
+    let (libraries, mut frame) = (process.libraries(), Frame::of(&machine.thread(thread).2));
+    for depth in 0..DEEPEST {
+        // A return address can already belong to the next line, or to the next function.
+        let address = frame.counter().wrapping_sub(u64::from(depth > 0));
+        let mapping = process.mapping_at(address).filter(|mapping| mapping.access.contains('x'));
+        let found = mapping.and_then(|mapping| {
+            let (real, module) = (mapping.file()?, Module::load(mapping.file()?)?);
+            Some((
+                real,
+                module.address_of(address - mapping.addresses.start + mapping.offset)?,
+                module,
+            ))
+        });
+        let caller = match found {
+            Some((real, address, module)) => {
+                let file = libraries
+                    .iter()
+                    .find(|one| one.1 == real)
+                    .map_or(&process.executable, |one| &one.0);
+                for (name, source) in module.functions(address) {
+                    all.push(Function { name, source, place: (base(file).into(), address) });
+                }
+                module.unwind(address, &frame, process.memory)
+            }
+            None if mapping.is_some() => frame.by_frame_pointer(process.memory),
+            None if depth == 0 => frame.before_bad_call(process.memory),
+            None => None,
+        };
+        let Some(caller) = caller else { break };
+        frame = caller;
+    }
+    all
+}

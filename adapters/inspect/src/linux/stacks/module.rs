@@ -1,0 +1,212 @@
+//! The symbols of a program or library, and its rules for finding the caller of a function.
+
+use addr2line::Loader;
+use addr2line::gimli::{self, CfaRule, LittleEndian, RegisterRule, UnwindSection as _};
+use native::probe::{Address, Memory, Registers};
+use object::{Object as _, ObjectSection as _, ObjectSegment as _, ObjectSymbol as _};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::os::unix::fs::MetadataExt as _;
+use std::rc::Rc;
+
+/// The numbers of DWARF for these registers.
+const FRAME_POINTER: usize = 6;
+const STACK_POINTER: usize = 7;
+const COUNTER: usize = 16;
+
+/// The most characters of a name.
+const LONGEST: usize = 80;
+
+/// The registers of one function.
+#[derive(Clone, Copy)]
+pub struct Frame([u64; 17]);
+
+impl Frame {
+    pub fn of(registers: &Registers) -> Frame {
+        let Registers { rax, rdx, rcx, rbx, rsi, rdi, rbp, rsp, rip, .. } = *registers;
+        let Registers { r8, r9, r10, r11, r12, r13, r14, r15, .. } = *registers;
+        Frame([rax, rdx, rcx, rbx, rsi, rdi, rbp, rsp, r8, r9, r10, r11, r12, r13, r14, r15, rip])
+    }
+
+    pub fn counter(&self) -> u64 {
+        self.0[COUNTER]
+    }
+
+    /// The caller, for code without rules, such as that of Go or of a JIT compiler.
+    pub fn by_frame_pointer(mut self, memory: Memory) -> Option<Frame> {
+        let start = self.0[FRAME_POINTER];
+        [self.0[FRAME_POINTER], self.0[COUNTER]] = memory.words(Address(start)).ok()?;
+        self.0[STACK_POINTER] = start + 16;
+        Some(self)
+    }
+
+    /// The caller after a call of an address without code.
+    pub fn before_bad_call(mut self, memory: Memory) -> Option<Frame> {
+        [self.0[COUNTER]] = memory.words(Address(self.0[STACK_POINTER])).ok()?;
+        self.0[STACK_POINTER] += 8;
+        Some(self)
+    }
+}
+
+/// The name of a function, and its file and line.
+type Named = (Option<String>, Option<(String, u32)>);
+
+/// Its addresses are those in the file.
+pub struct Module {
+    /// The offsets of each segment, and its address.
+    segments: Vec<(Range<u64>, u64)>,
+    symbols: Vec<(Range<u64>, String)>,
+    /// The sections `.eh_frame` and `.eh_frame_hdr`, each with its address.
+    rules: (u64, Vec<u8>),
+    index: (u64, Vec<u8>),
+    lines: Option<Loader>,
+    named: RefCell<BTreeMap<u64, Vec<Named>>>,
+}
+
+thread_local! {
+    /// By their paths and times: a page stays open while its user builds the program again.
+    static LOADED: RefCell<BTreeMap<(String, i64), Rc<Module>>> = RefCell::default();
+}
+
+impl Module {
+    pub fn load(path: &str) -> Option<Rc<Module>> {
+        let key = (path.to_owned(), std::fs::metadata(path).ok()?.ctime());
+        LOADED.with_borrow_mut(|all| match all.get(&key) {
+            Some(known) => Some(known.clone()),
+            None => Some(all.entry(key).or_insert(Module::read(path)?.into()).clone()),
+        })
+    }
+
+    fn read(path: &str) -> Option<Module> {
+        let bytes = std::fs::read(path).ok()?;
+        let file = object::read::elf::ElfFile64::<object::LittleEndian>::parse(&*bytes).ok()?;
+        let section = |name| {
+            file.section_by_name(name).and_then(|it| Some((it.address(), it.data().ok()?.to_vec())))
+        };
+        let range = |(start, length): (u64, u64)| start..start.saturating_add(length);
+        let mut symbols = Vec::new();
+        for symbol in file.symbols().chain(file.dynamic_symbols()) {
+            if symbol.kind() == object::SymbolKind::Text
+                && let Ok(name) = symbol.name()
+            {
+                symbols.push((range((symbol.address(), symbol.size())), name.to_owned()));
+            }
+        }
+        Some(Module {
+            segments: file
+                .segments()
+                .map(|segment| (range(segment.file_range()), segment.address()))
+                .collect(),
+            symbols,
+            rules: section(".eh_frame").unwrap_or_default(),
+            index: section(".eh_frame_hdr").unwrap_or_default(),
+            lines: file.has_debug_symbols().then(|| Loader::new(path).ok()).flatten(),
+            named: RefCell::default(),
+        })
+    }
+
+    pub fn address_of(&self, offset: u64) -> Option<u64> {
+        let (offsets, start) =
+            self.segments.iter().find(|(offsets, _)| offsets.contains(&offset))?;
+        start.checked_add(offset - offsets.start)
+    }
+
+    /// The function at an address, after those that are inlined there.
+    pub fn functions(&self, address: u64) -> Vec<Named> {
+        self.named.borrow_mut().entry(address).or_insert_with(|| self.look_up(address)).clone()
+    }
+
+    fn look_up(&self, address: u64) -> Vec<Named> {
+        let mut all = Vec::new();
+        if let Some(Ok(mut frames)) = self.lines.as_ref().map(|lines| lines.find_frames(address)) {
+            while let Ok(Some(frame)) = frames.next() {
+                let name =
+                    frame.function.and_then(|function| Some(shortened(&function.demangle().ok()?)));
+                all.push((
+                    name,
+                    frame.location.and_then(|place| Some((place.file?.to_owned(), place.line?))),
+                ));
+            }
+        }
+        let (name, source) = all.pop().unwrap_or_default();
+        let symbol = || {
+            // The C library has several names for one function.
+            let around = self.symbols.iter().filter(|(addresses, _)| addresses.contains(&address));
+            let (_, name) = around.min_by_key(|(_, name)| name.len())?;
+            Some(shortened(&addr2line::demangle_auto(name.into(), None)))
+        };
+        all.push((name.or_else(symbol), source));
+        all
+    }
+
+    /// The caller of the function that has this frame at this address.
+    pub fn unwind(&self, address: u64, frame: &Frame, memory: Memory) -> Option<Frame> {
+        let bases = gimli::BaseAddresses::default()
+            .set_eh_frame(self.rules.0)
+            .set_eh_frame_hdr(self.index.0);
+        let rules = gimli::EhFrame::new(&self.rules.1, LittleEndian);
+        let index = gimli::EhFrameHdr::new(&self.index.1, LittleEndian).parse(&bases, 8).ok();
+        let entry = match index.as_ref().and_then(|index| index.table()) {
+            Some(table) => {
+                table.fde_for_address(&rules, &bases, address, gimli::EhFrame::cie_from_offset)
+            }
+            None => rules.fde_for_address(&bases, address, gimli::EhFrame::cie_from_offset),
+        };
+        let Ok(entry) = entry else { return frame.by_frame_pointer(memory) };
+        if entry.is_signal_trampoline() {
+            return interrupted(frame, memory);
+        }
+        let mut context = gimli::UnwindContext::new();
+        let row = entry.unwind_info_for_address(&rules, &bases, &mut context, address).ok()?;
+        let CfaRule::RegisterAndOffset { register, offset } = *row.cfa() else {
+            return frame.by_frame_pointer(memory);
+        };
+        let (mut caller, top) =
+            (*frame, frame.0.get(usize::from(register.0))?.wrapping_add_signed(offset));
+        (caller.0[STACK_POINTER], caller.0[COUNTER]) = (top, 0);
+        for (register, rule) in row.registers() {
+            if let (Some(value), RegisterRule::Offset(offset)) =
+                (caller.0.get_mut(usize::from(register.0)), rule)
+            {
+                [*value] = memory.words(Address(top.wrapping_add_signed(*offset))).ok()?;
+            }
+        }
+        Some(caller)
+    }
+}
+
+/// The function that a handler of a signal has interrupted. Its registers are in a `ucontext_t`.
+fn interrupted(frame: &Frame, memory: Memory) -> Option<Frame> {
+    let saved = Address(frame.0[STACK_POINTER])
+        + std::mem::offset_of!(libc::ucontext_t, uc_mcontext) as u64;
+    let [r8, r9, r10, r11, r12, r13, r14, r15] = memory.words(saved).ok()?;
+    let [rdi, rsi, rbp, rbx, rdx, rax, rcx, rsp, rip] = memory.words(saved + 64).ok()?;
+    let like_return = rip.wrapping_add(1);
+    Some(Frame([
+        rax,
+        rdx,
+        rcx,
+        rbx,
+        rsi,
+        rdi,
+        rbp,
+        rsp,
+        r8,
+        r9,
+        r10,
+        r11,
+        r12,
+        r13,
+        r14,
+        r15,
+        like_return,
+    ]))
+}
+
+fn shortened(name: &str) -> String {
+    match name.char_indices().nth(LONGEST) {
+        Some((end, _)) => format!("{}…", &name[..end]),
+        None => name.to_owned(),
+    }
+}

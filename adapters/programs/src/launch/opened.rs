@@ -1,0 +1,46 @@
+//! The files of the user that a run has opened. A failure stores their hashes, so that `replay` can name a change.
+
+use super::program::hash;
+use native::Turn;
+use sim_core::sorted::{VecMap, VecSet};
+use std::cell::RefCell;
+use std::path::Path;
+use std::sync::{Mutex, PoisonError};
+
+const MOST_FILES: usize = 1_000;
+
+/// Of a larger file, only the length counts.
+const LARGEST: u64 = 256 << 20;
+
+thread_local!(static OPENED: RefCell<VecSet<String>> = RefCell::default());
+
+/// The name and the hash for each real path.
+static KNOWN: Mutex<VecMap<String, (String, String)>> = Mutex::new(VecMap::new());
+
+pub fn see(turn: &Turn) {
+    for path in &turn.opened {
+        // Libraries have thousands of files.
+        if !["/node_modules/", "-packages/", "/lib/python"].iter().any(|part| path.contains(part)) {
+            OPENED.with_borrow_mut(|all| all.len() < MOST_FILES && all.insert(path.clone()));
+        }
+    }
+}
+
+/// Those since the last call, by their paths from the current directory, with their hashes.
+pub fn take() -> Vec<(String, String)> {
+    let (mut known, mut all) = (KNOWN.lock().unwrap_or_else(PoisonError::into_inner), Vec::new());
+    for path in OPENED.take().iter() {
+        all.push(known.entry(path.clone()).or_insert_with(|| describe(path.as_ref())).clone());
+    }
+    all
+}
+
+fn describe(path: &Path) -> (String, String) {
+    let (mut folder, mut name) = (std::env::current_dir().unwrap_or_default(), String::new());
+    while !path.starts_with(&folder) && folder.pop() {
+        name += "../";
+    }
+    name += &path.strip_prefix(&folder).unwrap_or(path).to_string_lossy();
+    let length = path.metadata().map_or(0, |data| data.len());
+    (name, if length > LARGEST { format!("{length} bytes") } else { hash::of_file(path) })
+}

@@ -1,0 +1,255 @@
+//! Tests a fix. Any change of the code changes the timing, so the one run of a failure often passes after a wrong fix.
+//!
+//! A *nearby run* has the same faults, with another seed or with slightly other times. Each has a number, from which it
+//! follows, so the same ones run before and after the fix.
+
+use crate::failure::Failure;
+use crate::format::{self, LineLasts, Regression, Scenario};
+use crate::run::{Extras, Runner};
+use common::Catalogue;
+use rayon::prelude::*;
+use sim_core::outcome::Verdict;
+use sim_core::{Rng, Span, SpanRange};
+
+/// The usual numbers of runs. Rust code gets fewer if they would take more than these steps together.
+const FOR_PROGRAMS: u16 = 32;
+const FOR_RUST: u64 = 200;
+const STEPS: u64 = 2_000_000;
+
+/// With this many failures before a fix, a wrong fix of the same rate passes in less than 1 of 100 cases. `shrink`
+/// takes up to this many times the usual runs to get them.
+const ENOUGH: u16 = 5;
+const MOST_ROUNDS: u16 = 4;
+
+/// A reduced scenario ends just after its violation. This time gives it a second chance.
+const MORE_TIME: Span = Span::secs(2);
+
+/// The runs between two reports of progress.
+const BATCH: u16 = 8;
+
+/// The nearby runs of a scenario that has one seed, and draws no faults.
+pub struct Search<'a> {
+    catalogue: Catalogue,
+    name: &'a str,
+    scenario: &'a Scenario,
+    bugs: &'a [String],
+    property: String,
+    usual: u16,
+    /// Ends the search early.
+    pub is_stopped: &'a (dyn Fn() -> bool + Sync),
+    /// Gets the number of runs that have ended, and that of all.
+    pub seen: &'a (dyn Fn(u16, u16) + Sync),
+}
+
+/// What the nearby runs have shown.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Found {
+    /// Those that have ended.
+    pub runs: u16,
+    /// Those without a violation and without a verdict on the property.
+    pub not_judged: u16,
+    failed: u16,
+    failed_otherwise: u16,
+    /// The first violation of the property, or else of another one.
+    pub failure: Option<Failure>,
+}
+
+enum Run {
+    Passes,
+    NotJudged,
+    Fails(Box<Failure>),
+}
+
+/// The property that failed in a scenario which `shrink` or a test has stored. Old ones have it only in their titles.
+pub fn property_of(scenario: &Scenario) -> Option<&str> {
+    let Scenario { title, keys, expect, seed, .. } = scenario;
+    let in_title = title.split_once(" fails: reduced from ").map(|parts| parts.0);
+    let is_name = |text: &&str| !text.contains(' ');
+    let property = keys
+        .regression
+        .property
+        .as_deref()
+        .or(in_title)
+        .or(title.strip_suffix(" fails").filter(is_name));
+    property.filter(|_| seed.is_some() && expect.breaks.is_empty())
+}
+
+impl<'a> Search<'a> {
+    /// `scenario` is that of the runner, or one of its runs. `steps` is the length of that run.
+    pub fn new(
+        catalogue: Catalogue,
+        runner: &'a Runner<'_>,
+        scenario: &'a Scenario,
+        property: &str,
+        steps: u64,
+    ) -> Search<'a> {
+        let usual = match runner.external() {
+            Some(program) if program.is_real_time => 0,
+            Some(_) => FOR_PROGRAMS,
+            None => (STEPS / steps.max(1)).clamp(BATCH.into(), FOR_RUST) as u16,
+        };
+        let (name, bugs, property) = (&*runner.name, &*runner.planted, property.to_owned());
+        Search {
+            catalogue,
+            name,
+            scenario,
+            bugs,
+            property,
+            usual,
+            is_stopped: &|| false,
+            seen: &|_, _| (),
+        }
+    }
+
+    /// Before the fix: what a regression stores. `runs` replaces the default.
+    pub fn measure(&self, runs: Option<u16>) -> Regression {
+        let mut found = Found::default();
+        self.extend(&mut found, runs.unwrap_or(self.usual));
+        for round in 2..=MOST_ROUNDS {
+            if runs.is_none() && found.failed < ENOUGH {
+                self.extend(&mut found, round * self.usual);
+            }
+        }
+        let (nearby, failed) = (found.runs > 0).then_some((found.runs, found.failed)).unzip();
+        Regression { property: Some(self.property.clone()), nearby, failed }
+    }
+
+    /// After the fix. `runs` replaces the stored number.
+    pub fn check(&self, runs: Option<u16>) -> Found {
+        let mut found = Found::default();
+        self.extend(
+            &mut found,
+            runs.or(self.scenario.keys.regression.nearby).unwrap_or(self.usual),
+        );
+        found
+    }
+
+    fn extend(&self, found: &mut Found, all: u16) {
+        while found.runs < all && !(self.is_stopped)() {
+            (self.seen)(found.runs, all);
+            let batch = BATCH.max(rayon::current_num_threads() as u16).min(all - found.runs);
+            let runs: Vec<_> = (found.runs..found.runs + batch)
+                .into_par_iter()
+                .map(|number| self.run(number))
+                .collect();
+            runs.into_iter().map_while(|run| run).for_each(|run| found.add(run, &self.property));
+        }
+    }
+
+    /// None if it was stopped.
+    fn run(&self, number: u16) -> Option<Run> {
+        // Its failure file has this text.
+        let text =
+            format::write(&vary(self.scenario, number), &self.catalogue, &[]).unwrap_or_default();
+        let Ok(scenario) = format::read(text.as_bytes(), "", &self.catalogue) else {
+            return Some(Run::NotJudged);
+        };
+        let name = self.name.rsplit_once(".toml@").map_or(self.name, |(file, _)| file);
+        let Ok(runner) =
+            Runner::new(self.catalogue, name, &scenario, &scenario.subjects[0], self.bugs)
+        else {
+            return Some(Run::NotJudged);
+        };
+        let case = runner.case(scenario.own_seeds().start);
+        let outcome = runner.run_unless(&case, Extras::default(), self.is_stopped)?.outcome;
+        let counted = || {
+            outcome
+                .findings
+                .iter()
+                .filter(|one| one.promised || scenario.expect.holds.contains(&one.property))
+        };
+        let broken = counted().filter(|one| one.verdict == Verdict::Broken);
+        if let Some(finding) = broken.min_by_key(|one| one.property != self.property) {
+            return Some(Run::Fails(Failure::of(&runner, &case, &text, &outcome, finding).into()));
+        }
+        // A program may state a rule only where it is violated.
+        let verdict = outcome.finding(&self.property).map_or(outcome.verdict(), |one| one.verdict);
+        Some(if verdict == Verdict::Holds { Run::Passes } else { Run::NotJudged })
+    }
+}
+
+impl Found {
+    fn add(&mut self, run: Run, property: &str) {
+        self.runs += 1;
+        match run {
+            Run::Passes => {}
+            Run::NotJudged => self.not_judged += 1,
+            Run::Fails(failure) if failure.verdict.property == property => {
+                self.failed += 1;
+                if self.failed == 1 {
+                    self.failure = Some(*failure);
+                }
+            }
+            Run::Fails(failure) => {
+                self.failed_otherwise += 1;
+                self.failure.get_or_insert(*failure);
+            }
+        }
+    }
+
+    /// Both counts, as the end of a sentence.
+    pub fn counts(&self, before: &Regression) -> String {
+        let mut text = format!("{} of {} nearby runs fail", self.failed, self.runs);
+        if self.failed_otherwise > 0 {
+            text += &format!(" in the same way, and {} in another way", self.failed_otherwise);
+        }
+        if self.not_judged > 0 {
+            text += &format!(" ({} without a verdict)", self.not_judged);
+        }
+        let Some((failed, runs)) = before.failed.zip(before.nearby) else {
+            return text + "; the number before the fix is unknown";
+        };
+        text += &format!("; {failed} of {runs} failed before the fix");
+        let judged = u32::from(self.runs - self.not_judged);
+        if self.failure.is_none() && u32::from(failed) * judged < 3 * u32::from(runs) {
+            text += ". That is too few to trust a pass: also search the original scenario again";
+        }
+        text
+    }
+}
+
+fn vary(scenario: &Scenario, number: u16) -> Scenario {
+    let (mut near, own) = (scenario.clone(), scenario.own_seeds().start);
+    near.keys.regression = Regression::default();
+    if number % 4 == 3 {
+        near.operations = None;
+        near.clients.others_random = false;
+    }
+    if near.operations.is_none() {
+        lengthen(&mut near);
+    }
+    if number % 4 == 1 && (!near.faults.is_empty() || near.operations.is_some()) {
+        // The seed also chooses how machines and disks behave, which the failure may need.
+        shift(&mut near, &mut Rng::named(own, number.into()));
+    } else {
+        // Servers share their start among seeds in a row.
+        near.seed = Some(((own % 1_000 + 1) << 16) + u64::from(number));
+    }
+    near
+}
+
+/// Its faults still heal at the same times.
+fn lengthen(scenario: &mut Scenario) {
+    for line in &mut scenario.faults {
+        let kind = line.what.kind();
+        if line.lasts == LineLasts::UntilHealed && kind.lasts() && !kind.is_lie() {
+            let left = Span(scenario.duration.0.saturating_sub(line.at.to.0));
+            line.lasts = LineLasts::For(SpanRange::exactly(left.max(Span::millis(1))));
+        }
+    }
+    scenario.duration += MORE_TIME;
+}
+
+/// Moves each fault, and the operations of each client.
+fn shift(scenario: &mut Scenario, rng: &mut Rng) {
+    let most = Span::micros([100, 1_000, 10_000, 100_000][rng.index(4)]).0;
+    for line in &mut scenario.faults {
+        let at = Span((line.at.from.0 + rng.below(2 * most)).saturating_sub(most));
+        line.at = SpanRange::exactly(at.min(scenario.duration));
+    }
+    let key = rng.bits();
+    for operation in scenario.operations.iter_mut().flatten() {
+        operation.at = operation.at + Span(Rng::named(key, operation.client.into()).below(most));
+    }
+}

@@ -1,0 +1,118 @@
+//! Why the run of a failure file is not the recorded one.
+
+use crate::cli::app::App;
+use protocols::run::DETERMINISTIC;
+use scenarios::failure::{Failure, Replayed};
+use scenarios::run::{Case, Extras, Runner};
+use sim_core::outcome::{Outcome, Verdict};
+use std::path::Path;
+
+/// The most files that are named.
+const NAMED: usize = 5;
+
+/// The versions that change with any one of many files.
+const SUMS: [&str; 3] = ["the program", "its libraries", "the mounts"];
+
+/// Prints how a run differs from the recorded one. Returns true if the command cannot go on: the file was edited, or
+/// two executions here differ.
+pub fn departs(
+    app: &App,
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    failure: &Failure,
+    outcome: &Outcome,
+) -> bool {
+    let Replayed::Departs(place) = failure.compare(outcome) else { return false };
+    let steps = format!("the first difference is between steps {} and {}", place.after, place.by);
+    let is_steady = || {
+        outcome.finding(DETERMINISTIC).is_none()
+            && runner.run_once(case, Extras::default(), None).outcome.digest == outcome.digest
+    };
+    let stop = |why: &str| {
+        let (name, seed) = (&runner.name, failure.seed);
+        app.say(&format!(
+            "CHANGED {name} · seed {seed} differs from the recorded run; {steps}\n        {why}"
+        ));
+        true
+    };
+    let why = match changes(failure, runner, outcome) {
+        Some(changes) => changes,
+        None if runner.is_real_time() => "the program runs in real time".into(),
+        None if !failure.is_as_written() => return stop(&failure.why_it_departs()),
+        None if failure.is_from_another_version() => {
+            let (then, now) = (&failure.engine, env!("CARGO_PKG_VERSION"));
+            app.warn(&format!(
+                "this failure was recorded with version {then}, and runs differ since; this is the run of version \
+                 {now} with the same faults"
+            ));
+            return false;
+        }
+        None if failure.order.is_some() && outcome.finding(DETERMINISTIC).is_some() => {
+            return stop(unnamed(runner));
+        }
+        None if is_steady() => {
+            format!("{}. Two executions here agree, and {steps}", unnamed(runner))
+        }
+        None => return stop("two executions here differ too, so its runs are not deterministic"),
+    };
+    let property = &failure.verdict.property;
+    let result = match outcome.finding(property).map(|finding| finding.verdict) {
+        Some(Verdict::Broken) => "still violate",
+        Some(Verdict::Holds) if runner.is_real_time() => "did not violate, this time,",
+        Some(Verdict::Holds) => "no longer violate",
+        _ => "no longer lead to a verdict on",
+    };
+    let property =
+        if property.contains(' ') { format!("\"{property}\"") } else { property.clone() };
+    let text = format!("The same faults {result} {property}. This is not the recorded run: {why}.");
+    if app.is_json() {
+        app.warn(&text)
+    } else {
+        app.say(&text)
+    }
+    false
+}
+
+/// The same cause without a further run. The text ends a sentence.
+pub fn why(failure: &Failure, runner: &Runner<'_>, outcome: &Outcome) -> String {
+    match changes(failure, runner, outcome) {
+        Some(changes) => changes,
+        None if failure.is_as_written() && !failure.is_from_another_version() => {
+            unnamed(runner).into()
+        }
+        None => failure.why_it_departs(),
+    }
+}
+
+fn unnamed(runner: &Runner<'_>) -> &'static str {
+    match runner.external() {
+        Some(_) => {
+            "a library, the list of files in a folder, or the build of splitbrain has changed"
+        }
+        None => "the code of the protocol has changed",
+    }
+}
+
+/// The files and versions that differ from the recorded ones.
+fn changes(failure: &Failure, runner: &Runner<'_>, outcome: &Outcome) -> Option<String> {
+    let (mut all, mut versions) = (Vec::new(), runner.versions());
+    for (name, then) in failure.files().filter(|_| failure.is_as_written()) {
+        let how = match outcome.files.iter().find(|file| file.0 == name) {
+            Some((_, now)) if now != then => "has changed",
+            // A mount with an absolute path has another name in each folder.
+            None if !name.starts_with("../") && !Path::new(name).exists() => "is missing",
+            _ => continue,
+        };
+        all.push(format!("`{}` {how}", name.escape_debug()));
+        versions.retain(|(version, _)| {
+            let of = version.trim_start_matches("the hash of ").trim_start_matches("./");
+            of != name && !SUMS.contains(&of)
+        });
+    }
+    if all.len() > NAMED {
+        let more = format!("{} more files differ", all.len() - NAMED);
+        all.splice(NAMED.., [more]);
+    }
+    all.extend(failure.changed_versions(&versions));
+    (!all.is_empty()).then(|| all.join(", "))
+}

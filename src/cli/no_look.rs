@@ -1,0 +1,33 @@
+//! In place of `look.rs` without the feature `programs`.
+
+use crate::cli::app::{App, Exit};
+use crate::cli::args::Inside;
+use crate::cli::report::One;
+use protocols::RunOutput;
+use scenarios::run::{Case, Extras, Runner};
+use std::path::PathBuf;
+
+pub fn show_stacks() {}
+
+pub fn hints(_: &One<'_>) -> String {
+    String::new()
+}
+
+pub enum Look {}
+
+impl Look {
+    pub fn new(args: &Inside, _: Option<PathBuf>, _: &Runner<'_>) -> Result<Option<Look>, String> {
+        match args.dump.is_some() || args.on.is_some() {
+            true => Err("--dump is for servers and programs, as are --exec and --gdb; for other runs, use --trace".into()),
+            false => Ok(None),
+        }
+    }
+
+    pub fn survey(&mut self, _: &Runner<'_>, _: &Case<'_>, _: Extras) -> RunOutput {
+        match *self {}
+    }
+
+    pub fn take(self, _: &App, _: &One<'_>, _: Option<&str>) -> Result<Exit, String> {
+        match self {}
+    }
+}
