@@ -6,7 +6,7 @@
 use crate::failure::Failure;
 use crate::format::{self, LineLasts, Regression, Scenario};
 use crate::run::{Extras, Runner};
-use common::Catalogue;
+use common::{Catalogue, Entry};
 use rayon::prelude::*;
 use sim_core::outcome::Verdict;
 use sim_core::{Rng, Span, SpanRange};
@@ -16,9 +16,9 @@ const FOR_PROGRAMS: u16 = 32;
 const FOR_RUST: u64 = 200;
 const STEPS: u64 = 2_000_000;
 
-/// With this many failures before a fix, a wrong fix of the same rate passes in less than 1 of 100 cases. `shrink`
+/// With this many failures before a fix, a wrong fix that halves their rate passes in about 1 of 50 cases. `shrink`
 /// takes up to this many times the usual runs to get them.
-const ENOUGH: u16 = 5;
+const ENOUGH: u16 = 8;
 const MOST_ROUNDS: u16 = 4;
 
 /// A reduced scenario ends just after its violation. This time gives it a second chance.
@@ -32,6 +32,8 @@ pub struct Search<'a> {
     catalogue: Catalogue,
     name: &'a str,
     scenario: &'a Scenario,
+    /// The scenario from which the nearby ones are made.
+    base: Scenario,
     bugs: &'a [String],
     property: String,
     usual: u16,
@@ -94,6 +96,7 @@ impl<'a> Search<'a> {
             catalogue,
             name,
             scenario,
+            base: with_same_machines(runner.entry(), scenario),
             bugs,
             property,
             usual,
@@ -141,7 +144,7 @@ impl<'a> Search<'a> {
     fn run(&self, number: u16) -> Option<Run> {
         // Its failure file has this text.
         let text =
-            format::write(&vary(self.scenario, number), &self.catalogue, &[]).unwrap_or_default();
+            format::write(&vary(&self.base, number), &self.catalogue, &[]).unwrap_or_default();
         let Ok(scenario) = format::read(text.as_bytes(), "", &self.catalogue) else {
             return Some(Run::NotJudged);
         };
@@ -209,6 +212,22 @@ impl Found {
     }
 }
 
+/// The seed also chooses how the machines of servers behave, and the failure may need that.
+fn with_same_machines(entry: &dyn Entry, scenario: &Scenario) -> Scenario {
+    let mut scenario = scenario.clone();
+    scenario.subjects.retain(|subject| subject.protocol == entry.name());
+    if entry.adapter().services.is_some() {
+        let mut keys = entry.write_options(&scenario.subjects[0].options);
+        keys.entry("choices-of-seed").or_insert(scenario.own_seeds().start.into());
+        if let Some(options) =
+            format::with_section(&keys, |section| entry.read_options(section).ok())
+        {
+            scenario.subjects[0].options = options;
+        }
+    }
+    scenario
+}
+
 fn vary(scenario: &Scenario, number: u16) -> Scenario {
     let (mut near, own) = (scenario.clone(), scenario.own_seeds().start);
     near.keys.regression = Regression::default();
@@ -220,7 +239,6 @@ fn vary(scenario: &Scenario, number: u16) -> Scenario {
         lengthen(&mut near);
     }
     if number % 4 == 1 && (!near.faults.is_empty() || near.operations.is_some()) {
-        // The seed also chooses how machines and disks behave, which the failure may need.
         shift(&mut near, &mut Rng::named(own, number.into()));
     } else {
         // Servers share their start among seeds in a row.

@@ -387,7 +387,7 @@ pub struct New {
     /// Write a scenario for the services of this compose file [default FILE: compose.toml]
     #[arg(long, value_name = "COMPOSE_FILE", conflicts_with = "protocol")]
     pub from: Option<String>,
-    /// Write a folder with a ready scenario and its client for this real server, or for the shop of the tutorial
+    /// Write a folder with a ready scenario and its client for this real server, or for the example of a guide
     #[arg(long, value_name = "NAME", conflicts_with_all = ["protocol", "from"], ignore_case = true)]
     #[arg(value_parser = crate::cli::ready::ALL.map(|it| it.name))]
     pub server: Option<String>,

@@ -23,13 +23,14 @@ macro_rules! examples {
     };
 }
 
-pub const ALL: [Example; 10] = examples! {
+pub const ALL: [Example; 11] = examples! {
     "consul": "swarm.toml" "client.py" allow "consul client.py";
     "etcd": "swarm.toml" "client.py" allow "etcd client.py";
     "mongodb": "swarm.toml" "client.py" allow "mongod client.py sh";
     "nats": "swarm.toml" "client.py" allow "nats-server client.py sh";
     "postgres": "swarm.toml" "client.py" allow "postgres client.py sh";
     "redis": "swarm.toml" "client.py" allow "redis-server client.py sh";
+    "seats": "seats.toml" "seats.c" allow "./seats sh";
     "shop": "shop.toml" "base.py" "books.py" "customer.sh" "orders.py" "payments.py" "schema.sql"
         "compose.toml" "compose.yaml" "Dockerfile" "database.sh" allow "postgres orders.py payments.py sh";
     "sqlite": "swarm.toml" "crash-points.toml" "client.py" "store.py" allow "store.py client.py sh";

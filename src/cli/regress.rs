@@ -263,6 +263,12 @@ fn files(folder: &Path, ending: &str) -> Result<Vec<PathBuf>, String> {
     Ok(files)
 }
 
+fn indented(text: &str, width: usize) -> String {
+    const INDENT: usize = 17;
+    let lines = reports::words::fill(text, width - INDENT, 0);
+    lines.lines().map(|line| format!("{:INDENT$}{line}\n", "")).collect()
+}
+
 /// Prints the results of known failures. Other regressions that pass than those with nearby runs are only counted.
 pub fn tell(app: &App, all: &[Known]) -> Exit {
     app.junit.add(|report| report.add_known(all));
@@ -274,7 +280,12 @@ pub fn tell(app: &App, all: &[Known]) -> Exit {
         } else if passes(one) {
             if app.manner.verbose || is_nearby(one) && !app.manner.quiet {
                 let why = if one.why.is_empty() { "passes" } else { &one.why };
-                app.say(&format!("REGRESSION       {}: {why}", one.file));
+                let why = if is_nearby(one) {
+                    format!("\n{}", indented(why, layout(app).width))
+                } else {
+                    format!(" {why}")
+                };
+                app.say(&format!("REGRESSION       {}:{why}", one.file));
             }
         } else if one.fate != Fate::Holds || !app.manner.quiet {
             app.say(&one.wrapped(layout(app)));

@@ -63,6 +63,9 @@ pub struct Options {
     /// Instead of `file-system`. With `true`, any sync stores all earlier changes of names, and nothing is stored
     /// without a sync. `false` means `"posix"`.
     pub journal: Option<bool>,
+    /// All seeds get the [choices](machine.md#choices) and the rules of the disk that this seed has. Default: each
+    /// has its own.
+    pub choices_of_seed: Option<u64>,
     /// The [choices of Linux](machine.md#choices) that no seed makes, such as `["thread-switches"]`, or `["all"]`.
     pub never: Vec<String>,
     /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
@@ -291,7 +294,9 @@ impl Options {
         match (self.journal, self.file_system) {
             (Some(true), _) => DiskRules::Journal,
             (Some(false), _) | (_, Some(FileSystem::Posix)) => DiskRules::Posix,
-            (_, Some(FileSystem::Both)) if seed % 2 == 1 => DiskRules::Posix,
+            (_, Some(FileSystem::Both)) if self.choices_of_seed.unwrap_or(seed) % 2 == 1 => {
+                DiskRules::Posix
+            }
             _ => DiskRules::Ext4,
         }
     }
