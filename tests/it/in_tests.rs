@@ -84,6 +84,23 @@ fn what_breaks_them_panics_with_its_story_and_is_kept() {
     assert_eq!(kept.len(), 1, "{kept:?}");
     let again = hunt();
     assert!(again.contains("fails again"), "{again}");
+    let file = format!("kept/{}", kept[0]);
+    assert!(room.read(&file).contains("[regression]\nfailed"));
+    fuzz::<Notebook<false>>().seeds(0..1).regressions(room.path("kept")).check();
+}
+
+#[test]
+fn an_old_regression_whose_run_passes_by_luck_fails_in_nearby_runs() {
+    let room = Room::new();
+    // The crash comes just before the write.
+    room.write("r.toml", "title = 'linearizable fails'\nprotocol = 'notebook'\nnodes = 1\nduration = '1s'\nseed = 0\n\
+         faults = [{ at = '100ms', crash = 'n1', for = '1ms' }]\nclients.count = 1\n\
+         operations = [{ at = '110ms', client = 'c1', do = 'put x 1' }, { at = '800ms', client = 'c1', do = 'get x' }]");
+    let story = panic_of(|| fuzz::<Notebook<true>>().regressions(room.path("")).check());
+    assert!(
+        story.contains("its own run passes, but") && story.contains("How it happened"),
+        "{story}"
+    );
 }
 
 /// The message with which a call panics.

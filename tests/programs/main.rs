@@ -19,6 +19,7 @@
 //! | [`compose`] | root folders, images and compose files |
 //! | [`life_cycle`] | readiness, restarts and rehearsals of services, and what their reports say |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
+//! | [`debugging`] | replays in other folders, `--exec`, stacks, core files, gdb and nearby runs |
 //! | [`disk`] | the rules and faults of the disk, and crash points |
 //! | [`loads`] | the loads `queue` and `bank` |
 //! | [`facts`] | the starts in Python, with and without a mistake; the leaders of servers |
@@ -37,6 +38,7 @@ mod causes;
 mod collection;
 mod commands;
 mod compose;
+mod debugging;
 mod disk;
 mod facts;
 mod hardness;
@@ -78,6 +80,8 @@ enum Needs {
     Redis,
     /// `Native`, with a C compiler and the Python of the system.
     Collection,
+    /// The same, with gdb.
+    Gdb,
 }
 
 const GOPATH: &str = "/usr/share/gocode";
@@ -102,6 +106,7 @@ impl Needs {
                     && runs(&["cc", "--version"])
                     && runs(&["/usr/bin/python3", "-c", "import ctypes, mmap, zlib"])
             }
+            Needs::Gdb => Needs::Collection.is_met() && runs(&["gdb", "--version"]),
             Needs::Python => {
                 runs(&["python3", "-B", "adapters/programs/launchers/lockstep.py", "--check"])
             }
@@ -157,6 +162,7 @@ fn main() -> ExitCode {
         Needs::Native,
         Needs::Redis,
         Needs::Collection,
+        Needs::Gdb,
     ]
     .map(Needs::is_met);
     let trial = |(name, needs, test): Test| {
@@ -187,6 +193,7 @@ fn main() -> ExitCode {
         operation::all(),
         compose::all(),
         life_cycle::all(),
+        debugging::all(),
         disk::all(),
         loads::all(),
         capture::all(),

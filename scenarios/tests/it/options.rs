@@ -148,7 +148,9 @@ fn common_sections() -> Sections {
     let whole = schema(&Catalogue(&[]));
     let keys = &whole["properties"];
     let mut all = Sections::new();
-    for name in ["network", "costs", "clocks", "clients", "nemesis", "explore", "regression", "expect"] {
+    for name in
+        ["network", "costs", "clocks", "clients", "nemesis", "explore", "regression", "expect"]
+    {
         all.insert(name.to_owned(), rows(&keys[name], &whole, |_| false));
     }
     // The kinds of fault have tables of their own.
