@@ -22,7 +22,15 @@ pub fn departs(
     failure: &Failure,
     outcome: &Outcome,
 ) -> bool {
-    let Replayed::Departs(place) = failure.compare(outcome) else { return false };
+    let Replayed::Departs(place) = failure.compare(outcome) else {
+        // The digest does not cover the memory and the logs of programs.
+        if let Some(files) = changes(failure, Vec::new(), outcome) {
+            app.warn(&format!(
+                "{files} since this failure. The run still has the same messages, writes and times"
+            ));
+        }
+        return false;
+    };
     let steps = format!("the first difference is between steps {} and {}", place.after, place.by);
     let is_steady = || {
         outcome.finding(DETERMINISTIC).is_none()
@@ -35,7 +43,7 @@ pub fn departs(
         ));
         true
     };
-    let why = match changes(failure, runner, outcome) {
+    let why = match changes(failure, runner.versions(), outcome) {
         Some(changes) => changes,
         None if runner.is_real_time() => "the program runs in real time".into(),
         None if !failure.is_as_written() => return stop(&failure.why_it_departs()),
@@ -75,7 +83,7 @@ pub fn departs(
 
 /// The same cause without a further run. The text ends a sentence.
 pub fn why(failure: &Failure, runner: &Runner<'_>, outcome: &Outcome) -> String {
-    match changes(failure, runner, outcome) {
+    match changes(failure, runner.versions(), outcome) {
         Some(changes) => changes,
         None if failure.is_as_written() && !failure.is_from_another_version() => {
             unnamed(runner).into()
@@ -94,8 +102,12 @@ fn unnamed(runner: &Runner<'_>) -> &'static str {
 }
 
 /// The files and versions that differ from the recorded ones.
-fn changes(failure: &Failure, runner: &Runner<'_>, outcome: &Outcome) -> Option<String> {
-    let (mut all, mut versions) = (Vec::new(), runner.versions());
+fn changes(
+    failure: &Failure,
+    mut versions: Vec<(String, String)>,
+    outcome: &Outcome,
+) -> Option<String> {
+    let mut all = Vec::new();
     for (name, then) in failure.files().filter(|_| failure.is_as_written()) {
         let how = match outcome.files.iter().find(|file| file.0 == name) {
             Some((_, now)) if now != then => "has changed",

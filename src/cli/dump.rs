@@ -20,8 +20,9 @@ pub fn check(folder: &Path, runner: &Runner<'_>) -> Result<(), String> {
     }
     match folder.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
         true => Err(format!(
-            "--dump: {} is not empty; name a new directory, and one variant",
-            folder.display()
+            "--dump: {} is not empty; name a new directory{}",
+            folder.display(),
+            if runner.scenario.variant.is_some() { ", and one variant" } else { "" }
         )),
         false => Ok(()),
     }

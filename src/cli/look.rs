@@ -122,13 +122,18 @@ impl Look {
         // Reports round their times.
         if let Some(late) = self.request.at.iter().find(|at| **at > end + Span(end.0 / 200)) {
             return Err(format!(
-                "--at {late}: this run ends at {}; write an earlier time",
+                "--at {late}: this run ends at {}; write an earlier time. `replay` alone shows why it ends",
                 end.short()
             ));
         }
-        let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
-        let first =
-            broken.min_by_key(|one| (Some(&*one.property) != property, one.at.unwrap_or(end)));
+        let broken = outcome.findings.iter().filter(|finding| finding.verdict >= Verdict::Unknown);
+        let first = broken.min_by_key(|one| {
+            (
+                Some(&*one.property) != property,
+                one.verdict != Verdict::Broken,
+                one.at.unwrap_or(end),
+            )
+        });
         self.request.end = first.and_then(|finding| finding.at).map_or(end, |at| at.min(end));
         self.request.property = first.map(|finding| finding.property.clone());
         Ok(())

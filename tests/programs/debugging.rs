@@ -75,6 +75,12 @@ fn a_failure_replays_in_another_folder_and_names_an_edited_module() {
     let replay = || shell(&room, "cd b/c/d/longer; $SB --allow sh replay last").ended(1).out;
     let same = replay();
     assert!(!same.contains("recorded run"), "{same}");
+    room.write("b/c/d/longer/part.py", "TEXT = 'a'\n");
+    has(
+        &shell(&room, "cd b/c/d/longer; $SB --allow sh replay last --dump d").err,
+        &["`part.py` has changed since"],
+    );
+    assert!(room.path("b/c/d/longer/d/test.exit.core").exists());
     room.write("b/c/d/longer/part.py", "TEXT = 'other'");
     has(
         &replay(),
@@ -259,7 +265,7 @@ fn long_gdb_follows_a_restart_takes_an_interrupt_and_can_be_killed() {
     shell(&room, &format!("kill -INT {gdb} {}", child.id())).ended(0);
     has(&Vec::from_iter(lines).join(" "), &["SIGINT", UNCHANGED]);
     let errors = child.wait_with_output().expect("it ends").stderr;
-    has(&String::from_utf8_lossy(&errors), &["has started again", "gdb has ended with signal: 9"]);
+    has(&String::from_utf8_lossy(&errors), &["takes the place", "gdb has ended with signal: 9"]);
     assert_eq!(children.split_whitespace().find_map(name), None);
 }
 

@@ -26,6 +26,8 @@ pub enum Event<'a> {
     Crashes(i32),
     /// The current thread is in the call that writes this line of rules.
     States(&'a [u8]),
+    /// The current thread exits with this code, which is not 0.
+    Fails(i32),
     /// It ends, for any reason.
     Ends,
 }

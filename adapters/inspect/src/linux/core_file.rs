@@ -16,6 +16,8 @@ const HEADER: u64 = 64;
 const SEGMENT_HEADER: u64 = 56;
 /// A shorter hole does not start a new segment. A file can have only 65 535 of them.
 const SHORTEST_HOLE: u64 = 4 * PAGE;
+/// Shared memory up to this size is stored whole. To read a page makes it count towards the limit of its machine.
+const WHOLE: u64 = 4 << 20;
 /// The number of pages that are read together.
 const BATCH: u64 = 4_096;
 
@@ -177,8 +179,9 @@ fn segments_of(mapping: &Mapping, pages: &File) -> io::Result<Vec<Segment>> {
             vec![segment(start..end, if mapping.offset == 0 { PAGE } else { 0 })]
         }
         Source::File(_) => vec![segment(start..end, end - start)],
+        Source::Shared if end - start <= WHOLE => vec![segment(start..end, end - start)],
         // Its other pages need not be zero.
-        Source::Memory => {
+        Source::Shared | Source::Memory => {
             used.iter().map(|part| segment(part.clone(), part.end - part.start)).collect()
         }
         Source::Anonymous => {

@@ -1,4 +1,4 @@
-//! The core files of `--dump`: of each process at its time, of the last crash of each node, and of the violated rule.
+//! The core files of `--dump`: of each process at its time, and of the crashes, exits and rules that explain a failure.
 
 use super::history::{History, Kind, Life};
 use super::process::Process;
@@ -50,6 +50,7 @@ impl Cores {
         let life = &history.lives[incident.life];
         let (name, signal) = match incident.kind {
             Kind::Crash(signal) => ("crash", signal),
+            Kind::Exit(_) => ("exit", 0),
             Kind::Rule(_) => ("rule", 0),
         };
         let about =
@@ -77,8 +78,8 @@ impl Cores {
         let (mut command, mut links) = (vec!["gdb".to_owned()], Vec::new());
         if sysroot::is_needed(&process) {
             let root = self.folder.join(format!("{}.sysroot", life.node));
-            command.extend(["-iex".into(), format!("set sysroot {}", root.display())]);
-            links = sysroot::fill(&root, &process);
+            command.extend(["-iex".into(), sysroot::setting(&root, &process)]);
+            links = sysroot::fill_for_core(&root, &process);
         }
         let path_of = |real: &str| {
             links.iter().find(|link| link.0 == real).map_or(real.into(), |link| link.1.clone())

@@ -54,12 +54,16 @@ struct Place<'a> {
     thread: i32,
     /// Inside a slice, the machine has only the old ones.
     registers: Option<Registers>,
+    /// An idle machine has an older clock than the time that the user means.
+    earliest: Time,
 }
 
 impl Place<'_> {
     fn time(&self) -> Time {
         // The step that runs is not in the history yet.
-        Time(self.machine.clocks().now).max(self.history.time_after(self.history.now()))
+        let (last, own) =
+            (self.history.time_after(self.history.now()), Time(self.machine.clocks().now));
+        own.max(last).max(self.earliest)
     }
 
     fn say(&self, what: &str) {
@@ -126,17 +130,23 @@ impl Session {
         let failure =
             failure.map(|(_, property)| format!("is stopped, because \"{property}\" fails now"));
         let is_due = self.is_due(history);
-        let (what, signal) = match (self.connection().map(Connection::is_interrupted), failure) {
-            (None, _) if !is_due => return,
-            (_, Some(failure)) => (failure, Signal::SIGTRAP),
-            (Some(false), _) => return,
-            _ => ("is stopped".into(), Signal::SIGINT),
-        };
+        let (what, signal, earliest) =
+            match (self.connection().map(Connection::is_interrupted), failure) {
+                (None, _) if !is_due => return,
+                (_, Some(failure)) => (failure, Signal::SIGTRAP, self.request.end),
+                (Some(false), _) => return,
+                _ => (
+                    "is stopped".into(),
+                    Signal::SIGINT,
+                    *self.request.at.first().unwrap_or(&self.request.end),
+                ),
+            };
         scene.with_machine(history.lives[life].node, &mut |machine| {
             let (machine, process) = (machine.inside(), history.lives[life].process);
             if let Some(thread) = machine.threads().iter().find(|thread| thread.process == process)
             {
-                let place = Place { machine, history, life, thread: thread.id, registers: None };
+                let place =
+                    Place { machine, history, life, thread: thread.id, registers: None, earliest };
                 place.say(&what);
                 self.stop(place, place.signal(signal));
             }
@@ -155,7 +165,7 @@ impl Session {
             Kind::Crash(libc::SIGBUS) => Signal::SIGBUS,
             Kind::Crash(libc::SIGILL) => Signal::SIGILL,
             Kind::Crash(libc::SIGFPE) => Signal::SIGFPE,
-            Kind::Crash(_) | Kind::Rule(_) => Signal::SIGTRAP,
+            Kind::Crash(_) | Kind::Exit(_) | Kind::Rule(_) => Signal::SIGTRAP,
         };
         let place = Place {
             machine,
@@ -163,6 +173,7 @@ impl Session {
             life: incident.life,
             thread: machine.current(),
             registers: None,
+            earliest: Time::ZERO,
         };
         place.say(&incident.kind.describe());
         self.stop(place, place.signal(signal));
@@ -174,7 +185,14 @@ impl Session {
         if !self.route.lives.contains(&life) {
             return real.run();
         }
-        let place = || Place { machine, history, life, thread, registers: real.registers() };
+        let place = || Place {
+            machine,
+            history,
+            life,
+            thread,
+            registers: real.registers(),
+            earliest: Time::ZERO,
+        };
         if self.is_due(history) {
             place().say("is stopped");
             self.stop(place(), Reason::DoneStep);
@@ -229,7 +247,7 @@ impl Session {
                 .any(|thread| (thread.process, thread.id) == (process, id))
         };
         if is_new {
-            place.say("has started again");
+            place.say("takes the place of the one that has ended");
         } else if let Some((addr, kind)) = changed {
             return Some(Reason::Watch {
                 tid: tid(if exists(last) { last } else { place.thread }),

@@ -28,10 +28,15 @@ pub struct Life {
     pub node: NodeId,
     pub process: i32,
     pub executable: String,
+    /// Its first and its last command line. Workers write their role there.
     pub command: String,
+    pub title: String,
+    arguments: Vec<u8>,
     /// The moments after which it starts and ends.
     pub start: Moment,
     pub end: Moment,
+    /// The number of the first life that starts after its end.
+    pub next: usize,
 }
 
 /// A point inside a step at which the stack explains something.
@@ -45,6 +50,8 @@ pub struct Incident {
 pub enum Kind {
     /// With its signal.
     Crash(i32),
+    /// With its code. A panic of Go or Rust ends like this.
+    Exit(i32),
     /// The first violation of the rule with this name.
     Rule(String),
 }
@@ -57,7 +64,7 @@ impl Life {
 
     /// Its id, and the start of its command line.
     pub fn name(&self) -> String {
-        let command = self.command.replace(&format!("{}/", native::HERE), "");
+        let command = self.title.replace(&format!("{}/", native::HERE), "");
         format!("process {} ({})", self.process, String::from_iter(command.chars().take(60)))
     }
 }
@@ -67,9 +74,20 @@ impl Kind {
     pub fn describe(&self) -> String {
         match self {
             Kind::Crash(_) => "crashes".into(),
+            Kind::Exit(code) => format!("exits with code {code}"),
             Kind::Rule(name) => format!("reports the violation of \"{name}\""),
         }
     }
+}
+
+fn arguments(memory: Memory, addresses: std::ops::Range<u64>) -> Vec<u8> {
+    let length = addresses.end.saturating_sub(addresses.start).min(LONGEST);
+    let mut bytes = memory.read(Address(addresses.start), length as usize).unwrap_or_default();
+    // A title can be longer than the arguments were.
+    if bytes.last().is_some_and(|byte| *byte != 0) {
+        bytes.extend(memory.path(Address(addresses.start + length)).unwrap_or_default().bytes());
+    }
+    bytes
 }
 
 impl History {
@@ -87,25 +105,40 @@ impl History {
         self.moments.get(moment).or(self.moments.last()).copied().unwrap_or_default()
     }
 
+    fn end(&mut self, life: usize) {
+        (self.lives[life].end, self.lives[life].next) = (self.now(), self.lives.len());
+    }
+
     /// Returns the life of the thread that is about to run.
     pub(super) fn see_slice(&mut self, node: NodeId, machine: Inside<'_>) -> usize {
         let (process, thread, _) = machine.thread(machine.current());
         let executable = machine.executable(process);
-        if let Some(&life) = self.alive.get(&(node, process)) {
-            if self.lives[life].executable == executable {
-                return life;
+        let arguments = arguments(Memory(thread), machine.arguments(process));
+        let text =
+            || String::from_utf8_lossy(&arguments).replace(char::is_control, " ").trim().to_owned();
+        if let Some(&number) = self.alive.get(&(node, process)) {
+            let life = &mut self.lives[number];
+            if life.executable == executable {
+                if life.arguments != arguments {
+                    (life.title, life.arguments) = (text(), arguments);
+                }
+                return number;
             }
-            self.lives[life].end = self.now();
+            self.end(number);
         }
-        let arguments = machine.arguments(process);
-        let length = arguments.end.saturating_sub(arguments.start).min(LONGEST);
-        let bytes =
-            Memory(thread).read(Address(arguments.start), length as usize).unwrap_or_default();
-        let command =
-            String::from_utf8_lossy(&bytes).replace(char::is_control, " ").trim().to_owned();
         self.alive.insert((node, process), self.lives.len());
-        let (start, end) = (self.now(), Moment::MAX);
-        self.lives.push(Life { node, process, executable: executable.into(), command, start, end });
+        let (executable, start, end) = (executable.into(), self.now(), Moment::MAX);
+        self.lives.push(Life {
+            node,
+            process,
+            executable,
+            command: text(),
+            title: text(),
+            arguments,
+            start,
+            end,
+            next: usize::MAX,
+        });
         self.lives.len() - 1
     }
 
@@ -119,11 +152,12 @@ impl History {
         let life = *self.alive.get(&(node, process))?;
         let kind = match event {
             Event::Ends => {
-                self.lives[life].end = self.now();
+                self.end(life);
                 self.alive.remove(&(node, process));
                 return None;
             }
             Event::Crashes(signal) => Kind::Crash(signal),
+            Event::Fails(code) => Kind::Exit(code),
             Event::States(line) => Kind::Rule(programs::violated_rule(line)?),
         };
         if matches!(kind, Kind::Rule(_)) && self.incidents.iter().any(|known| known.kind == kind) {

@@ -1,7 +1,7 @@
 //! Turns the names and times of a request into the moments and processes of a run.
 
 use super::cores::Cores;
-use super::history::{History, Kind, Life, Moment};
+use super::history::{History, Incident, Kind, Life, Moment};
 use crate::Request;
 use sim_core::{NodeId, Span, Time};
 use std::cmp::Reverse;
@@ -23,8 +23,9 @@ const WRAPPERS: [&str; 13] = [
     "tini",
 ];
 
-/// A crash counts as the place of a violation that follows within this time.
-const SOON: Span = Span::secs(1);
+/// A crash or an exit counts as the place of a violation that follows within this time.
+const AFTER_CRASH: Span = Span::secs(1);
+const AFTER_EXIT: Span = Span::millis(20);
 
 /// The most processes that an error lists.
 const LISTED: usize = 20;
@@ -67,7 +68,7 @@ impl Plan {
             {
                 incidents.extend(last_crash(history, *node, stops[0].0));
                 incidents
-                    .extend(violation(history, *node, request).filter(|_| request.at.is_empty()));
+                    .extend(culprit(history, *node, request).filter(|_| request.at.is_empty()));
             }
             Cores { folder, node, incidents }
         });
@@ -107,12 +108,24 @@ fn last_crash(history: &History, node: NodeId, before: Moment) -> Option<usize> 
     })
 }
 
-fn violation(history: &History, node: NodeId, request: &Request) -> Option<usize> {
-    let rule = Kind::Rule(request.property.clone()?);
-    history
-        .incidents
-        .iter()
-        .position(|one| one.kind == rule && history.lives[one.life].node == node)
+fn is_wrapper(life: &Life) -> bool {
+    WRAPPERS.contains(&life.executable.rsplit('/').next().unwrap_or_default())
+}
+
+/// The incident on a node that is the violation, or that has just caused it.
+fn culprit(history: &History, node: NodeId, request: &Request) -> Option<usize> {
+    let (rule, end) = (Kind::Rule(request.property.clone()?), history.moment_at(request.end));
+    let is_within = |one: &Incident, span| {
+        one.after < end && history.time_after(one.after) + span >= request.end
+    };
+    let last = |fits: &dyn Fn(&Incident) -> bool| {
+        history.incidents.iter().rposition(|one| history.lives[one.life].node == node && fits(one))
+    };
+    let is_exit =
+        |one: &Incident| matches!(one.kind, Kind::Exit(_)) && !is_wrapper(&history.lives[one.life]);
+    last(&|one| one.kind == rule)
+        .or_else(|| last(&|one| matches!(one.kind, Kind::Crash(_)) && is_within(one, AFTER_CRASH)))
+        .or_else(|| last(&|one| is_exit(one) && is_within(one, AFTER_EXIT)))
 }
 
 fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, String> {
@@ -121,24 +134,21 @@ fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, St
         life.node == node
             && match &request.process {
                 Some(text) => {
-                    text.parse().map_or(life.command.contains(text), |id: i32| life.process == id)
+                    text.parse().map_or(life.title.contains(text), |id: i32| life.process == id)
                 }
                 None => true,
             }
     };
     let end = history.moment_at(request.end);
-    let is_recent =
-        |crash: &usize| history.time_after(incidents[*crash].after) + SOON >= request.end;
-    let incident = violation(history, node, request)
-        .or(last_crash(history, node, end).filter(is_recent))
-        .filter(|incident| fits(&lives[incidents[*incident].life]));
+    let incident =
+        culprit(history, node, request).filter(|incident| fits(&lives[incidents[*incident].life]));
     let culprit = incident.map(|incident| incidents[incident].life);
     // Before the steps of that time, so that `0s` is before the first instruction.
     let moment =
         request.at.first().map_or(end, |time| history.moments.partition_point(|at| at < time));
     if let Some((incident, life)) = incident.zip(culprit).filter(|_| request.at.is_empty()) {
         return Ok(Route {
-            lives: successors(lives, life),
+            lives: successors(lives, life, &fits),
             start: Start::Incident(incident),
             failure: None,
         });
@@ -147,34 +157,31 @@ fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, St
         (0..lives.len()).filter(|life| fits(&lives[*life]) && lives[*life].end >= moment),
     );
     let rank = |life: &usize| {
-        let Life { executable, start, end, .. } = &lives[*life];
-        let is_wrapper = WRAPPERS.contains(&executable.rsplit('/').next().unwrap_or_default());
+        let Life { start, end, .. } = &lives[*life];
+
         (
             Some(*life) == culprit,
-            !is_wrapper,
+            !is_wrapper(&lives[*life]),
             history.time_after(*end) - history.time_after(*start),
             Reverse(*life),
         )
     };
     let main =
         left.iter().copied().max_by_key(rank).ok_or_else(|| no_process(history, node, request))?;
-    let first =
-        left.iter().copied().find(|life| lives[*life].is_like(&lives[main])).unwrap_or(main);
-    let mut followed = successors(lives, first);
-    // A worker has the same command line as its parent.
-    if culprit == Some(main) && !followed.contains(&main) {
-        followed = successors(lives, main);
-    }
+    // A worker has the command line of its parent, but follows only the earlier workers.
+    let alike = left.iter().filter(|life| lives[**life].is_like(&lives[main]));
+    let followed =
+        alike.map(|life| successors(lives, *life, &fits)).find(|all| all.contains(&main));
     let failure =
         request.property.clone().filter(|_| culprit.is_none()).map(|property| (end, property));
-    Ok(Route { lives: followed, start: Start::At(moment), failure })
+    Ok(Route { lives: followed.unwrap_or(vec![main]), start: Start::At(moment), failure })
 }
 
 /// A life, and each next one with the same command line that starts after its end.
-fn successors(lives: &[Life], first: usize) -> Vec<usize> {
+fn successors(lives: &[Life], first: usize, fits: &dyn Fn(&Life) -> bool) -> Vec<usize> {
     let (mut all, mut last) = (vec![first], &lives[first]);
     for (number, life) in lives.iter().enumerate().skip(first + 1) {
-        if life.is_like(last) && life.start >= last.end {
+        if life.is_like(last) && fits(life) && number >= last.next {
             all.push(number);
             last = life;
         }

@@ -32,7 +32,9 @@ pub enum Source {
     Anonymous,
     /// A file of the host, by its real path.
     File(String),
-    /// A file of the simulated disk, or shared memory.
+    /// Anonymous memory that it shares with its relatives.
+    Shared,
+    /// A file of the simulated disk.
     Memory,
 }
 
@@ -45,6 +47,7 @@ impl Mapping {
             // The real clock is in these.
             None if line.contains("[v") => return None,
             None => Source::Anonymous,
+            Some(_) if line.ends_with("/dev/zero (deleted)") => Source::Shared,
             Some(_) if line.ends_with("(deleted)") => Source::Memory,
             Some(at) => Source::File(line[at..].into()),
         };

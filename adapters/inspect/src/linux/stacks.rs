@@ -51,13 +51,12 @@ impl Function {
 
 /// Such as ", in pthread_mutex_lock < move (till.c:79) < serve (till.c:95)".
 pub fn describe(machine: Inside<'_>, thread: i32) -> String {
-    let all = functions(machine, thread);
+    let process = Process::of(machine, thread);
+    let all = functions(&process, Frame::of(&machine.thread(thread).2));
     // A static program has the C library inside, but without its lines.
-    let with_lines =
-        all.iter().find(|one| !one.is_standard() && one.source.is_some()).map(|one| &one.place.0);
-    let is_own = |one: &Function| {
-        !one.is_standard() && (one.source.is_some() || with_lines != Some(&one.place.0))
-    };
+    let needs_lines = process.libraries().is_empty()
+        && all.iter().any(|one| !one.is_standard() && one.source.is_some());
+    let is_own = |one: &Function| !one.is_standard() && (one.source.is_some() || !needs_lines);
     let first = all.iter().position(is_own).unwrap_or(all.len().min(1));
     let called = all[..first].last();
     let callers = all.iter().skip(first + 1).filter(|one| is_own(one) && one.name.is_some());
@@ -67,9 +66,8 @@ pub fn describe(machine: Inside<'_>, thread: i32) -> String {
 }
 
 /// From the innermost one, with those that the compiler has inlined.
-fn functions(machine: Inside<'_>, thread: i32) -> Vec<Function> {
-    let (process, mut all) = (Process::of(machine, thread), Vec::new());
-    let (libraries, mut frame) = (process.libraries(), Frame::of(&machine.thread(thread).2));
+fn functions(process: &Process, mut frame: Frame) -> Vec<Function> {
+    let (libraries, mut all) = (process.libraries(), Vec::new());
     for depth in 0..DEEPEST {
         // A return address can already belong to the next line, or to the next function.
         let address = frame.counter().wrapping_sub(u64::from(depth > 0));

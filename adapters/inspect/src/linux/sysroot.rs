@@ -1,21 +1,56 @@
-//! A folder with links to the program and the libraries of a process, under the paths that the process has for them.
+//! A folder with links to the libraries that gdb would not find on the host: those of an image, or of the project.
 
 use super::process::Process;
 use std::path::{Path, PathBuf};
 
-/// Whether a debugger would find other libraries on the host, or none.
-pub fn is_needed(process: &Process) -> bool {
-    let is_same = |name: &str, real: &str| {
-        std::fs::canonicalize(name).is_ok_and(|path| path == Path::new(real))
-    };
-    process.libraries().iter().any(|(name, real)| !is_same(name, real))
+fn is_elsewhere((name, real): &(String, &str)) -> bool {
+    !std::fs::canonicalize(name).is_ok_and(|path| path == Path::new(real))
 }
 
-/// Returns each real path with its link. That of the program is first.
-pub fn fill<'a>(folder: &Path, process: &'a Process) -> Vec<(&'a str, PathBuf)> {
+pub fn is_needed(process: &Process) -> bool {
+    process.libraries().iter().any(is_elsewhere)
+}
+
+/// Whether even its loader is not that of the host.
+fn has_image(process: &Process) -> bool {
+    process.libraries().first().is_some_and(is_elsewhere)
+}
+
+/// The command for gdb. Below a sysroot, the libraries of the host would lose their pretty printers.
+pub fn setting(folder: &Path, process: &Process) -> String {
+    format!(
+        "set {} {}",
+        if has_image(process) { "sysroot" } else { "solib-search-path" },
+        folder.display()
+    )
+}
+
+pub fn fill(folder: &Path, process: &Process) {
+    let has_image = has_image(process);
+    for (name, real) in process.libraries().iter().filter(|one| has_image || is_elsewhere(one)) {
+        link(folder, if has_image { name } else { name.rsplit('/').next().unwrap_or(name) }, real);
+    }
+}
+
+/// The files of an image have only numbers on the host. Returns each with a link that has its name.
+pub fn fill_for_core<'a>(folder: &Path, process: &'a Process) -> Vec<(&'a str, PathBuf)> {
+    fill(folder, process);
+    if !has_image(process) {
+        return Vec::new();
+    }
     let program = process.program().map(|real| (process.executable.clone(), real));
-    let all = program.into_iter().chain(process.libraries());
-    all.filter_map(|(name, real)| Some((real, link(folder, &name, real)?))).collect()
+    let named = program.into_iter().chain(process.libraries());
+    let links =
+        Vec::from_iter(named.filter_map(|(name, real)| Some((real, link(folder, &name, real)?))));
+    // gdb puts the sysroot before each path of the core file, and other tools do not.
+    for real in process.mappings.iter().filter_map(|mapping| mapping.file()) {
+        let path = links
+            .iter()
+            .find(|link| link.0 == real)
+            .and_then(|link| std::path::absolute(&link.1).ok());
+        link(folder, &path.unwrap_or(real.into()).to_string_lossy(), real);
+    }
+    links
 }
 
 fn link(folder: &Path, name: &str, real: &str) -> Option<PathBuf> {

@@ -153,6 +153,8 @@ impl Kernel {
     pub fn end_process(&mut self, pid: Id, status: c_int) {
         if [SIGSEGV, SIGABRT, libc::SIGBUS, SIGILL, libc::SIGFPE, SIGTRAP].contains(&status) {
             self.report_crash(pid, status);
+        } else if WEXITSTATUS(status) != 0 && self.threads_of(pid).any(|id| id == self.current) {
+            self.tell_probe(pid, Event::Fails(WEXITSTATUS(status)));
         }
         Vec::from_iter(self.threads_of(pid))
             .into_iter()

@@ -15,7 +15,9 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 use tempfile::TempDir;
 
-const SETTINGS: [&str; 8] = [
+const SETTINGS: [&str; 10] = [
+    "set sysroot /",
+    "set pagination off",
     // `gdbstub` calls each process 1.
     "set remote multiprocess-feature-packet off",
     "set remotetimeout 600",
@@ -89,7 +91,7 @@ impl Connection {
         // gdb would ask servers on the internet for symbols.
         command.env_remove("DEBUGINFOD_URLS").arg("-quiet");
         for setting in
-            SETTINGS.into_iter().chain([&*format!("set sysroot {}", folder.path().display())])
+            SETTINGS.into_iter().chain([&*sysroot::setting(folder.path(), &stopped.process)])
         {
             command.args(["-iex", setting]);
         }
