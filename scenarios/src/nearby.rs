@@ -4,12 +4,14 @@
 //! follows, so the same ones run before and after the fix.
 
 use crate::failure::Failure;
-use crate::format::{self, LineLasts, Regression, Scenario};
+use crate::format::{self, FaultLine, LineLasts, Regression, Scenario};
 use crate::run::{Extras, Runner};
 use common::{Catalogue, Entry};
 use rayon::prelude::*;
+use sim_core::foreign::CRASH_POINT;
 use sim_core::outcome::Verdict;
 use sim_core::{Rng, Span, SpanRange};
+use std::cmp::Reverse;
 
 /// The usual numbers of runs. Rust code gets fewer if they would take more than these steps together.
 const FOR_PROGRAMS: u16 = 32;
@@ -60,6 +62,8 @@ pub struct Found {
 enum Run {
     Passes,
     NotJudged,
+    /// A crash has waited for a point that is none of these.
+    MissesPoint(Vec<String>),
     Fails(Box<Failure>),
 }
 
@@ -142,9 +146,19 @@ impl<'a> Search<'a> {
 
     /// None if it was stopped.
     fn run(&self, number: u16) -> Option<Run> {
+        let mut near = vary(&self.base, number);
+        match self.run_scenario(&near)? {
+            Run::MissesPoint(reached) if !reached.is_empty() => {
+                aim_at_other_points(&mut near, &reached, number);
+                self.run_scenario(&near)
+            }
+            run => Some(run),
+        }
+    }
+
+    fn run_scenario(&self, near: &Scenario) -> Option<Run> {
         // Its failure file has this text.
-        let text =
-            format::write(&vary(&self.base, number), &self.catalogue, &[]).unwrap_or_default();
+        let text = format::write(near, &self.catalogue, &[]).unwrap_or_default();
         let Ok(scenario) = format::read(text.as_bytes(), "", &self.catalogue) else {
             return Some(Run::NotJudged);
         };
@@ -166,6 +180,11 @@ impl<'a> Search<'a> {
         if let Some(finding) = broken.min_by_key(|one| one.property != self.property) {
             return Some(Run::Fails(Failure::of(&runner, &case, &text, &outcome, finding).into()));
         }
+        let reached =
+            Vec::from_iter(outcome.notes.reached_crash_points().into_iter().flatten().cloned());
+        if scenario.faults.iter().any(|line| missed_point(line, &reached).is_some()) {
+            return Some(Run::MissesPoint(reached));
+        }
         // A program may state a rule only where it is violated.
         let verdict = outcome.finding(&self.property).map_or(outcome.verdict(), |one| one.verdict);
         Some(if verdict == Verdict::Holds { Run::Passes } else { Run::NotJudged })
@@ -177,7 +196,7 @@ impl Found {
         self.runs += 1;
         match run {
             Run::Passes => {}
-            Run::NotJudged => self.not_judged += 1,
+            Run::NotJudged | Run::MissesPoint(_) => self.not_judged += 1,
             Run::Fails(failure) if failure.verdict.property == property => {
                 self.failed += 1;
                 if self.failed == 1 {
@@ -245,6 +264,30 @@ fn vary(scenario: &Scenario, number: u16) -> Scenario {
         near.seed = Some(((own % 1_000 + 1) << 16) + u64::from(number));
     }
     near
+}
+
+/// The crash point for which a crash waits, unless the run has reached it.
+fn missed_point<'a>(line: &'a FaultLine, reached: &[String]) -> Option<&'a str> {
+    let wanted = line.on.as_ref()?.event.strip_prefix(CRASH_POINT)?.trim();
+    (line.what.kind().is_crash() && !reached.iter().any(|name| name.contains(wanted)))
+        .then_some(wanted)
+}
+
+/// A fix often replaces the call at which the crash occurred. The runs then share the points with the most similar names.
+fn aim_at_other_points(scenario: &mut Scenario, reached: &[String], number: u16) {
+    for line in &mut scenario.faults {
+        let Some(gone) = missed_point(line, reached) else { continue };
+        let common = |name: &str| {
+            name.split(' ').filter(|word| gone.split(' ').any(|it| it == *word)).count()
+        };
+        let mut names = reached.to_vec();
+        names.sort_by_key(|name| {
+            (name.contains(" while it ") != gone.contains(" while it "), Reverse(common(name)))
+        });
+        if let Some(on) = &mut line.on {
+            on.event = format!("{CRASH_POINT} {}", names[usize::from(number) % names.len()]);
+        }
+    }
 }
 
 /// Its faults still heal at the same times.

@@ -111,29 +111,20 @@ impl Regressions<'_> {
     }
 }
 
-/// For a regression that the command line names, and whose own run has passed in this many steps.
-pub fn check_named(app: &App, runner: &Runner<'_>, steps: u64, nearby: Nearby<'_>) -> Exit {
-    let Some(property) = property_of(runner.scenario) else { return Exit::Held };
-    check_fix(app, runner, (Kind::Regression, runner.scenario), (property, steps), nearby)
-}
-
-/// Tries the nearby runs of one scenario, and prints their result.
+/// Tries the nearby runs of one scenario. Returns what there is to [`tell`].
 pub fn check_fix(
     app: &App,
     runner: &Runner<'_>,
     (kind, scenario): (Kind, &Scenario),
     passed: (&str, u64),
     nearby: Nearby<'_>,
-) -> Exit {
+) -> Result<Option<Known>, String> {
     let mut known = Known::new(kind, runner.name.clone(), Fate::Holds, String::new());
     known.protocol = Some(runner.entry().name().into());
-    match nearby.check(app, runner, scenario, passed, &mut known) {
-        Err(why) => app.complain(why),
-        Ok(()) if known.why.is_empty() => Exit::Held,
-        // Scripts expect one line for a run that passes.
-        Ok(()) if app.is_json() && known.fate == Fate::Holds => Exit::Held,
-        Ok(()) => tell(app, &[known]),
-    }
+    nearby.check(app, runner, scenario, passed, &mut known)?;
+    // Scripts expect one line for a run that passes.
+    let is_silent = known.why.is_empty() || app.is_json() && known.fate == Fate::Holds;
+    Ok((!is_silent).then_some(known))
 }
 
 /// Checks that a folder of regressions exists, unless it is the default one: a project starts without regressions.

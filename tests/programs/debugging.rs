@@ -164,10 +164,12 @@ fn long_shrink_turns_a_lucky_time_into_a_crash_point() {
     );
     let fails = |seed: &u32| sb(&room, &format!("run s.toml --seed {seed}"), &[]).code == Some(1);
     (0..20).find(fails).expect("a seed without delays of threads");
-    has(
-        &sb(&room, "shrink last --nearby 4", &[]).ended(0).out,
-        &["crash-point after", "failed = 4"],
-    );
+    sb(&room, "shrink last --nearby 4 -o r.toml", &[]).ended(0);
+    has(&room.read("r.toml"), &["crash-point after", "failed = 4"]);
+    // With another name, the point is gone, but the mistake is not.
+    room.write("r.toml", room.read("r.toml").replace("-e a", "-e c").replace("> a", "> c"));
+    sb(&room, "run r.toml --nearby 0", &[]).ended(0);
+    assert!(sb(&room, "run r.toml", &[]).ended(1).out.starts_with("FAILS AGAIN"));
 }
 
 fn long_a_command_runs_in_the_image_and_an_edited_mount_is_named() {

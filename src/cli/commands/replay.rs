@@ -17,8 +17,10 @@ use crate::cli::warnings;
 use crate::failures::story::{about_property, at_step};
 use protocols::RunOutput;
 use reports::junit;
+use reports::known::Kind;
 use reports::{Colour, Layout, json, steps, story};
 use scenarios::explicit::as_it_ran;
+use scenarios::nearby::property_of;
 use scenarios::run::{Case, Runner};
 use scenarios::tally;
 use sim_core::outcome::Verdict;
@@ -176,32 +178,29 @@ fn show(
     }
     let then = match look {
         Some(look) => look.take(app, &one, kept.map(|kept| &*kept.failure.verdict.property))?,
-        None if Exit::from(verdict) == Exit::Held => check_fix(app, args, &one, kept),
+        None if Exit::from(verdict) == Exit::Held => check_fix(app, args, &one, kept)?,
         None => Exit::Held,
     };
     Ok(then.and(verdict.into()))
 }
 
 /// After a run that has passed: tries the nearby runs, if it was a failure once.
-fn check_fix(app: &App, args: &Replay, one: &One<'_>, kept: Option<&Kept>) -> Exit {
+fn check_fix(app: &App, args: &Replay, one: &One<'_>, kept: Option<&Kept>) -> Result<Exit, String> {
     let One { runner, case, outcome, .. } = *one;
     let nearby = Nearby { runs: args.nearby.runs, jobs: None, failures: &args.failures.folder };
-    match kept.map(|kept| &kept.failure) {
-        None if args.seed.number.is_none() => {
-            regress::check_named(app, runner, outcome.steps, nearby)
-        }
-        // With another version, the code need not have changed at all.
-        Some(failure) if failure.order.is_none() && !failure.is_from_another_version() => {
-            regress::check_fix(
-                app,
-                runner,
-                (reports::known::Kind::Failure, &as_it_ran(runner, case)),
-                (&failure.verdict.property, outcome.steps),
-                nearby,
-            )
-        }
-        _ => Exit::Held,
-    }
+    let (kind, scenario, property) =
+        match (kept.map(|kept| &kept.failure), property_of(runner.scenario)) {
+            (None, Some(property)) if args.seed.number.is_none() => {
+                (Kind::Regression, runner.scenario, property)
+            }
+            // With another version, the code need not have changed at all.
+            (Some(failure), _) if failure.order.is_none() && !failure.is_from_another_version() => {
+                (Kind::Failure, &as_it_ran(runner, case), &*failure.verdict.property)
+            }
+            _ => return Ok(Exit::Held),
+        };
+    let fix = regress::check_fix(app, runner, (kind, scenario), (property, outcome.steps), nearby)?;
+    Ok(regress::tell(app, fix.as_slice()))
 }
 
 fn show_step(

@@ -16,9 +16,11 @@ use crate::cli::sources::{self, Source};
 use crate::cli::warnings;
 use crate::cli::{program, strict, summary, terminal, twice};
 use crate::failures::FailureStore;
+use reports::known::{Fate, Kind, Known};
 use reports::{json, text};
 use scenarios::between::Side;
 use scenarios::format::Variant;
+use scenarios::nearby::property_of;
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
@@ -182,8 +184,7 @@ impl Batch<'_> {
                     sides.push((scenario.variant.clone(), summary.clone()));
                     let expectations =
                         if app.is_stopped() { Vec::new() } else { judged(source, &sides) };
-                    let exit =
-                        between(app, source, &expectations).and(self.check_fix(&store, &summary));
+                    let exit = between(app, source, &expectations);
                     // The report has no suite for a whole scenario, so its last one takes these cases.
                     summary.expectations.extend(expectations);
                     campaign::add_suite(app, &summary, &store, &[]);
@@ -196,12 +197,23 @@ impl Batch<'_> {
     }
 
     /// Tries the nearby runs of a regression whose own seed has passed.
-    fn check_fix(&self, store: &FailureStore<'_>, summary: &Summary) -> Exit {
-        match store.steps_of(summary.first_seed) {
-            Some(steps) if Exit::of(summary) == Exit::Held && self.args.seeds.range().is_none() => {
-                regress::check_named(self.app, store.runner, steps, nearby(self.args))
+    fn check_fix(
+        &self,
+        store: &FailureStore<'_>,
+        summary: &Summary,
+    ) -> Result<Option<Known>, String> {
+        let (Batch { app, args, .. }, scenario) = (self, store.runner.scenario);
+        match property_of(scenario).zip(store.steps_of(summary.first_seed)) {
+            Some(passed) if Exit::of(summary) == Exit::Held && args.seeds.range().is_none() => {
+                regress::check_fix(
+                    app,
+                    store.runner,
+                    (Kind::Regression, scenario),
+                    passed,
+                    nearby(args),
+                )
             }
-            _ => Exit::Held,
+            _ => Ok(None),
         }
     }
 
@@ -288,11 +300,18 @@ impl Batch<'_> {
             strict::require(&mut summary);
         }
         summary.chosen.clone_from(&args.show.measures);
-        let summary = summary::print(app, store, summary, &[]);
+        let fix = self.check_fix(store, &summary)?;
+        // The report of the one run would start with HOLDS.
+        if app.is_json() || fix.as_ref().is_none_or(|fix| fix.fate == Fate::Holds) {
+            summary = summary::print(app, store, summary, &[]);
+        }
         if let Some(measures) = &mut self.measures {
             measures.sum_up(&summary);
         }
-        progress.tell_speed(summary.seeds.run, jobs, summary.virtual_time);
+        match fix {
+            Some(fix) => self.exit = self.exit.and(regress::tell(app, &[fix])),
+            None => progress.tell_speed(summary.seeds.run, jobs, summary.virtual_time),
+        }
         self.exit = self.exit.max(Exit::of(&summary));
         match differs {
             Some(line) if app.is_json() => terminal::note(&line),
