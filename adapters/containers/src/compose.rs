@@ -4,6 +4,7 @@
 //! `project` then selects the services, and only those are checked.
 
 mod dotenv;
+mod files;
 mod forms;
 mod keys;
 mod load;
@@ -32,7 +33,7 @@ pub fn read(
     without: &[String],
 ) -> Result<Project, String> {
     let mut reader = reader::Reader::default();
-    let model = load::project(&mut reader, files, variables)?;
+    let model = load::project(&mut reader, files, variables).map_err(|it| reader::one_line(&it))?;
     let services = project::services(&mut reader, &model, profiles, without);
     reader.finish(model.name, services)
 }

@@ -11,7 +11,7 @@ pub(super) fn read(
     reader: &mut Reader,
     path: &Path,
     is_raw: bool,
-    outer: &Variables,
+    outer: &[&Variables],
     found: &mut Variables,
 ) -> Result<(), String> {
     let text = reader.file(path)?;
@@ -23,10 +23,14 @@ pub(super) fn read(
         if let Some((name, template)) = statement(&mut rest, is_raw).map_err(placed)? {
             let value = match template {
                 Some(text) => Some(
-                    variables::expand(reader, &place, &[outer, found], &text).map_err(placed)?,
+                    variables::expand(reader, &place, &[outer, &[found]].concat(), &text)
+                        .map_err(placed)?,
                 ),
-                None => outer.get(name).cloned(),
+                None => outer.iter().find_map(|it| it.get(name)).cloned(),
             };
+            if name == super::files::LIST {
+                reader.list_place = Some(place.clone());
+            }
             found.extend(value.map(|it| (name.to_owned(), it)));
         }
         place.line += start[..start.len() - rest.len()].matches('\n').count();
@@ -44,6 +48,13 @@ fn statement<'a>(
     (line, *rest) = text.split_once('\n').unwrap_or((text, ""));
     if line.trim().is_empty() || line.starts_with('#') {
         return Ok(None);
+    }
+    if is_raw {
+        let (name, value) = line.split_once('=').map_or((line, None), |it| (it.0, Some(it.1)));
+        // Docker refuses other names. Here, they follow the rules of `.env`.
+        if !name.is_empty() && !name.contains([' ', '\t']) {
+            return Ok(Some((name, value.map(|it| it.replace('$', "$$")))));
+        }
     }
     let (name, value) = line.split_once(['=', ':']).map_or((line, None), |it| (it.0, Some(it.1)));
     let name = name.trim();

@@ -7,6 +7,9 @@ use super::reader::tidy;
 use super::variables::{Variables, WHERE_TO_SET};
 use crate::paths;
 
+/// The key under which an item of `env_file` keeps the spelling of its path.
+const WRITTEN: &str = "x-written";
+
 /// What the values of a file refer to.
 #[derive(Clone, Copy)]
 pub(super) struct Scope<'a> {
@@ -95,6 +98,9 @@ impl Scope<'_> {
 
     fn env_file(self, item: &Node) -> Node {
         let mut long = long(item, "path");
+        if let Some(path) = long.text_at("path") {
+            long.merge(long.with_fields(&[(WRITTEN, path)]));
+        }
         self.make_absolute(&mut long, "path");
         long
     }
@@ -110,6 +116,14 @@ impl Scope<'_> {
             .ok_or("the volume has no target. Write `SOURCE:TARGET` without spaces")?;
         Ok((paths::clean(&name(target)?), long))
     }
+}
+
+/// The items of `env_file`. As in Docker Compose, an item replaces an earlier one whose path has the same spelling.
+pub(super) fn env_files(service: &Node) -> Vec<(String, Node)> {
+    let keyed =
+        |it: &Node| (format!("{:?}", ["path", WRITTEN].map(|key| it.text_at(key))), it.clone());
+    let items = service.items_at("env_file").iter().map(keyed);
+    node::unique(items.collect(), |first, later| *first = later)
 }
 
 /// Whether a named volume stands for a folder of the host.

@@ -179,6 +179,8 @@ fn suggest(word: &str, known: &[&str]) -> Option<String> {
 
 /// The error for a name that is not in its section.
 pub(super) fn undefined(kind: &str, name: &str, section: &[(String, Node)]) -> String {
+    // Comparing each wrong name with each entry of a large section would take quadratic time.
+    let section = if section.len() <= 100 { section } else { &[] };
     let fix = suggest(name, &Vec::from_iter(section.iter().map(|it| it.0.as_str())));
     let fix =
         fix.unwrap_or_else(|| format!("Correct the name, or add it to `{kind}s` at the top level"));

@@ -1,5 +1,6 @@
 //! Combines the files of a project into one tree: override files, `extends` and `include`.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -18,12 +19,12 @@ pub(super) struct Model {
     pub(super) root: Node,
     pub(super) variables: Variables,
     /// The services from `include`, which have their own `.env`.
-    included: Vec<(String, Rc<Variables>)>,
+    included: BTreeMap<String, Rc<Variables>>,
 }
 
 impl Model {
     pub(super) fn variables_of(&self, service: &str) -> &Variables {
-        self.included.iter().find(|it| it.0 == service).map_or(&self.variables, |it| &it.1)
+        self.included.get(service).map_or(&self.variables, |it| it)
     }
 }
 
@@ -42,18 +43,19 @@ pub(super) fn project(
         .first()
         .ok_or("no compose file is given. Write `server.compose = \"compose.yaml\"`")?;
     let folder = parent(first).to_owned();
-    if paths.len() == 1 {
-        paths.extend(neighbour(first));
-    }
     reader.folder.clone_from(&folder);
-    let mut loader = Loader { reader, depth: 0, included: Vec::new(), bases: Vec::new() };
-    let documents = loader.parse(&paths)?;
+    let mut loader = Loader { reader, depth: 0, included: BTreeMap::new(), bases: Vec::new() };
     // Files often mount `$PWD/data`. With an empty variable, that would be `/data` of the host.
     let mut outer = Variables::new();
     outer.insert("PWD".to_owned(), folder.display().to_string());
     outer.extend(given.iter().cloned());
     let mut variables =
         loader.variables(Scope { folder: &folder, variables: &outer }, Vec::new())?;
+    let paths = super::files::select(loader.reader, paths, &variables)?;
+    // In the list of files, the compose files come before `.env`.
+    let dotenv = std::mem::take(&mut loader.reader.files);
+    let documents = loader.parse(&paths)?;
+    loader.reader.files.extend(dotenv);
     let name = loader.name(&documents, &variables)?;
     variables.insert(NAME.to_owned(), name.clone());
     let root = loader.combine(documents, Scope { folder: &folder, variables: &variables })?;
@@ -62,16 +64,6 @@ pub(super) fn project(
 
 fn parent(path: &Path) -> &Path {
     path.parent().unwrap_or(path)
-}
-
-/// The override file beside a file with a default name.
-fn neighbour(path: &Path) -> Option<PathBuf> {
-    let names = |infix: &str| {
-        ["compose.yml", "compose.yaml", "docker-compose.yml", "docker-compose.yaml"]
-            .map(|name| path.with_file_name(name.replace('.', infix)))
-    };
-    let is_default = names(".").iter().any(|it| it == path);
-    names(".override.").into_iter().find(|it| is_default && it.is_file())
 }
 
 fn check_count(root: &Node) -> Result<(), String> {
@@ -97,7 +89,7 @@ struct Loader<'a> {
     reader: &'a mut Reader,
     /// The levels of `extends` and `include` that lead to the current value.
     depth: usize,
-    included: Vec<(String, Rc<Variables>)>,
+    included: BTreeMap<String, Rc<Variables>>,
     /// The files that the services of the current document extend.
     bases: Vec<(PathBuf, Rc<Node>)>,
 }
@@ -139,7 +131,7 @@ impl Loader<'_> {
         }
         let mut found = Variables::new();
         for file in files {
-            dotenv::read(self.reader, &file, false, scope.variables, &mut found)?;
+            dotenv::read(self.reader, &file, false, &[scope.variables], &mut found)?;
         }
         for (name, value) in scope.variables {
             self.reader.budget.charge(64 + name.len() + value.len())?;
@@ -201,7 +193,7 @@ impl Loader<'_> {
                     Err(error) => self.reader.error(item, &error),
                 }
             }
-            let original = document.clone();
+            let original = self.extensible(&root, &document);
             self.bases.clear();
             for (_, service) in
                 document.find_mut("services").map(Node::entries_mut).unwrap_or_default()
@@ -213,6 +205,38 @@ impl Loader<'_> {
         }
         root.prune();
         Ok(root)
+    }
+
+    /// A document with the included services of `root`, because its own services can extend those.
+    fn extensible(&mut self, root: &Node, document: &Node) -> Node {
+        let extends =
+            document.entries_at("services").iter().any(|it| it.1.get("extends").is_some());
+        if !extends || document.get("include").is_none() {
+            return document.clone();
+        }
+        let mut services = Vec::new();
+        for (name, service) in root.entries_at("services") {
+            let Some(variables) = self.included.get(name) else { continue };
+            let mut service = service.clone();
+            // It has inherited its keys already.
+            if let Some(Node { value: value @ Value::Map(_), .. }) = service.find_mut("extends") {
+                *value = Value::Null;
+            }
+            for (key, node) in
+                service.find_mut("environment").map(Node::entries_mut).unwrap_or_default()
+            {
+                if let (Value::Null, Some(value)) = (&node.value, variables.get(key)) {
+                    let charged = self.reader.budget.charge(value.len());
+                    node.value =
+                        charged.map_or_else(Value::Invalid, |()| Value::Text(value.clone()));
+                }
+            }
+            services.push((name.clone(), service));
+        }
+        let mut all =
+            root.with(Value::Map(vec![("services".into(), root.with(Value::Map(services)))]));
+        all.merge(document.clone());
+        all
     }
 
     /// Follows an `extends` or an `include`, unless that leads in a circle.
@@ -248,8 +272,9 @@ impl Loader<'_> {
         );
         let documents = self.parse(&files)?;
         let root = self.combine(documents, Scope { folder: &folder, variables: &variables })?;
-        self.included
-            .extend(root.entries_at("services").iter().map(|it| (it.0.clone(), variables.clone())));
+        for (name, _) in root.entries_at("services") {
+            self.included.entry(name.clone()).or_insert_with(|| variables.clone());
+        }
         Ok(root)
     }
 

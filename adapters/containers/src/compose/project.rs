@@ -1,5 +1,7 @@
 //! Selects the services of a project, and resolves the references between them.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use super::load::Model;
 use super::mounts::Mounts;
 use super::node::Node;
@@ -22,11 +24,15 @@ pub(super) fn services(
     }
     mounts.check_sharing();
     let mut edges = vec![Vec::new(); services.len()];
+    let positions = BTreeMap::from_iter(selected.iter().enumerate().map(|(at, it)| (&it.0, at)));
+    let all = model.root.entries_at("services");
+    let defined = BTreeMap::from_iter(all.iter().map(|it| (&it.0, &it.1)));
     for (at, (_, node)) in selected.iter().enumerate() {
+        let mut seen = BTreeSet::new();
         for need in needs(reader, node) {
-            let Some(other) = services.iter().position(|it| it.name == need.name) else {
+            let Some(&other) = positions.get(&need.name) else {
                 if need.is_required && !without.contains(&need.name) {
-                    let error = missing(model, &need.name);
+                    let error = missing(all, &need.name, defined.get(&need.name).copied());
                     reader.error(need.node, &error);
                 }
                 continue;
@@ -34,7 +40,7 @@ pub(super) fn services(
             services[other].must_complete |=
                 need.is_required && need.condition == Condition::Completed;
             services[other].aliases.extend(need.alias);
-            if services[other].replicas > 0 && !edges[at].contains(&other) {
+            if services[other].replicas > 0 && seen.insert(other) {
                 edges[at].push(other);
                 services[at].depends_on.push((need.name, need.condition));
             }
@@ -70,7 +76,9 @@ fn select<'a>(
         );
     }
     let mut active = profiles.to_vec();
-    if let ([], Some(list)) = (profiles, model.variables.get("COMPOSE_PROFILES")) {
+    if profiles.is_empty() {
+        // Without the variable, the profile with the empty name is active, as in Docker Compose.
+        let list = model.variables.get("COMPOSE_PROFILES").map_or("", String::as_str);
         active.extend(list.split(',').map(|it| it.trim().to_owned()));
     }
     let has = |node: &Node, profile: &str| {
@@ -130,10 +138,8 @@ fn needs<'a>(reader: &mut Reader, service: &'a Node) -> Vec<Need<'a>> {
 }
 
 /// The error for a dependency that is not selected.
-fn missing(model: &Model, name: &str) -> String {
-    let all = model.root.entries_at("services");
-    let profile =
-        all.iter().find(|it| it.0 == name).and_then(|it| it.1.items_at("profiles").first()?.text());
+fn missing(all: &[(String, Node)], name: &str, service: Option<&Node>) -> String {
+    let profile = service.and_then(|it| it.items_at("profiles").first()?.text());
     let Some(profile) = profile else { return keys::undefined("service", name, all) };
     format!(
         "the service `{name}` needs the profile `{profile}`. Enable it, or write `server.without = \"{name}\"`"
@@ -144,16 +150,18 @@ fn missing(model: &Model, name: &str) -> String {
 fn cycle(edges: &[Vec<usize>]) -> Option<Vec<usize>> {
     // Each edge is followed once.
     let mut open = Vec::from_iter(edges.iter().map(|it| it.iter()));
+    let mut positions = vec![None; edges.len()];
     for start in 0..edges.len() {
         let mut path = vec![start];
         while let Some(&last) = path.last() {
+            positions[last] = Some(path.len() - 1);
             let Some(&next) = open[last].next() else {
+                positions[last] = None;
                 path.pop();
                 continue;
             };
-            let seen = path.iter().position(|it| *it == next);
             path.push(next);
-            if let Some(at) = seen {
+            if let Some(at) = positions[next] {
                 return Some(path.split_off(at));
             }
         }

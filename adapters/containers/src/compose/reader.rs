@@ -35,7 +35,9 @@ pub(super) struct Reader {
     pub(super) ignored: Vec<String>,
     /// For each text with a variable, by its place and its value: how the file has it.
     pub(super) written: BTreeMap<(Place, String), String>,
-    files: Vec<PathBuf>,
+    /// Where a file of variables has last set `COMPOSE_FILE`.
+    pub(super) list_place: Option<Place>,
+    pub(super) files: Vec<PathBuf>,
     errors: Vec<(Place, String)>,
     notes: Vec<(Place, String)>,
 }
@@ -81,7 +83,7 @@ impl Reader {
         if bytes.len() as u64 > FILE_BYTES {
             return Err(failed("it exceeds the limit of 1 MiB. Split it into several files"));
         }
-        self.budget.charge(bytes.len().max(4096))?;
+        self.budget.charge(bytes.len().max(4096)).map_err(|it| failed(&it))?;
         if !self.files.iter().any(|it| it == path) {
             self.files.push(path.to_owned());
         }
@@ -157,7 +159,9 @@ impl Reader {
         let lines = |mut list: Vec<(Place, String)>| {
             list.sort();
             list.dedup();
-            Vec::from_iter(list.iter().map(|(place, message)| format!("{place}: {message}")))
+            Vec::from_iter(
+                list.iter().map(|(place, message)| one_line(&format!("{place}: {message}"))),
+            )
         };
         let mut errors = lines(self.errors);
         if errors.len() > SHOWN_ERRORS {
@@ -177,6 +181,11 @@ impl Reader {
             notes: lines(self.notes),
         })
     }
+}
+
+/// Messages quote keys and values, which can contain line ends.
+pub(super) fn one_line(message: &str) -> String {
+    message.replace('\n', "\\n").replace('\r', "\\r")
 }
 
 fn decode(bytes: Vec<u8>) -> Option<String> {

@@ -7,7 +7,7 @@ use super::load::Model;
 use super::node::{Node, Value};
 use super::reader::Reader;
 use super::variables::{Variables, WHERE_TO_SET};
-use super::{Health, Restart, Service, Written, dotenv, keys, scalars};
+use super::{Health, Restart, Service, Written, dotenv, forms, keys, scalars};
 
 const TIME: &str = "a time such as `500ms`, `10s` or `1m30s`";
 const NUMBER: &str = "a whole number, such as `3`";
@@ -104,9 +104,8 @@ fn env(reader: &mut Reader, service: &Node, variables: &Variables) -> Vec<(Strin
     outer.extend(
         own.iter().filter_map(|(name, node)| Some((name.clone(), node.text()?.to_owned()))),
     );
-    outer.extend(variables.clone());
     let mut env = Variables::new();
-    for item in service.items_at("env_file") {
+    for (_, item) in &forms::env_files(service) {
         keys::check(reader, item, "env_file", &keys::ENV_FILE);
         let is_raw =
             reader.parse(item, "format", "`raw`", |it| (it == "raw").then_some(true)).is_some();
@@ -117,7 +116,7 @@ fn env(reader: &mut Reader, service: &Node, variables: &Variables) -> Vec<(Strin
         };
         let path = Path::new(&path);
         if (is_required || path.exists())
-            && let Err(error) = dotenv::read(reader, path, is_raw, &outer, &mut env)
+            && let Err(error) = dotenv::read(reader, path, is_raw, &[variables, &outer], &mut env)
         {
             reader.error(item, &error);
         }

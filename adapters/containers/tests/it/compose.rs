@@ -4,7 +4,7 @@ use containers::compose::{self, Condition, Restart, Service, Source};
 
 use crate::fixtures::*;
 
-const SHOP: &str = r#"x-base: &base
+pub const SHOP: &str = r#"x-base: &base
   restart: unless-stopped
   user: base
 services:
@@ -35,11 +35,11 @@ secrets: {key: {environment: SET}}
 configs: {text: {content: "a $SET"}}
 "#;
 
-fn env(service: &Service) -> String {
+pub fn env(service: &Service) -> String {
     Vec::from_iter(service.env.iter().map(|(name, value)| format!("{name}={value}"))).join("|")
 }
 
-fn service(folder: &Folder, keys: &str) -> Service {
+pub fn service(folder: &Folder, keys: &str) -> Service {
     folder.project(format!("services:\n a:\n  image: x\n  {keys}\n")).unwrap().services.remove(0)
 }
 

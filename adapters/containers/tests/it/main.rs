@@ -2,6 +2,8 @@
 
 mod archives;
 mod compose;
+mod docker;
 mod fixtures;
+mod fuzz;
 mod layers;
 mod refusals;

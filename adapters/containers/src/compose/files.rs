@@ -1,0 +1,51 @@
+//! Decides which compose files form a project: the named ones, the override file, and those of `COMPOSE_FILE`.
+
+use std::path::{Path, PathBuf};
+
+use super::node::Place;
+use super::reader::{Reader, tidy};
+use super::variables::Variables;
+
+pub(super) const LIST: &str = "COMPOSE_FILE";
+/// This many files exceed the budget of the reader, so the rest of a longer list does not matter.
+const MOST: usize = 10_000;
+
+/// A single file with a default name stands for Docker Compose without `-f`, so it can bring more files.
+pub(super) fn select(
+    reader: &mut Reader,
+    mut named: Vec<PathBuf>,
+    variables: &Variables,
+) -> Result<Vec<PathBuf>, String> {
+    let first = named[0].clone();
+    let is_default = named.len() == 1 && default_names(&first, ".").contains(&first);
+    if is_default {
+        named.extend(default_names(&first, ".override.").into_iter().find(|it| it.is_file()));
+    }
+    let value = |name| variables.get(name).map(String::as_str).filter(|it| !it.is_empty());
+    let Some(list) = value(LIST) else { return Ok(named) };
+    let listed = list.split(value("COMPOSE_PATH_SEPARATOR").unwrap_or(":"));
+    let listed = Vec::from_iter(listed.take(MOST).map(|it| tidy(&reader.folder.join(it))));
+    if named.starts_with(&listed) && !is_default {
+        return Ok(named);
+    }
+    let place = reader.list_place.clone().unwrap_or(Place { file: reader.shown(&first), line: 1 });
+    if !is_default || listed[0] != first {
+        let note = format!(
+            "`{LIST}` is ignored, as with `docker compose -f`. To use its files, list them in `server.compose`"
+        );
+        reader.note(&place, note);
+        return Ok(named);
+    }
+    match listed[1..].iter().find(|it| !it.is_file()) {
+        Some(path) => Err(format!(
+            "{place}: `{LIST}` names `{}`, which is not a file. Create the file, or correct the list",
+            reader.shown(path)
+        )),
+        None => Ok(listed),
+    }
+}
+
+fn default_names(beside: &Path, infix: &str) -> [PathBuf; 4] {
+    ["compose.yml", "compose.yaml", "docker-compose.yml", "docker-compose.yaml"]
+        .map(|name| beside.with_file_name(name.replace('.', infix)))
+}
