@@ -9,17 +9,21 @@ mod digest;
 mod index;
 mod inflate;
 mod layer;
+mod lease;
 mod limits;
 mod manifest;
 mod merge;
 mod reference;
 mod store;
+mod trim;
 
 use std::path::{Path, PathBuf};
 
 pub use self::config::Config;
 use self::index::Index;
+use self::lease::Lease;
 use self::manifest::{Listed, Manifest};
+pub use self::reference::tag_for;
 use self::store::Store;
 pub use crate::health::Health;
 
@@ -48,22 +52,40 @@ fn damaged(cause: &dyn std::fmt::Display) -> String {
 pub struct Archive {
     path: PathBuf,
     cache: PathBuf,
+    limit: u64,
+    /// The entry of the cache for its plain copy, and the lease for that.
+    copy: PathBuf,
+    lease: Lease,
     store: Store,
     images: Vec<Listed>,
 }
 
 impl Archive {
     /// Reads the list of images. An archive that is compressed as a whole is decompressed into `cache` once.
+    ///
+    /// The variable `SPLITBRAIN_CACHE_LIMIT` limits the size of the cache.
     pub fn open(
         path: &Path,
         cache: &Path,
         progress: &dyn Fn(&str, u64, u64),
     ) -> Result<Archive, String> {
         let placed = |error: String| format!("{}: {error}", path.display());
-        let cache = cache::root(cache)?;
-        let store = Store::open(path, &cache, progress).map_err(placed)?;
-        let images = manifest::list(&store, &reference::stem(path)).map_err(placed)?;
-        Ok(Archive { path: path.to_owned(), cache, store, images })
+        let (limit, cache) = (trim::limit()?, cache::root(cache)?);
+        let copy = store::copy_folder(path, &cache).map_err(placed)?;
+        let lease = Lease::take(&cache, std::slice::from_ref(&copy))?;
+        let refused = |error| {
+            lease.discard(vec![copy.clone()]);
+            placed(error)
+        };
+        let store = Store::open(path, &copy, progress).map_err(refused)?;
+        let images = manifest::list(&store, &reference::stem(path)).map_err(refused)?;
+        trim::touch(&copy);
+        Ok(Archive { path: path.to_owned(), cache, limit, copy, lease, store, images })
+    }
+
+    /// If a reference with a digest is not found because its tag has another digest here, that digest.
+    pub fn other_digest(&self, reference: &str) -> Option<String> {
+        manifest::select(&self.store, &self.images, reference).err()
     }
 
     /// The sorted names of the images, in the short form that `docker images` shows.
@@ -84,6 +106,8 @@ impl Archive {
     ) -> Result<Option<Image>, String> {
         manifest::find(&self.store, &self.images, reference)
             .and_then(|found| found.map(|it| self.unpack(&it, reference, progress)).transpose())
+            .inspect(|_| trim::check(&self.cache, self.limit))
+            .inspect_err(|_| self.lease.discard(vec![self.copy.clone()]))
             .map_err(|error| format!("{}: image `{reference}`: {error}", self.path.display()))
     }
 
@@ -97,8 +121,12 @@ impl Archive {
         let layers = self.cache.join("layers");
         let folders =
             Vec::from_iter(manifest.layers.iter().map(|it| layers.join(it.content.hex())));
+        let own = self.cache.join("images").join(manifest.digest.hex());
+        let entries = Vec::from_iter(folders.iter().chain([&own]).cloned());
+        let lease = Lease::take(&self.cache, &entries)?;
+        let new = Vec::from_iter(entries.iter().filter(|it| !cache::has_index(it)).cloned());
         let index = cache::get(
-            &self.cache.join("images").join(manifest.digest.hex()),
+            &own,
             &|folder| {
                 let has_layers = folders.iter().all(|it| cache::has_index(it));
                 Index::new(cache::read_index(folder).filter(|_| has_layers)?, &folders)
@@ -108,8 +136,10 @@ impl Archive {
                     self.merge(manifest, &folders, &format!("Unpacking {name}"), progress)?;
                 cache::write_index(folder, index::encode(&tree)?)
             },
-        )?;
-        Ok(Image { digest: manifest.digest.to_string(), config, index })
+        )
+        .inspect_err(|_| lease.discard(new))?;
+        entries.iter().for_each(|it| trim::touch(it));
+        Ok(Image { digest: manifest.digest.to_string(), config, index, _lease: lease })
     }
 
     fn merge(
@@ -139,7 +169,7 @@ impl Archive {
     }
 }
 
-/// An unpacked image.
+/// An unpacked image. Its files stay in the cache while it exists.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Image {
@@ -148,6 +178,7 @@ pub struct Image {
     /// How the image starts.
     pub config: Config,
     index: Index,
+    _lease: Lease,
 }
 
 impl Image {

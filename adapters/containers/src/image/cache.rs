@@ -4,10 +4,12 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use super::trim;
+
 /// Change this with the format of an index, or with the rules for merging layers.
 const VERSION: &str = "v1";
 
-/// The absolute folder for this version of the cache.
+/// Creates the folder for this version of the cache, and returns its absolute path.
 pub(super) fn root(cache: &Path) -> Result<PathBuf, String> {
     let root = std::path::absolute(cache.join(VERSION)).map_err(|it| unwritable(cache, &it))?;
     if root.to_str().is_none() {
@@ -16,7 +18,30 @@ pub(super) fn root(cache: &Path) -> Result<PathBuf, String> {
             root.display()
         ));
     }
-    Ok(root)
+    // The outer folder can belong to another user, as a mount does. The inner one protects all contents.
+    _ = make_private(cache);
+    match make_private(&root) {
+        Err(error) if error.kind() != io::ErrorKind::ReadOnlyFilesystem => Err(format!(
+            "{}: cannot make a private folder for the cache: {error}. Name a folder of your own in SPLITBRAIN_CACHE",
+            root.display()
+        )),
+        _ => Ok(root),
+    }
+}
+
+#[cfg(unix)]
+fn make_private(folder: &Path) -> io::Result<()> {
+    use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+    fs::DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
+    if folder.metadata()?.permissions().mode() & 0o077 != 0 {
+        fs::set_permissions(folder, PermissionsExt::from_mode(0o700))?;
+    }
+    Ok(())
+}
+
+#[cfg(not(unix))]
+fn make_private(folder: &Path) -> io::Result<()> {
+    fs::create_dir_all(folder)
 }
 
 pub(super) fn unwritable(path: &Path, error: &io::Error) -> String {
@@ -26,7 +51,7 @@ pub(super) fn unwritable(path: &Path, error: &io::Error) -> String {
     )
 }
 
-/// Loads a folder. If it is missing or damaged, `make` first fills a new one.
+/// Loads a folder, for which the caller has a lease. If it is missing or damaged, `make` first fills a new one.
 pub(super) fn get<T>(
     folder: &Path,
     load: &dyn Fn(&Path) -> Option<T>,
@@ -40,7 +65,10 @@ pub(super) fn get<T>(
     if let Some(found) = load(folder) {
         return Ok(found);
     }
+    // The first request cleans up if this command is interrupted.
+    trim::request(folder);
     replace(folder, make)?;
+    trim::request(folder);
     load(folder)
         .ok_or_else(|| format!("cannot read the cache at {}. Delete that folder", folder.display()))
 }
@@ -48,22 +76,24 @@ pub(super) fn get<T>(
 fn lock(folder: &Path) -> io::Result<File> {
     let parent = folder.parent().unwrap_or(folder);
     fs::create_dir_all(parent)?;
-    for entry in fs::read_dir(parent)? {
-        let path = entry?.path();
-        // A partial folder without a locked file is left from an interrupted command.
-        if path.extension().is_some_and(|it| it == "partial")
-            && let Ok(file) = lock_file(&path)
-            && file.try_lock().is_ok()
-        {
-            _ = fs::remove_dir_all(&path);
-        }
-    }
     let file = lock_file(folder)?;
     file.lock()?;
     Ok(file)
 }
 
-fn lock_file(folder: &Path) -> io::Result<File> {
+/// Removes a folder that has no lease, with its lock and its partial copy.
+pub(super) fn remove(folder: &Path) -> io::Result<()> {
+    // The index goes first, so that a half-deleted folder does not look complete.
+    if has_index(folder) {
+        fs::remove_file(folder.join("index"))?;
+    }
+    _ = fs::remove_dir_all(folder);
+    _ = fs::remove_dir_all(folder.with_extension("partial"));
+    _ = fs::remove_file(folder.with_extension("lock"));
+    Ok(())
+}
+
+pub(super) fn lock_file(folder: &Path) -> io::Result<File> {
     File::options().create(true).write(true).truncate(false).open(folder.with_extension("lock"))
 }
 

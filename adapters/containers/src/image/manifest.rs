@@ -14,7 +14,26 @@ use super::{SAVE, damaged, limits, reference};
 pub(super) struct Listed {
     /// The name that is shown, followed by other names that match.
     pub(super) tags: Vec<String>,
+    /// The digest in its name.
+    pin: Option<String>,
     item: Value,
+}
+
+impl Listed {
+    /// Its digest in the registry, if the archive proves that this is not `wanted`.
+    fn other_digest(&self, store: &Store, wanted: &str) -> Option<String> {
+        let (json, digest) = Blob::described(&self.item).ok()?.json(store).ok()?;
+        let platforms = items(&json["manifests"]);
+        if platforms.iter().any(|it| it["digest"] == wanted) {
+            return None;
+        }
+        // A single manifest proves nothing: `docker save` may have written it, or taken it from the wanted list.
+        let is_pulled = !platforms.is_empty()
+            && texts(&self.item["annotations"])
+                .iter()
+                .any(|it| it.contains("/distribution.source."));
+        self.pin.clone().or(is_pulled.then(|| digest.to_string())).filter(|it| it != wanted)
+    }
 }
 
 /// A member of the archive, with its digest if the archive states one.
@@ -92,7 +111,8 @@ pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
                 (None, None) => Vec::new(),
             };
         let tags = names.iter().filter_map(|it| reference::tag(it)).collect();
-        listed.push(Listed { tags, item: item.clone() });
+        let pin = names.iter().find_map(|it| Some(it.split_once('@')?.1.to_owned()));
+        listed.push(Listed { tags, pin, item: item.clone() });
     }
     let mut copied = 0;
     for item in items(&docker) {
@@ -100,32 +120,53 @@ pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
         copied += tags.len() as u64 * item.to_string().len() as u64;
         limits::JSON.check(copied)?;
         for tag in tags {
-            listed.push(Listed { tags: Vec::from_iter(reference::tag(&tag)), item: item.clone() });
+            listed.push(Listed {
+                tags: Vec::from_iter(reference::tag(&tag)),
+                pin: None,
+                item: item.clone(),
+            });
         }
     }
     Ok(listed)
 }
 
-/// The manifest of an image for `linux/amd64`.
+/// The items that a name matches. The error is the other digest that the tag of a pinned name has.
+pub(super) fn select<'a>(
+    store: &Store,
+    listed: &'a [Listed],
+    name: &str,
+) -> Result<Vec<&'a Listed>, String> {
+    let tag = reference::tag(reference::tag_for(name).as_deref().unwrap_or(name));
+    let tagged = listed.iter().filter(|it| tag.as_ref().is_some_and(|tag| it.tags.contains(tag)));
+    let Some((_, digest)) = name.split_once('@') else { return Ok(tagged.collect()) };
+    let is_exact = |it: &&Listed| it.item["digest"] == digest || it.pin.as_deref() == Some(digest);
+    let exact = Vec::from_iter(listed.iter().filter(is_exact));
+    if !exact.is_empty() {
+        return Ok(exact);
+    }
+    // `docker save` often writes a new manifest, which loses the digest from the registry.
+    let tagged = Vec::from_iter(tagged);
+    tagged.first().and_then(|it| it.other_digest(store, digest)).map_or(Ok(tagged), Err)
+}
+
+/// The manifest of an image for `linux/amd64`, in the variant that needs the fewest features of the processor.
 pub(super) fn find(
     store: &Store,
     listed: &[Listed],
     name: &str,
 ) -> Result<Option<Manifest>, String> {
-    let select = |test: &dyn Fn(&Listed) -> bool| {
-        Vec::from_iter(listed.iter().rev().filter(|it| test(it)).map(|it| it.item.clone()))
-    };
-    let mut open =
-        select(&|it| name.split_once('@').is_some_and(|(_, digest)| it.item["digest"] == digest));
-    // `docker save` often writes a new manifest, which loses the digest from the registry.
-    if let (true, Some(tag)) = (open.is_empty(), reference::tag(name)) {
-        open = select(&|it| it.tags.contains(&tag));
-    }
+    let selected = select(store, listed, name).unwrap_or_default();
+    let mut open = Vec::from_iter(selected.iter().rev().map(|it| it.item.clone()));
     if open.is_empty() {
         return Ok(None);
     }
     let (mut others, mut missing, mut visited) = (Vec::new(), None, 0);
+    let mut best = None::<(u32, Manifest)>;
     while let Some(item) = open.pop() {
+        // `manifest.json` comes last. It repeats the images of `index.json`, without their variants.
+        if best.as_ref().is_some_and(|it| it.0 <= 1 || item["Config"].is_string()) {
+            break;
+        }
         visited += 1;
         limits::MANIFESTS.check(visited + open.len() as u64)?;
         let (config, layers) = if let Some(config) = item["Config"].as_str() {
@@ -158,8 +199,18 @@ pub(super) fn find(
             Some(platform) => others.push(platform),
             // Signatures and other artifacts have no files.
             None if config["rootfs"].is_null() => {}
-            None => return assemble(config, digest, layers).map(Some),
+            None => {
+                let level = variant(&item["platform"]).or(variant(&config)).unwrap_or(1);
+                let found = assemble(store, config, digest, layers)?;
+                let is_complete = || found.layers.iter().all(|it| store.has(&it.blob.name));
+                if best.as_ref().is_none_or(|it| level < it.0 && is_complete()) {
+                    best = Some((level, found));
+                }
+            }
         }
+    }
+    if let Some((_, found)) = best {
+        return Ok(Some(found));
     }
     // Attestations have this platform.
     others.retain(|it| it != "unknown/unknown");
@@ -177,6 +228,11 @@ pub(super) fn find(
     ))
 }
 
+/// The number of a variant such as `v3`.
+fn variant(platform: &Value) -> Option<u32> {
+    platform["variant"].as_str()?.strip_prefix('v')?.parse().ok()
+}
+
 fn other_platform(value: &Value) -> Option<String> {
     let text =
         |key: &str, default| value[key].as_str().filter(|it| !it.is_empty()).unwrap_or(default);
@@ -186,9 +242,19 @@ fn other_platform(value: &Value) -> Option<String> {
     }
 }
 
-fn assemble(config: Value, digest: Digest, blobs: Vec<Blob>) -> Result<Manifest, String> {
-    limits::LAYERS.check(blobs.len() as u64)?;
+fn assemble(
+    store: &Store,
+    config: Value,
+    digest: Digest,
+    mut blobs: Vec<Blob>,
+) -> Result<Manifest, String> {
     let contents = texts(&config["rootfs"]["diff_ids"]);
+    limits::LAYERS.check(blobs.len().max(contents.len()) as u64)?;
+    // Docker 25.0.0 lists the layers in a wrong order. They are not compressed, so the configuration names them.
+    let plain = contents.iter().map(|it| Blob::named(&format!("blobs/{}", it.replace(':', "/"))));
+    if !contents.is_empty() && plain.clone().all(|it| store.has(&it.name)) {
+        blobs = plain.collect();
+    }
     if contents.len() != blobs.len() {
         return Err(damaged(
             &"the manifest and the configuration list different numbers of layers",

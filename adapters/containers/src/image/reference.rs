@@ -18,6 +18,17 @@ pub(super) fn tag(reference: &str) -> Option<String> {
     (!reference.contains('@')).then(|| format!("{name}:latest"))
 }
 
+/// The tag to save a reference with a digest under, because `docker save` can lose its name. `None` for other ones.
+///
+/// It is `NAME:TAG` for `NAME:TAG@sha256:…`, and `NAME:sha256-` with the first 12 digits for `NAME@sha256:…`.
+pub fn tag_for(reference: &str) -> Option<String> {
+    let (name, digest) = reference.split_once('@')?;
+    if crate::paths::split(name).1.contains(':') {
+        return Some(name.to_owned());
+    }
+    Some(format!("{name}:sha256-{}", digest.strip_prefix("sha256:")?.get(..12)?))
+}
+
 /// Whether tools add this host to a short name. Docker adds its own registry, and Podman adds `localhost`.
 fn is_implied(host: &str) -> bool {
     matches!(Vec::from_iter(host.split('.'))[..], ["localhost"] | [.., "docker", "io" | "com"])

@@ -38,8 +38,14 @@ pub(super) fn head(source: &mut dyn Read) -> Result<Vec<u8>, String> {
     Ok(bytes)
 }
 
+/// The entry of the cache for the plain copy of an archive. The cache keeps one copy for each path.
+pub(super) fn copy_folder(path: &Path, cache: &Path) -> Result<PathBuf, String> {
+    let path = fs::canonicalize(path).map_err(cannot_open)?;
+    Ok(cache.join("archives").join(Digest::of(path.as_os_str().as_encoded_bytes()).hex()))
+}
+
 impl Store {
-    pub(super) fn open(path: &Path, cache: &Path, progress: Progress<'_>) -> Result<Store, String> {
+    pub(super) fn open(path: &Path, copy: &Path, progress: Progress<'_>) -> Result<Store, String> {
         let mut path = fs::canonicalize(path).map_err(cannot_open)?;
         if path.is_dir() {
             return Ok(Store::Folder(path));
@@ -49,7 +55,7 @@ impl Store {
         }
         let format = Format::of(&head(&mut File::open(&path).map_err(cannot_open)?)?)?;
         if format != Format::Plain {
-            path = decompressed(&path, format, cache, progress)?;
+            path = decompressed(&path, format, copy, progress)?;
         }
         let members = members(&path)?;
         Ok(Store::Tar(path, members))
@@ -98,17 +104,20 @@ impl Store {
     }
 }
 
+fn check_start(start: &[u8]) -> Result<(), String> {
+    match start {
+        [] => Err(format!("the archive is empty. {SAVE}")),
+        [0xFF, 0xFE, ..] => Err(damaged(&"it is UTF-16 text, as `>` in PowerShell writes it")),
+        _ if start.get(257..262) == Some(b"ustar") => Ok(()),
+        _ => Err(format!("the file is not a tar archive. {SAVE}")),
+    }
+}
+
 fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
     let mut file = File::open(path).map_err(cannot_open)?;
     let length = file.metadata().map_err(cannot_open)?.len();
-    match &head(&mut file)?[..] {
-        [] => return Err(format!("the archive is empty. {SAVE}")),
-        [0xFF, 0xFE, ..] => {
-            return Err(damaged(&"it is UTF-16 text, as `>` in PowerShell writes it"));
-        }
-        start if start.get(257..262) == Some(b"ustar") => file.rewind().map_err(cannot_open)?,
-        _ => return Err(format!("the file is not a tar archive. {SAVE}")),
-    }
+    check_start(&head(&mut file)?)?;
+    file.rewind().map_err(cannot_open)?;
     let header = Cell::new(0);
     let mut count = |bytes: &[u8]| {
         header.set(header.get() + bytes.len() as u64);
@@ -142,11 +151,11 @@ fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
     Ok(members)
 }
 
-/// A plain copy of a compressed archive. The cache keeps one copy for each path.
+/// A plain copy of a compressed archive.
 fn decompressed(
     path: &Path,
     format: Format,
-    cache: &Path,
+    entry: &Path,
     progress: Progress<'_>,
 ) -> Result<PathBuf, String> {
     let mut file = &File::open(path).map_err(cannot_open)?;
@@ -172,6 +181,10 @@ fn decompressed(
         let mut source = Watched(file, &mut report);
         source.rewind().map_err(cannot_open)?;
         let mut source = format.decode(&mut source);
+        let mut start = Vec::new();
+        source.by_ref().take(512).read_to_end(&mut start).map_err(unreadable)?;
+        check_start(&start)?;
+        let mut source = start.chain(source);
         let unwritable = |error| cache::unwritable(folder, &error);
         let mut copy = File::create(folder.join("tar")).map_err(unwritable)?;
         let mut buffer = vec![0; BUFFER];
@@ -182,6 +195,5 @@ fn decompressed(
         }
         cache::write_index(folder, stamp(size))
     };
-    let name = Digest::of(path.as_os_str().as_encoded_bytes());
-    cache::get(&cache.join("archives").join(name.hex()), &load, &make)
+    cache::get(entry, &load, &make)
 }

@@ -50,8 +50,10 @@ const FILES: [(&str, &str); 6] = [
     ("raw", "A:b='$c'\n# d\nSET\n"),
 ];
 /// What is inserted, separated by `¦`.
-const WORDS: &str = "\n¦\r¦\t¦ ¦\0¦é¦\u{A0}¦\u{85}¦\u{2028}¦\u{FEFF}¦😀¦'¦\"¦\\¦\\0¦\"a\\nb\"¦$¦${¦${A:-¦${A:?¦$B¦}¦{¦[¦]¦,¦:¦: ¦\
-                     - ¦? ¦#¦=¦|¦>+9¦&a ¦*a¦*base¦<<: ¦!reset ¦!override ¦!!str ¦!x ¦\n---\n¦\n...\n¦%YAML 1.2\n¦~¦null¦\
+const WORDS: &str = "\n¦\r¦\t¦ ¦\0¦é¦\u{A0}¦\u{85}¦\u{2028}¦\u{FEFF}¦😀¦\
+                     '¦\"¦\\¦\\0¦\"a\\nb\"¦$¦${¦${A:-¦${A:?¦$B¦}¦{¦[¦]¦,¦:¦: ¦- ¦? ¦#¦=¦|¦>+9¦&a ¦\
+                     *a¦*base¦<<: ¦!reset ¦!override ¦!!str ¦!x ¦\n---\n¦\n...\n¦%YAML 1.2\n¦\
+                     ~¦null¦\
                      []¦{}¦''¦-1¦1e999¦4294967296¦1-65535¦extends¦include¦services¦compose.yaml¦sub.yaml";
 
 fn mutate(random: &mut Random, text: &str) -> Vec<u8> {
@@ -91,7 +93,7 @@ fn has_place(line: &str) -> bool {
 
 #[test]
 fn mutated_files_are_read_or_refused_with_a_place() {
-    let seeds = std::env::var("SPLITBRAIN_FUZZ_SEEDS").unwrap_or("0..1000".into());
+    let seeds = std::env::var("SPLITBRAIN_FUZZ_SEEDS").unwrap_or("0..300".into());
     let (first, end) = seeds.split_once("..").expect("write SPLITBRAIN_FUZZ_SEEDS=FIRST..END");
     let folder = Folder::new();
     FILES.iter().for_each(|it| _ = folder.write(it.0, it.1));

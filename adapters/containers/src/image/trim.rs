@@ -1,0 +1,111 @@
+//! Keeps the cache within its limit of size. The entries that were used least recently go first.
+//!
+//! The entries are only listed after one was added or the limit has changed. Otherwise the check reads one small file.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+use super::lease::Locked;
+
+const VARIABLE: &str = "SPLITBRAIN_CACHE_LIMIT";
+const DEFAULT: u64 = 20 << 30;
+/// This file has the limit that was last applied.
+const TRIMMED: &str = "trimmed";
+
+/// The limit in bytes.
+pub(super) fn limit() -> Result<u64, String> {
+    let Some(text) = std::env::var_os(VARIABLE).filter(|it| !it.is_empty()) else {
+        return Ok(DEFAULT);
+    };
+    let text = text.to_string_lossy();
+    bytes(text.trim()).ok_or_else(|| {
+        format!("{VARIABLE}: `{text}` is not a size. Write a number with a unit, such as `500MiB` or `5GiB`")
+    })
+}
+
+fn bytes(text: &str) -> Option<u64> {
+    let unit = text.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.');
+    let number: f64 = text.strip_suffix(unit)?.parse().ok()?;
+    let unit: u64 = match unit.trim().to_lowercase().as_str() {
+        "" if number == 0.0 => 1,
+        "b" => 1,
+        "k" | "kib" => 1 << 10,
+        "m" | "mib" => 1 << 20,
+        "g" | "gib" => 1 << 30,
+        "t" | "tib" => 1 << 40,
+        "kb" => 1000,
+        "mb" => 1_000_000,
+        "gb" => 1_000_000_000,
+        "tb" => 1_000_000_000_000,
+        _ => return None,
+    };
+    Some((number * unit as f64) as u64)
+}
+
+/// Records the use of an entry, in the time of its index.
+#[allow(clippy::disallowed_methods, clippy::disallowed_types)] // no run can see this time
+pub(super) fn touch(entry: &Path) {
+    if let Ok(index) = File::options().write(true).open(entry.join("index")) {
+        _ = index.set_modified(std::time::SystemTime::now());
+    }
+}
+
+/// Makes the next check list all entries, because this one changes.
+pub(super) fn request(entry: &Path) {
+    if let Some(kind) = entry.parent() {
+        _ = fs::remove_file(kind.with_file_name(TRIMMED));
+    }
+}
+
+/// Applies the limit. A cache that cannot shrink is still usable, so this never fails.
+pub(super) fn check(root: &Path, limit: u64) {
+    let trimmed = root.join(TRIMMED);
+    if fs::read_to_string(&trimmed).ok() != Some(limit.to_string())
+        && let Ok(locked) = Locked::new(root)
+    {
+        // The file is written first, so that a request during the listing is not lost.
+        _ = fs::write(trimmed, limit.to_string());
+        shrink(root, limit, &locked);
+    }
+}
+
+fn shrink(root: &Path, limit: u64, locked: &Locked) {
+    let mut entries = BTreeSet::new();
+    for kind in ["archives", "images", "layers"] {
+        let list = fs::read_dir(root.join(kind)).into_iter().flatten().flatten();
+        entries.extend(list.map(|it| it.path().with_extension("")));
+    }
+    let mut complete = Vec::new();
+    for entry in entries {
+        match entry.join("index").metadata().and_then(|it| it.modified()) {
+            Ok(used) if !entry.with_extension("partial").exists() => {
+                complete.push((used, size(&entry).unwrap_or(0), entry));
+            }
+            // Unless it is in use, an interrupted command has left it.
+            _ => _ = locked.remove(&entry),
+        }
+    }
+    complete.sort();
+    let mut total: u128 = complete.iter().map(|it| u128::from(it.1)).sum();
+    for (_, size, entry) in complete {
+        if total > limit.into() && locked.remove(&entry) {
+            total -= u128::from(size);
+        }
+    }
+}
+
+/// The size of an entry, with each file in whole blocks. It is measured once.
+fn size(entry: &Path) -> io::Result<u64> {
+    let stored = entry.join("size");
+    if let Some(size) = fs::read_to_string(&stored).ok().and_then(|it| it.parse().ok()) {
+        return Ok(size);
+    }
+    let mut size = 0;
+    for file in fs::read_dir(entry)? {
+        size += file?.metadata()?.len().next_multiple_of(4096);
+    }
+    _ = fs::write(stored, size.to_string());
+    Ok(size)
+}
