@@ -273,7 +273,7 @@ fn missed_point<'a>(line: &'a FaultLine, reached: &[String]) -> Option<&'a str> 
         .then_some(wanted)
 }
 
-/// A fix often replaces the call at which the crash occurred. The runs then share the points with the most similar names.
+/// A fix often replaces the call at which the crash occurred. The runs then try the most similar points.
 fn aim_at_other_points(scenario: &mut Scenario, reached: &[String], number: u16) {
     for line in &mut scenario.faults {
         let Some(gone) = missed_point(line, reached) else { continue };

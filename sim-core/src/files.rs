@@ -22,6 +22,7 @@ mod journal;
 #[doc(hidden)]
 pub mod path;
 mod provided;
+mod shared;
 mod space;
 mod sync;
 mod write_back;

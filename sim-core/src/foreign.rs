@@ -78,6 +78,12 @@ pub trait Foreign: Process {
         None
     }
 
+    /// A node that must look at files which it shares with another one, and the timer that lets it do so.
+    #[doc(hidden)]
+    fn take_woken() -> Option<(NodeId, Self::Timer)> {
+        None
+    }
+
     /// Whether the libraries of clients can be killed and started again.
     #[doc(hidden)]
     const LIBRARIES_CRASH: bool = false;
@@ -131,6 +137,7 @@ pub struct Hooks<P: Process> {
     pub(crate) is_at_crash_point: fn(u32) -> bool,
     pub(crate) tester: fn() -> Option<NodeId>,
     pub(crate) take_seed: fn() -> Option<u64>,
+    pub(crate) take_woken: fn() -> Option<(NodeId, P::Timer)>,
     pub(crate) libraries_crash: bool,
     describes_later: bool,
     shows_state: bool,
@@ -154,6 +161,7 @@ impl<P: Foreign> Hooks<P> {
         is_at_crash_point: P::is_at_crash_point,
         tester: P::tester,
         take_seed: P::take_seed,
+        take_woken: P::take_woken,
         libraries_crash: P::LIBRARIES_CRASH,
         local_clients: P::LOCAL_CLIENTS,
         describes_later: P::DESCRIBES_LATER,

@@ -95,7 +95,8 @@ fn an_old_regression_whose_run_passes_by_luck_fails_in_nearby_runs() {
     // The crash comes just before the write.
     room.write("r.toml", "title = 'linearizable fails'\nprotocol = 'notebook'\nnodes = 1\nduration = '1s'\nseed = 0\n\
          faults = [{ at = '100ms', crash = 'n1', for = '1ms' }]\nclients.count = 1\n\
-         operations = [{ at = '110ms', client = 'c1', do = 'put x 1' }, { at = '800ms', client = 'c1', do = 'get x' }]");
+         operations = [{ at = '110ms', client = 'c1', do = 'put x 1' },
+                       { at = '800ms', client = 'c1', do = 'get x' }]");
     let story = panic_of(|| fuzz::<Notebook<true>>().regressions(room.path("")).check());
     assert!(
         story.contains("its own run passes, but") && story.contains("How it happened"),

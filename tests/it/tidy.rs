@@ -285,7 +285,7 @@ fn dependencies_run_one_way() {
                 assert!(!wrong, "{name} must not depend on {dependency}");
             }
         }
-        let is_for_linux = name == "native";
+        let is_for_linux = ["native", "inspect"].contains(&name);
         assert!(
             is_for_linux || manifest.get("target").is_none(),
             "{name} must be the same on every platform"

@@ -59,7 +59,7 @@ fn a_failure_replays_in_another_folder_and_names_an_edited_module() {
     // All that differs between two folders reaches the disk, and so the digest.
     let main = "#!/usr/bin/python3\nimport os, part\nfile = os.stat(__file__)\n\
                 seen = [os.path.realpath(__file__), os.getcwd(), file.st_mtime, file.st_mode, os.listdir('.')]\n\
-                open('/tmp/seen', 'w').write(repr(seen) + open(os.path.abspath('../above')).read() + part.TEXT)\n\
+                open('/dev/shm/s', 'w').write(repr(seen) + open(os.path.abspath('../above')).read() + part.TEXT)\n\
                 exit(9)";
     for (name, text) in [("a/p/main.py", main), ("a/p/part.py", "TEXT = 'a'"), ("a/above", "text")]
     {

@@ -57,6 +57,7 @@ mod reports;
 mod room;
 mod safety;
 mod servers;
+mod stacks;
 mod starts;
 mod workloads;
 
@@ -194,6 +195,7 @@ fn main() -> ExitCode {
         compose::all(),
         life_cycle::all(),
         debugging::all(),
+        stacks::all(),
         disk::all(),
         loads::all(),
         capture::all(),

@@ -80,6 +80,8 @@ pub struct Service {
     pub host_name: Option<String>,
     /// Its other names in the network, sorted. Several services can share one.
     pub aliases: Vec<String>,
+    /// Its networks, each with the aliases that it has only there.
+    pub networks: Vec<(String, Vec<String>)>,
     /// Host names, each with an IP address.
     pub extra_hosts: Vec<(String, String)>,
     /// The number of copies, which can be 0.
@@ -112,6 +114,8 @@ pub struct Service {
     pub ports: Vec<u16>,
     /// Sorted by target, so a folder comes before the mounts inside it.
     pub mounts: Vec<Mount>,
+    /// The services whose mounts it has too, each with whether it can only read them.
+    pub volumes_from: Vec<(String, bool)>,
 }
 
 /// Commands before their variables are filled in.
@@ -160,13 +164,15 @@ pub struct Mount {
     pub source: Source,
     /// Whether writes fail.
     pub is_read_only: bool,
+    /// The name of its volume, followed by the path in it.
+    pub volume: Option<String>,
 }
 
 /// The content of a mount.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Source {
-    /// A folder on the disk of the service.
+    /// A folder that starts with what the image has there.
     Volume,
     /// A tmpfs.
     Memory,

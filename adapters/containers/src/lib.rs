@@ -4,3 +4,4 @@ pub mod compose;
 mod health;
 pub mod image;
 mod paths;
+pub mod volumes;

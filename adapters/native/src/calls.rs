@@ -15,6 +15,7 @@ mod epoll;
 mod events;
 mod exec;
 mod futex;
+mod inotify;
 mod locks;
 mod memory;
 mod named_pipes;

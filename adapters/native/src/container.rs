@@ -32,7 +32,7 @@ pub struct ImageFile {
 #[non_exhaustive]
 #[derive(Clone, Default)]
 pub enum Content {
-    /// For the root.
+    /// The root of the image lies at the target of the mount.
     Image(Arc<dyn Image>),
     /// A file or folder of the host, by its path without links.
     Host(String),
@@ -57,12 +57,14 @@ pub struct Mount {
     pub content: Content,
     /// Whether changes fail. Otherwise they go to the simulated disk.
     pub is_read_only: bool,
+    /// If other machines see its changes: its relative path in the [`Volumes`](crate::Volumes).
+    pub shared: Option<String>,
 }
 
 impl Mount {
-    /// The arguments are the fields.
+    /// One that is not shared.
     pub fn new(target: &str, content: Content, is_read_only: bool) -> Mount {
-        Mount { target: target.into(), content, is_read_only }
+        Mount { target: target.into(), content, is_read_only, shared: None }
     }
 }
 

@@ -16,6 +16,8 @@
 //! | `name_server` `aio` `rules` | host names; asynchronous requests; the device for the rules of programs |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
+//! | `inotify` `identity` | watches on files; what locks and watches refer to |
+//! | `volumes` | the files that several machines share |
 //! | `breakpoints` | switches threads between two calls |
 //! | `choices` | which of Linux's legal answers the machine may give |
 //! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
@@ -33,6 +35,8 @@ pub mod descriptor;
 mod disk;
 mod edits;
 pub mod epoll;
+mod identity;
+pub mod inotify;
 mod instructions;
 mod jobs;
 pub mod locks;
@@ -58,10 +62,12 @@ mod stops;
 pub mod thread;
 pub mod timers;
 pub mod user;
+mod volumes;
 
 pub use edits::Edits;
 pub use mapped::Unwritten;
 pub use snapshot::Snapshot;
+pub use volumes::Volumes;
 
 use crate::abi::*;
 use crate::real::{Core, Memory, Shared};
@@ -126,6 +132,10 @@ pub struct Kernel {
     last_id: Id,
     pub timers: VecMap<TimerKey, Timer>,
     pub locks: Vec<Lock>,
+    awaits_shared_lock: bool,
+    pub watchers: inotify::Watchers,
+    /// The copies of lower files, each with the identity of its original.
+    copies: VecMap<FileId, identity::Identity>,
     pub segments: Vec<Segment>,
     pub network: Network,
     /// Numbers events in their order.
@@ -195,6 +205,9 @@ impl Kernel {
             last_id: 0,
             timers: VecMap::new(),
             locks: Vec::new(),
+            awaits_shared_lock: false,
+            watchers: Default::default(),
+            copies: VecMap::new(),
             segments: Vec::new(),
             network: Network::new(host, Rng::named(seed, 2)),
             stamps: 0,
@@ -238,12 +251,14 @@ impl Kernel {
         self.prepare_disk();
         let world = self.clock.follow(clocks);
         self.rules.start_turn();
+        self.read_news();
         self.load_commands();
         for (job, signal) in std::mem::take(&mut self.job_signals) {
             self.signal_job(job, signal);
         }
         let wake = self.schedule(world);
         self.write_back_in_time();
+        self.publish();
         self.files.swap(files);
         let ended = Turn { end: self.turn.end.clone(), ..Turn::default() };
         Turn {

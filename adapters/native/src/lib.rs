@@ -50,7 +50,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 #[doc(hidden)]
-pub use machine::{Edits, Snapshot};
+pub use machine::{Edits, Snapshot, Volumes, names_in};
 pub use machine::{Machine, Unwritten, check};
 
 /// Whether machines can start on this platform.
@@ -134,6 +134,9 @@ pub struct Turn {
     /// What it was refused for the first time, although Linux would allow it. Each continues a sentence about the
     /// machine, such as "called `bpf`, which is not simulated, and got ENOSYS".
     pub refusals: Vec<String>,
+    /// What a program has tried that cannot work here, so that the rest of the run shows nothing. It has the same form.
+    #[doc(hidden)]
+    pub obstacle: Option<String>,
     /// What each job besides the main one wrote to its two streams.
     pub logs: BTreeMap<Job, Vec<u8>>,
     /// Those of these jobs that have ended.

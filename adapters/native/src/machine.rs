@@ -13,7 +13,7 @@ use sockets::tcp::Tcp;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-pub use crate::kernel::{Edits, Unwritten};
+pub use crate::kernel::{Edits, Unwritten, Volumes};
 
 /// A simulated computer. Its processes end when it is dropped.
 pub struct Machine(Kernel);
@@ -238,6 +238,12 @@ impl Machine {
         (self.0.turn(clocks, files), self.0.files.edits.take().unwrap_or_default())
     }
 
+    /// Lends it the shared volumes before a turn, or takes them back after it.
+    #[doc(hidden)]
+    pub fn swap_volumes(&mut self, volumes: &mut Volumes) {
+        self.0.files.swap_volumes(volumes);
+    }
+
     /// Saves its state, apart from the file system. This does not change its run. None if it cannot be copied now:
     /// during a `vfork`, after its end, or if the host is short of resources.
     #[doc(hidden)]
@@ -304,4 +310,12 @@ impl Machine {
 pub fn check() -> Result<(), String> {
     let itself = Command { path: "/proc/self/exe".into(), args: Vec::new(), env: Vec::new() };
     Machine::start(&itself, "", 0).map(drop)
+}
+
+/// The names that a new container has in a directory.
+#[doc(hidden)]
+pub fn names_in(container: &Container, directory: &str) -> Vec<String> {
+    let root = crate::kernel::lower::Root::new(container);
+    sim_core::files::path::resolve(&root, directory, true)
+        .map_or(Vec::new(), |found| root.names(&found.path))
 }

@@ -23,6 +23,20 @@ pub struct Snapshot(());
 #[derive(Clone, Debug, Default)]
 pub struct Edits(());
 
+#[doc(hidden)]
+#[derive(Clone, Default)]
+pub struct Volumes(FileSystem);
+
+impl Volumes {
+    pub fn files(&self) -> &FileSystem {
+        &self.0
+    }
+    pub fn take_woken(&mut self) -> Option<NodeId> {
+        None
+    }
+    pub fn leave(&mut self, _: NodeId) {}
+}
+
 impl Snapshot {
     pub fn restore(&self) -> Option<Machine> {
         None
@@ -34,6 +48,7 @@ impl Snapshot {
 
 impl Edits {
     pub fn apply(&self, _: &mut FileSystem) {}
+    pub fn apply_with(&self, _: &mut FileSystem, _: &mut Volumes) {}
     pub fn bytes(&self) -> usize {
         0
     }
@@ -57,6 +72,8 @@ impl Machine {
     }
     #[doc(hidden)]
     pub fn show(&mut self, _: Arc<Project>) {}
+    #[doc(hidden)]
+    pub fn swap_volumes(&mut self, _: &mut Volumes) {}
     #[doc(hidden)]
     pub fn stack(&self, _: i32) -> String {
         String::new()
@@ -150,4 +167,9 @@ impl Machine {
 
 pub fn check() -> Result<(), String> {
     Err(UNSUPPORTED.into())
+}
+
+#[doc(hidden)]
+pub fn names_in(_: &Container, _: &str) -> Vec<String> {
+    Vec::new()
 }

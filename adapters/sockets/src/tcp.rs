@@ -74,6 +74,11 @@ impl Tcp {
         Ok(())
     }
 
+    /// The same if the caller has checked the other sockets of the port. The most specific listener gets a connection.
+    pub fn listen_beside_others(&mut self, binding: Binding) {
+        self.listeners.entry(binding).or_default();
+    }
+
     pub fn listener(&self, binding: Binding) -> Option<&Listener> {
         self.listeners.get(&binding)
     }

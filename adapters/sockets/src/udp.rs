@@ -58,6 +58,11 @@ impl Udp {
         Ok(binding.port)
     }
 
+    /// The same if the caller has checked the other sockets of the port.
+    pub fn bind_beside_others(&mut self, binding: Binding) {
+        self.0.entry(binding).or_default();
+    }
+
     pub fn get(&self, binding: Binding) -> Option<&Socket> {
         self.0.get(&binding)
     }

@@ -229,7 +229,7 @@ fn the_table_of_sections_lists_the_keys_of_each() {
             lists += 1;
         }
     }
-    assert_eq!(lists, 11);
+    assert_eq!(lists, 12);
 }
 
 #[test]

@@ -71,7 +71,7 @@ impl FileSystem {
     /// Ends a sync. Returns false if it was not running.
     pub(crate) fn end_sync(&mut self, number: u64, lies: bool) -> bool {
         let Some(Running { id, range }) = self.syncs.remove(&number) else { return false };
-        if lies || self.has_failed(number) || self.attributes(id).is_in_memory {
+        if lies || id.is_shared() || self.has_failed(number) || self.attributes(id).is_in_memory {
             return true;
         }
         let is_directory = self.is_directory(id);

@@ -282,6 +282,9 @@ impl<P: Process> Cluster for Observed<'_, P> {
                 }
             }
         }
+        if const { is_foreign::<P>() } {
+            self.0.wake_sharers();
+        }
     }
     fn observe_partition(&mut self, cut: &Partition<'_>) {
         self.1.partition(cut);

@@ -35,6 +35,16 @@ impl<P: Process> World<P> {
             ctx.effects.splice(..0, changes.map(|change| Effect::Foreign(Box::new(change))));
         }
         self.nodes.list[machine as usize].extras().disk.system.files = Some(files);
+        self.wake_sharers();
+    }
+
+    /// Shared files need no network, so no fault can delay this.
+    pub(super) fn wake_sharers(&mut self) {
+        while let Some((node, timer)) = (hooks::<P>().take_woken)() {
+            if self.nodes.process(node.0).is_some() {
+                self.set_timer(node.0, timer, self.env.now);
+            }
+        }
     }
 
     pub(super) fn apply_foreign(&mut self, machine: Machine, effect: ForeignEffect) {

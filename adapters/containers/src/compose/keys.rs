@@ -66,7 +66,7 @@ const INSIDE_SERVICE: [(&str, Keys); 4] = [
 ];
 
 /// Keys that are refused with any value, and the reason.
-const REFUSED: [(&str, &str); 4] = [
+const REFUSED: [(&str, &str); 3] = [
     (
         "devices gpus deploy.resources.reservations.devices",
         "a simulated machine has no devices of the host",
@@ -76,7 +76,6 @@ const REFUSED: [(&str, &str); 4] = [
         "a service can only reach the services of this project",
     ),
     ("post_start pre_start pre_stop", "splitbrain runs only the entrypoint and the health check"),
-    ("volumes_from", "each service has its own disk"),
 ];
 
 /// Checks that a value is a mapping with known keys. `path` is its name in messages.

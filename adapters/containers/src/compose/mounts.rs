@@ -1,6 +1,6 @@
-//! Reads volumes, tmpfs, configs and secrets, and finds those that several machines would have to share.
+//! Reads volumes, tmpfs, configs and secrets.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::load::Model;
 use super::node::Node;
@@ -10,34 +10,22 @@ use super::{Mount, Service, Source, forms, keys};
 
 const FIX: &str = "List other volumes under `volumes: !override`";
 
-/// A mount of a named volume or of a path of the host.
-struct Use<'a> {
-    /// The name of the volume, or `None` for the host.
-    volume: Option<String>,
-    path: PathBuf,
-    service: String,
-    replicas: u32,
-    is_read_only: bool,
-    node: &'a Node,
-}
-
 pub(super) struct Mounts<'a> {
     reader: &'a mut Reader,
     model: &'a Model,
-    uses: Vec<Use<'a>>,
 }
 
 impl<'a> Mounts<'a> {
     pub(super) fn new(reader: &'a mut Reader, model: &'a Model) -> Mounts<'a> {
-        Mounts { reader, model, uses: Vec::new() }
+        Mounts { reader, model }
     }
 
     pub(super) fn read(&mut self, service: &Service, node: &'a Node) -> Vec<Mount> {
         let mut found = Vec::new();
         for (target, item) in keys::entries(self.reader, node, "volumes") {
             let is_read_only = self.reader.flag(item, "read_only") == Some(true);
-            if let Some(source) = self.volume(service, item, is_read_only) {
-                found.push((item, Mount { target: target.clone(), source, is_read_only }));
+            if let Some((source, volume)) = self.volume(service, item) {
+                found.push((item, Mount { target: target.clone(), source, is_read_only, volume }));
             }
         }
         for (text, item) in self.reader.texts(node, "tmpfs").iter().zip(node.items_at("tmpfs")) {
@@ -45,14 +33,21 @@ impl<'a> Mounts<'a> {
             let is_read_only = options.split(',').any(|it| it == "ro");
             found.push((
                 item,
-                Mount { target: crate::paths::clean(target), source: Source::Memory, is_read_only },
+                Mount {
+                    target: crate::paths::clean(target),
+                    source: Source::Memory,
+                    is_read_only,
+                    volume: None,
+                },
             ));
         }
         for kind in ["config", "secret"] {
             for (target, item) in keys::entries(self.reader, node, &format!("{kind}s")) {
                 if let Some(source) = self.file(&service.name, kind, item) {
-                    found
-                        .push((item, Mount { target: target.clone(), source, is_read_only: true }));
+                    found.push((
+                        item,
+                        Mount { target: target.clone(), source, is_read_only: true, volume: None },
+                    ));
                 }
             }
         }
@@ -91,54 +86,39 @@ impl<'a> Mounts<'a> {
         Some(node)
     }
 
-    fn volume(&mut self, service: &Service, item: &'a Node, is_read_only: bool) -> Option<Source> {
+    fn volume(&mut self, service: &Service, item: &Node) -> Option<(Source, Option<String>)> {
         keys::check(self.reader, item, "volumes", &keys::MOUNT);
         if let Some(options) = item.get("volume") {
             keys::check(self.reader, options, "volumes.volume", &keys::MOUNT_OPTIONS);
         }
         let kind = self.reader.text(item, "type");
-        let (source, volume, path) =
-            match (kind.as_deref().unwrap_or("volume"), self.reader.text(item, "source")) {
-                ("tmpfs", _) => return Some(Source::Memory),
-                ("volume", None) => return Some(Source::Volume),
-                ("volume", Some(name)) => {
-                    let volume = self.definition("volume", &name, item, &keys::VOLUME)?;
-                    let name = self.reader.text(volume, "name").unwrap_or(name);
-                    let path =
-                        crate::paths::clean(item.text_at("volume.subpath").unwrap_or_default());
-                    (self.named(&service.name, &name, volume, &path)?, Some(name), path)
-                }
-                ("bind", Some(path)) => {
-                    (self.host(&service.name, item, Path::new(&path))?, None, path)
-                }
-                ("bind", None) => {
-                    self.reader.expected(
-                        item.get("source").unwrap_or(item),
-                        "source",
-                        "`source: PATH` in a bind mount",
-                    );
-                    return None;
-                }
-                (other, _) => {
-                    let cause = format!(
-                        "`type: {other}` is not supported, only `volume`, `bind` and `tmpfs` are"
-                    );
-                    self.reader.refuse(item, &service.name, &cause, FIX);
-                    return None;
-                }
-            };
-        let (service, replicas) = (service.name.clone(), service.replicas);
-        if replicas > 0 {
-            self.uses.push(Use {
-                volume,
-                path: path.into(),
-                service,
-                replicas,
-                is_read_only,
-                node: item,
-            });
+        match (kind.as_deref().unwrap_or("volume"), self.reader.text(item, "source")) {
+            ("tmpfs", _) => Some((Source::Memory, None)),
+            ("volume", None) => Some((Source::Volume, None)),
+            ("volume", Some(name)) => {
+                let volume = self.definition("volume", &name, item, &keys::VOLUME)?;
+                let name = self.reader.text(volume, "name").unwrap_or(name);
+                let path = crate::paths::clean(item.text_at("volume.subpath").unwrap_or_default());
+                let source = self.named(&service.name, &name, volume, &path)?;
+                Some((source, Some(name.replace('/', "-") + path.trim_end_matches('/'))))
+            }
+            ("bind", Some(path)) => Some((self.host(&service.name, item, Path::new(&path))?, None)),
+            ("bind", None) => {
+                self.reader.expected(
+                    item.get("source").unwrap_or(item),
+                    "source",
+                    "`source: PATH` in a bind mount",
+                );
+                None
+            }
+            (other, _) => {
+                let cause = format!(
+                    "`type: {other}` is not supported, only `volume`, `bind` and `tmpfs` are"
+                );
+                self.reader.refuse(item, &service.name, &cause, FIX);
+                None
+            }
         }
-        Some(source)
     }
 
     fn named(&mut self, service: &str, name: &str, volume: &Node, subpath: &str) -> Option<Source> {
@@ -202,54 +182,5 @@ impl<'a> Mounts<'a> {
         };
         let text = text.and_then(|text| self.reader.budget.charge(text.len()).map(|()| text));
         text.map(Source::Text).map_err(|error| self.reader.error(node, &error)).ok()
-    }
-
-    /// Reports the data that one mount writes and another one expects to see.
-    pub(super) fn check_sharing(self) {
-        let mut reported = Vec::new();
-        for writer in self.uses.iter().filter(|it| !it.is_read_only) {
-            let key = (&writer.volume, writer.path.as_os_str());
-            if reported.contains(&key) {
-                continue;
-            }
-            reported.push(key);
-            let shares = |other: &&Use<'_>| match writer.volume {
-                _ if other.volume != writer.volume => false,
-                Some(_) => {
-                    other.path.starts_with(&writer.path) || writer.path.starts_with(&other.path)
-                }
-                None => other.path.as_os_str() == key.1,
-            };
-            let mut users = Vec::from_iter(
-                self.uses.iter().filter(shares).map(|it| format!("`{}`", it.service)),
-            );
-            let mounts = users.len();
-            users.dedup();
-            let users = match &users[..] {
-                [one] if writer.replicas > 1 => {
-                    format!("the {} replicas of {one}", writer.replicas)
-                }
-                [one] if mounts > 1 => format!("{mounts} mounts of {one}"),
-                [_] | [] => continue,
-                [a, b, c, more @ ..] if more.len() > 1 => {
-                    format!("{a}, {b}, {c} and {} more services", more.len())
-                }
-                [first @ .., last] => format!("{} and {last}", first.join(", ")),
-            };
-            if let Some(name) = &writer.volume {
-                let cause = format!(
-                    "{users} share the writable volume `{name}`, but each would see only its own changes"
-                );
-                let fix = "If that is enough, list the target without a source under `volumes`";
-                self.reader.refuse(writer.node, &writer.service, &cause, fix);
-            } else if !writer.path.is_file() {
-                let path = self.reader.shown(&writer.path);
-                let path = if path.is_empty() { "." } else { &path };
-                let note = format!(
-                    "{users} share the folder `{path}`, but each sees only its own changes"
-                );
-                self.reader.note(&writer.node.place, note);
-            }
-        }
     }
 }

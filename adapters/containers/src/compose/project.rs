@@ -22,14 +22,13 @@ pub(super) fn services(
     for (service, (_, node)) in services.iter_mut().zip(&selected) {
         service.mounts = mounts.read(service, node);
     }
-    mounts.check_sharing();
     let mut edges = vec![Vec::new(); services.len()];
     let positions = BTreeMap::from_iter(selected.iter().enumerate().map(|(at, it)| (&it.0, at)));
     let all = model.root.entries_at("services");
     let defined = BTreeMap::from_iter(all.iter().map(|it| (&it.0, &it.1)));
     for (at, (_, node)) in selected.iter().enumerate() {
         let mut seen = BTreeSet::new();
-        for need in needs(reader, node) {
+        for need in needs(reader, node, &services[at].volumes_from) {
             let Some(&other) = positions.get(&need.name) else {
                 if need.is_required && !without.contains(&need.name) {
                     let error = missing(all, &need.name, defined.get(&need.name).copied());
@@ -105,7 +104,7 @@ fn select<'a>(
     selected
 }
 
-/// An item of `depends_on` or `links`.
+/// An item of `depends_on`, `links` or `volumes_from`.
 struct Need<'a> {
     name: String,
     alias: Option<String>,
@@ -114,7 +113,11 @@ struct Need<'a> {
     node: &'a Node,
 }
 
-fn needs<'a>(reader: &mut Reader, service: &'a Node) -> Vec<Need<'a>> {
+fn needs<'a>(
+    reader: &mut Reader,
+    service: &'a Node,
+    volumes_from: &[(String, bool)],
+) -> Vec<Need<'a>> {
     let mut needs = Vec::new();
     for (name, node) in keys::entries(reader, service, "depends_on") {
         keys::check(reader, node, "depends_on", &keys::DEPENDENCY);
@@ -133,6 +136,15 @@ fn needs<'a>(reader: &mut Reader, service: &'a Node) -> Vec<Need<'a>> {
         let (name, alias) = link.split_once(':').unwrap_or((link, link));
         let (name, alias) = (name.to_owned(), Some(alias.to_owned()));
         needs.push(Need { name, alias, condition: Condition::Started, is_required: true, node });
+    }
+    for ((name, _), node) in volumes_from.iter().cloned().zip(service.items_at("volumes_from")) {
+        needs.push(Need {
+            name,
+            alias: None,
+            condition: Condition::Started,
+            is_required: true,
+            node,
+        });
     }
     needs
 }

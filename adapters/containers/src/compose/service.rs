@@ -44,6 +44,8 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
         directory: reader.text(node, "working_dir"),
         host_name: reader.text(node, "hostname"),
         aliases: aliases(reader, node),
+        networks: networks(reader, node),
+        volumes_from: volumes_from(reader, node),
         extra_hosts: extra_hosts(reader, node),
         replicas: replicas(reader, node),
         depends_on: Vec::new(),
@@ -149,6 +151,33 @@ fn aliases(reader: &mut Reader, service: &Node) -> Vec<String> {
         aliases.extend(reader.texts(network, "aliases"));
     }
     aliases
+}
+
+fn networks(reader: &mut Reader, service: &Node) -> Vec<(String, Vec<String>)> {
+    match service.entries_at("networks") {
+        [] => vec![("default".into(), Vec::new())],
+        all => all
+            .iter()
+            .map(|(name, network)| (name.clone(), reader.texts(network, "aliases")))
+            .collect(),
+    }
+}
+
+fn volumes_from(reader: &mut Reader, service: &Node) -> Vec<(String, bool)> {
+    let mut all = Vec::new();
+    for (text, item) in
+        reader.texts(service, "volumes_from").iter().zip(service.items_at("volumes_from"))
+    {
+        match text.split_once(':').unwrap_or((text, "rw")) {
+            (name, mode @ ("ro" | "rw")) => all.push((name.to_owned(), mode == "ro")),
+            _ => reader.expected(
+                item,
+                "volumes_from",
+                "a service of this project, as `NAME` or `NAME:ro`",
+            ),
+        }
+    }
+    all
 }
 
 fn extra_hosts(reader: &mut Reader, service: &Node) -> Vec<(String, String)> {

@@ -75,7 +75,6 @@ fn short_and_long_forms_are_read() {
     );
     assert_eq!(project.ignored, ["deploy.resources", "networks", "ports"]);
     assert!(project.notes[0].starts_with("compose.yaml:10: the variable `NO`"));
-    assert!(project.notes[1].contains("the 2 replicas of `web` share the folder `.`"));
 }
 
 #[test]

@@ -9,9 +9,6 @@ use sim_core::{NodeId, Span, Time};
 const LONGEST: Span = Span::secs(60);
 const MOST_OUTPUT: usize = 16 << 20;
 
-/// The wall clock of servers at the time 0, for a node that is down.
-const EPOCH: u64 = 1_735_689_600_000_000_000;
-
 const SHELL: &str = "/bin/sh";
 
 struct Copy {
@@ -40,7 +37,10 @@ pub fn run(scene: &dyn Scene, node: NodeId, at: Time, command: &str) -> Result<S
                 "{node} cannot be copied while it starts or ends a process; try 1ms earlier"
             ));
         }
-        None => (Clocks { now, wall: EPOCH + now }, scene.spare_machine(node, &mut disk)?),
+        None => (
+            Clocks { now, wall: scene.surroundings().0 + now },
+            scene.spare_machine(node, &mut disk)?,
+        ),
     };
     let mut copy = Copy { machine, disk, clocks };
     copy.wait_until(now);

@@ -201,6 +201,7 @@ impl<'a> Caller<'a> {
             Object::Output(Output::Log(_)) => "output",
             Object::Counter(_) => "eventfd",
             Object::Timer => "timerfd",
+            Object::Inotify => "inotify",
             Object::Signals(_) => "signalfd",
             Object::Epoll(_) => "epoll",
         };

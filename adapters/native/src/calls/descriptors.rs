@@ -135,6 +135,9 @@ impl Kernel {
                     Object::File(file) if self.status_of(&open_file).is(S_IFREG) => {
                         self.status_of(&open_file).size.wrapping_sub(file.position.get())
                     }
+                    Object::Inotify => {
+                        self.instance(&open_file)?.queue.iter().map(|it| it.len() as u64).sum()
+                    }
                     _ => return Err(ENOTTY),
                 };
                 self.memory().write(argument, &(count as u32).to_le_bytes()).map(|()| 0)

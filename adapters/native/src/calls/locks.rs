@@ -62,18 +62,12 @@ impl Kernel {
     }
 
     fn report_rival(&self, lock: &Lock, at: Address) -> Result {
-        let bytes = match self
-            .locks
-            .iter()
-            .filter(|other| other.excludes(lock))
-            .min_by_key(|it| it.start)
-        {
+        let bytes = match self.rival(lock) {
             None => (F_UNLCK as i16).to_le_bytes().to_vec(),
             Some(Lock { owner, start, end, kind, .. }) => {
-                let pid = if let Owner::Process(pid) = owner { *pid } else { -1 };
-                let length = if *end == u64::MAX { 0 } else { end - start };
-                encode!(flock { l_type: *kind, l_start: *start, l_len: length, l_pid: pid })
-                    .to_vec()
+                let pid = if let Owner::Process(pid) = owner { pid } else { -1 };
+                let length = if end == u64::MAX { 0 } else { end - start };
+                encode!(flock { l_type: kind, l_start: start, l_len: length, l_pid: pid }).to_vec()
             }
         };
         self.memory().write(at, &bytes).map(|()| 0)

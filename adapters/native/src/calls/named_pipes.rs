@@ -10,6 +10,7 @@ use sim_core::files::FileId;
 
 impl Kernel {
     pub(super) fn open_named_pipe(&mut self, file: FileId, flags: c_int) -> Result<Fd> {
+        self.check_channel(file)?;
         let known = self.processes.values().flat_map(|it| it.descriptors.values()).find_map(|it| {
             let Object::Stream(stream) = &it.open_file.object else { return None };
             stream

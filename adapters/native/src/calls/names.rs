@@ -44,6 +44,9 @@ impl Kernel {
         self.check_changeable(&found)?;
         self.files.remove(&found.path).map_err(|error| self.disk_error(error))?;
         self.touch_directory(&found.path);
+        if let Some(Entry::Disk(id)) = found.entry {
+            self.notify_removal(&found.path, id);
+        }
         Ok(0)
     }
 
@@ -64,6 +67,10 @@ impl Kernel {
         self.check_changeable(&to)?;
         self.files.rename(&from.path, &to.path).map_err(|error| self.disk_error(error))?;
         [&from, &to].iter().for_each(|it| self.touch_directory(&it.path));
+        if let Some(Entry::Disk(id)) = from.entry {
+            let replaced = if let Some(Entry::Disk(old)) = to.entry { Some(old) } else { None };
+            self.notify_rename([&from.path, &to.path], id, replaced);
+        }
         for process in self.processes.values_mut() {
             if let Some(rest) =
                 format!("{}/", process.directory).strip_prefix(&format!("{}/", from.path))
@@ -86,6 +93,7 @@ impl Kernel {
         self.check_same_device(&from.path, &to.path)?;
         self.files.link(id, &to.path).map_err(|error| self.disk_error(error))?;
         self.touch_directory(&to.path);
+        self.notify_creation(&to.path, id);
         Ok(0)
     }
 
@@ -171,6 +179,14 @@ impl Kernel {
                 if let Ok(mirror) = self.files.find(&file.path) {
                     entries.extend(on_disk(mirror)?);
                 }
+                for path in self.shared_mounts() {
+                    if let (Some((parent, name)), Some(id)) =
+                        (path.rsplit_once('/'), self.on_disk(&path))
+                        && parent == file.path.trim_end_matches('/')
+                    {
+                        entries.insert(name.into(), (self.kind_of(id) >> 12) as u8);
+                    }
+                }
                 if file.path == "/" {
                     entries.remove(&crate::SHARED_MEMORY[1..].to_owned());
                 }
@@ -224,6 +240,7 @@ impl Kernel {
         }
         self.memory().write(at, &bytes)?;
         file.position.set(position);
+        self.notify_open_file(&open_file, IN_ACCESS);
         Ok(bytes.len() as i64)
     }
 }

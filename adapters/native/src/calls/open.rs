@@ -75,6 +75,7 @@ impl Kernel {
                 false => require(!has(O_DIRECTORY), ENOTDIR)?,
             }
         }
+        let is_emptied = has(O_TRUNC) && matches!(entry, Some(Entry::Disk(_)));
         let source = match entry {
             None if !has(O_CREAT) => return Err(ENOENT),
             None if has_slash => return Err(EISDIR),
@@ -117,6 +118,12 @@ impl Kernel {
             }
         };
         let file = NamedFile::new(source, path);
-        self.open(Object::File(file), flags & !ONLY_AT_OPEN)
+        let fd = self.open(Object::File(file), flags & !ONLY_AT_OPEN)?;
+        let open_file = self.any_open_file(fd)?;
+        self.notify_open_file(&open_file, IN_OPEN);
+        if is_emptied {
+            self.notify_open_file(&open_file, IN_MODIFY);
+        }
+        Ok(fd)
     }
 }

@@ -99,9 +99,7 @@ impl Kernel {
         let is_used = |binding| self.has_rival(socket, binding, address.port() != 0);
         let binding = socket.binding_at(address).or_free(rng, &is_used).or(Err(EADDRINUSE))?;
         if socket.kind == SOCK_DGRAM {
-            if self.network.udp.get(binding).is_none() {
-                self.network.udp.bind(binding, rng).or(Err(EADDRINUSE))?;
-            }
+            self.network.udp.bind_beside_others(binding);
             socket.role.replace(Role::Udp(binding));
         }
         socket.local.replace(SocketAddress::Inet(SocketAddr::new(address.ip(), binding.port)));

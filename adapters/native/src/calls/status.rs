@@ -185,6 +185,25 @@ impl Kernel {
         }
     }
 
+    /// Ends a call that has changed what a path leads to.
+    pub(super) fn notify_at(
+        &mut self,
+        base: Fd,
+        path_at: Address,
+        flags: c_int,
+        mask: u32,
+    ) -> Result {
+        if self.is_watched(mask) {
+            match self.found_at(base, path_at, flags)? {
+                Some(Found { path, entry, .. }) => {
+                    self.notify_path(&path, entry.is_some_and(|it| self.is_directory(&it)), mask);
+                }
+                None => self.notify_open_file(&*self.any_open_file(base)?, mask),
+            }
+        }
+        Ok(0)
+    }
+
     pub(super) fn chmod(&mut self, base: Fd, path_at: Option<Address>, mode: mode_t) -> Result {
         let (at, flags) = path_at.map_or((Address::NULL, AT_EMPTY_PATH), |at| (at, 0));
         // Scripts repeat `chmod +x`, and a copy of a program takes much memory.
@@ -194,7 +213,7 @@ impl Kernel {
             let kind = self.kind_of(id) | if self.is_mirror(id) { MIRROR } else { 0 };
             self.files.change_attributes(id, |it| it.mode = Some(kind | mode & 0o7777));
         }
-        Ok(0)
+        self.notify_at(base, at, flags, IN_ATTRIB)
     }
 
     pub(super) fn chown(
@@ -215,7 +234,7 @@ impl Kernel {
                 self.files.change_attributes(id, |it| it.owner = Some(new));
             }
         }
-        Ok(0)
+        self.notify_at(base, path_at, flags, if user & group == u32::MAX { 0 } else { IN_ATTRIB })
     }
 
     pub(super) fn utimensat(
@@ -242,6 +261,13 @@ impl Kernel {
         let mut it = self.files.attributes(id);
         (it.accessed, it.modified) = (time(accessed, it.accessed)?, time(modified, it.modified)?);
         self.files.set_attributes(id, it);
-        Ok(0)
+        let mask =
+            match [accessed, modified].map(|time| field!(time, timespec.tv_nsec) != UTIME_OMIT) {
+                [true, true] => IN_ATTRIB,
+                [true, false] => IN_ACCESS,
+                [false, true] => IN_MODIFY,
+                [false, false] => 0,
+            };
+        self.notify_at(base, path_at, flags, mask)
     }
 }

@@ -10,7 +10,8 @@ impl Kernel {
     pub(super) fn truncate(&mut self, path_at: Address, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
         let id = self.changeable(Fd::CWD, path_at, 0)?;
-        id.map_or(Ok(0), |id| self.resize_file(id, length as u64))
+        id.map_or(Ok(0), |id| self.resize_file(id, length as u64))?;
+        self.notify_at(Fd::CWD, path_at, 0, IN_MODIFY)
     }
 
     pub(super) fn ftruncate(&mut self, fd: Fd, length: i64) -> Result {
@@ -22,7 +23,9 @@ impl Kernel {
         self.resize_file(
             open_file.on_disk().filter(|_| open_file.can_write()).ok_or(EINVAL)?,
             length as u64,
-        )
+        )?;
+        self.notify_open_file(&open_file, IN_MODIFY);
+        Ok(0)
     }
 
     pub(super) fn fallocate(&mut self, fd: Fd, mode: c_int, offset: i64, length: i64) -> Result {
@@ -50,6 +53,7 @@ impl Kernel {
         if kind != FALLOC_FL_PUNCH_HOLE && !reserved.is_empty() {
             self.files.reserve(id, reserved).map_err(|error| self.disk_error(error))?;
         }
+        self.notify_open_file(&open_file, IN_MODIFY);
         if !keeps_size && bytes.end > self.length_of(id) {
             self.resize_file(id, bytes.end)
         } else {

@@ -35,7 +35,7 @@ const SWAP: &str = "Swapping is not simulated.";
 const OPTIONAL: &str = "Programs test for the feature, and run without it.";
 const SLEEP: &str = "A relative sleep takes 1 ms longer, or up to 5 ms for repeated sleeps of at \
     most 0.1 ms. No clocks of CPU time.";
-const CPU_TIMER: &str = "Timers on CPU time are refused.";
+const CPU_TIMER: &str = "Only system calls and looks at the clock count as CPU time.";
 const WAIT: &str = "Does not report a child's use of resources.";
 const SESSION: &str = "The process group stands for the session. Any change of group is allowed.";
 const STOP: &str = "Only `SIGSTOP` stops a process. `SIGTSTP` without a handler is refused.";
@@ -108,6 +108,12 @@ pub const TABLE: &[Group] = table! {
         pipe2(at: Address, flags: Flags) Partial("`O_DIRECT` gives `EINVAL`.") => k.pipe(at, flags);
         eventfd(value: Uint) Full => k.eventfd(value, 0);
         eventfd2(value: Uint, flags: Flags) Full => k.eventfd(value, flags);
+        inotify_init() Full => k.inotify_init(0);
+        inotify_init1(flags: Flags) Full => k.inotify_init(flags);
+        inotify_add_watch(fd: Fd, path: Path, mask: Uint)
+            Partial("Executing a file, and using a named pipe, cause no event.")
+            => k.inotify_add_watch(fd, path, mask);
+        inotify_rm_watch(fd: Fd, number: Int) Full => k.inotify_rm_watch(fd, number);
         signalfd(fd: Fd, at: Address, length: Size) Full
             => k.signalfd(fd, Buffer { at, length }, 0);
         signalfd4(fd: Fd, at: Address, length: Size, flags: Flags) Full

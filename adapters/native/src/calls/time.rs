@@ -4,6 +4,7 @@ use super::has;
 use crate::abi::*;
 use crate::kernel::clock::{Deadline, FOR_EVER, SECOND};
 use crate::kernel::thread::Wait;
+use crate::kernel::timers::Base;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::words;
 
@@ -70,15 +71,22 @@ impl Kernel {
             CLOCK_MONOTONIC | CLOCK_MONOTONIC_RAW | CLOCK_MONOTONIC_COARSE | CLOCK_BOOTTIME => {
                 Ok(self.clock.now)
             }
-            CLOCK_PROCESS_CPUTIME_ID => Ok(self.process().work),
-            CLOCK_THREAD_CPUTIME_ID => Ok(self.thread().work),
-            // See clock_getcpuclockid(3): the inverted id, and a bit for threads.
-            ..0 if clock & 4 != 0 => {
-                let id = Some(!(clock >> 3)).filter(|id| *id != 0).unwrap_or(self.current);
-                self.threads.get(&id).map(|thread| thread.work).ok_or(EINVAL)
+            _ => self.base_of(clock).map(|base| self.clock_of(base).now),
+        }
+    }
+
+    pub(super) fn base_of(&self, clock: c_int) -> Result<Base> {
+        // See clock_getcpuclockid(3): the inverted id, and a bit for threads.
+        match (clock, !(clock >> 3), clock & 4 != 0) {
+            (CLOCK_PROCESS_CPUTIME_ID, ..) | (..0, 0, false) => Ok(Base::Process(self.pid())),
+            (CLOCK_THREAD_CPUTIME_ID, ..) | (..0, 0, true) => Ok(Base::Thread(self.current)),
+            (..0, id, false) => {
+                require(self.processes.contains_key(&id), EINVAL).map(|()| Base::Process(id))
             }
-            ..0 => self.process_named(!(clock >> 3)).map(|process| process.work).or(Err(EINVAL)),
-            _ => Err(EINVAL),
+            (..0, id, true) => {
+                require(self.threads.contains_key(&id), EINVAL).map(|()| Base::Thread(id))
+            }
+            _ => Ok(if is_wall(clock)? { Base::Wall } else { Base::Monotonic }),
         }
     }
 

@@ -6,7 +6,7 @@ use crate::abi::*;
 use crate::kernel::clock::{Deadline, SECOND};
 use crate::kernel::descriptor::Object;
 use crate::kernel::signals::Signal;
-use crate::kernel::timers::{Timer, TimerKey};
+use crate::kernel::timers::{Base, Timer, TimerKey};
 use crate::kernel::{Kernel, Result, require};
 use std::mem::offset_of;
 
@@ -27,7 +27,7 @@ impl Kernel {
         match self.timers.get(&key).filter(|timer| timer.deadline != Deadline::Never) {
             Some(timer) => Setting {
                 interval: timer.interval,
-                first: self.clock.until(timer.deadline).max(1_000),
+                first: self.clock_of(timer.base).until(timer.deadline).max(1_000),
             },
             None => Setting::default(),
         }
@@ -53,12 +53,12 @@ impl Kernel {
         is_absolute: bool,
     ) -> Setting {
         let before = self.setting(key);
-        let clock = self.clock;
+        let clock = self.clock_of(self.timers[&key].base);
         self.timers.entry(key).and_modify(|timer| {
             (timer.interval, timer.expirations) = (interval, 0);
             timer.deadline = match first {
                 0 => Deadline::Never,
-                _ if is_absolute => absolute(timer.is_wall, first),
+                _ if is_absolute => absolute(timer.base == Base::Wall, first),
                 _ => clock.after(Some(first)),
             };
         });
@@ -70,16 +70,25 @@ impl Kernel {
         if old.is_null() { Ok(0) } else { self.write_setting(old, before, Unit::Nano) }
     }
 
-    fn set_alarm(&mut self, setting: Setting) -> Setting {
-        let signal = Signal { number: SIGALRM, code: SI_KERNEL, source: 0, value: 0 };
-        let key = TimerKey::Alarm(self.pid());
-        self.timers.entry(key).or_insert(Timer::new(false, Some((signal, None))));
+    fn set_interval_timer(&mut self, which: c_int, setting: Setting) -> Setting {
+        let (base, number) = match which {
+            ITIMER_REAL => (Base::Monotonic, SIGALRM),
+            ITIMER_VIRTUAL => (Base::Process(self.pid()), SIGVTALRM),
+            _ => (Base::Process(self.pid()), SIGPROF),
+        };
+        let signal = Signal { number, code: SI_KERNEL, source: 0, value: 0 };
+        let key = TimerKey::Interval(self.pid(), which);
+        self.timers.entry(key).or_insert(Timer::new(base, Some((signal, None))));
         self.set_timer(key, setting, false)
     }
 
     pub(super) fn alarm(&mut self, seconds: u32) -> Result {
-        let left =
-            self.set_alarm(Setting { interval: 0, first: u64::from(seconds) * SECOND }).first;
+        let left = self
+            .set_interval_timer(
+                ITIMER_REAL,
+                Setting { interval: 0, first: u64::from(seconds) * SECOND },
+            )
+            .first;
         Ok(((left + SECOND / 2) / SECOND).max((left > 0).into()) as i64)
     }
 
@@ -89,16 +98,10 @@ impl Kernel {
             if at.is_null() { Ok(Setting::default()) } else { self.read_setting(at, Unit::Micro) }
         };
         let new = new.map(read).transpose()?;
-        let before = match (which, new) {
-            (ITIMER_REAL, Some(new)) => self.set_alarm(new),
-            (ITIMER_REAL, None) => self.setting(TimerKey::Alarm(self.pid())),
-            (ITIMER_VIRTUAL | ITIMER_PROF, None | Some(Setting { first: 0, .. })) => {
-                Setting::default()
-            }
-            (ITIMER_VIRTUAL | ITIMER_PROF, _) => {
-                return Err(self.not_simulated("setitimer(ITIMER_PROF)"));
-            }
-            _ => return Err(EINVAL),
+        require((ITIMER_REAL..=ITIMER_PROF).contains(&which), EINVAL)?;
+        let before = match new {
+            Some(new) => self.set_interval_timer(which, new),
+            None => self.setting(TimerKey::Interval(self.pid(), which)),
         };
         if old.is_null() && new.is_some() {
             Ok(0)
@@ -108,9 +111,6 @@ impl Kernel {
     }
 
     pub(super) fn timer_create(&mut self, clock: c_int, event: Address, id_at: Address) -> Result {
-        if matches!(clock, ..0 | CLOCK_PROCESS_CPUTIME_ID | CLOCK_THREAD_CPUTIME_ID) {
-            return Err(self.not_simulated("timer_create(CLOCK_PROCESS_CPUTIME_ID)"));
-        }
         let pid = self.pid();
         let is_free = |id: &i32| !self.timers.contains_key(&TimerKey::Posix(pid, *id));
         let id = (0..MOST_TIMERS).find(is_free).ok_or(EAGAIN)?;
@@ -131,7 +131,7 @@ impl Kernel {
             }
             _ => return Err(EINVAL),
         };
-        let timer = Timer::new(is_wall(clock)?, signal);
+        let timer = Timer::new(self.base_of(clock)?, signal);
         self.memory().write(id_at, &id.to_le_bytes())?;
         self.timers.insert(TimerKey::Posix(pid, id), timer);
         Ok(0)
@@ -166,7 +166,8 @@ impl Kernel {
 
     pub(super) fn timerfd_create(&mut self, clock: c_int, flags: c_int) -> Result<Fd> {
         require(flags & !(TFD_CLOEXEC | TFD_NONBLOCK) == 0, EINVAL)?;
-        let timer = Timer::new(is_wall(clock).or(Err(EINVAL))?, None);
+        require(is_wall(clock).is_ok(), EINVAL)?;
+        let timer = Timer::new(self.base_of(clock)?, None);
         let fd = self.open(Object::Timer, O_RDWR | flags)?;
         self.timers.insert(self.timer_of(fd)?, timer);
         Ok(fd)

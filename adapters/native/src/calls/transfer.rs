@@ -199,6 +199,9 @@ impl Kernel {
                     parts.check_alignment(&open_file, start)?;
                 }
                 let count = self.read_file(file, start, &parts)?;
+                if count > 0 {
+                    self.notify_open_file(&open_file, IN_ACCESS);
+                }
                 file.position.set(offset.map_or(start + count as u64, |_| file.position.get()));
                 Ok(count as i64)
             }
@@ -208,6 +211,7 @@ impl Kernel {
                 self.read_stream(&open_file, stream, &parts, 0).map(|(count, _)| count)
             }
             Object::Counter(counter) => self.read_eventfd(&open_file, counter, &parts),
+            Object::Inotify => self.read_inotify(&open_file, &parts),
             Object::Timer => self.read_timer(&open_file, &parts),
             Object::Signals(set) => self.read_signals(&open_file, set.get(), &parts),
             Object::Output(_) | Object::Epoll(_) => Err(EINVAL),
@@ -220,7 +224,7 @@ impl Kernel {
         let part_of = |all: &[u8]| {
             parts.scatter(all.get(start as usize..).map_or(&[], |it| &it[..most.min(it.len())]))
         };
-        match &file.source {
+        match self.content_of(file).map(Source::Disk).as_ref().unwrap_or(&file.source) {
             Source::Disk(id) => {
                 self.write_back_range(*id, start, most as u64);
                 part_of(self.files.read(*id).or(Err(EISDIR))?)
@@ -307,7 +311,7 @@ impl Kernel {
             }
             Object::Counter(counter) => self.write_eventfd(&open_file, counter, &parts),
             Object::Socket(_) => self.send(&open_file, &parts, 0, Buffer::NULL),
-            Object::Timer | Object::Signals(_) | Object::Epoll(_) => Err(EINVAL),
+            Object::Timer | Object::Inotify | Object::Signals(_) | Object::Epoll(_) => Err(EINVAL),
         }
     }
 
@@ -344,6 +348,7 @@ impl Kernel {
                 Some(format!("can write only {count} of {} bytes to {:?}", bytes.len(), file.path));
         }
         bytes.truncate(count);
+        self.notify_open_file(open_file, IN_MODIFY);
         file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));
         // Linux then stores only the pages that the call has written to.
         let syncs = open_file.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0;

@@ -30,7 +30,7 @@ impl Kernel {
             return;
         };
         request.sync = None;
-        if self.files.has_failed(sync) {
+        if self.files.own().has_failed(sync) {
             (request.result, self.turn.found_disk_full) = ((-libc::EIO).into(), true);
         }
         let counter = request.counter;

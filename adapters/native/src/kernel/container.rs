@@ -8,9 +8,13 @@ use super::user::User;
 use super::{Id, Kernel, Result};
 use crate::abi::*;
 use crate::{Command, Container, Content, Exec};
+use std::io::Read as _;
 
 /// The ids up to this one belong to the runtime of the container.
 const RESERVED_IDS: Id = 6;
+
+/// The bytes that are read of `/etc/passwd` and `/etc/group`.
+const LONGEST_TABLE: usize = 1 << 20;
 
 /// The exit code of a command that cannot start, and the cause.
 type Failure = (c_int, String);
@@ -37,6 +41,8 @@ fn cause(error: Error) -> String {
 impl Kernel {
     pub fn contain(&mut self, container: &Container) {
         self.overlay.root = Some(Root::new(container).into());
+        let shares = container.mounts.iter().any(|mount| mount.shared.is_some());
+        self.files.mounts = self.overlay.root.clone().filter(|_| shares);
         self.name.clone_from(&container.name);
     }
 
@@ -87,8 +93,16 @@ impl Kernel {
     fn load_command(&mut self, command: &Exec) -> std::result::Result<(), Failure> {
         let Exec { args, directory, .. } = command;
         if let Some(root) = self.overlay.root.clone().filter(|_| command.is_service) {
-            let mounts = root.mounts.iter().filter(|it| matches!(it.content, Content::Memory));
+            let mounts = root
+                .mounts
+                .iter()
+                .filter(|it| matches!(it.content, Content::Memory) && it.shared.is_none());
             mounts.map(|it| &*it.target).chain([SHARED_MEMORY]).for_each(|path| self.empty(path));
+        }
+        for path in self.shared_mounts() {
+            if self.find_text(Fd::CWD, &format!("{path}/"), true).is_ok() {
+                let _ = self.mirror(&path);
+            }
         }
         if command.keeps_input_open {
             self.process().descriptors.remove(&Fd(0));
@@ -159,11 +173,17 @@ impl Kernel {
 
     /// The lines of a file like `/etc/passwd`, split into their fields. Each has at least four.
     fn table(&self, path: &str) -> Vec<Vec<String>> {
-        let bytes = match self.find_text(Fd::CWD, path, true).ok().and_then(|it| it.entry) {
-            Some(Entry::Disk(id)) => self.files.read(id).unwrap_or_default().to_vec(),
-            Some(Entry::Lower(file)) => std::fs::read(file.data.target).unwrap_or_default(),
-            _ => Vec::new(),
-        };
+        let mut bytes = Vec::new();
+        match self.find_text(Fd::CWD, path, true).ok().and_then(|it| it.entry) {
+            Some(Entry::Disk(id)) => {
+                bytes.extend(self.files.read(id).unwrap_or_default().iter().take(LONGEST_TABLE))
+            }
+            Some(Entry::Lower(file)) => {
+                let file = std::fs::File::open(file.data.target);
+                _ = file.and_then(|file| file.take(LONGEST_TABLE as u64).read_to_end(&mut bytes));
+            }
+            _ => {}
+        }
         let fields = |line: &str| Vec::from_iter(line.split(':').map(String::from));
         String::from_utf8_lossy(&bytes).lines().map(fields).filter(|it| it.len() >= 4).collect()
     }

@@ -35,6 +35,8 @@ pub enum Object {
     Counter(Counter),
     /// It has the timer with the id of its open file.
     Timer,
+    /// The same for an instance of inotify.
+    Inotify,
     /// A `signalfd`, with its set.
     Signals(Cell<u64>),
     Epoll(Epoll),
@@ -172,11 +174,13 @@ impl Kernel {
     pub fn release_open_file(&mut self, pid: Id, open_file: Rc<OpenFile>) {
         self.release_locks(pid, &open_file);
         let Some(open_file) = Rc::into_inner(open_file) else { return };
+        self.notify_close(&open_file);
         open_file.on_disk().into_iter().for_each(|id| self.files.close(id));
         match open_file.object {
             Object::File(_) => self.finish_rule(open_file.id),
             Object::Stream(stream) => stream.close(self.wake_waiters()),
             Object::Socket(socket) => self.close_socket(&socket),
+            Object::Inotify => drop(self.watchers.instances.remove(&open_file.id)),
             Object::Timer => drop(self.timers.remove(&TimerKey::Descriptor(open_file.id))),
             _ => {}
         }
@@ -195,6 +199,9 @@ impl Kernel {
             Object::Timer => {
                 when(self.timers[&TimerKey::Descriptor(open_file.id)].expirations > 0, POLLIN)
             }
+            Object::Inotify => {
+                when(!self.watchers.instances[&open_file.id].queue.is_empty(), POLLIN)
+            }
             Object::Signals(set) => when(self.pending_set() & set.get() != 0, POLLIN),
             Object::Epoll(epoll) => when(!self.ready_in(epoll).is_empty(), POLLIN),
             Object::Socket(socket) => self.readiness(socket).0,
@@ -209,6 +216,7 @@ impl Kernel {
             Object::Socket(socket) => self.readiness(socket).1,
             Object::Counter(counter) => counter.stamps.get(),
             Object::Timer => [self.timers[&TimerKey::Descriptor(open_file.id)].stamp, 0],
+            Object::Inotify => [self.watchers.instances[&open_file.id].stamp, 0],
             Object::Signals(_) => [self.processes[&self.pid()].signalled, 0],
             Object::Epoll(epoll) => [self.ready_in(epoll).last().map_or(0, |it| it.since), 0],
             Object::File(_) | Object::Output(_) => [0; 2],

@@ -74,11 +74,11 @@ impl Kernel {
 
     /// Linux reports an error once to each `open` of the file that existed at its time (lib/errseq.c).
     fn must_report_error(&mut self, thread: Id, sync: u64) -> bool {
-        let failed = self.files.failed_file(sync);
+        let failed = self.files.own().failed_file(sync);
         if let Some(id) = failed {
             self.keep_dirty(id);
             self.turn.disk_trouble =
-                self.search("", id).map(|path| format!("gets EIO from the sync of {path:?}"));
+                self.search(id).map(|path| format!("gets EIO from the sync of {path:?}"));
             let all = self.processes.values().flat_map(|it| it.descriptors.values());
             self.owed_errors.extend(
                 all.filter(|it| it.open_file.on_disk() == failed).map(|it| it.open_file.id),
@@ -109,8 +109,8 @@ impl Kernel {
 
     /// It shows 32 GiB, because some servers refuse to work with the little that we can keep in memory.
     pub fn free_blocks(&mut self) -> u64 {
-        self.turn.found_disk_full |= self.files.is_full();
-        if self.files.is_full() { 0 } else { (1 << 23) - self.files.usage().1 / BLOCK }
+        self.turn.found_disk_full |= self.files.own().is_full();
+        if self.files.own().is_full() { 0 } else { (1 << 23) - self.files.usage().1 / BLOCK }
     }
 
     pub(super) fn take_room(&mut self, bytes: u64) -> Result<()> {
@@ -138,6 +138,7 @@ impl Kernel {
             (it.mode, it.owner, it.accessed, it.modified) = (mode, owner, now, now)
         });
         self.touch_directory(path);
+        self.notify_creation(path, id);
         Ok(id)
     }
 
@@ -194,7 +195,7 @@ impl Kernel {
 
     /// Returns the number of bytes that the disk had room for.
     pub fn write_file(&mut self, id: FileId, offset: u64, bytes: &[u8]) -> Result<usize> {
-        if let growth @ 1.. = self.files.growth(id, offset, bytes.len()) {
+        if let growth @ 1.. = self.files.of(id).growth(id, offset, bytes.len()) {
             self.take_room(growth)?;
         }
         let count =

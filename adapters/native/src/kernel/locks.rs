@@ -2,12 +2,13 @@
 
 use super::clock::Deadline;
 use super::descriptor::OpenFile;
+use super::identity::Identity;
 use super::thread::Wait;
 use super::{Id, Kernel, Result};
 use crate::abi::*;
 use std::rc::Rc;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Owner {
     Process(Id),
     OpenFile(u64),
@@ -15,10 +16,9 @@ pub enum Owner {
     Whole(u64),
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lock {
-    /// The device and the inode.
-    pub file: (u64, u64),
+    pub file: Identity,
     pub owner: Owner,
     pub start: u64,
     pub end: u64,
@@ -40,14 +40,21 @@ impl Lock {
 }
 
 impl Kernel {
-    pub fn whole_file(&mut self, open_file: &OpenFile, owner: Owner, kind: c_int) -> Lock {
-        let status = self.status_of(open_file);
-        Lock { file: (status.device, status.inode), owner, start: 0, end: u64::MAX, kind }
+    pub fn whole_file(&self, open_file: &OpenFile, owner: Owner, kind: c_int) -> Lock {
+        Lock { file: self.identity_of_any(open_file), owner, start: 0, end: u64::MAX, kind }
+    }
+
+    /// The first lock that keeps this one from being set.
+    pub fn rival(&self, lock: &Lock) -> Option<Lock> {
+        let own =
+            self.locks.iter().filter(|held| held.excludes(lock)).min_by_key(|held| held.start);
+        own.copied().or_else(|| self.rival_elsewhere(lock))
     }
 
     /// Replaces what the owner has in this range.
     pub fn set_lock(&mut self, mut new: Lock, waits: bool) -> Result {
-        if self.locks.iter().any(|lock| lock.excludes(&new)) {
+        if self.rival(&new).is_some() {
+            self.awaits_shared_lock |= waits && new.file.is_shared();
             return if waits {
                 self.wait(Wait::Change, Deadline::Never, Ok(0), Error::Restart)
             } else {
@@ -70,6 +77,7 @@ impl Kernel {
                 self.locks.extend(rest.into_iter().filter(|lock| lock.start < lock.end));
             }
         }
+        self.files.has_shared |= new.file.is_shared();
         self.locks.extend((new.kind != F_UNLCK).then_some(new));
         self.wake_waiters();
         Ok(0)

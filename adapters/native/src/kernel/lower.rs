@@ -140,15 +140,19 @@ impl Root {
         let Mount { target, content, .. } = self.source_of(path);
         let rest = &path[target.len()..];
         let found = match content {
-            Content::Image(image) => image.file(path).map(|data| match data.mode & S_IFMT {
-                S_IFLNK => Entry::Link(data.target),
-                _ => Entry::Lower(LowerFile {
-                    path: path.into(),
-                    device: IMAGE,
-                    data,
-                    is_of_user: false,
-                }),
-            }),
+            Content::Image(image) => {
+                image.file(if rest.is_empty() { "/" } else { rest }).map(|data| {
+                    match data.mode & S_IFMT {
+                        S_IFLNK => Entry::Link(data.target),
+                        _ => Entry::Lower(LowerFile {
+                            path: path.into(),
+                            device: IMAGE,
+                            data,
+                            is_of_user: false,
+                        }),
+                    }
+                })
+            }
             Content::Host(folder) => {
                 let real = format!("{}{rest}", folder.trim_end_matches('/'));
                 let real = if real.is_empty() { "/" } else { &real };
@@ -184,7 +188,7 @@ impl Root {
     pub fn names(&self, directory: &str) -> Vec<String> {
         let Mount { target, content, .. } = self.source_of(directory);
         let mut names = match content {
-            Content::Image(image) => image.names(directory),
+            Content::Image(image) => image.names(&directory[target.len()..]),
             Content::Host(folder) => {
                 names_on_host(&format!("{folder}{}", &directory[target.len()..]))
             }

@@ -4,6 +4,8 @@
 //! before the file is read or synced, and from time to time, as Linux writes pages back.
 
 use super::Kernel;
+use super::thread::{State, Wait};
+use super::volumes::News;
 use crate::End;
 use sim_core::files::{FileId, FileSystem};
 
@@ -90,14 +92,43 @@ impl Kernel {
         self.mapped.iter().find(|(_, it)| it.start == place / SLOT * SLOT).map(|(id, _)| *id)
     }
 
-    pub(super) fn repeat_write(&self, id: FileId, offset: u64, bytes: &[u8]) {
+    pub(super) fn repeat_write(&mut self, id: FileId, offset: u64, bytes: &[u8]) {
+        self.announce(News::Changed(id, offset..offset + bytes.len() as u64));
         self.mapped.get(&id).into_iter().for_each(|it| self.shared.write(it.start + offset, bytes));
     }
 
-    pub(super) fn repeat_cut(&self, id: FileId, bytes: std::ops::Range<u64>) {
+    pub(super) fn repeat_cut(&mut self, id: FileId, bytes: std::ops::Range<u64>) {
+        self.announce(News::Changed(id, bytes.clone()));
         self.mapped.get(&id).into_iter().for_each(|it| {
             self.shared.clear(it.start + bytes.start..it.start + bytes.end.min(SLOT))
         });
+    }
+
+    /// Another machine has changed these bytes of a shared file.
+    pub(super) fn refresh_mapped(&mut self, id: FileId, bytes: std::ops::Range<u64>) {
+        let Some(Mapped { start, .. }) = self.mapped.get(&id) else { return };
+        let content = self.files.read(id).unwrap_or_default();
+        let [from, to] = [bytes.start, bytes.end].map(|at| at.min(content.len() as u64));
+        self.shared.write(start + from, &content[from as usize..to as usize]);
+        if to < bytes.end {
+            self.shared.clear(start + to..start + SLOT);
+        }
+        // It may have unlocked a mutex there. A futex may wake up without a cause.
+        for thread in self.threads.values_mut() {
+            let is_private = thread.registers.rsi & libc::FUTEX_PRIVATE_FLAG as u64 != 0;
+            if matches!(thread.state, State::Waits(Wait::Futex(_))) && !is_private {
+                thread.state = State::Calls;
+            }
+        }
+    }
+
+    /// Before another machine runs. Returns the shared files that are mapped.
+    pub(super) fn write_back_shared(&mut self) -> Vec<FileId> {
+        let shared =
+            self.mapped.keys().copied().filter(|id| id.is_shared() && self.files.links(*id) > 0);
+        let shared = Vec::from_iter(shared);
+        shared.iter().for_each(|id| self.write_back_range(*id, 0, SLOT));
+        shared
     }
 
     fn pages_of(&self, id: FileId, range: std::ops::Range<u64>) -> Unwritten {
@@ -115,9 +146,11 @@ impl Kernel {
     /// Gives a part of a file what guests have written to its copy.
     pub fn write_back_range(&mut self, id: FileId, offset: u64, length: u64) {
         let end = offset.saturating_add(length).min(self.length_of(id));
-        for (id, offset, bytes) in self.pages_of(id, offset.min(end)..end).differences(&self.files)
+        for (id, offset, bytes) in
+            self.pages_of(id, offset.min(end)..end).differences(self.files.of(id))
         {
             self.files.write_anyway(id, offset, bytes);
+            self.announce(News::Changed(id, offset..offset + bytes.len() as u64));
         }
     }
 

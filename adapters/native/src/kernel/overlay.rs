@@ -31,7 +31,7 @@ pub struct Overlay {
 }
 
 /// The directories on the way to a path, from the top, without the root.
-fn parents(path: &str) -> impl Iterator<Item = &str> {
+pub(super) fn parents(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/').skip(1).map(|(end, _)| &path[..end])
 }
 
@@ -97,7 +97,7 @@ impl Kernel {
     }
 
     /// What the disk has at a path, unless it is a mirror.
-    pub(super) fn on_disk(&self, path: &str) -> Option<FileId> {
+    pub fn on_disk(&self, path: &str) -> Option<FileId> {
         self.files.find(path).ok().filter(|id| !self.is_mirror(*id))
     }
 
@@ -110,6 +110,7 @@ impl Kernel {
             {
                 self.take_room(0)?;
                 let status = self.status_of_entry(path, &entry);
+                self.files.provide_parents(path);
                 self.files.provide_directory(path);
                 let is_in_memory = match &self.overlay.root {
                     Some(root) => matches!(root.mount_of(path).content, Content::Memory),
@@ -161,6 +162,7 @@ impl Kernel {
                 (Some(status.mode), Some(status.owner), status.times);
         });
         self.files.shadow(path);
+        self.note_copy(path, id);
         found.entry = Some(Entry::Disk(id));
         Ok(())
     }
@@ -176,6 +178,7 @@ impl Kernel {
     fn provide(&mut self, path: &str, bytes: &[u8]) -> Result<FileId> {
         self.mirror_parents(path)?;
         self.take_room(bytes.len() as u64)?;
+        self.files.provide_parents(path);
         self.files.provide_file(path, bytes).map_err(|error| self.disk_error(error))
     }
 }

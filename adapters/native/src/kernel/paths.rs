@@ -6,7 +6,7 @@
 use super::descriptor::{NamedFile, OpenFile, Source};
 use super::disk::errno;
 use super::lower::{LowerFile, empty_directory, name_below, names_on_host, on_host};
-use super::pseudo_files::{Device, is_hidden};
+use super::pseudo_files::{Device, VOIDSTAR, is_hidden, is_place_for_voidstar};
 use super::{Kernel, Result, require};
 use crate::HOME;
 pub use crate::SHARED_MEMORY;
@@ -122,13 +122,22 @@ impl Kernel {
         let entry = match (self.pseudo_file(path), &self.overlay.root) {
             (Some(entry), _) => Some(entry),
             _ if is_hidden(path) => None,
-            (_, Some(root)) => root.entry(path)?,
+            (_, Some(root)) => root.entry(path)?.or_else(|| {
+                // Another container has mounted a folder that the host lacks.
+                let id = self.files.find(path).ok().filter(|id| id.is_shared())?;
+                self.is_mirror(id).then(|| empty_directory(path, 0o755))
+            }),
             _ if path == RUNTIME => Some(empty_directory(path, 0o755)),
             _ if OF_THE_HOST.iter().any(|it| is_within(path, it)) => None,
             _ => match self.project.real(path) {
                 Some(real) => self.in_project(path, &real)?,
                 None => on_host(path, path, &|_| [USER; 2])?,
             },
+        };
+        let entry = match (entry, &self.overlay.root) {
+            (None, Some(root)) if is_place_for_voidstar(path) => root.entry(VOIDSTAR)?,
+            (None, None) if is_place_for_voidstar(path) => on_host(VOIDSTAR, path, &|_| [USER; 2])?,
+            (entry, _) => entry,
         };
         Ok(entry.filter(
             |it| !matches!(it, Entry::Lower(file) if self.overlay.hides(&file.data.target)),
@@ -183,17 +192,27 @@ impl Kernel {
     /// The path that an open file has now. None if it was removed.
     pub fn path_of(&self, file: &NamedFile) -> Option<String> {
         match file.source {
-            Source::Disk(id) if self.files.find(&file.path) != Ok(id) => self.search("", id),
+            Source::Disk(id) if self.files.find(&file.path) != Ok(id) => self.search(id),
             _ => Some(file.path.clone()),
         }
     }
 
-    pub(super) fn search(&self, directory: &str, wanted: FileId) -> Option<String> {
+    pub(super) fn search(&self, wanted: FileId) -> Option<String> {
+        if self.files.links(wanted) == 0 {
+            None
+        } else if wanted.is_shared() {
+            self.shared_mounts().iter().find_map(|mount| self.search_in(mount, wanted))
+        } else {
+            self.search_in("", wanted)
+        }
+    }
+
+    fn search_in(&self, directory: &str, wanted: FileId) -> Option<String> {
         let id = self.files.find(&format!("{directory}/")).ok()?;
         self.files.list(id).ok()?.find_map(|(name, id)| match id == wanted {
             true => Some(format!("{directory}/{name}")),
             false if self.files.is_directory(id) => {
-                self.search(&format!("{directory}/{name}"), wanted)
+                self.search_in(&format!("{directory}/{name}"), wanted)
             }
             false => None,
         })

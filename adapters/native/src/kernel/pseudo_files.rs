@@ -11,16 +11,13 @@ use crate::real::USER;
 use crate::{HOME, MOST_MEMORY, PROVIDED};
 
 /// Below these paths, only pseudo-files exist.
-const HIDDEN: [&str; 4] = [
-    "/dev",
-    "/proc",
-    "/sys",
-    // The Antithesis SDKs would report to this library, and not to the device for rules.
-    "/usr/lib/libvoidstar.so",
-];
+const HIDDEN: [&str; 4] = ["/dev", "/proc", "/sys", VOIDSTAR];
+
+/// If the Antithesis SDKs found this library, they would report to it, and not to the device for rules.
+pub const VOIDSTAR: &str = "/usr/lib/libvoidstar.so";
 
 /// The directories with fixed paths, and the files that their listings show.
-const DIRECTORIES: [(&str, &str); 11] = [
+const DIRECTORIES: [(&str, &str); 12] = [
     ("/dev", "fd full null random shm stderr stdin stdout urandom zero"),
     (rules::DIRECTORY, rules::FILE),
     (PROVIDED, ""),
@@ -30,6 +27,7 @@ const DIRECTORIES: [(&str, &str); 11] = [
     ),
     ("/proc/net", "dev if_inet6 route tcp tcp6 udp udp6 unix"),
     ("/proc/sys/fs", "aio-max-nr file-max nr_open"),
+    ("/proc/sys/fs/inotify", "max_queued_events max_user_instances max_user_watches"),
     ("/proc/sys/kernel", "cap_last_cap hostname osrelease pid_max"),
     ("/proc/sys/kernel/random", "uuid"),
     ("/proc/sys/net/core", "somaxconn"),
@@ -48,6 +46,11 @@ pub enum Device {
 
 pub fn is_hidden(path: &str) -> bool {
     HIDDEN.iter().any(|hidden| is_within(path, hidden))
+}
+
+/// An instrumented program is linked with the library, so the loader finds it in each other folder that it searches.
+pub fn is_place_for_voidstar(path: &str) -> bool {
+    path.ends_with("/libvoidstar.so") && !is_hidden(path)
 }
 
 impl Kernel {

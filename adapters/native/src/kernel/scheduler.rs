@@ -36,6 +36,9 @@ const POLICIES: [SchedulingPolicy; 3] = [
     SchedulingPolicy { processors: 4, stall: Some((5, 10_000_000)) },
 ];
 
+/// The same for a call that another machine can see on a shared volume. Otherwise all calls of a turn would seem atomic.
+const STALL_ON_VOLUME: (u64, u64) = (3, 20_000_000);
+
 /// What a call has done for its thread.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Effect {
@@ -52,8 +55,8 @@ pub struct Scheduler {
     /// At each call, the thread is drawn again with a chance of one in this number.
     switch: u64,
     policy: SchedulingPolicy,
-    /// No thread is set aside before this time.
-    calm_until: u64,
+    /// No thread is set aside before this time. The second one is for calls on shared volumes.
+    calm_until: [u64; 2],
     /// The slices that may have changed memory.
     pub(super) slices: u64,
     /// The slices since all threads have waited.
@@ -72,7 +75,7 @@ impl Scheduler {
             rng,
             switch,
             policy,
-            calm_until: 0,
+            calm_until: [0; 2],
             slices: 0,
             work: 0,
             ticks: (0, 0),
@@ -233,9 +236,12 @@ impl Kernel {
     /// Decides whether the current thread goes on at once.
     pub(super) fn consider_rest(&mut self, effect: Effect) {
         let clock = self.clock;
-        let has_rivals = self.threads.len() > 1;
+        let has_shared = std::mem::take(&mut self.files.has_shared);
+        let has_rivals = self.threads.len() > 1 || has_shared;
         let Scheduler { rng, policy, calm_until, .. } = &mut self.scheduler;
-        let stall = policy.stall.filter(|(chance, _)| {
+        let calm_until = &mut calm_until[usize::from(has_shared)];
+        let stall = if has_shared { Some(STALL_ON_VOLUME) } else { policy.stall };
+        let stall = stall.filter(|(chance, _)| {
             has_rivals && clock.now >= *calm_until && rng.below(*chance) == 0
         });
         let stall = stall.map(|(_, longest)| rng.below(longest));

@@ -110,7 +110,9 @@ impl Kernel {
             segments: self.segments.clone(),
             network: self.network.clone(),
             stdin: self.stdin.clone(),
-            files: Files::default(),
+            files: Files::with_mounts(self.files.mounts.clone()),
+            copies: self.copies.clone(),
+            watchers: self.watchers.clone(),
             mapped: self.mapped.clone(),
             own_folder: self.own_folder.clone(),
             overlay: self.overlay.clone(),
@@ -195,7 +197,7 @@ impl Copier {
                 Role::Fresh | Role::TcpListener(_) | Role::Tcp(_) | Role::Udp(_) => {}
             },
             Object::File(_) | Object::Output(_) | Object::Counter(_) => {}
-            Object::Timer | Object::Signals(_) => {}
+            Object::Timer | Object::Inotify | Object::Signals(_) => {}
         }
         self.open_files.entry(Rc::as_ptr(original)).or_insert(Rc::new(copy)).clone()
     }

@@ -76,7 +76,7 @@ impl Kernel {
             owner: attributes.owner.unwrap_or([USER; 2]),
             links,
             size,
-            allocated: self.files.allocated(id),
+            allocated: self.files.of(id).allocated(id),
             times,
         }
     }
@@ -138,7 +138,10 @@ impl Kernel {
                     Status { links: 0, ..self.status_on_disk(*id) }
                 }
                 Source::Disk(id) => self.status_on_disk(*id),
-                Source::Lower(file) => self.status_of_lower(&file.0),
+                Source::Lower(lower) => match self.content_of(file) {
+                    Some(copy) => self.status_on_disk(copy),
+                    None => self.status_of_lower(&lower.0),
+                },
                 Source::Text(text) => {
                     self.status_of_pseudo_file(&file.path, S_IFREG | 0o444, text.len())
                 }

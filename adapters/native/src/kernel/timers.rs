@@ -1,13 +1,13 @@
 //! Timers that send a signal, or make a descriptor ready.
 
-use super::clock::Deadline;
+use super::clock::{Clock, Deadline};
 use super::signals::Signal;
 use super::{Id, Kernel};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TimerKey {
-    /// That of `alarm` and `setitimer`.
-    Alarm(Id),
+    /// One of `alarm` and `setitimer`, such as `ITIMER_REAL`.
+    Interval(Id, i32),
     /// One of `timer_create`, with its number.
     Posix(Id, i32),
     Descriptor(u64),
@@ -16,16 +16,25 @@ pub enum TimerKey {
 impl TimerKey {
     pub fn process(self) -> Option<Id> {
         match self {
-            TimerKey::Alarm(pid) | TimerKey::Posix(pid, _) => Some(pid),
+            TimerKey::Interval(pid, _) | TimerKey::Posix(pid, _) => Some(pid),
             TimerKey::Descriptor(_) => None,
         }
     }
 }
 
+/// The time that a timer counts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Base {
+    Monotonic,
+    Wall,
+    /// The CPU time of this process or thread.
+    Process(Id),
+    Thread(Id),
+}
+
 #[derive(Clone)]
 pub struct Timer {
-    /// Whether its absolute times are those of the wall clock.
-    pub is_wall: bool,
+    pub base: Base,
     pub deadline: Deadline,
     /// 0: it expires only once.
     pub interval: u64,
@@ -37,17 +46,27 @@ pub struct Timer {
 }
 
 impl Timer {
-    pub fn new(is_wall: bool, signal: Option<(Signal, Option<Id>)>) -> Timer {
-        Timer { is_wall, deadline: Deadline::Never, interval: 0, signal, expirations: 0, stamp: 0 }
+    pub fn new(base: Base, signal: Option<(Signal, Option<Id>)>) -> Timer {
+        Timer { base, deadline: Deadline::Never, interval: 0, signal, expirations: 0, stamp: 0 }
     }
 }
 
 impl Kernel {
+    pub fn clock_of(&self, base: Base) -> Clock {
+        let now = match base {
+            Base::Monotonic | Base::Wall => self.clock.now,
+            Base::Process(pid) => self.processes.get(&pid).map_or(0, |process| process.work),
+            Base::Thread(id) => self.threads.get(&id).map_or(0, |thread| thread.work),
+        };
+        Clock { now, ..self.clock }
+    }
+
     /// Lets the timers expire that are due. Returns when the next one is due.
     pub(super) fn fire_timers(&mut self) -> u64 {
-        let clock = self.clock;
-        while let Some((&key, _)) = self.timers.iter().find(|(_, it)| clock.until(it.deadline) == 0)
+        while let Some((&key, timer)) =
+            self.timers.iter().find(|(_, it)| self.clock_of(it.base).until(it.deadline) == 0)
         {
+            let clock = self.clock_of(timer.base);
             let stamp = self.wake_waiters();
             let timer = self.timers.get_mut(&key).expect("just found");
             let late = clock.now - clock.due(timer.deadline);
@@ -60,7 +79,9 @@ impl Kernel {
             }
         }
         // The timers of a stopped process need no turn: they catch up when it continues.
-        let awaited = self.timers.iter().filter(|(key, _)| !self.is_stopped(key.process()));
-        awaited.map(|(_, timer)| clock.due(timer.deadline)).min().unwrap_or(u64::MAX)
+        let awaited = self.timers.iter().filter(|(key, timer)| {
+            matches!(timer.base, Base::Monotonic | Base::Wall) && !self.is_stopped(key.process())
+        });
+        awaited.map(|(_, timer)| self.clock.due(timer.deadline)).min().unwrap_or(u64::MAX)
     }
 }

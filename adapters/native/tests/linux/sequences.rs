@@ -9,6 +9,7 @@ mod directory;
 mod epoll;
 mod event;
 mod file;
+mod inotify;
 mod ipv6;
 mod link;
 mod lock;
@@ -39,6 +40,7 @@ pub fn all() -> Vec<(&'static str, fn())> {
         epoll::ALL,
         event::ALL,
         file::ALL,
+        inotify::ALL,
         ipv6::ALL,
         link::ALL,
         lock::ALL,

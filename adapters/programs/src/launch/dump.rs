@@ -12,6 +12,8 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 const PAGE: usize = 4_096;
+/// No node can have this name.
+const SHARED: &str = "shared.volumes";
 
 thread_local! {
     static WANTED: RefCell<Option<(u64, PathBuf)>> = const { RefCell::new(None) };
@@ -119,11 +121,16 @@ impl Dump {
         if let Some((_, folder)) = WANTED.with_borrow_mut(|it| {
             it.take_if(|(number, _)| *number <= step && !super::tape::has_missed())
         }) {
-            let mut disks =
-                (0..scene.count()).map(NodeId).filter_map(|node| Some((node, scene.disk(node)?)));
-            RESULT.set(disks.try_for_each(|(node, disk)| {
-                copy(disk, disk.find("/")?, &folder.join(node.to_string()))
-            }));
+            let (_, volumes) = scene.surroundings();
+            let shared = Some((SHARED.to_owned(), volumes.files())).filter(|it| it.1.usage().0 > 1);
+            let disks = (0..scene.count())
+                .map(NodeId)
+                .filter_map(|node| Some((node.to_string(), scene.disk(node)?)));
+            RESULT.set(
+                disks
+                    .chain(shared)
+                    .try_for_each(|(name, disk)| copy(disk, disk.find("/")?, &folder.join(name))),
+            );
         }
         self.0.iter().for_each(|watcher| watcher.see_moment(at, scene));
     }

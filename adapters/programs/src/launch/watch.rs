@@ -1,7 +1,7 @@
 //! Lets the crate `inspect` follow a run, and reach its machines and disks between two steps.
 
 use super::loops;
-use native::{Job, Machine};
+use native::{Job, Machine, Volumes};
 use sim_core::files::FileSystem;
 use sim_core::{NodeId, Nodes, Process, Time};
 use std::cell::RefCell;
@@ -24,6 +24,8 @@ pub trait Scene {
     /// Their number.
     fn count(&self) -> u32;
 
+    /// The wall clock at the time 0, and the shared volumes.
+    fn surroundings(&self) -> (u64, Volumes);
     /// The disk of a node, also if it is down.
     fn disk(&self, node: NodeId) -> Option<&FileSystem>;
 
@@ -50,12 +52,17 @@ pub trait Scene {
 
 /// The parts of a [`Scene`] that depend on the protocol.
 pub trait HasMachine: Process {
+    fn surroundings() -> (u64, Volumes);
     fn with_machine(&self, work: &mut dyn FnMut(&mut Machine));
     fn spare_machine(node: NodeId, nodes: u32, disk: &mut FileSystem) -> Result<Machine, String>;
     fn spawn(node: NodeId, copy: &mut Machine, words: &[String]) -> Result<Job, String>;
 }
 
 impl<P: HasMachine> Scene for Nodes<P> {
+    fn surroundings(&self) -> (u64, Volumes) {
+        P::surroundings()
+    }
+
     fn count(&self) -> u32 {
         self.len() as u32
     }

@@ -366,6 +366,10 @@ impl Process for Node {
 }
 
 impl HasMachine for Node {
+    fn surroundings() -> (u64, native::Volumes) {
+        (EPOCH, Default::default())
+    }
+
     fn with_machine(&self, work: &mut dyn FnMut(&mut native::Machine)) {
         let Running { guest, failed, .. } = &mut *self.0.get();
         guest

@@ -5,6 +5,7 @@
 //! | `options` `groups` `placeholders` | the section `[server]`; the nodes of its services; the names in its texts |
 //! | `installed` `roles` `steps` | its programs on the host; what each machine runs; the commands of its tests |
 //! | `compose` `images` `containers` | the services of a compose file; their images; what runs in them |
+//! | `mounts` | their volumes and folders |
 //! | `policy` | when a service is ready, and what follows its exit |
 //! | `first_scenario` | what `new --from` writes |
 
@@ -14,6 +15,7 @@ pub mod first_scenario;
 pub mod groups;
 pub mod images;
 pub mod installed;
+mod mounts;
 pub mod options;
 pub mod placeholders;
 pub mod policy;

@@ -18,7 +18,7 @@ impl Kernel {
         self.take_port(open_file, socket.anywhere())?;
         let binding = socket.binding_at(socket.inet());
         require(!self.has_rival(socket, binding, true), EADDRINUSE)?;
-        self.network.tcp.listen(binding, None).or(Err(EADDRINUSE))?;
+        self.network.tcp.listen_beside_others(binding);
         self.turn.has_listened |= socket.is_public();
         Ok(Role::TcpListener(binding))
     }

@@ -64,12 +64,12 @@ impl Kernel {
     }
 
     /// The socket that has this name.
-    fn socket_at(&self, name: &[u8], kind: c_int) -> Result<Rc<OpenFile>> {
+    fn socket_at(&mut self, name: &[u8], kind: c_int) -> Result<Rc<OpenFile>> {
         let key = match name {
             [] => return Err(EINVAL),
             [0, ..] => UnixName::Abstract(name.to_vec()),
             path => match self.find_text(Fd::CWD, &text_of(path), true)?.entry.ok_or(ENOENT)? {
-                Entry::Disk(id) => UnixName::File(id),
+                Entry::Disk(id) => self.check_channel(id).map(|()| UnixName::File(id))?,
                 _ => return Err(ECONNREFUSED),
             },
         };

@@ -14,7 +14,9 @@ impl Kernel {
         let each_processor =
             |line: &dyn Fn(u64) -> String| String::from_iter((0..self.processors()).map(line));
         Some(match path {
-            "sys/fs/aio-max-nr" => "65536".into(),
+            "sys/fs/aio-max-nr" | "sys/fs/inotify/max_user_watches" => "65536".into(),
+            "sys/fs/inotify/max_queued_events" => "16384".into(),
+            "sys/fs/inotify/max_user_instances" => "128".into(),
             "sys/fs/file-max" | "sys/fs/nr_open" => "1048576".into(),
             "sys/kernel/cap_last_cap" => LAST_CAPABILITY.to_string(),
             "sys/kernel/pid_max" => "4194304".into(),

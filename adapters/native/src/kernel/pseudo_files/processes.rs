@@ -13,7 +13,8 @@ use crate::real::Memory;
 const PAGES: u64 = 16_384;
 const TICK: u64 = SECOND / 100;
 
-const FILES: &str = "cmdline comm cwd environ exe fd fdinfo io limits maps mountinfo mounts net root stat statm status";
+const FILES: &str = "cgroup cmdline comm cwd environ exe fd fdinfo io limits maps \
+                     mountinfo mounts net root stat statm status";
 
 impl OpenFile {
     /// Where its link in `/proc` leads, if it is no file.
@@ -23,6 +24,7 @@ impl OpenFile {
             Object::Epoll(_) => "anon_inode:[eventpoll]".into(),
             Object::Counter(_) => "anon_inode:[eventfd]".into(),
             Object::Timer => "anon_inode:[timerfd]".into(),
+            Object::Inotify => "anon_inode:inotify".into(),
             Object::Signals(_) => "anon_inode:[signalfd]".into(),
             _ => format!("pipe:[{}]", self.inode()),
         }
@@ -123,6 +125,7 @@ impl Kernel {
             Some(_) => "R (running)",
         };
         Some(match file {
+            "cgroup" => "0::/".into(),
             "comm" => name,
             "io" => "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: \
              0\nwrite_bytes: 0\ncancelled_write_bytes: 0"

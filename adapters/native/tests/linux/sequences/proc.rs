@@ -7,6 +7,11 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 
 sequences!(
+    fn each_control_group_has_a_path() {
+        let groups = std::fs::read_to_string("/proc/self/cgroup").unwrap();
+        see!(groups.lines().all(|line| line.splitn(3, ':').nth(2).unwrap().starts_with('/')));
+    }
+
     fn a_child_has_a_directory() {
         let mut child =
             Command::new("/bin/sleep").arg("99").env_clear().env("A", "b").spawn().unwrap();

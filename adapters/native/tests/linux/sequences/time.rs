@@ -120,6 +120,24 @@ sequences!(
         see!(value);
     }
 
+    fn timers_on_cpu_time_count_only_work() {
+        block(&[SIGALRM, SIGPROF, SIGVTALRM]);
+        let mut id = 0i32;
+        show!(SYS_timer_create, CLOCK_THREAD_CPUTIME_ID, NULL, &mut id);
+        show!(SYS_timer_settime, id, 0, &once(30 * MS), NULL);
+        for which in [ITIMER_PROF, ITIMER_VIRTUAL] {
+            show!(SYS_setitimer, which, &[0i64, 0, 0, 30_000], NULL);
+        }
+        nap(60);
+        see!(pending());
+        while pending() != set(&[SIGALRM, SIGPROF, SIGVTALRM]) {
+            (0..500).for_each(|_| _ = library_now(CLOCK_MONOTONIC));
+        }
+        let mut value = [1i64; 4];
+        show!(SYS_getitimer, ITIMER_PROF, &mut value);
+        see!(value);
+    }
+
     fn interval_timer_errors() {
         show!(SYS_setitimer, 99, &[0i64; 4], NULL);
         show!(SYS_setitimer, ITIMER_REAL, &[0i64, 0, 0, 1_000_000], NULL);

@@ -2,7 +2,7 @@
 
 use super::{Answer, PLAYER, Slot, State, Tape, store};
 use crate::launch::{dump, threads};
-use native::{Choice, Clocks, Command, Exec, Job, Loop, Machine, Signal, Turn, Unwritten};
+use native::{Choice, Clocks, Command, Exec, Job, Loop, Machine, Signal, Turn, Unwritten, Volumes};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -94,11 +94,19 @@ impl Taped {
         self.tell(("reseed", seed), |it| it.reseed(seed));
     }
 
-    pub fn turn(&self, id: NodeId, clocks: Clocks, files: &mut FileSystem) -> Turn {
+    pub fn turn(
+        &self,
+        id: NodeId,
+        clocks: Clocks,
+        files: &mut FileSystem,
+        volumes: &mut Volumes,
+    ) -> Turn {
         let mut is_played = true;
         let answer = self.ask(("turn", clocks.now, clocks.wall), |machine| {
             is_played = false;
+            machine.swap_volumes(volumes);
             let (turn, edits) = machine.turn_with_edits(clocks, files);
+            machine.swap_volumes(volumes);
             dump::write_calls(&id, machine);
             Some(
                 match edits.bytes() == 0 && turn == (Turn { wake: turn.wake, ..Turn::default() }) {
@@ -110,7 +118,7 @@ impl Taped {
         match answer.as_deref() {
             Some(Answer::Turn(both)) => {
                 if is_played {
-                    both.1.apply(files);
+                    both.1.apply_with(files, volumes);
                 }
                 both.0.clone()
             }

@@ -8,15 +8,15 @@ use super::rules::Line;
 use super::start::Phase;
 use crate::launch::tape::Taped;
 use crate::launch::{capture, dump, loops, opened, watch};
+use crate::server::spec::groups;
 use crate::server::spec::roles::Start;
+use containers::compose::Service;
 use native::{
     Choice, Clocks, Command, Container, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME,
 };
 use sim_core::{Highlight, NodeId, Rng, Span, Time};
 use sockets::Packet;
 
-/// Wall clocks start with the year 2025, so that the times in a log are those of the run.
-pub const EPOCH: u64 = 1_735_689_600_000_000_000;
 /// The module that makes a client in Python short, and states rules.
 const PYTHON_MODULE: &str = include_str!("../../../client/splitbrain.py");
 
@@ -36,6 +36,8 @@ pub struct Computer {
     pub alarm: Time,
     /// Whether a program has reported `setup_complete` in the last turn.
     pub has_reported_setup: bool,
+    /// Why the run cannot go on after that turn.
+    pub obstacle: Option<String>,
 }
 
 /// The seed of a machine, and how far its wall clock is ahead.
@@ -61,6 +63,29 @@ fn container_of(id: NodeId, Progress { roles, installed, .. }: &Progress) -> Opt
     ))
 }
 
+fn service_of(id: NodeId, Progress { roles, installed, .. }: &Progress) -> Option<&Service> {
+    let start = match roles.nodes.get(id.index()) {
+        _ if id.is_client() => return None,
+        Some(role) => &role.server,
+        None => &roles.test.as_ref()?.surroundings,
+    };
+    installed.containers.groups.get(start.container.as_ref()?)?.service.as_ref()
+}
+
+/// If services on several networks have one name, a machine finds only those on its own networks.
+fn hosts_of(id: NodeId, progress: &Progress) -> Vec<(String, NodeId)> {
+    let mut all = progress.hosts.clone();
+    if let Some(own) = service_of(id, progress) {
+        let is_near = |(name, node): &(String, NodeId)| {
+            service_of(*node, progress).is_none_or(|other| groups::resolves(own, name, other))
+        };
+        all.retain(|one| {
+            is_near(one) || !progress.hosts.iter().any(|other| other.0 == one.0 && is_near(other))
+        });
+    }
+    all
+}
+
 /// It has its files and the names of the others.
 pub fn empty_machine(host: Host, seed: u64, progress: &Progress) -> Result<Machine, String> {
     let mut machine = Machine::on_network(host, seed)?;
@@ -69,7 +94,7 @@ pub fn empty_machine(host: Host, seed: u64, progress: &Progress) -> Result<Machi
         Some(container) => machine.contain(&container),
         None => machine.show(progress.installed.project.clone()),
     }
-    machine.name_hosts(&progress.hosts);
+    machine.name_hosts(&hosts_of(host.id, progress));
     progress.installed.hidden.iter().for_each(|path| machine.hide(path));
     Ok(machine)
 }
@@ -82,6 +107,7 @@ pub fn spawn_on_copy(
     progress: &Progress,
 ) -> Result<Job, String> {
     let Progress { roles, installed, .. } = progress;
+    copy.swap_volumes(&mut progress.volumes.clone());
     let server = roles.nodes.get(id.index()).map(|role| &role.server);
     let usual =
         server.or(roles.test.as_ref().map(|test| &test.surroundings)).cloned().unwrap_or_default();
@@ -139,7 +165,7 @@ impl Computer {
             Some(_) => id.to_string(),
             None => "the tests".into(),
         });
-        let epoch = (EPOCH + ahead).saturating_sub(world.epoch().0);
+        let epoch = (progress.date + ahead).saturating_sub(world.epoch().0);
         Ok(Computer {
             id,
             machine,
@@ -150,6 +176,7 @@ impl Computer {
             epoch,
             alarm: Time::NEVER,
             has_reported_setup: false,
+            obstacle: None,
         })
     }
 
@@ -193,7 +220,7 @@ impl Computer {
     pub fn spawn_test(&mut self, start: &Start, ctx: &Ctx<'_>) -> Result<Job, Stop> {
         let installed = &ctx.progress.installed;
         if let Some(mut command) = installed.exec(start, &self.host_name, false) {
-            if !installed.template.is_empty() {
+            if installed.has_template_here {
                 command.directory = crate::server::spec::containers::HERE.into();
             }
             return Ok(self.machine.exec(&command)?);
@@ -229,8 +256,9 @@ impl Computer {
         }
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
         let phase = ctx.progress.phase(ctx.true_now());
-        let (mut turn, took) =
-            self.cost.measure(phase, || self.machine.turn(self.id, clocks, ctx.files()));
+        let (mut turn, took) = self.cost.measure(phase, || {
+            self.machine.turn(self.id, clocks, ctx.world.files(), &mut ctx.progress.volumes)
+        });
         ctx.progress.uncopied += took;
         // The machine reports a program that cannot start in the output of its job.
         for (job, _) in turn.exits.iter().filter(|(_, end)| Status::of(end) == Status::NotExecuted)
@@ -261,11 +289,13 @@ impl Computer {
         ctx.progress.choices.taken.extend(turn.choices.iter().copied());
         self.has_reported_setup = false;
         turn.rules.iter().for_each(|line| self.read_rule(line, ctx));
+        self.obstacle = turn.obstacle.take().map(|what| format!("{} {what}", self.id));
         for refusal in &turn.refusals {
+            ctx.progress.refusals.push((self.id, refusal.clone()));
             ctx.run.notes.add(refusal, [ctx.id().to_string()]);
             ctx.world.log(format!("({} {refusal})", ctx.id()));
         }
-        capture::see_sent(EPOCH + ctx.true_now().0, self.id, &turn.packets);
+        capture::see_sent(ctx.progress.date + ctx.true_now().0, self.id, &turn.packets);
         dump::write_lines(&self.id, "packets", || {
             turn.packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()
         });

@@ -1,7 +1,7 @@
 //! A machine as a process of the world: each event is followed by a turn.
 
 use super::client::Client;
-use super::computer::{self, Computer, EPOCH};
+use super::computer::{self, Computer};
 use super::progress::{self, Progress};
 use super::progress::{Complaint, Suspect};
 use super::supervisor::Supervisor;
@@ -11,7 +11,7 @@ use crate::launch::{capture, tape};
 use crate::server::spec::options::Options;
 use crate::workload::run::{self, Run};
 use crate::workload::{Debt, NODES_RECOVER, Op, Requests};
-use native::{Host, Job, Machine};
+use native::{Host, Job, Machine, Volumes};
 use serde::Serialize;
 use sim_core::fault::PlannedFault;
 use sim_core::files::FileSystem;
@@ -80,6 +80,9 @@ impl From<String> for Stop {
 impl Stop {
     fn end_run(self, ctx: &mut Ctx<'_>) {
         let (why, output) = match self {
+            Stop::Crashed(why, output) if ctx.progress.may_be_our_fault(ctx.id()) => {
+                return Stop::from(format!("{why} before any fault{output}")).end_run(ctx);
+            }
             Stop::GivenUp(complaint) => {
                 (ctx.progress.given_up.insert(complaint).why.clone(), String::new())
             }
@@ -117,6 +120,7 @@ impl Server {
                 Software::Client(client) => client.step(computer, ctx),
                 Software::Tests(tester) => tester.step(computer, ctx),
             };
+            let step = computer.obstacle.take().map_or(step, |why| Err(why.into()));
             step.unwrap_or_else(|stop| stop.end_run(ctx));
             ctx.progress.see_step(ctx.true_now());
             if tape::has_missed() || ctx.progress.rehearsal.end.is_some() {
@@ -197,8 +201,8 @@ impl Process for Server {
         server
     }
     fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut World) {
-        capture::see_arrived(EPOCH + ctx.true_now().0, [from, ctx.id()], packet);
         self.step(ctx, &|computer, ctx| {
+            capture::see_arrived(ctx.progress.date + ctx.true_now().0, [from, ctx.id()], packet);
             let (id, now) = (ctx.id(), ctx.now());
             if id.is_client() && packet.can_be_answer() {
                 ctx.run.clients.exchanges.entry(id).or_default().received.insert(from, now);
@@ -236,6 +240,10 @@ impl HasMachine for Server {
         })
     }
 
+    fn surroundings() -> (u64, Volumes) {
+        progress::with(|progress| (progress.date, progress.volumes.clone()))
+    }
+
     fn spawn(id: NodeId, copy: &mut Machine, words: &[String]) -> Result<Job, String> {
         progress::with(|progress| computer::spawn_on_copy(id, copy, words, progress))
     }
@@ -250,8 +258,11 @@ impl Foreign for Server {
     fn take_seed() -> Option<u64> {
         progress::with(|it| it.start.new_seed.take())
     }
+    fn take_woken() -> Option<(NodeId, Wake)> {
+        progress::with(|it| it.volumes.take_woken()).map(|node| (node, Wake))
+    }
+
     fn on_fault(step: &FaultStep<'_>) -> Option<Wake> {
-        capture::see_fault(EPOCH + step.at.0);
         progress::with(|it| it.see_fault(step));
         step.kind.is_for_servers().then_some(Wake)
     }

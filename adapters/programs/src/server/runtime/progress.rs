@@ -16,7 +16,7 @@ use super::operator::Operator;
 use super::rehearsal::{Question, Rehearsal};
 use super::rules::Rules;
 use super::start::{Phase, SharedStart};
-use crate::launch::tape;
+use crate::launch::{capture, tape};
 use crate::server::spec::groups;
 use crate::server::spec::installed::{self, Installed};
 use crate::server::spec::roles::Roles;
@@ -25,7 +25,7 @@ use common::catalogue::{added_options, base_options};
 use common::{FirstRandom, Job, RunOutput};
 use crash_points::CrashPoints;
 use kinder::Harshness;
-use native::Unwritten;
+use native::{Unwritten, Volumes};
 use regex_lite::Regex;
 use sim_core::fault::{Disturbs, Fault, FaultId, FaultKind, PlannedFault};
 use sim_core::files::DiskRules;
@@ -46,6 +46,11 @@ pub struct Progress {
     pub(super) installed: Arc<Installed>,
     pub(super) roles: Roles,
     pub(super) nodes: Vec<Past>,
+    /// The wall clock at the time 0.
+    pub(super) date: u64,
+    pub(super) volumes: Volumes,
+    /// What machines have refused their programs, although Linux would allow it.
+    pub(super) refusals: Vec<(NodeId, String)>,
     /// What the threads of each node did last.
     threads: VecMap<NodeId, String>,
     /// The property of a test that got no answer, and what the threads of each service did at the end of that life.
@@ -227,6 +232,7 @@ impl Progress {
                 choices: Choices::new(job.seed, options, &without.choices),
                 rules: Rules::without(&options.ignore_rules),
                 is_attempt: !job.digest,
+                date: options.epoch()?,
                 groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
                 group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),
                 crash_points: CrashPoints::new(job),
@@ -391,6 +397,7 @@ impl Progress {
     }
 
     pub fn see_fault(&mut self, step: &FaultStep<'_>) {
+        capture::see_fault(self.date + step.at.0);
         if step.phase != FaultPhase::Idle {
             self.start.enter(Phase::Own);
             // The others reach a machine only through its inputs.
@@ -426,6 +433,7 @@ impl Progress {
                     past.last_ready = step.at;
                 }
                 self.apply(*node, Event::MachineLost);
+                self.volumes.leave(*node);
             }
             self.active.extend(step.kind.lasts().then_some(step.id));
             self.is_tested |= self.has_served;

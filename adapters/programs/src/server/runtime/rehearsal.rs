@@ -22,6 +22,8 @@ pub enum Question {
     /// Whether the services and the clients start.
     Starts,
     NeverPasses(String),
+    /// Whether this driver runs for longer than this time.
+    Outlasts(String, Span),
 }
 
 pub type Answers = Vec<(Question, bool)>;
@@ -78,15 +80,17 @@ impl Question {
         let heal = match self {
             Question::OpensPort(_) | Question::Completes(_) => Time::ZERO + FOR_SERVICE,
             Question::NeverPasses(_) => Time::ZERO + FOR_ALL,
+            Question::Outlasts(_, span) => Time::ZERO + FOR_ALL + *span,
             Question::Starts => usual.plan.heal.max(Time::ZERO + FOR_ALL),
         };
         job.plan = Plan { strikes: Vec::new(), messages: Vec::new(), heal };
         (job.seed, job.settle, job.limit) = (0, Some(Span::secs(1)), u64::MAX);
         (job.record, job.digest, job.brief) = (false, true, false);
         match (self, &mut job.clients) {
-            (Question::Starts | Question::NeverPasses(_), Some(clients)) => {
-                clients.persists_from = heal
-            }
+            (
+                Question::Starts | Question::NeverPasses(_) | Question::Outlasts(..),
+                Some(clients),
+            ) => clients.persists_from = heal,
             _ => (job.clients, job.settings.clients) = (None, 0),
         }
         job

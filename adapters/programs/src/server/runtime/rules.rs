@@ -371,18 +371,45 @@ mod tests {
         assert_eq!(verdicts(&[line("always", &long)]), [Verdict::Broken]);
     }
 
-    #[test]
-    fn damaged_lines_never_panic() {
+    /// Cuts, repeats and replaces parts of a violation. Damage to its details alone must never cost the verdict.
+    fn fuzz(rounds: u64) {
+        const PARTS: [&str; 14] = [
+            "{", "}", "[", "]", "\"", "\\", "\\ud800", "\\u", ":", ",", "1e999", "NaN", "é",
+            "\u{feff}",
+        ];
         let whole = line(
             "always",
-            r#""condition":false,"location":{"file":"é","begin_line":3},"details":[[1]]"#,
+            r#""condition":false,"location":{"file":"é","begin_line":3},"details":[["TEXT"]]"#,
         );
-        let (mut rng, mut rules) = (sim_core::Rng::at(1), Rules::default());
-        for _ in 0..5_000 {
-            let mut bytes = whole.clone().into_bytes();
-            bytes[rng.index(whole.len())] = rng.below(256) as u8;
-            rules.read(&bytes, NodeId(0), Time::ZERO);
+        for seed in 0..rounds {
+            let (mut rng, mut bytes) = (sim_core::Rng::named(seed, 0), whole.clone().into_bytes());
+            for _ in 0..=rng.below(4) {
+                let start = rng.index(bytes.len() + 1);
+                let end = bytes.len().min(start + rng.index(12));
+                let new = match rng.below(4) {
+                    0 => vec![rng.below(256) as u8],
+                    1 => bytes[start..end].repeat(rng.index(200)),
+                    2 => PARTS[rng.index(PARTS.len())].into(),
+                    _ => Vec::new(),
+                };
+                bytes.splice(start..end, new);
+            }
+            violated_rule(&bytes);
+            bytes.retain(|byte| !b"\"\\".contains(byte) && *byte >= b' ');
+            let (before, after) = whole.split_once("TEXT").expect("it has details");
+            let inside = [before.as_bytes(), &bytes, after.as_bytes()].concat();
+            assert_eq!(violated_rule(&inside).as_deref(), Some("a rule"), "seed {seed}");
         }
-        assert!(rules.by_name["a rule"].violation.is_some());
+    }
+
+    #[test]
+    fn damaged_lines_never_panic() {
+        fuzz(5_000);
+    }
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn slow_damaged_lines_never_panic() {
+        fuzz(5_000_000);
     }
 }

@@ -1,5 +1,7 @@
 //! Runs the tests of an application on a machine of their own, and judges them by their exit codes.
 
+mod long_drivers;
+
 use super::computer::{Computer, describe, highlight};
 use super::deadlines::Deadlines;
 use super::life_cycle::Status;
@@ -41,6 +43,8 @@ pub struct Tester {
     rounds: usize,
     /// Whether the time was too short for one of them.
     is_hurried: bool,
+    /// Whether a long driver of the template was killed.
+    has_killed: bool,
     /// A driver that waits for others to end.
     drawn: Option<usize>,
     /// Since when the command that is repeated has been tried, and how it failed last.
@@ -86,6 +90,10 @@ impl Tester {
             steps.commands.retain(|it| it.company != Company::Singleton);
             steps.commands.extend(template.iter().find(|it| it.text == *text).cloned());
         }
+        if let Some(Question::Outlasts(text, _)) = &progress.rehearsal.subject {
+            steps.commands.retain(|it| it.stage != Stage::Drivers);
+            steps.commands.extend(template.iter().find(|it| it.text == *text).cloned());
+        }
         if steps.commands.iter().any(|it| it.stage == Stage::Drivers) {
             progress.coverage.drivers_passed = Some(0);
         }
@@ -119,6 +127,7 @@ impl Tester {
             failures: VecMap::new(),
             rounds: ctx.progress.groups.iter().map(Vec::len).fold(1, usize::max),
             is_hurried: false,
+            has_killed: false,
             attempts: None,
             ready_since: None,
             background: Log::default(),
@@ -129,8 +138,10 @@ impl Tester {
     }
 
     fn commands(&self) -> impl Iterator<Item = usize> {
-        (0..self.steps.commands.len())
-            .filter(|place| Some(self.steps.commands[*place].stage) == self.stage)
+        (0..self.steps.commands.len()).filter(|place| {
+            Some(self.steps.commands[*place].stage) == self.stage
+                && self.may_run(&self.steps.commands[*place])
+        })
     }
 
     fn enter(&mut self, stage: Option<Stage>) {
@@ -146,12 +157,14 @@ impl Tester {
         if let Some(end) = &turn.end {
             return Err(format!("the machine of the tests {}", describe(end)).into());
         }
+        self.measure_driver(&turn, ctx);
         for (job, end) in &turn.exits {
             self.read(*job, b"\n", ctx);
             self.running.remove(job).map_or(Ok(()), |running| self.ended(&running, end, ctx))?;
         }
         let is_ready = now >= self.deadlines.healed && ctx.progress.are_all_ready(Time::NEVER);
         self.ready_since = self.ready_since.or(Some(now)).filter(|_| is_ready);
+        self.kill_long_drivers(computer, ctx);
         while self.advance(computer, ctx)? {}
         if now + POLL * 2 >= self.deadlines.end {
             self.judge_open(computer, ctx)?;
@@ -258,6 +271,9 @@ impl Tester {
         match stage {
             Stage::First => ctx.progress.see_preparation(now),
             Stage::Drivers if self.is_hurried => ctx.progress.rules.doubt(stage.name(), hurried),
+            Stage::Drivers | Stage::Finally if self.has_killed && !self.has_last_check() => {
+                ctx.progress.rules.doubt(stage.name(), long_drivers::UNCHECKED);
+            }
             _ => ctx.progress.rules.meet(stage.name()),
         };
         self.enter(match stage {

@@ -3,6 +3,7 @@
 use super::groups;
 use super::options::{OnExit, Options, paths};
 use crate::launch::program::permission;
+use crate::workload::MOST_NODES;
 use containers::compose::{self, Condition, Project, Restart, Service};
 use std::borrow::Cow;
 use std::path::PathBuf;
@@ -41,15 +42,21 @@ pub fn services(project: &Project) -> impl Iterator<Item = (String, &Service)> {
 pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
     let Some(project) = project(options)? else { return Ok(Cow::Borrowed(options)) };
     let mut all = options.clone();
+    let machines = services(&project).count();
+    if machines > MOST_NODES as usize {
+        return Err(format!(
+            "the compose file has {machines} services, and at most {MOST_NODES} can run; list others in `without`"
+        ));
+    }
+    let mut names = Vec::new();
     for (name, service) in services(&project) {
-        if let Some((_, other)) =
-            services(&project).find(|it| it.0 == name && it.1.name != service.name)
-        {
+        if names.contains(&name) {
             return Err(format!(
                 "{}: two services would have the name {name:?}; rename one",
-                other.place
+                service.place
             ));
         }
+        names.push(name.clone());
         let group = all.groups.entry(name).or_default();
         if group.root.is_none() {
             group.image.get_or_insert_with(|| service.image.clone());
@@ -64,7 +71,7 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
         let restarts = (service.restart != Restart::No).then_some(OnExit::Restart);
         group.on_exit = group.on_exit.or(is_job.then_some(OnExit::Done)).or(restarts);
     }
-    let names = Vec::from_iter(services(&project).map(|(name, _)| name)).join(", ");
+    let names = names.join(", ");
     match all
         .groups
         .iter()
@@ -82,16 +89,19 @@ pub fn save_command(options: &Options) -> String {
     let flags = |flag: &str, all: &mut dyn Iterator<Item = &str>| {
         String::from_iter(all.map(|it| format!(" {flag} {}", permission::as_word(it))))
     };
-    let mut tags = Vec::new();
-    for tag in
-        options.groups.values().flat_map(|group| &group.image).map(|it| permission::as_word(it))
-    {
-        tags.extend((!tags.contains(&tag)).then_some(tag));
+    let (mut tags, mut tagging) = (Vec::new(), String::new());
+    for image in options.groups.values().flat_map(|group| &group.image) {
+        let tag = containers::image::tag_for(image);
+        let [image, name] = [image, tag.as_ref().unwrap_or(image)].map(|it| permission::as_word(it));
+        if !tags.contains(&name) {
+            tagging.extend(tag.map(|_| format!("docker tag {image} {name} && ")));
+            tags.push(name);
+        }
     }
     let archive = permission::as_word(
         paths(&options.images).iter().find(|it| it.ends_with(".tar")).map_or("images.tar", |it| it),
     );
-    let save = format!("docker save -o {archive} {}", tags.join(" "));
+    let save = format!("{tagging}docker save -o {archive} {}", tags.join(" "));
     let files = match paths(&options.compose) {
         [] => return save,
         // With `-f`, Docker would leave out the override file.

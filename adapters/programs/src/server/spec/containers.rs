@@ -1,6 +1,7 @@
 //! The groups that have their own files. What they run comes from the scenario, else from the compose file, else from
 //! the image.
 
+use super::mounts::{self, on_host};
 use super::options::{Group, Options, SHELL, Texts, paths};
 use super::roles::Start;
 use super::{compose, groups, images};
@@ -141,20 +142,6 @@ pub fn describe(options: &Options) -> String {
     lines.iter().map(|line| format!("\n  {}", printable(line, usize::MAX))).collect()
 }
 
-fn on_host(path: &Path) -> Result<Content, String> {
-    let real =
-        path.canonicalize().map_err(|why| format!("cannot find {}: {why}", path.display()))?;
-    match ["/dev", "/proc", "/sys"].iter().any(|it| real.starts_with(it))
-        || !real.is_dir() && !real.is_file()
-    {
-        true => Err(format!(
-            "{} is no ordinary file or folder, so it cannot be simulated",
-            path.display()
-        )),
-        false => Ok(Content::Host(real.to_string_lossy().into())),
-    }
-}
-
 impl Containers {
     pub fn new(options: &Options) -> Result<Containers, String> {
         let (mut all, project) = (Containers::default(), compose::project(options)?);
@@ -170,16 +157,21 @@ impl Containers {
                 .push(("the hash of the compose file".into(), hash::of_bytes(hashes.as_bytes())));
         }
         let rest = (&String::new(), &Group::default());
+        let services = VecMap::from_iter(project.iter().flat_map(|it| compose::services(it)));
+        let mut mounts = mounts::of_services(&services, options, &mut all.notes)?;
+        all.notes.extend(mounts::additions(&services, options));
         for (name, group) in
             options.groups.iter().chain([rest]).filter(|it| options.is_contained(it.1))
         {
-            let service = project
-                .as_ref()
-                .and_then(|it| compose::services(it).find(|it| it.0 == *name))
-                .map(|it| it.1);
-            let contained = all.prepare(group, service, options)?;
+            let mut contained = all.prepare(group, services.get(name).copied(), options)?;
+            // Of two mounts at one path, the later one counts.
+            contained.mounts.extend(mounts.remove(name).unwrap_or_default());
+            for (target, path) in &group.mounts {
+                contained.mounts.push(Mount::new(target, on_host(path.as_ref())?, false));
+            }
             all.groups.insert(name.clone(), contained);
         }
+        all.check_dependencies(options);
         let mounts = all.groups.values().flat_map(|it| &it.mounts);
         let hashes = String::from_iter(mounts.map(|it| match &it.content {
             Content::Host(path) if it.target != "/" => hash::of_mount(path.as_ref()),
@@ -190,6 +182,27 @@ impl Containers {
                 .then(|| ("the hash of the mounts".into(), hash::of_bytes(hashes.as_bytes()))),
         );
         Ok(all)
+    }
+
+    /// Docker refuses to wait for the health of a service that has no check. Stored scenarios must still run.
+    fn check_dependencies(&mut self, options: &Options) {
+        for service in self.groups.values().flat_map(|it| &it.service) {
+            for (name, _) in service.depends_on.iter().filter(|it| it.1 == Condition::Healthy) {
+                let group = groups::name_for(name);
+                if self
+                    .groups
+                    .get(&group)
+                    .is_some_and(|it| it.health_check(&Start::default()).is_none())
+                    && options.groups[&group].health.is_none()
+                {
+                    self.notes.push(format!(
+                        "{}: Docker would not start `{}`, because `{name}` has no health check. Add one, or write \
+                         `service_started`",
+                        service.place, service.name
+                    ));
+                }
+            }
+        }
     }
 
     /// An error names the program of a command. If that has the value of a variable, it quotes the command instead.
@@ -246,33 +259,15 @@ impl Containers {
             }
             on_host(folder)?
         };
-        // Of two mounts at one path, the later one counts.
         let mut mounts = vec![Mount::new("/", root, service.is_some_and(|it| it.is_read_only))];
         mounts.extend(config.volumes.iter().map(|path| Mount::new(path, Content::Volume, false)));
-        for mount in service.iter().flat_map(|it| &it.mounts) {
-            let content = match &mount.source {
-                Source::Host(path) if !path.exists() => {
-                    self.notes.push(format!(
-                        "the host lacks the source of the mount {}, so it was an empty folder",
-                        mount.target
-                    ));
-                    Content::Empty
-                }
-                Source::Host(path) => on_host(path)?,
-                Source::Memory => Content::Memory,
-                Source::Text(text) => Content::Text(text.clone()),
-                _ => Content::Volume,
-            };
-            mounts.push(Mount::new(&mount.target, content, mount.is_read_only));
-        }
-        for (target, path) in &group.mounts {
-            mounts.push(Mount::new(target, on_host(path.as_ref())?, false));
-        }
         if let Some(it) = service.cloned() {
             if let Some(entrypoint) = it.entrypoint {
                 (config.entrypoint, config.command) = (entrypoint, Vec::new());
             }
-            config.entrypoint.retain(|word| !word.is_empty());
+            if config.entrypoint == [""] {
+                config.entrypoint.clear();
+            }
             config.command = it.command.unwrap_or(config.command);
             config.env.extend(it.env);
             config.ports.extend(it.ports);
@@ -349,6 +344,11 @@ impl Contained {
         let written = self.service.as_ref().and_then(|it| it.written.health.clone());
         let shown = written.filter(|text| !text.is_empty()).unwrap_or(check.shown);
         Some(HealthCheck { command: check.command, interval, timeout, start_period, shown })
+    }
+
+    /// The names in a folder of its image or of a mount.
+    pub fn list(&self, folder: &str) -> Vec<String> {
+        native::names_in(&self.container("", &Start::default(), None), folder)
     }
 
     pub fn has_ports(&self) -> bool {

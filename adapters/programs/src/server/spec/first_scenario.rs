@@ -67,6 +67,13 @@ fn lock_files(service: &Service) -> Option<&'static str> {
         .map(|(_, files)| *files)
 }
 
+/// A certificate from today is not valid yet at 0:00.
+#[allow(clippy::disallowed_methods, clippy::disallowed_types)] // the date is written into the scenario
+fn tomorrow() -> String {
+    let time = std::time::SystemTime::now() + std::time::Duration::from_secs(86_400);
+    format!("{:.10}", humantime::format_rfc3339(time).to_string())
+}
+
 /// A scenario for a compose file, and the command that saves its images. If the file cannot run as it is, the scenario
 /// comes with the reason, because its keys can often help.
 pub fn scenario_for(file: &str) -> (String, Result<String, String>) {
@@ -86,6 +93,7 @@ pub fn scenario_for(file: &str) -> (String, Result<String, String>) {
         }
     }
     let text = include_str!("../../../templates/compose.toml")
+        .replace("DATE", &tomorrow())
         .replace("PORT", &port.unwrap_or(80).to_string())
         .replace("SERVICE", main.map_or("web", |(name, _)| name))
         .replace("# REPAIRS\n", &repairs)

@@ -4,6 +4,7 @@ use super::compose;
 use super::options::Options;
 use crate::workload::MOST_NODES;
 use common::Services;
+use containers::compose::Service;
 use sim_core::CompactSort;
 use sim_core::NodeId;
 
@@ -181,4 +182,14 @@ pub fn hosts(services: &Services, options: &Options, count: u32) -> Vec<(String,
         services.tester(count).filter(|_| is_free).map(|node| (Services::TESTER.into(), node)),
     );
     all
+}
+
+/// Whether the containers of `caller` find those of `other` under this name in Docker.
+pub fn resolves(caller: &Service, name: &str, other: &Service) -> bool {
+    let is_alias = |aliases: &[String]| aliases.iter().any(|alias| alias == name);
+    let is_everywhere =
+        other.name == name || !other.networks.iter().any(|(_, aliases)| is_alias(aliases));
+    other.networks.iter().any(|(network, aliases)| {
+        caller.networks.iter().any(|own| own.0 == *network) && (is_everywhere || is_alias(aliases))
+    })
 }

@@ -34,6 +34,22 @@ impl native::Image for Unpacked {
     }
 }
 
+/// One directory of an image, as the first content of a volume.
+pub struct Directory(pub Arc<Unpacked>, pub String);
+
+impl native::Image for Directory {
+    fn file(&self, path: &str) -> Option<ImageFile> {
+        let mut file = self.0.file(&format!("{}{}", self.1, path.trim_end_matches('/')))?;
+        // The container may have another image, with the same numbers.
+        file.inode ^= sim_core::drive::replay::stable_hash(&(&self.0.0.digest, &self.1));
+        Some(file)
+    }
+
+    fn names(&self, directory: &str) -> Vec<String> {
+        self.0.names(&format!("{}{directory}", self.1))
+    }
+}
+
 fn cache() -> Result<PathBuf, String> {
     let folder = |name, rest| {
         Some(PathBuf::from(std::env::var_os(name).filter(|it| !it.is_empty())?).join(rest))
@@ -69,7 +85,10 @@ pub fn find(tag: &str, options: &Options) -> Result<Arc<Unpacked>, String> {
             opened.push((key, image.clone()));
             return Ok(image);
         }
-        causes.push(format!("{path} has the tags {:?}", archive.tags()));
+        causes.push(match archive.other_digest(tag) {
+Some(digest) => format!("in {path}, this tag has the digest {digest}"),
+None => format!("{path} has the tags {:?}", archive.tags()),
+});
     }
     Err(format!(
         "cannot find the image {tag:?}: {}. splitbrain never pulls or builds images. To save them, run:\n  {}",

@@ -42,6 +42,8 @@ pub struct Installed {
     /// The commands of the template, and a note on its other files.
     pub template: Vec<TestCommand>,
     pub unused: Option<String>,
+    /// Whether its path starts in the current directory.
+    pub has_template_here: bool,
     /// The current directory, in which tests start.
     pub here: String,
     pub project: Arc<Project>,
@@ -118,8 +120,12 @@ impl Installed {
         installed.containers = Containers::new(options)?;
         installed.versions = std::mem::take(&mut installed.containers.versions);
         installed.find_folders()?;
-        if let Some(folder) = options.test.as_ref().and_then(|test| test.template.as_deref()) {
-            (installed.template, installed.unused) = steps::read_template(folder)?;
+        if let Some(Test { template: Some(folder), from, .. }) = &options.test {
+            let from = from
+                .as_deref()
+                .and_then(|name| installed.containers.groups.get(&super::groups::name_for(name)));
+            installed.has_template_here = !folder.starts_with('/');
+            (installed.template, installed.unused) = steps::read_template(folder, from)?;
         }
         if let Some(test) = options.test.as_ref().filter(|test| test.from.is_none()) {
             path = installed.path_of_tests(test);

@@ -68,6 +68,9 @@ pub struct Options {
     pub choices_of_seed: Option<u64>,
     /// The [choices of Linux](machine.md#choices) that no seed makes, such as `["thread-switches"]`, or `["all"]`.
     pub never: Vec<String>,
+    /// The day on which the wall clocks start, at 0:00 UTC. Your certificates must be valid then. Default:
+    /// `"2025-01-01"`.
+    pub date: Option<String>,
     /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
     /// Default: the seed chooses 2 or 4.
     pub processors: Option<u32>,
@@ -123,7 +126,7 @@ pub struct Test {
     pub eventually: Option<Commands>,
     /// Runs once at the end.
     pub finally: Option<Commands>,
-    /// A folder of test commands in the layout of Antithesis.
+    /// A folder of test commands in the layout of Antithesis. With `from`, an absolute path is one in that service.
     pub template: Option<String>,
     /// How many drivers run at once, from 1 to 32. Default: 1, or 2 with `template`.
     pub count: Option<u32>,
@@ -279,10 +282,24 @@ impl Options {
                     .into(),
             );
         }
+        self.epoch()?;
         check_never(self)?;
         super::groups::check(self)?;
         let bin = Some(self.bin.clone().unwrap_or_default());
         Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
+    }
+
+    /// The wall clock at the time 0, in nanoseconds. It starts with a day, so that the times in a log are those of the run.
+    pub fn epoch(&self) -> Result<u64, String> {
+        let date = self.date.as_deref().unwrap_or("2025-01-01");
+        let time = humantime::parse_rfc3339(&format!("{date}T00:00:00Z")).ok();
+        let since = time.and_then(|time| time.duration_since(std::time::UNIX_EPOCH).ok());
+        match since.filter(|_| date.starts_with("20")) {
+            Some(since) => Ok(since.as_nanos() as u64),
+            None => Err(format!(
+                "`date` is {date:?}; write a day from 2000 to 2099, such as \"2027-03-31\""
+            )),
+        }
     }
 
     pub fn under_swarm(&self) -> Options {

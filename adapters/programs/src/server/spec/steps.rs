@@ -1,5 +1,6 @@
 //! The commands of `[server.test]`, and those of a template of Antithesis.
 
+use super::containers::Contained;
 use super::options::{Commands, Test};
 use super::placeholders::Placeholders;
 use super::roles::{Start, in_key, pattern, table};
@@ -50,6 +51,12 @@ impl TestCommand {
     /// Whether a run of a template can leave it out.
     pub fn is_drawn(&self) -> bool {
         matches!(self.stage, Stage::First | Stage::Drivers) && self.company != Company::Anytime
+            || self.has_prefix("finally_")
+    }
+
+    /// Whether it is a command of a template with this start of its name.
+    pub fn has_prefix(&self, prefix: &str) -> bool {
+        self.text.rsplit('/').next().is_some_and(|name| name.starts_with(prefix))
     }
 
     /// The rule that names it if all runs have left it out.
@@ -165,13 +172,25 @@ impl Steps {
 }
 
 /// The commands in a folder, in the order of their names, and a note on the other entries.
-pub fn read_template(folder: &str) -> Result<(Vec<TestCommand>, Option<String>), String> {
-    let entries = std::fs::read_dir(folder)
-        .map_err(|why| format!("cannot read the template {folder:?}: {why}"))?;
-    let files = entries.flatten();
+pub fn read_template(
+    folder: &str,
+    from: Option<&Contained>,
+) -> Result<(Vec<TestCommand>, Option<String>), String> {
     let mut names =
-        Vec::from_iter(files.map(|entry| entry.file_name().to_string_lossy().into_owned()));
+        from.filter(|_| folder.starts_with('/')).map_or(Vec::new(), |it| it.list(folder));
+    if names.is_empty() {
+        let hint = match from {
+            Some(_) => "The service of `test.from` has no such folder either",
+            None => "If it lies in an image, name its service in `test.from`",
+        };
+        let entries = std::fs::read_dir(folder)
+            .map_err(|why| format!("cannot read the template {folder:?}: {why}. {hint}"))?;
+        names.extend(
+            entries.flatten().map(|entry| entry.file_name().to_string_lossy().into_owned()),
+        );
+    }
     names.compact_sort_by(Ord::cmp);
+    names.dedup();
     let all = Vec::from_iter(names.iter().filter_map(|name| {
         let (_, stage, company) = *PREFIXES.iter().find(|(prefix, ..)| name.starts_with(prefix))?;
         Some(TestCommand {

@@ -1,6 +1,6 @@
 //! Completes the result of a run with what only the machines know.
 
-use super::Progress;
+use super::{Past, Progress};
 use crate::server::runtime::lost_files;
 use crate::server::spec::policy::Readiness;
 use crate::server::spec::roles::Roles;
@@ -15,6 +15,7 @@ pub const STARTED: &str = "started";
 
 /// The lines about the threads of all services together.
 const MOST_THREADS: usize = 18;
+const NAMED_REFUSALS: usize = 3;
 
 /// Why a run does not follow its scenario.
 #[derive(Clone)]
@@ -111,6 +112,7 @@ impl Progress {
                 );
             }
         }
+        self.doubt_recovery(outcome);
         let has_started = self.has_served
             || self.roles.clients.is_empty()
                 && self.nodes.iter().all(|it| it.was_ready || it.starts > 1);
@@ -138,11 +140,42 @@ impl Progress {
             property,
             verdict,
             promised: true,
-            why: why + self.threads_of(hung) + &self.threads_of_services(STARTED),
+            why: self.with_refusals(why)
+                + self.threads_of(hung)
+                + &self.threads_of_services(STARTED),
             at: None,
             step: None,
             beyond: Vec::new(),
         });
+    }
+
+    /// Whether a failure of this node may come from the simulation.
+    pub fn may_be_our_fault(&self, node: NodeId) -> bool {
+        !self.has_faults && self.refusals.iter().any(|(refused, _)| *refused == node)
+    }
+
+    fn doubt_recovery(&self, outcome: &mut Outcome) {
+        let is_ours = |(node, past): (u32, &Past)| {
+            !past.is_ready() && !past.has_ended() && self.may_be_our_fault(NodeId(node))
+        };
+        for one in &mut outcome.findings {
+            if one.property == NODES_RECOVER.name
+                && one.verdict == Verdict::Broken
+                && (0..).zip(&self.nodes).any(is_ours)
+            {
+                (one.verdict, one.why) = (Verdict::Unknown, self.with_refusals(one.why.clone()));
+            }
+        }
+    }
+
+    /// The last refusals are the most likely causes.
+    fn with_refusals(&self, mut why: String) -> String {
+        for (node, what) in self.refusals.iter().rev().take(NAMED_REFUSALS) {
+            if !why.contains(what) {
+                why += &format!("\nThe simulation may be the cause: {node} {what}");
+            }
+        }
+        why
     }
 
     /// Without a health check, a container may have counted as ready although it was still starting.

@@ -1,0 +1,207 @@
+//! Finds all mounts of each service, those that services share, and what a shared volume has at first.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use crate::compose::{Mount, Service, Source};
+use crate::image::Image;
+use crate::paths::clean;
+
+const MOST_LINKS: usize = 40;
+
+/// A service that runs, with its number of replicas and its image.
+pub type User<'a> = (&'a Service, usize, Option<&'a Image>);
+
+/// A mount of one service.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Placed {
+    /// The place of the service in the list of users.
+    pub user: usize,
+    /// The mount itself.
+    pub mount: Mount,
+    /// If it is shared: its path on the shared disk. It does not depend on where the project lies.
+    pub shared: Option<String>,
+    /// For a shared volume: the user whose image has its first content, and the path of that content.
+    pub content: Option<(usize, String)>,
+}
+
+impl Placed {
+    /// An absolute path of the host, or the name of a volume with the path in it.
+    fn origin(&self) -> Option<&Path> {
+        match &self.mount.source {
+            Source::Host(path) => Some(path),
+            _ => self.mount.volume.as_deref().map(Path::new),
+        }
+    }
+}
+
+/// The mounts of all users, with those that their images declare. Each user's are sorted by target.
+pub fn place(users: &[User<'_>]) -> Vec<Placed> {
+    let mut all = Vec::new();
+    for user in order_of_start(users) {
+        all.extend(mounts_of(user, users, &all));
+    }
+    let mut by_origin = BTreeMap::<PathBuf, Vec<usize>>::new();
+    for (at, placed) in all.iter().enumerate() {
+        if let Some(origin) = placed.origin() {
+            by_origin.entry(origin.into()).or_default().push(at);
+        }
+    }
+    // Paths are sorted by their parts, so a folder is followed by all that lies in it.
+    let mut families: Vec<(PathBuf, Vec<usize>)> = Vec::new();
+    for (origin, members) in by_origin {
+        match families.last_mut().filter(|(top, _)| origin.starts_with(top)) {
+            Some(_) if matches!(members[..], [one] if is_database(&all[one], users)) => {}
+            Some((_, family)) => family.extend(members),
+            None => families.push((origin, members)),
+        }
+    }
+    families.sort_by_key(|(_, family)| family[0]);
+    let mut names = Vec::new();
+    for (top, family) in families {
+        let machines: usize = family.iter().map(|at| users[all[*at].user].1).sum();
+        if machines < 2 || family.iter().all(|at| all[*at].mount.is_read_only) {
+            continue;
+        }
+        let name = free_name(&all[family[0]], &names);
+        let whole =
+            family.iter().map(|at| &all[*at]).filter(|placed| placed.origin() == Some(&top));
+        let content =
+            first_content(whole.filter(|placed| placed.mount.source == Source::Volume), users);
+        for at in family {
+            let parts = all[at].origin().into_iter().flatten().skip(top.iter().count());
+            let rest = String::from_iter(parts.map(|part| format!("/{}", part.to_string_lossy())));
+            all[at].shared = Some(format!("{name}{rest}"));
+            all[at].content = content.clone().map(|(user, path)| (user, path + &rest));
+        }
+        names.push(name);
+    }
+    all
+}
+
+/// One sentence for each shared volume or folder.
+pub fn notes(users: &[User<'_>], all: &[Placed]) -> Vec<String> {
+    let mut sharers = BTreeMap::<&str, Vec<&str>>::new();
+    for placed in
+        all.iter().filter(|it| !matches!(&it.mount.source, Source::Host(path) if path.is_file()))
+    {
+        if let Some(name) = placed.shared.as_deref().and_then(|path| path.split('/').next()) {
+            sharers.entry(name).or_default().push(&users[placed.user].0.name);
+        }
+    }
+    let note = |(name, mut services): (&str, Vec<&str>)| {
+        services.dedup();
+        format!(
+            "`{name}` is shared ({}), so no power cut or fault of a disk changed its files",
+            services.join(", ")
+        )
+    };
+    sharers.into_iter().map(note).collect()
+}
+
+/// Docker creates a service after those that it depends on.
+fn order_of_start(users: &[User<'_>]) -> Vec<usize> {
+    let (mut left, mut order) = (Vec::from_iter(0..users.len()), Vec::new());
+    while !left.is_empty() {
+        let is_left = |name: &str| left.iter().any(|at| users[*at].0.name == name);
+        let free = left
+            .iter()
+            .position(|at| !users[*at].0.depends_on.iter().any(|(name, _)| is_left(name)));
+        order.push(left.remove(free.unwrap_or(0)));
+    }
+    order
+}
+
+fn mounts_of(user: usize, users: &[User<'_>], earlier: &[Placed]) -> Vec<Placed> {
+    let (service, _, image) = users[user];
+    let mut mounts = Vec::new();
+    for path in image.iter().flat_map(|image| &image.config.volumes) {
+        mounts.push(Mount {
+            target: clean(path),
+            source: Source::Volume,
+            is_read_only: false,
+            volume: None,
+        });
+    }
+    for (name, is_read_only) in &service.volumes_from {
+        for Placed { mount, .. } in
+            earlier.iter().filter(|it| users[it.user].0.name == *name && it.origin().is_some())
+        {
+            mounts
+                .push(Mount { is_read_only: mount.is_read_only || *is_read_only, ..mount.clone() });
+        }
+    }
+    let is_lent =
+        users.iter().flat_map(|other| &other.0.volumes_from).any(|(name, _)| *name == service.name);
+    // Of two mounts at one path, the later one counts.
+    let mut by_target = BTreeMap::new();
+    for mut mount in mounts.into_iter().chain(service.mounts.clone()) {
+        if is_lent && mount.source == Source::Volume && mount.volume.is_none() {
+            mount.volume = Some(format!("{}{}", service.name, mount.target.replace('/', "+")));
+        }
+        by_target.insert(mount.target.clone(), Placed { user, mount, shared: None, content: None });
+    }
+    by_target.into_values().collect()
+}
+
+/// An application often mounts the whole project, in which a database has its folder. That one must still get faults.
+fn is_database(placed: &Placed, users: &[User<'_>]) -> bool {
+    let (_, replicas, image) = users[placed.user];
+    let mut declared = image.iter().flat_map(|image| &image.config.volumes);
+    replicas == 1
+        && !placed.mount.is_read_only
+        && placed.mount.volume.is_none()
+        && declared.any(|path| Path::new(path).starts_with(&placed.mount.target))
+}
+
+/// A folder has the name of its target, because the project itself has another name in each checkout.
+fn free_name(Placed { mount, .. }: &Placed, taken: &[String]) -> String {
+    let name = match &mount.volume {
+        Some(volume) => volume.split('/').next(),
+        None => mount.target.rsplit('/').next(),
+    };
+    let name = name.filter(|name| !name.trim_matches('.').is_empty()).unwrap_or("volume");
+    let mut free = name.to_owned();
+    for number in 2.. {
+        if !taken.contains(&free) {
+            break;
+        }
+        free = format!("{name}-{number}");
+    }
+    free
+}
+
+/// Docker fills an empty volume from each new container, and then gives it the owner of that directory.
+fn first_content<'a>(
+    mounts: impl Iterator<Item = &'a Placed>,
+    users: &[User<'_>],
+) -> Option<(usize, String)> {
+    let ranked = mounts.filter_map(|Placed { user, mount, .. }| {
+        let image = users[*user].2?;
+        let path = without_links(image, &mount.target);
+        let rank = match image.entry(&path) {
+            Some(_) if !image.names(&path).is_empty() => 0,
+            Some(entry) if entry.owner[0] != 0 || entry.mode & 0o022 != 0 => 1,
+            Some(_) => 2,
+            None => 3,
+        };
+        Some((rank, (*user, path)))
+    });
+    ranked.min_by_key(|(rank, _)| *rank).map(|(_, content)| content)
+}
+
+/// Where an absolute path of an image leads.
+fn without_links(image: &Image, path: &str) -> String {
+    let mut path = clean(path);
+    for _ in 0..MOST_LINKS {
+        let mut ends = path.match_indices('/').skip(1).map(|(end, _)| end).chain([path.len()]);
+        let link = ends.find_map(|end| {
+            Some((end, image.entry(&path[..end]).filter(|it| it.mode >> 12 == 0o12)?))
+        });
+        let Some((end, link)) = link else { break };
+        let start = if link.target.starts_with('/') { "" } else { &path[..end] };
+        path = clean(&format!("{start}/../{}{}", link.target, &path[end..]));
+    }
+    path
+}

@@ -1,0 +1,72 @@
+//! A driver of a template may run for minutes, or for ever. Antithesis kills it before the `eventually_` commands.
+
+use super::{Computer, Ctx, Question, Stage, Tester};
+use crate::server::spec::steps::TestCommand;
+use native::{Signal, Turn};
+
+pub const UNCHECKED: &str = "a long driver was killed, and no `eventually_` command checked the services. Add one, or \
+                             raise `settle`";
+
+impl Tester {
+    /// In the rehearsal that shows whether a driver is long.
+    pub(super) fn measure_driver(&self, turn: &Turn, ctx: &mut Ctx<'_>) {
+        let Some(question @ Question::Outlasts(_, span)) = &ctx.progress.rehearsal.subject.clone()
+        else {
+            return;
+        };
+        for (job, running) in self.running.iter().filter(|_| self.stage == Some(Stage::Drivers)) {
+            let is_long = ctx.true_now() > running.start + *span;
+            if is_long || turn.exits.iter().any(|exit| exit.0 == *job) {
+                ctx.progress.rehearsal.answer(question, is_long);
+            }
+        }
+    }
+
+    /// A driver that is short without faults is left alone: it hangs.
+    pub(super) fn kill_long_drivers(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) {
+        let share = self.deadlines.share;
+        if self.stage != Some(Stage::Drivers) || ctx.true_now() < self.deadlines.half_time {
+            return;
+        }
+        // A driver that has never been drawn would only start now.
+        let running = self.running.values().map(|running| running.command);
+        for command in Vec::from_iter(running.chain(self.pending.iter().copied())) {
+            let text = &self.steps.commands[command].text;
+            if self.lengths.get(&command).is_some_and(|length| *length <= share)
+                || ctx.progress.installed.template.iter().all(|own| own.text != *text)
+                || !ctx.progress.rehearsal.ask(Question::Outlasts(text.clone(), share))
+            {
+                continue;
+            }
+            let jobs = self.running.iter().filter(|(_, running)| running.command == command);
+            for job in Vec::from_iter(jobs.map(|(job, _)| *job)) {
+                computer.machine.signal(job, Signal::Kill);
+                self.running.remove(&job);
+                self.free.push(ctx.true_now());
+            }
+            computer.wake_at(ctx.now(), ctx);
+            self.pending.remove(&command);
+            self.has_killed = true;
+            let mut note = format!(
+                "{} takes more than {share}, so it was stopped after the faults",
+                self.name(command)
+            );
+            if self.steps.commands.iter().any(|other| !self.may_run(other)) {
+                note += ". The `finally_` commands then did not run; they need a longer `settle`";
+            }
+            ctx.run.notes.add(&note, None);
+        }
+    }
+
+    /// A `finally_` command may assume that each driver has ended by itself.
+    pub(super) fn may_run(&self, command: &TestCommand) -> bool {
+        !(self.has_killed && command.has_prefix("finally_"))
+    }
+
+    pub(super) fn has_last_check(&self) -> bool {
+        let mut all = self.steps.commands.iter();
+        all.any(|command| {
+            matches!(command.stage, Stage::Eventually | Stage::Finally) && self.may_run(command)
+        })
+    }
+}

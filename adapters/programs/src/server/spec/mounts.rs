@@ -1,0 +1,98 @@
+//! The mounts of the services of a compose file, and what a scenario adds to them.
+
+use super::groups::nodes_named;
+use super::images::{self, Directory};
+use super::options::{Options, paths};
+use crate::json::printable;
+use crate::workload::MOST_NODES;
+use containers::compose::{Service, Source};
+use containers::volumes::{self, Placed};
+use native::{Content, Mount};
+use sim_core::sorted::VecMap;
+use std::path::Path;
+use std::sync::Arc;
+
+/// By the names of their groups.
+type Services<'a> = VecMap<String, &'a Service>;
+
+pub fn on_host(path: &Path) -> Result<Content, String> {
+    let real =
+        path.canonicalize().map_err(|why| format!("cannot find {}: {why}", path.display()))?;
+    match ["/dev", "/proc", "/sys"].iter().any(|it| real.starts_with(it))
+        || !real.is_dir() && !real.is_file()
+    {
+        true => Err(format!(
+            "{} is no ordinary file or folder, so it cannot be simulated",
+            path.display()
+        )),
+        false => Ok(Content::Host(real.to_string_lossy().into())),
+    }
+}
+
+pub fn of_services(
+    services: &Services<'_>,
+    options: &Options,
+    notes: &mut Vec<String>,
+) -> Result<VecMap<String, Vec<Mount>>, String> {
+    let (names, mut images, mut users) = (Vec::from_iter(services.keys()), Vec::new(), Vec::new());
+    for name in &names {
+        images.push(
+            options.groups[*name]
+                .image
+                .as_ref()
+                .map(|tag| images::find(tag, options))
+                .transpose()?,
+        );
+    }
+    for ((name, service), image) in services.iter().zip(&images) {
+        users.push((
+            *service,
+            nodes_named(name, options, MOST_NODES)?.len(),
+            image.as_ref().map(|it| &it.0),
+        ));
+    }
+    let (placed, mut all) = (volumes::place(&users), VecMap::<String, Vec<Mount>>::new());
+    notes.extend(volumes::notes(&users, &placed));
+    for Placed { user, mount, shared, content, .. } in placed {
+        let first = content.and_then(|(user, path)| Some(Directory(images[user].clone()?, path)));
+        let content = match (mount.source, first) {
+            (Source::Host(path), _) if !path.exists() => {
+                let target = &mount.target;
+                notes.push(format!(
+                    "the host lacks the source of the mount {target}, so it was an empty folder"
+                ));
+                Content::Empty
+            }
+            (Source::Host(path), _) => on_host(&path)?,
+            (Source::Memory, _) => Content::Memory,
+            (Source::Text(text), _) => Content::Text(text),
+            (_, Some(directory)) => Content::Image(Arc::new(directory)),
+            _ => Content::Volume,
+        };
+        let mut own = Mount::new(&mount.target, content, mount.is_read_only);
+        own.shared = shared;
+        all.entry(names[user].clone()).or_default().push(own);
+    }
+    Ok(all)
+}
+
+/// `--allow` names only the compose file, but a scenario or a stored failure can reach more of the host.
+pub fn additions(services: &Services<'_>, options: &Options) -> Option<String> {
+    options.compose.as_ref()?;
+    let mut all = Vec::new();
+    for path in paths(&options.images).iter().filter(|path| *path != "images.tar") {
+        all.push(format!("the archive `{path}`"));
+    }
+    for (name, group) in &options.groups {
+        if let Some(image) =
+            group.image.as_ref().filter(|it| services.get(name).is_none_or(|own| own.image != **it))
+        {
+            all.push(format!("the image `{image}` for {name}"));
+        }
+        for (target, path) in &group.mounts {
+            all.push(format!("`{path}` of the host as {target} in {name}"));
+        }
+    }
+    let list = printable(&sim_core::words::join(&all), usize::MAX);
+    (!all.is_empty()).then(|| format!("besides the compose file, the scenario uses {list}"))
+}

@@ -1,0 +1,169 @@
+//! What ordinary stacks need: shared volumes, networks, a date, and the layout of Antithesis.
+
+use crate::compose::{room, run};
+use crate::room::{Room, Said};
+use crate::{Test, has, tests};
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Native a_shared_volume_starts_with_the_files_of_an_image_and_survives_a_crash,
+        Collection long_a_worker_that_reads_half_written_files_is_caught,
+        Collection long_locks_mappings_and_events_reach_other_services,
+        Collection long_what_is_not_simulated_is_undecided,
+        Native long_names_dates_and_additions,
+        Collection long_a_project_for_antithesis_runs,
+    ]
+}
+
+const SHARES: &str = "APP, volumes: ['./own:/own:ro', './box:/box']";
+
+/// Both services run this code. They have the host's Python, and share `/box`.
+fn python(room: &Room, code: &str, keys: &[&str]) -> Said {
+    let head = "import ctypes, fcntl, mmap, os, socket, time\nfrom splitbrain import always\n\
+                is_web = socket.gethostname() == 'web'\nos.chdir('/box')";
+    room.write("own/main.py", format!("{head}\n{code}\ntime.sleep(999)"));
+    room.write("box/old", "0");
+    let both = ["web", "worker"]
+        .map(|name| format!("{name}: {{ {} }}", SHARES.replace('[', "['/usr:/usr:ro', ")));
+    run(room, &[&both[0], &both[1]], "exec /usr/bin/python3 /own/main.py", keys)
+}
+
+fn a_shared_volume_starts_with_the_files_of_an_image_and_survives_a_crash() {
+    let room = room();
+    let services = [
+        "proxy: { APP, volumes: ['./own:/own:ro', 'files:/www:ro'] }",
+        "web: { APP, volumes: ['./own:/own:ro', 'files:/app', /app/modules] }",
+        "backup: { APP, volumes_from: ['proxy'] }\nvolumes: { files: }",
+    ];
+    let script = r#"if [ $HOSTNAME != web ]; then
+            exec 3< /www/a; sleep 9
+            test "$(echo $(ls /www /www/modules; cat <&3))" = "/www: a d modules /www/modules: m old new"
+            if true > /www/x; then exit 1; fi
+        elif [ -e b ]; then sleep 5; echo new >> a; rm b; mv c d; : > modules/own; fi"#;
+    let keys = [
+        "faults = [{ at = '6s', crash = 'web', for = '1s' }]",
+        "server.test = { from = 'web', finally = 'test -e d' }",
+    ];
+    has(
+        &run(&room, &services, script, &keys).ended(0).out,
+        &["`files` is shared (proxy, backup, web)"],
+    );
+    let words = "--allow compose.yaml replay s.toml --dump d --at 6500ms --on web --exec ls";
+    has(&room.run(words).ended(0).out, &["a d modules"]);
+    assert_eq!(room.read("d/shared.volumes/files/a"), "old\nnew\n");
+}
+
+fn long_a_worker_that_reads_half_written_files_is_caught() {
+    let room = room();
+    let code = "for n in range(200 if is_web else 1000):
+    time.sleep(0.05 if is_web else 0.01)
+    if is_web:
+        with open(FIRST, 'w') as file: file.write('whole')
+        if os.path.exists('new'): os.rename('new', f'{n}.job')
+    for name in [] if is_web else os.listdir():
+        if name.endswith('.job'): always(open(name).read() == 'whole', 'a job is whole'); os.remove(name)";
+    has(
+        &python(&room, &code.replace("FIRST", "f'{n}.job'"), &[]).ended(1).out,
+        &["a job is whole", "box/"],
+    );
+    python(&room, &code.replace("FIRST", "'new'"), &["nemesis.kinds = ['kill', 'crash']"]).ended(0);
+    let copied = room.run("--allow compose.yaml run s.toml --seeds 4 --jobs 1 --twice").ended(0);
+    has(&copied.err, &["Both runs of every seed were identical"]);
+    assert!(!copied.err.contains(" 0 from a copy"), "{}", copied.err);
+}
+
+fn long_locks_mappings_and_events_reach_other_services() {
+    let room = room();
+    let code = "file = open('old', 'r+b'); memory = mmap.mmap(file.fileno(), 1)
+for _ in range(20):
+    LOCK(file, fcntl.LOCK_EX); seen = memory[0]; time.sleep(0.05); memory[0] = seen + 1; LOCK(file, fcntl.LOCK_UN)
+    time.sleep(0.01)
+time.sleep(3); always(file.read() == b'X', 'no count is lost')";
+    for (lock, exit) in [("fcntl.flock", 0), ("fcntl.lockf", 0), ("print", 1)] {
+        has(
+            &python(&room, &code.replace("LOCK(", &format!("{lock}(")), &[]).ended(exit).out,
+            &["no count is lost"],
+        );
+    }
+    // A kill frees the lock, and closes the file.
+    let code = "file = open('old', 'a' if is_web else 'r')
+if not is_web:
+    c = ctypes.CDLL(None); fd = c.inotify_init(); c.inotify_add_watch(fd, b'.', 8); time.sleep(2)
+else: time.sleep(1)
+fcntl.flock(file, fcntl.LOCK_EX)
+if not is_web: exit(f'{os.read(fd, 99)[16:19]} at {time.time() % 60:.1f}')";
+    has(
+        &python(&room, code, &["faults = [{ at = '5s', kill = 'web' }]"]).ended(1).out,
+        &["b'old' at 5.0"],
+    );
+}
+
+fn long_what_is_not_simulated_is_undecided() {
+    let room = room();
+    let code = "own = socket.socket(socket.AF_UNIX)\nif is_web: own.bind('s'); own.listen()\n\
+                else: time.sleep(6); own.connect('s')";
+    let fault = "faults = [{ at = '3s', freeze = 'web', for = '1s' }]";
+    has(
+        &python(&room, code, &[fault]).ended(3).out,
+        &["worker tried to reach", "Unix socket \"/box/s\""],
+    );
+    let code = "if is_web: ctypes.CDLL(None).syscall(321, 0, 0, 0); time.sleep(6); exit(1)";
+    has(
+        &python(&room, code, &[]).ended(3).out,
+        &["before any fault", "may be the cause: web called `bpf`"],
+    );
+    python(&room, code, &[fault]).ended(1);
+    // Unlike the sequences that also run on Linux, this can listen on all addresses.
+    let code =
+        "own = [socket.create_server((ip, 80), reuse_port=True) for ip in ['0.0.0.0', '127.0.0.1']]
+for server, host in zip(own, [socket.gethostname(), '127.0.0.1']):
+    server.settimeout(1); socket.create_connection((host, 80)); server.accept()";
+    python(&room, code, &[]).ended(0);
+}
+
+fn long_names_dates_and_additions() {
+    let room = room();
+    let services = [
+        "a: { APP, networks: { one: { aliases: [db] } } }",
+        "b: { APP, networks: { two: { aliases: [db] } }, entrypoint: [sh, -ec, 'test $$# = 1; sleep 99', sh, ''] }",
+        "web: { APP, networks: [two], depends_on: { a: { condition: service_healthy } } }",
+    ];
+    let keys = [
+        "server.date = '2031-02-03'\nserver.groups.a.mounts = { '/x' = 'own' }\nserver.test.from = 'web'",
+        "server.test.finally = 'true > t; test $(stat -c %.10y t) = 2031-02-03; \
+         test \"$(echo $(getent hosts db))\" = \"10.0.0.2 db\"'",
+    ];
+    has(
+        &run(&room, &services, "", &keys).ended(0).out,
+        &["uses `own` of the host as /x in a", "Docker would not start `web`"],
+    );
+    has(&run(&room, &services, "", &["server.date = '2031-02-30'"]).ended(2).err, &["write a day"]);
+    let pinned = format!("web: {{ image: 'db:1@sha256:{}' }}", "a".repeat(64));
+    has(
+        &run(&room, &[&pinned], "", &[]).ended(2).err,
+        &["docker tag db:1@sha256:", "save -o images.tar db:1"],
+    );
+}
+
+fn long_a_project_for_antithesis_runs() {
+    let room = room();
+    let web = ["web: { APP, volumes: ['./own:/own', './t:/opt/t', './lib:/usr/lib'] }"];
+    room.write("lib/v.c", "int flush(void) { return 0; }");
+    room.write("own/a.c", "int flush(void); int main(void) { return flush(); }");
+    for (driver, last, exit, text) in [
+        ("sleep 999", "eventually_a", 0, "so it was stopped after the faults"),
+        ("sleep 999", "finally_a", 3, "no `eventually_` command checked"),
+        ("test ! -e ran || sleep 999; : > ran", "eventually_a", 1, "did not end"),
+    ] {
+        let script = format!(
+            "cc -shared lib/v.c -o lib/libvoidstar.so; cc own/a.c -Llib -lvoidstar -o own/a; rm -rf t; mkdir t
+             echo '{driver}' > t/parallel_driver_a; echo true > t/{last}; chmod +x t/*"
+        );
+        room.run_with("sh".as_ref(), &["-ec", &script], &[]).ended(0);
+        let test = "server.test = { from = 'web', template = '/opt/t' }";
+        has(
+            &run(&room, &web, "/own/a; test ! -e /usr/lib/libvoidstar.so", &[test]).ended(exit).out,
+            &[text],
+        );
+    }
+}
