@@ -19,7 +19,8 @@ impl Look {
     pub fn new(args: &Inside, _: Option<PathBuf>, _: &Runner<'_>) -> Result<Option<Look>, String> {
         match args.dump.is_some() || args.on.is_some() {
             true => Err("--dump is for servers and programs, as are --exec and --gdb; \
-                         for other runs, use --trace".into()),
+                         for other runs, use --trace"
+                .into()),
             false => Ok(None),
         }
     }

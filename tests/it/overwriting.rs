@@ -25,8 +25,8 @@ fn options_with_paths(room: &Room, command: &str) -> Vec<String> {
     for line in room.run(&format!("{command} --help")).ended(0).out.lines() {
         let mut words = line.split_whitespace().skip_while(|word| word.ends_with(','));
         match (words.next(), words.next()) {
-            // These two only read.
-            (Some("--regressions" | "--from"), _) => {}
+            // These only read.
+            (Some("--regressions" | "--from" | "--gdb-script"), _) => {}
             (Some(option), Some("<FORM=FILE>")) => {
                 options.extend(
                     ["svg", "jepsen-edn", "jepsen-json"].map(|form| format!("{option} {form}=")),

@@ -92,7 +92,8 @@ pub fn save_command(options: &Options) -> String {
     let (mut tags, mut tagging) = (Vec::new(), String::new());
     for image in options.groups.values().flat_map(|group| &group.image) {
         let tag = containers::image::tag_for(image);
-        let [image, name] = [image, tag.as_ref().unwrap_or(image)].map(|it| permission::as_word(it));
+        let [image, name] =
+            [image, tag.as_ref().unwrap_or(image)].map(|it| permission::as_word(it));
         if !tags.contains(&name) {
             tagging.extend(tag.map(|_| format!("docker tag {image} {name} && ")));
             tags.push(name);

@@ -86,9 +86,9 @@ pub fn find(tag: &str, options: &Options) -> Result<Arc<Unpacked>, String> {
             return Ok(image);
         }
         causes.push(match archive.other_digest(tag) {
-Some(digest) => format!("in {path}, this tag has the digest {digest}"),
-None => format!("{path} has the tags {:?}", archive.tags()),
-});
+            Some(digest) => format!("in {path}, this tag has the digest {digest}"),
+            None => format!("{path} has the tags {:?}", archive.tags()),
+        });
     }
     Err(format!(
         "cannot find the image {tag:?}: {}. splitbrain never pulls or builds images. To save them, run:\n  {}",
