@@ -107,9 +107,8 @@ def run(splitbrain: Path, folder: Path) -> tuple[str, float]:
     # This unpacks the image, which is no cost of the seed.
     subprocess.run([*command, "--dry-run"], cwd=folder, capture_output=True, check=False)
     begun = cpu_seconds()
-    result = subprocess.run(
-        [*command, "--twice", "--strict"], cwd=folder, capture_output=True, check=False
-    )
+    # splitbrain executes the first seed twice, and compares the executions.
+    result = subprocess.run([*command, "--strict"], cwd=folder, capture_output=True, check=False)
     (folder / "output").write_bytes(result.stdout + result.stderr)
     return VERDICTS.get(result.returncode, "error"), cpu_seconds() - begun
 
