@@ -75,7 +75,7 @@ images  = "images.tar"
 {date}
 [server.test]
 from          = "app"
-first         = ["first", "until check; do sleep 1; done"]
+first         = ["until first; do sleep 1; done", "until check; do sleep 1; done"]
 drivers       = "check"
 pause         = "1s"
 allowed-codes = [{NO_ANSWER}]

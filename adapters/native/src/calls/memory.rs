@@ -60,6 +60,7 @@ impl Kernel {
                     [address, length, access, flags, 0, offset],
                 )?;
                 if has(access, PROT_EXEC) && !is_shared {
+                    self.process().is_dotnet |= file.path.ends_with("/libcoreclr.so");
                     self.trap_random_instructions(&file.path, Address(start as u64), length);
                 }
                 Ok(start)

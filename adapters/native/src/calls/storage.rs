@@ -17,6 +17,8 @@ impl Kernel {
     pub(super) fn ftruncate(&mut self, fd: Fd, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
         let open_file = self.open_file(fd)?;
+        // .NET tries to reserve 2 TiB for its code, and works without them. That needs no note.
+        require(length < 1 << 40 || !self.process().is_dotnet, EFBIG)?;
         if open_file.is_for_rules() && open_file.can_write() {
             return Ok(0);
         }

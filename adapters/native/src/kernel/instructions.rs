@@ -15,6 +15,18 @@ const INVALID: u8 = 0xff;
 const FLAGS: u64 = 0x8d5;
 const CARRY: u64 = 1;
 
+/// A thread polls if it runs `rdtsc` this often in a row at one place. In other loops, only one in many counts.
+const SAME_READS: u64 = 64;
+const OTHER_READS: u64 = 1_000;
+
+#[derive(Clone, Default)]
+pub struct CounterReads {
+    /// The instruction and the stack pointer of the last one.
+    place: [u64; 2],
+    at_this_place: u64,
+    all: u64,
+}
+
 /// Whether code starts with `rdrand` or `rdseed`, and soon tests its success.
 fn is_random(code: &[u8]) -> bool {
     let tests_carry =
@@ -58,6 +70,16 @@ impl Kernel {
                 self.memory().patch(address + place as u64 + 1, INVALID);
             }
         }
+    }
+
+    /// After `rdtsc`. MySQL takes random numbers from it all the time, and must not rest after each.
+    pub(super) fn polls_counter(&mut self) -> bool {
+        let thread = self.thread();
+        let (reads, place) =
+            (&mut thread.counter_reads, [thread.registers.rip, thread.registers.rsp]);
+        let at_this_place = if reads.place == place { reads.at_this_place + 1 } else { 0 };
+        *reads = CounterReads { place, at_this_place, all: reads.all + 1 };
+        at_this_place >= SAME_READS || reads.all.is_multiple_of(OTHER_READS)
     }
 
     /// Executes the instruction that has caused this signal, if it is one of the three.

@@ -6,7 +6,7 @@
 use super::descriptor::{NamedFile, OpenFile, Source};
 use super::disk::errno;
 use super::lower::{LowerFile, empty_directory, name_below, names_on_host, on_host};
-use super::pseudo_files::{Device, VOIDSTAR, is_hidden, is_place_for_voidstar};
+use super::pseudo_files::{Device, VOIDSTAR, is_hidden};
 use super::{Kernel, Result, require};
 use crate::HOME;
 pub use crate::SHARED_MEMORY;
@@ -85,6 +85,9 @@ impl Kernel {
 
     pub fn find_text(&self, base: Fd, text: &str, follows: bool) -> Result<Found> {
         require(!text.is_empty(), ENOENT)?;
+        if let Some(found) = self.voidstar_at(text) {
+            return Ok(found);
+        }
         let redirected = self.project.redirect(text);
         let text = redirected.as_deref().unwrap_or(text);
         let start = match base {
@@ -93,6 +96,25 @@ impl Kernel {
             _ => self.path_of(self.any_open_file(base)?.file().ok_or(ENOTDIR)?).ok_or(ENOENT)?,
         };
         path::resolve(self, &format!("{start}/{text}"), follows)
+    }
+
+    /// An instrumented program is linked with this hidden library. So the loader finds it under each other path.
+    fn voidstar_at(&self, text: &str) -> Option<Found> {
+        if !text.ends_with("/libvoidstar.so") || text == VOIDSTAR {
+            return None;
+        }
+        let entry = match &self.overlay.root {
+            Some(root) => root.entry(VOIDSTAR),
+            None => on_host(VOIDSTAR, VOIDSTAR, &|_| [USER; 2]),
+        };
+        let entry = entry.ok()?.filter(|entry| matches!(entry, Entry::Lower(_)))?;
+        Some(Found {
+            path: VOIDSTAR.into(),
+            entry: Some(entry),
+            is_on_disk: false,
+            name: String::new(),
+            has_slash: false,
+        })
     }
 
     fn entry(&self, path: &str, is_on_disk: bool) -> Result<Option<Entry>> {
@@ -133,11 +155,6 @@ impl Kernel {
                 Some(real) => self.in_project(path, &real)?,
                 None => on_host(path, path, &|_| [USER; 2])?,
             },
-        };
-        let entry = match (entry, &self.overlay.root) {
-            (None, Some(root)) if is_place_for_voidstar(path) => root.entry(VOIDSTAR)?,
-            (None, None) if is_place_for_voidstar(path) => on_host(VOIDSTAR, path, &|_| [USER; 2])?,
-            (entry, _) => entry,
         };
         Ok(entry.filter(
             |it| !matches!(it, Entry::Lower(file) if self.overlay.hides(&file.data.target)),

@@ -38,6 +38,8 @@ pub struct Process {
     /// Those of Linux AIO, by their addresses.
     pub contexts: VecMap<u64, Context>,
     pub executable: String,
+    /// Whether it has loaded the runtime of .NET.
+    pub is_dotnet: bool,
     pub directory: String,
     pub umask: u32,
     pub descriptors: VecMap<Fd, Descriptor>,
@@ -82,6 +84,7 @@ impl Process {
             vector: 0,
             contexts: VecMap::new(),
             executable: String::new(),
+            is_dotnet: false,
             directory: HOME.to_owned(),
             umask: 0o022,
             descriptors: VecMap::new(),
@@ -126,7 +129,7 @@ impl Kernel {
         let real = self.project.real(&path);
         let is_of_user = real.is_some() && !path.starts_with(crate::project::BUILT);
         self.note_host_file(real.as_ref().unwrap_or(&path), is_of_user);
-        self.process().executable = path;
+        (self.process().executable, self.process().is_dotnet) = (path, false);
     }
 
     /// Ends the real process, and removes its threads.

@@ -48,11 +48,6 @@ pub fn is_hidden(path: &str) -> bool {
     HIDDEN.iter().any(|hidden| is_within(path, hidden))
 }
 
-/// An instrumented program is linked with the library, so the loader finds it in each other folder that it searches.
-pub fn is_place_for_voidstar(path: &str) -> bool {
-    path.ends_with("/libvoidstar.so") && !is_hidden(path)
-}
-
 impl Kernel {
     /// The pseudo-files that may exist in a directory.
     pub(super) fn pseudo_names(&self, directory: &str) -> Vec<String> {

@@ -13,6 +13,9 @@ use sim_core::Rng;
 
 /// The virtual time of a slice, apart from its looks at the clock, in nanoseconds.
 const SLICE: u64 = 1_000;
+/// The time of a look at the clock. .NET lengthens some loops until one takes 10 µs, which they would never do here.
+const LOOK: u64 = 100;
+const LOOK_OF_DOTNET: u64 = 10_000;
 /// The most real work of one slice: 5 s.
 const MOST_TICKS: u64 = 5_000_000_000 / TICK;
 /// The same for a second of virtual time, in which threads may also wait briefly. A JVM needs some seconds to start.
@@ -44,7 +47,8 @@ impl Kernel {
     pub(super) fn run_slice(&mut self) {
         let before = self.clock.now;
         let start = self.clock.now + SLICE;
-        self.shared.set_clock(start..start + LEAD, self.clock.wall_offset);
+        let look = if self.process().is_dotnet { LOOK_OF_DOTNET } else { LOOK };
+        self.shared.set_clock(start..start + LEAD, self.clock.wall_offset, look);
         let known = self.thread().spin.take();
         let end = self.run_until_stop(known.as_ref());
         // The guest can write to the page.
@@ -163,11 +167,8 @@ impl Kernel {
             return;
         }
         if self.emulate(signal) {
-            return self.consider_rest(if signal == SIGSEGV {
-                Effect::Looked
-            } else {
-                Effect::Other
-            });
+            let polls = signal == SIGSEGV && self.polls_counter();
+            return self.consider_rest(if polls { Effect::Looked } else { Effect::Other });
         }
         self.log_signal(signal);
         let is_open = self.thread().mask & bit(signal) == 0;

@@ -3,6 +3,7 @@
 //! A call that must wait is not suspended. It returns, and is tried again from its start when its thread wakes up.
 
 use super::clock::Deadline;
+use super::instructions::CounterReads;
 use super::{Id, Kernel, Result};
 use crate::ThreadReport;
 use crate::abi::*;
@@ -34,6 +35,7 @@ pub struct Thread {
     pub ran_until: u64,
     /// How often it has looked for something to do, since it has waited or worked.
     pub polls: u32,
+    pub counter_reads: CounterReads,
     /// How often it has passed the breakpoint of a loop since its last call.
     pub rounds: u32,
     /// Its very short sleeps since it has written something.
@@ -102,6 +104,7 @@ impl Thread {
             work: 0,
             ran_until: 0,
             polls: 0,
+            counter_reads: CounterReads::default(),
             rounds: 0,
             naps: 0,
             spin: None,

@@ -44,8 +44,8 @@ impl Shared {
     }
 
     /// Lets the vDSO advance the clock through this range. After that, it makes system calls.
-    pub fn set_clock(&self, times: Range<u64>, wall_offset: i64) {
-        let values = [times.start, times.end, wall_offset as u64];
+    pub fn set_clock(&self, times: Range<u64>, wall_offset: i64, look: u64) {
+        let values = [times.start, times.end, wall_offset as u64, look];
         self.clock.get().iter().zip(values).for_each(|(word, value)| word.store(value, Relaxed));
     }
 

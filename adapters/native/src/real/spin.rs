@@ -6,6 +6,7 @@
 use super::memory::Memory;
 use super::tracee::{Registers, Stop, Tracee};
 use crate::abi::Address;
+use iced_x86::{Decoder, Mnemonic, OpKind};
 use libc::{SIGSTOP, SIGTRAP};
 use nix::sys::ptrace::{self, regset::NT_PRFPREG};
 use sim_core::drive::replay::Fold;
@@ -59,9 +60,33 @@ pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<O
     if known == Some(&spin) {
         return Ok(Some(spin));
     }
-    let before = whole_state(tracee);
-    let repeats = follows(tracee, &spin.0[1..])? && follows(tracee, &spin.0[..1])?;
-    Ok((repeats && before.is_some() && whole_state(tracee) == before).then_some(spin))
+    // Most loops only read. A look at all memory of a database takes a good part of a second.
+    for with_memory in [false, true] {
+        let (before, mut writes) = (whole_state(tracee, with_memory), false);
+        for expected in spin.0[1..].iter().chain(&spin.0[..1]) {
+            writes |= may_write(tracee);
+            if step(tracee)? != Some(*expected) {
+                return Ok(None);
+            }
+        }
+        if with_memory || !writes {
+            return Ok(
+                (before.is_some() && whole_state(tracee, with_memory) == before).then_some(spin)
+            );
+        }
+    }
+    Ok(None)
+}
+
+/// Whether the next instruction may change other memory than the top of the stack.
+fn may_write(tracee: Tracee) -> bool {
+    let (Some(registers), mut code) = (tracee.registers(), [0; 15]) else { return true };
+    Memory(tracee).read_some(Address(registers.rip), &mut code);
+    let next = Decoder::new(64, &code, 0).decode();
+    let only_reads = matches!(next.mnemonic(), Mnemonic::Cmp | Mnemonic::Test | Mnemonic::Nop);
+    // The first operand is the destination. Without any, its kind is that of a register.
+    next.is_invalid()
+        || !only_reads && !matches!(next.op0_kind(), OpKind::Register | OpKind::NearBranch64)
 }
 
 /// Whether its next steps lead to these states.
@@ -136,13 +161,16 @@ fn state(tracee: Tracee) -> Option<u64> {
 }
 
 /// A hash of the registers for numbers, and of all writable pages that are in use.
-fn whole_state(tracee: Tracee) -> Option<u64> {
+fn whole_state(tracee: Tracee, with_memory: bool) -> Option<u64> {
     /// The pages whose entries in proc_pid_pagemap(5) are read together.
     const BATCH: u64 = 4096;
     let memory = Memory(tracee);
     let mut hash = Fold::default();
     let numbers = ptrace::getregset::<NT_PRFPREG>(tracee.pid()).ok()?;
     (numbers.st_space, numbers.xmm_space).hash(&mut hash);
+    if !with_memory {
+        return Some(hash.finish());
+    }
     let entries = std::fs::File::open(format!("/proc/{}/pagemap", tracee.0)).ok()?;
     let (mut batch, mut page) = (vec![0; 8 * BATCH as usize], vec![0; PAGE as usize]);
     for mapping in memory.mappings().iter().filter(|it| it.is_writable) {
@@ -153,7 +181,7 @@ fn whole_state(tracee: Tracee) -> Option<u64> {
             let is_used = |(_, entry): &(u64, &[u8])| entry[7] & 0xc0 != 0;
             for (number, _) in (first..).zip(batch.chunks(8)).filter(is_used) {
                 let count = memory.read_some(Address(number * PAGE), &mut page);
-                hash.write(&page[..count]);
+                hash.write_long(&page[..count]);
             }
         }
     }

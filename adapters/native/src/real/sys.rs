@@ -188,7 +188,7 @@ pub fn set_vector_registers(thread: pid_t, bytes: &[u8]) -> Result<(), Errno> {
 }
 
 /// The first words of a page of a file, which other processes map too.
-pub struct Words(NonNull<[AtomicU64; 3]>);
+pub struct Words(NonNull<[AtomicU64; 4]>);
 
 impl Words {
     /// The file must keep its length.
@@ -200,7 +200,7 @@ impl Words {
         NonNull::new(page.cast()).filter(|_| page != MAP_FAILED).map(Words).ok_or_else(Errno::last)
     }
 
-    pub fn get(&self) -> &[AtomicU64; 3] {
+    pub fn get(&self) -> &[AtomicU64; 4] {
         // SAFETY: The page is aligned and stays mapped, and atomics allow that other processes change it.
         unsafe { self.0.as_ref() }
     }

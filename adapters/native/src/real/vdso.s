@@ -1,5 +1,6 @@
 # The code that each guest gets: the gate, and the clock functions of its vDSO.
-# The clock page has three words: the monotonic time, the time at which the thread must stop, and the offset of the wall clock.
+# The clock page has four words: the monotonic time, the time at which the thread must stop, the offset of the wall clock,
+# and the time that a look takes.
 
 .pushsection .rodata.splitbrain_guest_code, "a"
 .globl splitbrain_guest_code
@@ -19,11 +20,11 @@ splitbrain_guest_code:
     syscall
     ud2
 
-# Advances the clock by 100 ns and returns it, or sets the flags to "above" if the time of the thread is used up.
+# Advances the clock and returns it, or sets the flags to "above" if the time of the thread is used up.
 .Lread:
     movabs r8, {clock}
     mov rax, [r8]
-    add rax, 100
+    add rax, [r8 + 24]
     cmp rax, [r8 + 8]
     ja 2f
     mov [r8], rax

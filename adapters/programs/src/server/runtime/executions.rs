@@ -12,13 +12,18 @@ use common::{Job, RunOutput};
 use sim_core::Time;
 use sim_core::sorted::VecMap;
 use sim_core::trace::Trace;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::sync::{Mutex, PoisonError};
 
 type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
 
 /// By the options and the settings of their runs.
 static ANSWERS: Mutex<VecMap<String, Answers>> = Mutex::new(VecMap::new());
+
+thread_local! {
+    /// The seed of the last result, if the last execution was its own.
+    static LAST_SEED: Cell<Option<u64>> = const { Cell::new(None) };
+}
 
 struct Executions<'a> {
     job: &'a Job<'a>,
@@ -44,7 +49,11 @@ pub fn around(
     let known = answers().get(&key).filter(|_| !is_page).cloned().unwrap_or_default();
     let all = Executions { job, trace, go_on, simulate, is_cold, known: known.into() };
     let subject = rehearsal::is_only_start(job).then_some(Question::Starts);
+    if job.record && Proofs::is_due() && LAST_SEED.get() == Some(job.seed) {
+        loops::keep_for_next_run();
+    }
     let (mut output, harshness, _) = all.run(subject, &Harshness::default());
+    LAST_SEED.set(Some(job.seed));
     if job.record {
         proofs.see_cold_run(&output.outcome);
     } else if !is_cold && let Some(trace) = &mut output.trace {
@@ -85,6 +94,7 @@ impl Executions<'_> {
     ) -> (RunOutput, Harshness, Option<Break>) {
         sim_core::id::name_nodes_from(1);
         capture::start_run();
+        LAST_SEED.set(None);
         let mut job =
             subject.as_ref().map_or_else(|| self.job.clone(), |question| question.job(self.job));
         let mut progress = Progress::new(&job, without);

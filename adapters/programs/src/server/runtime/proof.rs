@@ -54,6 +54,11 @@ impl Proofs {
         must
     }
 
+    /// Whether the next cold run of this thread repeats its last run.
+    pub fn is_due() -> bool {
+        EXPECTED.get().is_some()
+    }
+
     /// For the run that follows `must_repeat`.
     pub fn see_cold_run(&self, outcome: &Outcome) {
         if EXPECTED.take().is_some_and(|digest| digest != outcome.digest) {

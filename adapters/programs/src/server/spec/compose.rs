@@ -45,7 +45,7 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
     let machines = services(&project).count();
     if machines > MOST_NODES as usize {
         return Err(format!(
-            "the compose file has {machines} services, and at most {MOST_NODES} can run; list others in `without`"
+            "the compose file has {machines} services, and at most {MOST_NODES} can run. List others in `without`"
         ));
     }
     let mut names = Vec::new();

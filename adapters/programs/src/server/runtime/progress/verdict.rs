@@ -16,6 +16,8 @@ pub const STARTED: &str = "started";
 /// The lines about the threads of all services together.
 const MOST_THREADS: usize = 18;
 const NAMED_REFUSALS: usize = 3;
+/// Node.js and nginx ask for these at each start, and work without them.
+const OPTIONAL: [&str; 2] = ["io_uring_setup", "SIGIO"];
 
 /// Why a run does not follow its scenario.
 #[derive(Clone)]
@@ -151,7 +153,10 @@ impl Progress {
 
     /// Whether a failure of this node may come from the simulation.
     pub fn may_be_our_fault(&self, node: NodeId) -> bool {
-        !self.has_faults && self.refusals.iter().any(|(refused, _)| *refused == node)
+        !self.has_faults
+            && self.refusals.iter().any(|(refused, what)| {
+                *refused == node && !OPTIONAL.iter().any(|name| what.contains(name))
+            })
     }
 
     fn doubt_recovery(&self, outcome: &mut Outcome) {
