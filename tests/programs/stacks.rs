@@ -10,6 +10,7 @@ pub fn all() -> Vec<Test> {
         Collection long_a_worker_that_reads_half_written_files_is_caught,
         Collection long_locks_mappings_and_events_reach_other_services,
         Collection long_what_is_not_simulated_is_undecided,
+        Native long_only_what_services_exchange_is_shared,
         Native long_names_dates_and_additions,
         Collection long_a_project_for_antithesis_runs,
     ]
@@ -48,7 +49,8 @@ fn a_shared_volume_starts_with_the_files_of_an_image_and_survives_a_crash() {
         &run(&room, &services, script, &keys).ended(0).out,
         &["`files` is shared (proxy, backup, web)"],
     );
-    let words = "--allow compose.yaml replay s.toml --dump d --at 6500ms --on web --exec ls";
+    let words =
+        "--allow compose.yaml replay s.toml --seed 0 --dump d --at 6500ms --on web --exec ls";
     has(&room.run(words).ended(0).out, &["a d modules"]);
     assert_eq!(room.read("d/shared.volumes/files/a"), "old\nnew\n");
 }
@@ -64,7 +66,7 @@ fn long_a_worker_that_reads_half_written_files_is_caught() {
         if name.endswith('.job'): always(open(name).read() == 'whole', 'a job is whole'); os.remove(name)";
     has(
         &python(&room, &code.replace("FIRST", "f'{n}.job'"), &[]).ended(1).out,
-        &["a job is whole", "box/"],
+        &["a job is whole"],
     );
     python(&room, &code.replace("FIRST", "'new'"), &["nemesis.kinds = ['kill', 'crash']"]).ended(0);
     let copied = room.run("--allow compose.yaml run s.toml --seeds 4 --jobs 1 --twice").ended(0);
@@ -85,6 +87,12 @@ time.sleep(3); always(file.read() == b'X', 'no count is lost')";
             &["no count is lost"],
         );
     }
+    // Only a pause after a read shows this race. Both map the file before its first change.
+    let code = "with open('old') as file: memory = mmap.mmap(file.fileno(), 1, prot=mmap.PROT_READ)
+time.sleep(1 + is_web / 200); fd = os.open('old', os.O_RDWR)
+for _ in range(50): os.pwrite(fd, bytes([os.pread(fd, 1, 0)[0] + 1]), 0); time.sleep(0.03)
+time.sleep(1); exit(f'some are lost: {90 < memory[0] < 148}')";
+    has(&python(&room, code, &[]).ended(1).out, &["some are lost: True"]);
     // A kill frees the lock, and closes the file.
     let code = "file = open('old', 'a' if is_web else 'r')
 if not is_web:
@@ -119,6 +127,27 @@ fn long_what_is_not_simulated_is_undecided() {
 for server, host in zip(own, [socket.gethostname(), '127.0.0.1']):
     server.settimeout(1); socket.create_connection((host, 80)); server.accept()";
     python(&room, code, &[]).ended(0);
+}
+
+fn long_only_what_services_exchange_is_shared() {
+    let room = room();
+    room.write("src/up/conf", "");
+    room.run_with("ln".as_ref(), &["-s", "src", "link"], &[]).ended(0);
+    for (mount, is_shared) in
+        [("./link:/b", true), ("./src/up:/b:ro", true), ("./src/up/conf:/b:ro", false)]
+    {
+        let services = [
+            "a: { APP, volumes: ['./own:/own:ro', './src:/a', './src/up:/up', 'private:/v'] }",
+            &format!(
+                "b: {{ APP, volumes: ['./own:/own:ro', '{mount}'] }}\nvolumes: {{ private: }}"
+            ),
+        ];
+        let out = run(&room, &services, "", &["server.test = { from = 'a', finally = 'ls /v' }"])
+            .ended(0)
+            .out;
+        assert_eq!(out.contains("`src` is shared"), is_shared, "{out}");
+        has(&out, &["test looked into \"/v\", but has its own volume"]);
+    }
 }
 
 fn long_names_dates_and_additions() {

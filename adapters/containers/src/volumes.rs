@@ -37,7 +37,7 @@ impl Placed {
 }
 
 /// The mounts of all users, with those that their images declare. Each user's are sorted by target.
-pub fn place(users: &[User<'_>]) -> Vec<Placed> {
+pub fn place(users: &[User<'_>], project: &Path) -> Vec<Placed> {
     let mut all = Vec::new();
     for user in order_of_start(users) {
         all.extend(mounts_of(user, users, &all));
@@ -52,7 +52,8 @@ pub fn place(users: &[User<'_>]) -> Vec<Placed> {
     let mut families: Vec<(PathBuf, Vec<usize>)> = Vec::new();
     for (origin, members) in by_origin {
         match families.last_mut().filter(|(top, _)| origin.starts_with(top)) {
-            Some(_) if matches!(members[..], [one] if is_database(&all[one], users)) => {}
+            Some(_) if matches!(members[..], [one] if is_database(&all[one], users) || is_setting(&all[one].mount)) =>
+                {}
             Some((_, family)) => family.extend(members),
             None => families.push((origin, members)),
         }
@@ -60,11 +61,10 @@ pub fn place(users: &[User<'_>]) -> Vec<Placed> {
     families.sort_by_key(|(_, family)| family[0]);
     let mut names = Vec::new();
     for (top, family) in families {
-        let machines: usize = family.iter().map(|at| users[all[*at].user].1).sum();
-        if machines < 2 || family.iter().all(|at| all[*at].mount.is_read_only) {
+        if !is_shared(&Vec::from_iter(family.iter().map(|at| &all[*at])), users) {
             continue;
         }
-        let name = free_name(&all[family[0]], &names);
+        let name = free_name(&all[family[0]], project, &names);
         let whole =
             family.iter().map(|at| &all[*at]).filter(|placed| placed.origin() == Some(&top));
         let content =
@@ -80,12 +80,10 @@ pub fn place(users: &[User<'_>]) -> Vec<Placed> {
     all
 }
 
-/// One sentence for each shared volume or folder.
+/// One sentence for each shared volume, folder or file.
 pub fn notes(users: &[User<'_>], all: &[Placed]) -> Vec<String> {
     let mut sharers = BTreeMap::<&str, Vec<&str>>::new();
-    for placed in
-        all.iter().filter(|it| !matches!(&it.mount.source, Source::Host(path) if path.is_file()))
-    {
+    for placed in all {
         if let Some(name) = placed.shared.as_deref().and_then(|path| path.split('/').next()) {
             sharers.entry(name).or_default().push(&users[placed.user].0.name);
         }
@@ -93,7 +91,7 @@ pub fn notes(users: &[User<'_>], all: &[Placed]) -> Vec<String> {
     let note = |(name, mut services): (&str, Vec<&str>)| {
         services.dedup();
         format!(
-            "`{name}` is shared ({}), so no power cut or fault of a disk changed its files",
+            "`{name}` is shared ({}), so no power cut or fault of a disk changed it",
             services.join(", ")
         )
     };
@@ -140,9 +138,37 @@ fn mounts_of(user: usize, users: &[User<'_>], earlier: &[Placed]) -> Vec<Placed>
         if is_lent && mount.source == Source::Volume && mount.volume.is_none() {
             mount.volume = Some(format!("{}{}", service.name, mount.target.replace('/', "+")));
         }
+        if let Source::Host(path) = &mut mount.source {
+            *path = real_path(path);
+        }
         by_target.insert(mount.target.clone(), Placed { user, mount, shared: None, content: None });
     }
     by_target.into_values().collect()
+}
+
+/// Without links. Its last parts need not exist.
+fn real_path(path: &Path) -> PathBuf {
+    let resolved = path
+        .ancestors()
+        .find_map(|start| Some(start.canonicalize().ok()?.join(path.strip_prefix(start).ok()?)));
+    resolved.as_deref().unwrap_or(path).iter().collect()
+}
+
+/// For mounts that lie inside the first one. Nested folders of a single machine stay on its disk, which gets faults.
+fn is_shared(family: &[&Placed], users: &[User<'_>]) -> bool {
+    let first = family[0];
+    let meets = |other: &&Placed| {
+        other.user != first.user || other.origin() == first.origin() || other.mount.volume.is_some()
+    };
+    (users[first.user].1 > 1 || family[1..].iter().any(meets))
+        && family.iter().any(|it| !it.mount.is_read_only)
+}
+
+/// No service writes such a file for another one, so it must not take the faults from the folder around it.
+fn is_setting(mount: &Mount) -> bool {
+    let Source::Host(path) = &mount.source else { return false };
+    mount.target.starts_with("/docker-entrypoint")
+        || path.is_file() && (mount.is_read_only || mount.target.starts_with("/etc/"))
 }
 
 /// An application often mounts the whole project, in which a database has its folder. That one must still get faults.
@@ -155,11 +181,14 @@ fn is_database(placed: &Placed, users: &[User<'_>]) -> bool {
         && declared.any(|path| Path::new(path).starts_with(&placed.mount.target))
 }
 
-/// A folder has the name of its target, because the project itself has another name in each checkout.
-fn free_name(Placed { mount, .. }: &Placed, taken: &[String]) -> String {
-    let name = match &mount.volume {
-        Some(volume) => volume.split('/').next(),
-        None => mount.target.rsplit('/').next(),
+/// The project itself, and the folders around it, have other names in each checkout.
+fn free_name(Placed { mount, .. }: &Placed, project: &Path, taken: &[String]) -> String {
+    let name = match (&mount.volume, &mount.source) {
+        (Some(volume), _) => volume.split('/').next(),
+        (_, Source::Host(path)) if !project.starts_with(path) => {
+            path.file_name().and_then(|name| name.to_str())
+        }
+        _ => mount.target.rsplit('/').next(),
     };
     let name = name.filter(|name| !name.trim_matches('.').is_empty()).unwrap_or("volume");
     let mut free = name.to_owned();

@@ -59,12 +59,14 @@ pub struct Mount {
     pub is_read_only: bool,
     /// If other machines see its changes: its relative path in the [`Volumes`](crate::Volumes).
     pub shared: Option<String>,
+    /// Whether it only stands for the private volume of another machine. A look into it is reported.
+    pub is_substitute: bool,
 }
 
 impl Mount {
     /// One that is not shared.
     pub fn new(target: &str, content: Content, is_read_only: bool) -> Mount {
-        Mount { target: target.into(), content, is_read_only, shared: None }
+        Mount { target: target.into(), content, is_read_only, shared: None, is_substitute: false }
     }
 }
 

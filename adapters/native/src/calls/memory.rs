@@ -7,6 +7,7 @@ use crate::kernel::mapped::SLOT;
 use crate::kernel::pseudo_files::Device;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{SCRATCH, SHARED_FD};
+use sim_core::files::LARGEST_FILE;
 
 const PAGE: u64 = 4_096;
 /// With these flags, a mapping takes real memory at once. etcd maps 10 GiB of a small file in this way.
@@ -41,7 +42,12 @@ impl Kernel {
             EACCES,
         )?;
         let file = open_file.file().ok_or(ENODEV)?;
-        match file.source {
+        if is_shared
+            && matches!(&file.source, Source::Lower(it) if it.1.is_some() && it.0.data.size <= LARGEST_FILE)
+        {
+            self.copy_if_shared(&file.path)?;
+        }
+        match *self.content_of(file).map(Source::Disk).as_ref().unwrap_or(&file.source) {
             Source::Disk(id) if !self.files.is_directory(id) => {
                 require(offset.saturating_add(length) <= SLOT, ENOMEM)?;
                 // `mprotect` can make it writable later.

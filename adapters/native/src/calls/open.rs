@@ -45,6 +45,7 @@ impl Kernel {
         require(!has(O_CREAT | O_DIRECTORY), EINVAL)?;
         let follows = !has(O_NOFOLLOW) && !has(O_CREAT | O_EXCL);
         let mut found = self.find(base, path_at, follows)?;
+        self.look_at(&found.path);
         let fd = self.free_descriptor(0)?;
         let writes = flags & O_ACCMODE != O_RDONLY;
         if writes && !has(O_CREAT | O_EXCL) {

@@ -32,6 +32,7 @@ impl Kernel {
         let Some(Found { path, entry, .. }) = self.found_at(base, path_at, flags)? else {
             return Ok(self.status_of(&*self.any_open_file(base)?));
         };
+        self.look_at(&path);
         let entry = match entry.ok_or(ENOENT)? {
             Entry::Descriptor(it) if has(flags, AT_SYMLINK_NOFOLLOW) => {
                 Entry::Link(it.name_in_proc())

@@ -17,8 +17,13 @@ impl Kernel {
     pub(super) fn ftruncate(&mut self, fd: Fd, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
         let open_file = self.open_file(fd)?;
-        // .NET tries to reserve 2 TiB for its code, and works without them. That needs no note.
-        require(length < 1 << 40 || !self.process().is_dotnet, EFBIG)?;
+        // .NET tries to reserve all memory for its code, and works without it. That needs no note.
+        let is_in_memory =
+            open_file.on_disk().is_some_and(|id| self.files.attributes(id).is_in_memory);
+        require(
+            length as u64 <= LARGEST_FILE || !is_in_memory || !self.process().is_dotnet,
+            EFBIG,
+        )?;
         if open_file.is_for_rules() && open_file.can_write() {
             return Ok(0);
         }

@@ -53,7 +53,7 @@ pub struct Files {
     pub(super) mounts: Option<Rc<Root>>,
     /// None if nothing is recorded.
     pub edits: Option<Edits>,
-    /// Whether the current call has done something that another machine can see.
+    /// Whether the current call has used a shared file.
     pub(super) has_shared: bool,
 }
 

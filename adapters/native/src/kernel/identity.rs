@@ -1,4 +1,4 @@
-//! What locks and watches refer to. A [lower file](super::lower) stays the same file when the disk gets a copy of it, and
+//! What locks and watches refer to. A [lower file](super::lower) stays the same file when the disk copies it, and
 //! a shared file is the same on all machines.
 
 use super::Kernel;

@@ -139,13 +139,22 @@ impl Kernel {
 
     /// Moves a covered entry to the disk, so that a call can change it. A directory must have no lower entries.
     pub fn copy_up(&mut self, found: &mut Found) -> Result<()> {
+        if self.is_covered(&found.path) { self.copy(found) } else { Ok(()) }
+    }
+
+    /// Before a lower file is mapped. Otherwise the mapping would miss the changes of other machines.
+    pub fn copy_if_shared(&mut self, path: &str) -> Result<()> {
+        match self.files.shared_path(path).and_then(|_| self.find_text(Fd::CWD, path, false).ok()) {
+            Some(mut found) => self.copy(&mut found),
+            None => Ok(()),
+        }
+    }
+
+    fn copy(&mut self, found: &mut Found) -> Result<()> {
         let path = &found.path;
         let Some(entry @ (Entry::Link(_) | Entry::Text(_) | Entry::Lower(_))) = &found.entry else {
             return Ok(());
         };
-        if !self.is_covered(path) {
-            return Ok(());
-        }
         let status = self.status_of_entry(path, entry);
         let id = match entry {
             Entry::Link(target) => self.provide(path, &bytes_of(target))?,

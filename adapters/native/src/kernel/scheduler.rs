@@ -36,7 +36,7 @@ const POLICIES: [SchedulingPolicy; 3] = [
     SchedulingPolicy { processors: 4, stall: Some((5, 10_000_000)) },
 ];
 
-/// The same for a call that another machine can see on a shared volume. Otherwise all calls of a turn would seem atomic.
+/// The same for a call on a shared volume. Otherwise all calls of a turn would seem atomic.
 const STALL_ON_VOLUME: (u64, u64) = (3, 20_000_000);
 
 /// What a call has done for its thread.

@@ -1,6 +1,6 @@
 //! The disk with all volumes and folders that containers share, and what each of them holds there.
 //!
-//! Only one machine runs at a time, and it borrows this disk for its turn. So all see the same files. The other machines
+//! Only one machine runs at a time, and it borrows this disk for its turn. So all see the same files. The others
 //! learn of events, of changes to their mapped files and of free locks at the start of their next turns.
 
 use super::descriptor::Object;
@@ -145,6 +145,20 @@ impl Kernel {
         mounts.filter(|mount| mount.shared.is_some()).map(|mount| mount.target.clone()).collect()
     }
 
+    /// A call reads at a resolved path. Another machine may change a shared file before the next call.
+    pub fn look_at(&mut self, path: &str) {
+        let Some(mount) = self.overlay.root.as_ref().map(|root| root.mount_of(path)) else {
+            return;
+        };
+        self.files.has_shared |= mount.shared.is_some();
+        if mount.is_substitute {
+            let target = mount.target.clone();
+            self.report(format!(
+                "looked into {target:?}, but has its own volume there, without the service's files"
+            ));
+        }
+    }
+
     pub(super) fn announce(&mut self, news: News) {
         if self.others().any(|other| other.wants(&news)) {
             self.files.update(self.node(), Update::Announces(news));
@@ -165,11 +179,24 @@ impl Kernel {
             return Ok(());
         }
         let kind = if self.kind_of(id) == S_IFSOCK { "Unix socket" } else { "named pipe" };
-        let path = self.search(id).unwrap_or_default();
+        Err(self.cannot_reach(kind, &self.search(id).unwrap_or_default()))
+    }
+
+    /// The error for a Unix socket that does not exist here.
+    pub fn missing_socket(&mut self, path: &str) -> Error {
+        match &self.overlay.root {
+            Some(root) if root.mount_of(path).is_substitute => {
+                self.cannot_reach("Unix socket", path)
+            }
+            _ => ENOENT,
+        }
+    }
+
+    fn cannot_reach(&mut self, kind: &str, path: &str) -> Error {
         self.turn.obstacle = Some(format!(
             "tried to reach another service through the {kind} {path:?}, which is not simulated. Let them use TCP"
         ));
-        Err(ECONNREFUSED)
+        ECONNREFUSED
     }
 
     /// At the start of a turn.
@@ -212,7 +239,6 @@ impl Kernel {
                 holds.channels.push(*id);
             }
         }
-        let is_watched = self.is_watched_elsewhere(IN_CLOSE_WRITE);
         for descriptor in self.processes.values().flat_map(|it| it.descriptors.values()) {
             let open_file = &descriptor.open_file;
             match &open_file.object {
@@ -222,9 +248,7 @@ impl Kernel {
                         .extend(stream.pipe().and_then(|pipe| Some(pipe.borrow().name?.file)));
                 }
                 Object::File(file)
-                    if is_watched
-                        && open_file.can_write()
-                        && self.identity_of(file).is_shared() =>
+                    if open_file.can_write() && self.identity_of(file).is_shared() =>
                 {
                     holds.closings.extend(self.events_of(file, IN_CLOSE_WRITE));
                 }

@@ -1,6 +1,6 @@
 # The code that each guest gets: the gate, and the clock functions of its vDSO.
-# The clock page has four words: the monotonic time, the time at which the thread must stop, the offset of the wall clock,
-# and the time that a look takes.
+# The clock page has four words: the monotonic time, the time at which the thread must stop, the offset of the wall
+# clock, and the time that a look takes.
 
 .pushsection .rodata.splitbrain_guest_code, "a"
 .globl splitbrain_guest_code

@@ -4,7 +4,7 @@ use super::FLAGS;
 use crate::abi::*;
 use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::network::UnixName;
-use crate::kernel::paths::Entry;
+use crate::kernel::paths::{Entry, Found};
 use crate::kernel::pipe::{Pipe, SOCKET_CAPACITY, Stream};
 use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
@@ -68,8 +68,11 @@ impl Kernel {
         let key = match name {
             [] => return Err(EINVAL),
             [0, ..] => UnixName::Abstract(name.to_vec()),
-            path => match self.find_text(Fd::CWD, &text_of(path), true)?.entry.ok_or(ENOENT)? {
-                Entry::Disk(id) => self.check_channel(id).map(|()| UnixName::File(id))?,
+            path => match self.find_text(Fd::CWD, &text_of(path), true)? {
+                Found { entry: None, path, .. } => return Err(self.missing_socket(&path)),
+                Found { entry: Some(Entry::Disk(id)), .. } => {
+                    self.check_channel(id).map(|()| UnixName::File(id))?
+                }
                 _ => return Err(ECONNREFUSED),
             },
         };

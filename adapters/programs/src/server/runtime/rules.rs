@@ -106,6 +106,11 @@ impl Rules {
         self.by_name.get_mut(name).into_iter().for_each(|state| state.doubt = why);
     }
 
+    /// Whether a program has passed a rule of its own that could have failed.
+    pub fn has_passed_one(&self) -> bool {
+        self.by_name.values().any(|state| state.is_met && state.rule.kind == RuleKind::Always)
+    }
+
     pub fn has_violation(&self) -> bool {
         self.by_name.values().any(|state| state.violation.is_some())
     }

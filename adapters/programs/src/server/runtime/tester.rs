@@ -164,7 +164,7 @@ impl Tester {
         }
         let is_ready = now >= self.deadlines.healed && ctx.progress.are_all_ready(Time::NEVER);
         self.ready_since = self.ready_since.or(Some(now)).filter(|_| is_ready);
-        self.kill_long_drivers(computer, ctx);
+        self.kill_long_drivers(computer, ctx)?;
         while self.advance(computer, ctx)? {}
         if now + POLL * 2 >= self.deadlines.end {
             self.judge_open(computer, ctx)?;

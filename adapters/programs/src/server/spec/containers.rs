@@ -295,6 +295,7 @@ impl Contained {
             .map(|(name, ip)| format!("{ip} {name}\n"))
             .collect();
         it.mounts = self.mounts.clone();
+        it.mounts.iter_mut().for_each(|mount| mount.is_substitute &= here.is_some());
         it.mounts.extend(here.map(|path| Mount::new(HERE, Content::Host(path.into()), false)));
         it.files = start
             .files

@@ -29,6 +29,7 @@ pub fn on_host(path: &Path) -> Result<Content, String> {
     }
 }
 
+/// As the tests get them: for those, a private volume is only a substitute.
 pub fn of_services(
     services: &Services<'_>,
     options: &Options,
@@ -51,7 +52,10 @@ pub fn of_services(
             image.as_ref().map(|it| &it.0),
         ));
     }
-    let (placed, mut all) = (volumes::place(&users), VecMap::<String, Vec<Mount>>::new());
+    let (placed, mut all) = (
+        volumes::place(&users, &Path::new(".").canonicalize().unwrap_or_default()),
+        VecMap::<String, Vec<Mount>>::new(),
+    );
     notes.extend(volumes::notes(&users, &placed));
     for Placed { user, mount, shared, content, .. } in placed {
         let first = content.and_then(|(user, path)| Some(Directory(images[user].clone()?, path)));
@@ -70,6 +74,8 @@ pub fn of_services(
             _ => Content::Volume,
         };
         let mut own = Mount::new(&mount.target, content, mount.is_read_only);
+        own.is_substitute =
+            shared.is_none() && (mount.volume.is_some() || matches!(own.content, Content::Empty));
         own.shared = shared;
         all.entry(names[user].clone()).or_default().push(own);
     }

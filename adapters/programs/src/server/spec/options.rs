@@ -115,8 +115,8 @@ pub enum FileSystem {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Test {
-    /// The service in whose image they run, with its variables and mounts. The current directory is `/here` there.
-    /// Default: they use the files of the host.
+    /// The service in whose image they run, with its variables and mounts. They see its changes only on shared
+    /// volumes. The current directory is `/here` there. Default: they use the files of the host.
     pub from: Option<String>,
     /// Runs once, when all services are ready. Random faults wait for it.
     pub first: Option<Commands>,
@@ -289,7 +289,7 @@ impl Options {
         Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
     }
 
-    /// The wall clock at the time 0, in nanoseconds. It starts with a day, so that the times in a log are those of the run.
+    /// The wall clock at the time 0, in nanoseconds. It is midnight, so that logs show the times of the run.
     pub fn epoch(&self) -> Result<u64, String> {
         let date = self.date.as_deref().unwrap_or("2025-01-01");
         let time = humantime::parse_rfc3339(&format!("{date}T00:00:00Z")).ok();

@@ -1,6 +1,6 @@
 //! A driver of a template may run for minutes, or for ever. Antithesis kills it before the `eventually_` commands.
 
-use super::{Computer, Ctx, Question, Stage, Tester};
+use super::{Computer, Ctx, Question, Stage, Step, Tester};
 use crate::server::spec::steps::TestCommand;
 use native::{Signal, Turn};
 
@@ -23,10 +23,10 @@ impl Tester {
     }
 
     /// A driver that is short without faults is left alone: it hangs.
-    pub(super) fn kill_long_drivers(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) {
+    pub(super) fn kill_long_drivers(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         let share = self.deadlines.share;
         if self.stage != Some(Stage::Drivers) || ctx.true_now() < self.deadlines.half_time {
-            return;
+            return Ok(());
         }
         // A driver that has never been drawn would only start now.
         let running = self.running.values().map(|running| running.command);
@@ -52,10 +52,14 @@ impl Tester {
                 self.name(command)
             );
             if self.steps.commands.iter().any(|other| !self.may_run(other)) {
-                note += ". The `finally_` commands then did not run; they need a longer `settle`";
+                note += ". The `finally_` commands then did not run";
             }
             ctx.run.notes.add(&note, None);
+            if !self.has_last_check() && !ctx.progress.rules.has_passed_one() {
+                return Err(UNCHECKED.to_owned().into());
+            }
         }
+        Ok(())
     }
 
     /// A `finally_` command may assume that each driver has ended by itself.
