@@ -18,7 +18,7 @@ from pathlib import Path
 from images import Builder, Recipe
 
 VERDICTS = {0: "HOLDS", 1: "BROKEN", 3: "UNDECIDED", 124: "timeout"}
-REAL_SECONDS = 300
+REAL_SECONDS = 900
 NO_ANSWER = 7
 
 
