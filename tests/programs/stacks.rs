@@ -93,6 +93,10 @@ time.sleep(1 + is_web / 200); fd = os.open('old', os.O_RDWR)
 for _ in range(50): os.pwrite(fd, bytes([os.pread(fd, 1, 0)[0] + 1]), 0); time.sleep(0.03)
 time.sleep(1); exit(f'some are lost: {90 < memory[0] < 148}')";
     has(&python(&room, code, &[]).ended(1).out, &["some are lost: True"]);
+    let code = "fd = os.open('old', os.O_RDWR); time.sleep(3 + is_web / 200)
+for _ in range(50): os.lseek(fd, 0, os.SEEK_END); os.write(fd, b'x'); time.sleep(0.03)
+time.sleep(1); always(os.fstat(fd).st_size == 101, 'no byte is lost')";
+    has(&python(&room, code, &[]).ended(1).out, &["\"no byte is lost\" did not hold"]);
     // A kill frees the lock, and closes the file.
     let code = "file = open('old', 'a' if is_web else 'r')
 if not is_web:

@@ -40,7 +40,7 @@ mod users;
 
 pub use exec::interpreter_in;
 
-use crate::abi::{EIO, Error, c_int};
+use crate::abi::{EIO, Error, Fd, c_int};
 use crate::kernel::thread::State;
 use crate::kernel::{Kernel, Result};
 use crate::real::Registers;
@@ -137,7 +137,11 @@ impl Kernel {
         }
         let request = Request::of(&thread.registers);
         match request.row() {
-            Some(Call { handler: Some(handler), .. }) => handler(self, &request.arguments),
+            Some(Call { handler: Some(handler), arguments, .. }) => {
+                let has_descriptor = matches!(arguments, [Kind::Fd, ..]);
+                self.see_call(has_descriptor.then_some(Fd(request.arguments[0] as c_int)));
+                handler(self, &request.arguments)
+            }
             Some(Call { support: Support::Refused(error, _), .. }) => Err(*error),
             _ => Err(self.not_simulated(&request.name())),
         }

@@ -203,7 +203,6 @@ impl Kernel {
     pub(super) fn getdents(&mut self, fd: Fd, at: Address, room: u32) -> Result {
         let open_file = self.open_file(fd)?;
         let file = open_file.file().ok_or(ENOTDIR)?;
-        self.look_at(&file.path);
         let mut position = file.position.get();
         let mut bytes = Vec::new();
         if position == 0 || file.listing.borrow().is_empty() {

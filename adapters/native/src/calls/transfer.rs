@@ -219,7 +219,6 @@ impl Kernel {
     }
 
     fn read_file(&mut self, file: &NamedFile, start: u64, parts: &Parts) -> Result<usize> {
-        self.look_at(&file.path);
         let most = parts.length();
         require(start.checked_add(most as u64).is_some_and(|end| end as i64 >= 0), EINVAL)?;
         let part_of = |all: &[u8]| {

@@ -145,6 +145,21 @@ impl Kernel {
         mounts.filter(|mount| mount.shared.is_some()).map(|mount| mount.target.clone()).collect()
     }
 
+    /// Notes whether a call uses a shared file. With a mapped one, each call can lie between two uses.
+    pub fn see_call(&mut self, descriptor: Option<Fd>) {
+        if self.files.mounts.is_some() {
+            let open_file = descriptor.and_then(|fd| self.any_open_file(fd).ok());
+            self.files.has_shared |= open_file
+                .is_some_and(|it| self.identity_of_any(&it).is_shared())
+                || self
+                    .files
+                    .volumes()
+                    .members
+                    .get(&self.node())
+                    .is_some_and(|own| !own.holds.mapped.is_empty());
+        }
+    }
+
     /// A call reads at a resolved path. Another machine may change a shared file before the next call.
     pub fn look_at(&mut self, path: &str) {
         let Some(mount) = self.overlay.root.as_ref().map(|root| root.mount_of(path)) else {
