@@ -212,7 +212,7 @@ fn long_a_violated_rule_leads_to_its_fault_and_can_be_shrunk() {
         "fault 2: db gets SIGKILL",
     ];
     has(&run(&room, service, &[faults, "server.test.finally = 'true'"]).ended(1).out, &story);
-    room.run("--allow sh shrink last --runs 20 -o small.toml").ended(0);
+    room.run("--allow sh shrink last --runs 20 --nearby 1 -o small.toml").ended(0);
     assert!(!room.read("small.toml").contains("cut ="));
     has(&room.run("--allow sh run small.toml").ended(1).out, &story[..1]);
 }

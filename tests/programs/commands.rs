@@ -82,7 +82,7 @@ fn long_a_failure_replays_shrinks_and_is_known_to_be_fixed() {
         &room.run("--allow lossy.py replay last --report page.html").ended(1).out,
         &["lost-element"],
     );
-    room.run("shrink last -o regressions --allow lossy.py").ended(0);
+    room.run("shrink last --nearby 1 -o regressions --allow lossy.py").ended(0);
     let shrunk = room.read(&format!("regressions/{}", room.files("regressions")[0]));
     assert_eq!(shrunk.matches("do = ").count(), 1, "{shrunk}");
 

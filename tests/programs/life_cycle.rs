@@ -98,7 +98,7 @@ fn long_random_faults_get_their_time_after_the_start() {
     let script = "test ! -e up || exit 5; sleep 20; : > up";
     has(&run(&room, &web, script, &[RANDOM]).ended(1).out, &["exited with code 5"]);
     has(&room.run("--allow compose.yaml replay last").ended(1).out, &["exited with code 5"]);
-    room.run("--allow compose.yaml shrink last").ended(0);
+    room.run("--allow compose.yaml shrink last --nearby 1").ended(0);
     let faults = "faults = [{ at = '5s', kill = 'web', for = '2s' }, { at = '6s', cut = 'web | test', for = '2s' }]";
     let test = "server.test = { from = 'web', drivers = 'true', pause = '1s' }";
     let said = run(&room, &["web: { APP }"], "", &[faults, test]);

@@ -81,7 +81,7 @@ fn long_a_race_between_threads_is_found_replayed_and_shrunk() {
     );
     let replayed = room.run("--allow node replay last").ended(1).out;
     assert!(replayed.contains("no-duplicates") && !replayed.contains("recorded run"), "{replayed}");
-    room.run("--allow node shrink last --runs 30 -o small.toml").ended(0);
+    room.run("--allow node shrink last --runs 30 --nearby 1 -o small.toml").ended(0);
     has(&room.read("small.toml"), &["race", "max-messages"]);
     has(&room.run("--allow node run small.toml").ended(1).out, &["no-duplicates"]);
 }

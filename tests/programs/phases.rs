@@ -117,7 +117,7 @@ fn long_random_faults_wait_for_the_first_answer() {
     has(&early.out, &["exited with code 1"]);
     // The faults that were left out must not come back when they are written down.
     has(&run(&room, "no-sync", &[SET, &script, nemesis]).ended(1).out, &["lost-element"]);
-    room.run(&format!("{ALLOW} shrink last --runs 8 -o small.toml")).ended(0);
+    room.run(&format!("{ALLOW} shrink last --runs 8 --nearby 1 -o small.toml")).ended(0);
     has(&room.run(&format!("{ALLOW} run small.toml")).ended(1).out, &["lost-element"]);
 }
 

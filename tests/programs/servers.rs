@@ -101,7 +101,7 @@ fn long_a_lost_write_is_explained_dumped_and_shrunk() {
     has(&room.run(&format!("{ALLOW} replay last --dump d")).ended(2).err, &["not empty"]);
     let hurried = room.run(&format!("{ALLOW} shrink last --max-time 0s")).ended(0);
     has(&hurried.out, &["lost-element", "the time limit was reached"]);
-    room.run(&format!("{ALLOW} shrink last --runs 20 -o small.toml")).ended(0);
+    room.run(&format!("{ALLOW} shrink last --runs 20 --nearby 1 -o small.toml")).ended(0);
     has(&room.run(&format!("{ALLOW} run small.toml")).ended(1).out, &["lost-element"]);
 }
 

@@ -95,8 +95,9 @@ fn long_shrinking_continues_from_copies_with_the_same_result() {
     let room = room();
     run(&room, "no-sync", &["clients.load = 'g-set'", POWER_CUT]).ended(1);
     let [cold, copied] = ["0", "500"].map(|most| {
-        let err =
-            with_copies(&room, most, &format!("shrink last -o {most}/small.toml")).ended(0).err;
+        let err = with_copies(&room, most, &format!("shrink last --nearby 1 -o {most}/small.toml"))
+            .ended(0)
+            .err;
         assert_eq!(err.contains(" 0 from a copy"), most == "0", "{err}");
         room.read(&format!("{most}/small.toml")).replace(&format!("{most}/small"), "")
     });
