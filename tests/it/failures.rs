@@ -145,7 +145,8 @@ fn long_an_edited_failure_departs_from_what_was_recorded() {
         fewer_clients(f);
         f.as_object_mut().expect("an object").remove("asked");
     };
-    departs(&older, "the file is as it was written");
+    let out = edited(&room, &failure, older).ended(1).out;
+    assert!(out.contains("not the recorded run") && out.contains("executions here agree"), "{out}");
     // What a seed does can change with the version, so this is no failure of the replay.
     let said = edited(&room, &failure, |f| {
         older(f);
