@@ -87,7 +87,7 @@ fn long_a_failure_replays_shrinks_and_is_known_to_be_fixed() {
     assert_eq!(shrunk.matches("do = ").count(), 1, "{shrunk}");
 
     room.write("lossy.py", room.read("fixed.py"));
-    let fixed = room.run("replay last --allow lossy.py").ended(0).out;
+    let fixed = room.run("replay last --nearby 1 --allow lossy.py").ended(0).out;
     has(&fixed, &["The same faults no longer violate eventual", "the hash of the program was"]);
     has(&room.run(&format!("{LOSSY} --seeds 1")).ended(0).out, &["REGRESSIONS 1 of 1 pass"]);
 }
