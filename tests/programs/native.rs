@@ -195,7 +195,7 @@ fn long_a_script_starts_its_programs_in_virtual_time() {
     let test = SET.replace("--bin node", "--bin start.sh --nemesis kill --twice");
     assert!(!with_env(&room, &test, &[]).ended(0).out.contains("real time"));
     has(&with_env(&room, &test, &[("MISTAKE", "no-sync")]).ended(1).out, &["lost-element"]);
-    let replayed = room.run("--allow start.sh replay last").ended(0).out;
+    let replayed = room.run("--allow start.sh replay last --nearby 1").ended(0).out;
     has(&replayed, &["no longer violate eventual", "the hash of its environment was"]);
 }
 
