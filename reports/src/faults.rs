@@ -106,6 +106,7 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
         // Other faults may still do the same, so these sentences are about this one.
         FaultKind::Loss => "it loses no more messages".to_owned(),
         FaultKind::Delay | FaultKind::Reorder => "it delays no more messages".to_owned(),
+        FaultKind::HoldConnection => "the time limit of the hold ends".to_owned(),
         FaultKind::Duplicate => "it duplicates no more messages".to_owned(),
         FaultKind::Corrupt => "it damages no more messages".to_owned(),
         _ if hit.is_empty() => text,

@@ -10,12 +10,14 @@
 //! | `columns` | steps, lost messages, roles and states of nodes, operations of clients |
 //! | `moments` | what happened, in sentences |
 //! | `replicas` | which node has which value of a key |
+//! | `requests` | the faults that were tried at each kind of request |
 //! | `live` | the same data for the page on which users change a run |
 
 mod columns;
 pub mod live;
 mod moments;
 mod replicas;
+mod requests;
 mod statuses;
 mod texts;
 
@@ -81,11 +83,17 @@ pub fn page(about: &About<'_>, outcome: &Outcome, trace: &Trace) -> String {
     let small = outcome.small.as_ref().zip(trace.details.sequence.as_ref());
     let small =
         small.map(|(run, sequence)| Small { tables: tables::of(run), steps: &sequence.steps });
+    let requests = requests::grid(&outcome.notes);
     let packed = |steps: usize, words: usize| {
         let part = Part::around(around, trace.steps.len(), steps, words);
         let run = Run::of(about, outcome, &senders, &part);
-        let json = serde_json::to_vec(&Report { run, moments: &moments, small: small.as_ref() })
-            .unwrap_or_default();
+        let json = serde_json::to_vec(&Report {
+            run,
+            moments: &moments,
+            small: small.as_ref(),
+            requests: requests.as_ref(),
+        })
+        .unwrap_or_default();
         miniz_oxide::deflate::compress_to_vec(&json, EFFORT)
     };
     let size = |packed: &[u8]| TEMPLATE.len() + packed.len().div_ceil(3) * 4;
@@ -161,6 +169,8 @@ struct Report<'a> {
     moments: &'a Moments,
     #[serde(skip_serializing_if = "Option::is_none")]
     small: Option<&'a Small<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    requests: Option<&'a requests::Grid<'a>>,
 }
 
 /// What only a small run has.

@@ -244,6 +244,20 @@ pub enum Fault {
         /// The nodes.
         nodes: Targets,
     },
+    /// The next TCP message of a real server is lost, and both ends of its connection get a reset.
+    #[non_exhaustive]
+    Reset {
+        /// The nodes.
+        nodes: Targets,
+    },
+    /// The next TCP message of a real server waits, until the caller closes that connection or sends again.
+    #[non_exhaustive]
+    HoldConnection {
+        /// The nodes.
+        nodes: Targets,
+        /// How long it still waits after that.
+        longer: Option<SpanRange>,
+    },
 }
 
 /// What a Byzantine node does to its messages. Each behaviour is a kind of fault of its own, so that promises, random

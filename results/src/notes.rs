@@ -7,24 +7,45 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The most notes, and the most nodes that one of them names.
 const MOST_NOTES: usize = 10;
 const MOST_NODES: usize = 3;
-/// These two entries list crash points in the place of nodes. They come before all sentences.
+/// These entries have lists in the place of nodes. Their spaces put them before all sentences.
 const REACHED: &str = " reached crash points";
 const TRIED: &str = " tried crash points";
+/// Each element is a kind of request, a tab, and an action.
+const POSSIBLE_PAIRS: &str = " possible faults at requests";
+const TRIED_PAIRS: &str = " tried faults at requests";
 
 /// Each text with the nodes that it is about. The result does not depend on the order in which they are added.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Notes(BTreeMap<String, BTreeSet<String>>);
 
-fn is_of_points(text: &str) -> bool {
-    text == REACHED || text == TRIED
+fn is_list(text: &str) -> bool {
+    [REACHED, TRIED, POSSIBLE_PAIRS, TRIED_PAIRS].contains(&text)
 }
 
 impl Notes {
+    /// What a fault can do at a request, in the order of reports.
+    #[doc(hidden)]
+    pub const ACTIONS: &[&str] = &[
+        "sender killed",
+        "sender stopped",
+        "sender stalled",
+        "sender loses power",
+        "peer killed",
+        "peer stopped",
+        "peer stalled",
+        "peer loses power",
+        "request reset",
+        "request held",
+        "answer reset",
+        "answer held",
+        "fails repeatedly",
+    ];
+
     /// Adds a sentence without its full stop. With nodes, it continues a sentence that starts with their names.
     pub fn add(&mut self, text: &str, nodes: impl IntoIterator<Item = String>) {
         self.0.entry(text.to_owned()).or_default().extend(nodes);
-        if self.0.len() > MOST_NOTES + self.0.keys().filter(|it| is_of_points(it)).count() {
+        if self.0.len() > MOST_NOTES + self.0.keys().filter(|it| is_list(it)).count() {
             self.0.pop_last();
         }
     }
@@ -34,6 +55,48 @@ impl Notes {
     pub fn add_crash_point(&mut self, name: &str, is_tried: bool) {
         self.add(REACHED, Some(name.to_owned()));
         self.add(TRIED, is_tried.then(|| name.to_owned()));
+    }
+
+    /// The same in a run without crashes at points.
+    #[doc(hidden)]
+    pub fn add_reached_point(&mut self, name: &str) {
+        self.add(REACHED, Some(name.to_owned()));
+    }
+
+    /// Counts an action that a swarm could try at a kind of request.
+    #[doc(hidden)]
+    pub fn add_possible_action(&mut self, request: &str, action: &str) {
+        self.add(POSSIBLE_PAIRS, Some(format!("{request}\t{action}")));
+    }
+
+    /// Counts an action that has occurred at a kind of request.
+    #[doc(hidden)]
+    pub fn add_tried_action(&mut self, request: &str, action: &str) {
+        self.add(TRIED_PAIRS, Some(format!("{request}\t{action}")));
+    }
+
+    /// Each kind of request with each possible action, and whether it was tried. They are sorted by request.
+    #[doc(hidden)]
+    pub fn actions_at_requests(&self) -> Vec<(&str, &str, bool)> {
+        let (mut all, tried) = (Vec::new(), self.0.get(TRIED_PAIRS));
+        for pair in self.0.get(POSSIBLE_PAIRS).into_iter().flatten() {
+            if let Some((request, action)) = pair.split_once('\t') {
+                all.push((request, action, tried.is_some_and(|tried| tried.contains(pair))));
+            }
+        }
+        all
+    }
+
+    fn requests(&self) -> Option<String> {
+        let pairs = self.actions_at_requests();
+        let (all, tried) = (pairs.len(), pairs.iter().filter(|pair| pair.2).count());
+        let percent = (100 * tried).checked_div(all)?;
+        let kinds = pairs.chunk_by(|one, next| one.0 == next.0).count();
+        let s = if kinds == 1 { "" } else { "s" };
+        Some(format!(
+            "{tried} of {all} possible faults ({percent}%) were tried at {kinds} kind{s} of request; \
+             the page of `run --report FILE` lists them"
+        ))
     }
 
     /// The names of the crash points that were passed.
@@ -90,9 +153,10 @@ impl Notes {
         };
         self.0
             .iter()
-            .filter(|(text, _)| !is_of_points(text))
+            .filter(|(text, _)| !is_list(text))
             .map(sentence)
             .chain(self.crash_points())
+            .chain(self.requests())
             .collect()
     }
 }

@@ -62,8 +62,8 @@ pub struct Found {
 enum Run {
     Passes,
     NotJudged,
-    /// A crash has waited for a point that is none of these.
-    MissesPoint(Vec<String>),
+    /// The faults with these ids have waited for points that are none of these.
+    MissesPoint(Vec<u32>, Vec<String>),
     Fails(Box<Failure>),
 }
 
@@ -148,8 +148,8 @@ impl<'a> Search<'a> {
     fn run(&self, number: u16) -> Option<Run> {
         let mut near = vary(&self.base, number);
         match self.run_scenario(&near)? {
-            Run::MissesPoint(reached) if !reached.is_empty() => {
-                aim_at_other_points(&mut near, &reached, number);
+            Run::MissesPoint(faults, reached) if !reached.is_empty() => {
+                aim_at_other_points(&mut near, &faults, &reached, number);
                 self.run_scenario(&near)
             }
             run => Some(run),
@@ -182,8 +182,15 @@ impl<'a> Search<'a> {
         }
         let reached =
             Vec::from_iter(outcome.notes.reached_crash_points().into_iter().flatten().cloned());
-        if scenario.faults.iter().any(|line| missed_point(line, &reached).is_some()) {
-            return Some(Run::MissesPoint(reached));
+        let mut idle = Vec::from_iter(outcome.no_effect.iter().map(|one| one.id.fault));
+        idle.retain(|id| {
+            scenario
+                .faults
+                .iter()
+                .any(|line| line.id == *id && missed_point(line, &reached).is_some())
+        });
+        if !idle.is_empty() {
+            return Some(Run::MissesPoint(idle, reached));
         }
         // A program may state a rule only where it is violated.
         let verdict = outcome.finding(&self.property).map_or(outcome.verdict(), |one| one.verdict);
@@ -196,7 +203,7 @@ impl Found {
         self.runs += 1;
         match run {
             Run::Passes => {}
-            Run::NotJudged | Run::MissesPoint(_) => self.not_judged += 1,
+            Run::NotJudged | Run::MissesPoint(..) => self.not_judged += 1,
             Run::Fails(failure) if failure.verdict.property == property => {
                 self.failed += 1;
                 if self.failed == 1 {
@@ -266,16 +273,15 @@ fn vary(scenario: &Scenario, number: u16) -> Scenario {
     near
 }
 
-/// The crash point for which a crash waits, unless the run has reached it.
+/// The crash point for which a fault waits, unless the run has reached it.
 fn missed_point<'a>(line: &'a FaultLine, reached: &[String]) -> Option<&'a str> {
     let wanted = line.on.as_ref()?.event.strip_prefix(CRASH_POINT)?.trim();
-    (line.what.kind().is_crash() && !reached.iter().any(|name| name.contains(wanted)))
-        .then_some(wanted)
+    (!reached.iter().any(|name| name.contains(wanted))).then_some(wanted)
 }
 
-/// A fix often replaces the call at which the crash occurred. The runs then try the most similar points.
-fn aim_at_other_points(scenario: &mut Scenario, reached: &[String], number: u16) {
-    for line in &mut scenario.faults {
+/// A fix often replaces the call at which the fault occurred. The runs then try the most similar points.
+fn aim_at_other_points(scenario: &mut Scenario, faults: &[u32], reached: &[String], number: u16) {
+    for line in scenario.faults.iter_mut().filter(|line| faults.contains(&line.id)) {
         let Some(gone) = missed_point(line, reached) else { continue };
         let common = |name: &str| {
             name.split(' ').filter(|word| gone.split(' ').any(|it| it == *word)).count()

@@ -4,9 +4,9 @@
 //! Removing one fault or one repetition therefore changes no other, so a failure can be shrunk fault by fault.
 
 use crate::format::{Count, FaultLine, LineLasts, Scenario, Wait};
-use crate::nemesis::{self, crash_points::CrashPoints};
+use crate::nemesis::{self, ClusterInfo, Profile, Setup};
 use common::{Entry, Options};
-use sim_core::fault::{FaultId, FaultKind, Lasts, Moment, Plan, PlannedFault};
+use sim_core::fault::{FaultId, Lasts, Moment, Plan, PlannedFault};
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{Span, Time};
 
@@ -31,51 +31,27 @@ pub fn draw(
     seed: u64,
     nodes: u32,
 ) -> Plan {
-    let stream = key(seed, Stream::Plan);
-    let heal = Time(scenario.duration.0);
+    with_patterns(scenario, ClusterInfo::of(scenario, entry, options, nodes), seed, None).0
+}
+
+/// The same, with the name and the description of each pattern. `message_types` runs a program to learn them.
+pub(crate) fn with_patterns(
+    scenario: &Scenario,
+    cluster: ClusterInfo<'_>,
+    seed: u64,
+    message_types: Option<&dyn Fn() -> Vec<String>>,
+) -> (Plan, Vec<(&'static str, &'static str)>) {
+    let (stream, heal) = (key(seed, Stream::Plan), Time(scenario.duration.0));
     let mut strikes: Vec<PlannedFault> =
         scenario.faults.iter().flat_map(|line| repeated(line, stream, heal)).collect();
+    let mut patterns = Vec::new();
     if let Some(settings) = &scenario.nemesis {
-        let cluster = nemesis::ClusterInfo::of(scenario, entry, options, nodes);
         let settings = &nemesis::long::nemesis(settings, scenario, &cluster, seed);
-        let (first, written) = (first_random(scenario), strikes.len());
-        let has_cuts = || nemesis::allowed(settings, &cluster).contains(&FaultKind::Cut);
-        match scenario.keys.partitions.filter(|_| has_cuts()) {
-            None => strikes.extend(nemesis::draw(settings, &cluster, seed, first)),
-            Some(interval) => {
-                let cuts = nemesis::partitions::draw(interval, &cluster, seed, first);
-                let (mut others, first) = (settings.clone(), first + cuts.len() as u32);
-                others.except.push(FaultKind::Cut);
-                strikes
-                    .extend(cuts.into_iter().chain(nemesis::draw(&others, &cluster, seed, first)));
-            }
-        }
-        let mut random = strikes.split_off(written);
-        nemesis::crash_points::add(
-            &mut random,
-            (settings, scenario.keys.crash_points),
-            &cluster,
-            (seed, first),
-        );
-        if scenario.keys.partitions.is_none() {
-            let (has_outages, has_patterns) = match scenario.keys.crash_points {
-                None => (true, true),
-                Some(CrashPoints::None) => (true, false),
-                // Outages replace the crash points of a seed. Only those of an application have their own.
-                Some(CrashPoints::Some) => (cluster.services().is_application(), true),
-                Some(CrashPoints::All) => (false, false),
-            };
-            if has_outages {
-                nemesis::outages::add(&mut random, settings, &cluster, (seed, first));
-            }
-            if has_patterns {
-                let settings = (settings, &scenario.keys.spared[..]);
-                nemesis::services::add(&mut random, settings, &cluster, (seed, first));
-            }
-        }
-        if settings.swarm {
-            nemesis::holds::add(&mut random, (scenario, settings), &cluster, (seed, first));
-        }
+        let mut setup = Setup::new(settings, cluster, Some(scenario));
+        setup.message_types = message_types;
+        let profile = Profile::of(&setup, seed);
+        patterns = profile.patterns();
+        let mut random = profile.faults(first_random(scenario));
         for one in random.iter_mut().filter(|_| scenario.keys.forever == Some(false)) {
             if one.lasts == Lasts::Forever && one.fault.kind().is_crash() {
                 one.lasts = Lasts::UntilHealed;
@@ -84,7 +60,7 @@ pub fn draw(
         nemesis::spare::apply(&mut random, &scenario.keys.spared, &cluster, seed);
         strikes.append(&mut random);
     }
-    Plan { strikes, messages: scenario.messages.clone(), heal }
+    (Plan { strikes, messages: scenario.messages.clone(), heal }, patterns)
 }
 
 /// The id of the first random fault.

@@ -6,6 +6,8 @@
 
 #[doc(hidden)]
 pub mod guest;
+#[doc(hidden)]
+pub mod requests;
 
 use crate::context::Context;
 use crate::drive::replay::text_hash;
@@ -307,6 +309,6 @@ pub const TOO_EARLY: &str = "the cluster had not served yet";
 #[doc(hidden)]
 pub const CRASH_POINT: &str = "crash-point";
 
-/// The words for writes in requests. The name of a crash point has the first one that its request contains.
+/// The words for writes in requests. The short name of a crash point has the first one that its request contains.
 #[doc(hidden)]
 pub const WRITES: &[&str] = &["INSERT", "UPDATE", "DELETE", "EXEC", "POST", "PUT", "PATCH"];

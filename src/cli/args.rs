@@ -239,7 +239,8 @@ pub struct Fuzz {
     pub seeds: SeedRange,
     #[command(flatten)]
     pub max_time: MaxTime,
-    /// `uniform` draws every run independently; `guided` varies earlier runs, and is usually slower
+    /// `uniform` draws every run independently; `guided` varies earlier runs, is usually slower, and does not help
+    /// with real servers
     #[arg(long, value_enum, default_value_t, value_name = "HOW", ignore_case = true)]
     pub search: Searches,
     /// Run part I of N, for example `1/4`; `merge` combines the results of all parts

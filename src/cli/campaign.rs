@@ -163,7 +163,7 @@ pub fn tell(
     let is_empty = summary.seeds.run == 0 && hunt.cut.is_none();
     summary.never.clone_from(&hunt.never);
     if is_strict {
-        strict::require(&mut summary);
+        strict::require(&mut summary, runner);
     }
     // The parts of a search do not store single runs, and their merged report must be the same.
     (summary.hunt, summary.small) = (Some(hunt), None);
@@ -255,7 +255,7 @@ pub fn write_views(
     let (case, reproduce) =
         failure.unwrap_or_else(|| (runner.case(seed), report::by_seed(runner, seed)));
     report::warn_if_huge(app, &case);
-    views.run_and_write(app, runner, &case, &reproduce, &Path::to_path_buf)
+    views.run_and_write(app, runner, &case, &summary.notes, &reproduce, &Path::to_path_buf)
 }
 
 /// Writes the complete result, as input for `merge`.

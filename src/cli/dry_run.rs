@@ -24,6 +24,7 @@ pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String
     for drawn in runner.scenario.swarm.told(&case.choices) {
         lines.push_str(&format!("  drawn  {drawn}\n"));
     }
+    lines += &profile(runner, &case, app.manner.verbose);
     let mut faults: Vec<_> = case.plan.strikes.iter().zip(in_words(app, runner, &case)?).collect();
     faults.sort_by_key(|(strike, _)| (strike.at, strike.id));
     for (strike, words) in faults {
@@ -36,6 +37,26 @@ pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String
     }
     app.say(&lines);
     Ok(Exit::Held)
+}
+
+/// A line with the patterns of a swarm, and with the choices of real machines. Empty for other runs.
+pub fn profile(runner: &Runner<'_>, case: &Case<'_>, explains: bool) -> String {
+    let patterns = runner.patterns(case);
+    if patterns.is_empty() {
+        return String::new();
+    }
+    let mut text =
+        format!("Profile: {}", Vec::from_iter(patterns.iter().map(|it| it.0)).join(" + "));
+    let choices = (runner.entry().adapter().choices)(&case.options, case.seed);
+    if !choices.is_empty() {
+        text += &format!("; machines with {}", choices.join(", "));
+    }
+    if explains {
+        for (name, about) in patterns {
+            text += &format!("\n  {name}: {about}");
+        }
+    }
+    text + "\n"
 }
 
 /// Each fault of the plan on one line: `cut leader | rest, for 2s`.

@@ -12,7 +12,7 @@ use reports::{Colour, Layout, story};
 use scenarios::format;
 use scenarios::run::{Case, Extras, Runner};
 use scenarios::tally;
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::outcome::{Notes, Outcome, Verdict};
 use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
 use std::ops::Range;
@@ -81,12 +81,13 @@ impl Views {
         Ok(())
     }
 
-    /// Runs a case again, and writes its files.
+    /// Runs a case again, and writes its files. `notes` has what the other runs of the command have tried.
     pub fn run_and_write(
         &self,
         app: &App,
         runner: &Runner<'_>,
         case: &Case<'_>,
+        notes: &Notes,
         reproduce: &str,
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
@@ -95,7 +96,8 @@ impl Views {
         }
         // The states of the nodes take much room, so a trace alone does not ask for them.
         let show = self.report.path.is_some() || !self.export.is_empty();
-        let ran = runner.run_case(case, Extras { show, ..self.extras() });
+        let mut ran = runner.run_case(case, Extras { show, ..self.extras() });
+        ran.outcome.notes.merge(notes);
         let (outcome, trace) = (&ran.outcome, &ran.trace.unwrap_or_default());
         self.write(app, &One { runner, case, outcome, trace, reproduce }, name)
     }

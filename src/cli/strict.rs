@@ -2,20 +2,33 @@
 
 use crate::cli::external;
 use scenarios::explore::Exploration;
+use scenarios::run::Runner;
 use sim_core::fault::FaultKind;
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
 use std::collections::BTreeMap;
 
 /// Adds what `--strict` requires to the expectations of a summary, so that every format shows it.
-pub fn require(summary: &mut Summary) {
+pub fn require(summary: &mut Summary, runner: &Runner<'_>) {
+    // Real servers get few seeds. Whether a short fault meets one of their messages is then a matter of chance.
+    let has_servers = runner.entry().adapter().services.is_some();
+    let is_sample = has_servers && runner.scenario.nemesis.as_ref().is_some_and(|it| it.swarm);
+    let never =
+        if is_sample && !summary.fired.is_empty() { Vec::new() } else { summary.never.clone() };
+    require_with(summary, &never);
+}
+
+/// `never` has the kinds of random fault that should have occurred, even if the scenario does not name them.
+fn require_with(summary: &mut Summary, never: &[FaultKind]) {
     // Runs that never started are undecided. What they lack would only hide that.
     let unstarted = summary.undecided.iter().any(|one| one.property == "started");
     if summary.seeds.run == 0 || unstarted && summary.seeds.unknown == summary.seeds.run {
         return;
     }
-    let found =
-        [("every fault has an effect", idle(summary)), ("every promise is judged", open(summary))];
+    let found = [
+        ("every fault has an effect", idle(summary, never)),
+        ("every promise is judged", open(summary)),
+    ];
     let warnings = reports::text::warnings(summary, false).join("; ");
     let settings = (!warnings.is_empty()).then_some(("every setting is used", warnings));
     let form = summary.properties.iter().find(|one| external::is_form_of_replies(&one.property));
@@ -40,7 +53,8 @@ pub fn require(summary: &mut Summary) {
 /// The same for `explore`, and that each bound has an effect. A search that has ended early cannot show this.
 pub fn require_of_search(result: &mut Exploration) {
     if result.stopped.is_none() && result.violation.is_none() {
-        require(&mut result.summary);
+        let never = result.summary.never.clone();
+        require_with(&mut result.summary, &never);
         let own = [
             ("every bound has an effect", &result.idle_bounds),
             ("nothing fails beyond the bounds", &result.fails_beyond),
@@ -57,7 +71,7 @@ pub fn require_of_search(result: &mut Exploration) {
 }
 
 /// The faults of the scenario that had no effect in any run, and the kinds that never occurred.
-fn idle(summary: &Summary) -> String {
+fn idle(summary: &Summary, never: &[FaultKind]) -> String {
     let mut faults = BTreeMap::new();
     for one in &summary.no_effect {
         if let Some(number) = one.fault {
@@ -70,9 +84,9 @@ fn idle(summary: &Summary) -> String {
         .map(|(number, (_, one))| format!("fault {number} ({}) had none: {}", one.kind, one.why))
         .collect();
     let is_new = |kind: &&FaultKind| {
-        !summary.never.contains(kind) && faults.values().all(|(_, one)| one.kind != **kind)
+        !never.contains(kind) && faults.values().all(|(_, one)| one.kind != **kind)
     };
-    let never = summary.never.iter().chain(summary.missing_faults.iter().filter(is_new));
+    let never = never.iter().chain(summary.missing_faults.iter().filter(is_new));
     let never: Vec<String> = never.map(ToString::to_string).collect();
     if !never.is_empty() {
         told.push(format!("never occurred: {}", join(&never)));

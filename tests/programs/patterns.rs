@@ -1,128 +1,243 @@
-//! The patterns of a swarm that aim at the requests between services.
+//! The patterns of a swarm for real servers, and the faults at requests.
 
 use crate::applications::write;
-use crate::room::Room;
-use crate::{Test, has, tests};
+use crate::room::{Room, Said};
+use crate::{Test, has, root, tests};
+use std::collections::BTreeSet;
 
 pub fn all() -> Vec<Test> {
     tests![
+        Native the_first_seeds_have_each_pattern_of_the_manual,
+        Native long_each_pattern_meets_each_choice_of_the_machines,
+        Native long_idle_services_have_a_fault_in_each_seed_and_pass_strict,
         Collection long_the_database_dies_while_a_service_recovers,
         Collection long_a_service_starts_before_its_database,
-        Collection long_a_service_stalls_and_stops_after_an_answer,
-        Collection long_a_service_dies_just_before_its_answer,
-        Collection long_a_newer_request_overtakes_one_that_has_timed_out,
+        Collection long_a_rare_request_gets_each_action,
+        Collection long_a_request_fails_repeatedly_and_shrink_names_it,
         Collection long_answers_change_their_order_without_a_timeout,
+        Collection long_a_reset_takes_one_message_of_one_connection,
+        Collection long_a_held_request_arrives_after_its_timeout_or_its_retry,
+        Collection long_short_names_of_points_match_as_they_were_released,
     ]
 }
 
-/// `db` echoes requests. The code of the other services follows.
+/// `db` answers a request with the number of times that it has seen it. The code of `web-1` follows.
 const PROGRAM: &str = r#"
-import os, signal, socket, sys, time
+import os, select, signal, socket, sys, time
 from splitbrain import always
 if sys.argv[1] == 'db':
-    listener = socket.create_server(('', 80))
+    listener, peers, seen = socket.create_server(('', 80)), [], []
     while True:
-        try:
-            with listener.accept()[0] as peer: peer.send(peer.recv(9))
-        except OSError: pass
-def ask(request):
-    try:
-        with socket.create_connection(('db', 80), 1) as db: return db.send(request) and db.recv(9)
-    except OSError: time.sleep(0.05)
+        for peer in select.select([listener, *peers], [], [])[0]:
+            if peer is listener: peers.append(listener.accept()[0]); continue
+            try:
+                seen.append(peer.recv(99))
+                if seen[-1]: peer.send(b'%d' % seen.count(seen[-1])); continue
+            except OSError: pass
+            peers.remove(peer), peer.close()
+def connect(): return socket.create_connection(('db', 80), 0.3)
+def ask(request, db=None):
+    try: db = db or connect(); db.sendmsg([request[:2], request[2:]]); return int(db.recv(9))
+    except (OSError, ValueError): time.sleep(0.05)
 restarts = os.path.exists('job')
 open('job', 'w')
+while not restarts and not ask(b'hello'): pass
 "#;
 
-/// Runs a seed with one kind of fault. Apart from the patterns, the nemesis is idle.
-fn report(code: &str, kind: &str, seed: u32, exit_code: i32) -> String {
-    report_with("for = '100ms..500ms'", code, kind, seed, exit_code)
+fn room(code: &str, keys: &str) -> Room {
+    let room = Room::new();
+    room.write("job.py", format!("{PROGRAM}{code}\ntime.sleep(99)"));
+    let service = "test $1 = web-2 || exec /usr/bin/python3 -S ${0%/*}/job.py $1";
+    write(&room, service, &[keys, "server.never = ['all']"]);
+    room
 }
 
-fn report_with(keys: &str, code: &str, kind: &str, seed: u32, exit_code: i32) -> String {
+/// The patterns of a seed, and the choices of its machines.
+fn profile(room: &Room, seed: u64) -> (Vec<String>, Vec<String>) {
+    let out = room.run(&format!("--allow sh run s.toml --seed {seed} --dry-run")).ended(0).out;
+    let line = out.lines().find_map(|line| line.strip_prefix("Profile: ")).expect("a profile");
+    let (patterns, choices) = line.split_once("; machines with ").expect("choices");
+    (
+        patterns.split(" + ").map(str::to_owned).collect(),
+        choices.split(", ").map(str::to_owned).collect(),
+    )
+}
+
+/// Runs the first seed with this pattern.
+fn run(room: &Room, pattern: &str) -> Said {
+    let seed =
+        (0..16).find(|seed| profile(room, *seed).0.iter().any(|it| it == pattern)).expect(pattern);
+    room.run(&format!("--allow sh run s.toml --seed {seed}"))
+}
+
+fn swarm(kind: &str) -> String {
+    format!("nemesis = {{ swarm = true, kinds = ['{kind}'], for = '100ms..500ms' }}")
+}
+
+fn idle_room() -> Room {
     let room = Room::new();
-    room.write("job.py", format!("{PROGRAM}{code}"));
-    let nemesis = format!("nemesis = {{ swarm = true, kinds = ['{kind}'], every = '1m', {keys} }}");
-    write(&room, "exec /usr/bin/python3 ${0%/*}/job.py $1", &[&nemesis]);
-    room.run(&format!("--allow sh run s.toml --seed {seed}")).ended(exit_code).out
+    write(&room, "", &["nemesis.swarm = true", "server.test.finally = 'true'"]);
+    room
+}
+
+fn the_first_seeds_have_each_pattern_of_the_manual() {
+    let room = idle_room();
+    let seen = Vec::from_iter((0..16).flat_map(|seed| profile(&room, seed).0));
+    let manual = std::fs::read_to_string(root().join("docs/reference/swarm.md")).unwrap();
+    let mut seeds = 0;
+    for row in manual.lines().filter(|line| line.starts_with("| `")) {
+        let cells = Vec::from_iter(row.split('|').map(|cell| cell.trim_matches([' ', '`'])));
+        if let Ok(share) = cells[2].parse::<usize>() {
+            assert_eq!(seen.iter().filter(|it| *it == cells[1]).count(), share, "{row}");
+            seeds += share;
+        }
+    }
+    assert_eq!(seeds, 16);
+    let additions = [
+        "chains-of-crashes",
+        "outcast",
+        "power-failures",
+        "lost-clients",
+        "restless-clocks",
+        "slow-disks",
+        "wrong-order",
+        "stalls",
+    ];
+    has(&seen.join(" "), &additions);
+}
+
+fn long_each_pattern_meets_each_choice_of_the_machines() {
+    let room = idle_room();
+    let all = Vec::from_iter((0..512).map(|seed| profile(&room, seed)));
+    let choices = BTreeSet::from_iter(all.iter().flat_map(|it| &it.1));
+    assert_eq!(choices.len(), 9);
+    for pattern in BTreeSet::from_iter(all.iter().map(|it| &it.0[0])) {
+        let both = |seeds: usize, choice: &str| {
+            let own = all[..seeds].iter().filter(|it| it.0[0] == *pattern);
+            BTreeSet::from_iter(own.map(|it| it.0.iter().chain(&it.1).any(|it| it == choice))).len()
+                == 2
+        };
+        assert!(both(32, "ext4") && both(512, "slow-disks"), "{pattern}");
+        for choice in &choices {
+            assert!(both(512, choice), "{pattern} and {choice}");
+        }
+    }
+}
+
+fn long_idle_services_have_a_fault_in_each_seed_and_pass_strict() {
+    let room = idle_room();
+    // A run without any fault fails `--strict`.
+    for seed in 0..16 {
+        room.run(&format!("--allow sh run s.toml --strict --seed {seed}")).ended(0);
+    }
+    write(&room, "", &["nemesis = { swarm = true, kinds = ['kill', 'reset'] }"]);
+    has(
+        &room.run("--allow sh run s.toml --strict --seeds 16").ended(1).out,
+        &["never occurred: reset"],
+    );
 }
 
 fn long_the_database_dies_while_a_service_recovers() {
     let with = |attempts| {
-        let recovery = format!("any(ask(b'UPDATE') for _ in range({attempts}))");
-        format!(
-            "while not ask(b'SELECT'): pass\nalways(not restarts or {recovery}, 'it recovers')\ntime.sleep(99)"
-        )
+        let code = format!(
+            "while not ask(b'SELECT'): pass
+for table in b'jobs', b'locks':
+    always(not restarts or any(ask(b'UPDATE ' + table) for _ in range({attempts})), 'it recovers')
+while True: ask(b'SELECT'); time.sleep(0.1)"
+        );
+        run(&room(&code, &swarm("kill")), "failed-recovery")
     };
-    has(&report(&with(1), "kill", 5, 1), &["before UPDATE to port 80 in web"]);
-    // The service itself did not crash at that point.
-    has(&report(&with(99), "kill", 5, 0), &["crashes were tried at 0 of"]);
+    has(&with(1).ended(1).out, &["after request [UPDATE"]);
+    with(99).ended(0);
 }
 
 fn long_a_service_starts_before_its_database() {
     let code =
         "always(not restarts or ask(b'a'), 'db is there')\nwhile True: ask(b'a'); time.sleep(0.05)";
     for keys in ["for = '100ms..500ms'", "for = '400ms'", "crash-points = 'some'"] {
-        let report = report_with(keys, code, "kill", 7, 1);
-        has(&report, &["\"db is there\" failed", "db and web"]);
-        assert!(!report.contains("db restarts"), "{report}");
+        let room = room(code, &format!("nemesis = {{ swarm = true, kinds = ['kill'], {keys} }}"));
+        has(&run(&room, "wrong-order").ended(1).out, &["\"db is there\" failed", "db and web"]);
     }
 }
 
-fn long_a_service_stalls_and_stops_after_an_answer() {
-    let code = "signal.signal(signal.SIGTERM, lambda *_: always(False, 'it works on'))
-while True: now = time.time(); ask(b'a'); always(time.time() < now + 0.45, 'it works on'); time.sleep(0.1)";
-    for (kind, seed, when) in [("freeze", 3, "at"), ("stop", 7, "ms after")] {
-        let point = format!("{when} the crash point `after answer from port 80 in web");
-        has(&report(code, kind, seed, 1), &[&point]);
+fn long_a_rare_request_gets_each_action() {
+    let code = "
+always(not os.path.exists('refund'), 'it refunds')
+while True:
+    last = time.time()
+    while int(time.time() * 2) == int(last * 2): ask(b'poll %d' % os.getpid()); time.sleep(0.01)
+    start, _ = time.time(), open('refund', 'w')
+    always(ask(b'refund order 7') and time.time() < start + 0.45, 'it refunds')
+    os.remove('refund')";
+    for (kind, pattern) in [
+        ("kill", "senders-end"),
+        ("stop", "peers-fail"),
+        ("freeze", "senders-stall"),
+        ("reset", "resets"),
+        ("hold-connection", "late-messages"),
+    ] {
+        let report = run(&room(code, &swarm(kind)), pattern).ended(1).out;
+        has(&report, &["\"it refunds\" failed", "[refund order]", "kinds of request"]);
     }
 }
 
-fn long_a_service_dies_just_before_its_answer() {
-    let code = "while True: always(ask(b'a') != b'', 'what is read is answered'); time.sleep(0.05)";
-    has(&report(code, "kill", 2, 1), &["before answer at port 80 in db"]);
-}
-
-fn long_a_newer_request_overtakes_one_that_has_timed_out() {
-    let room = Room::new();
-    let program = "
-import itertools, socket, sys, threading, time
-from splitbrain import always
-if sys.argv[1] == 'db':
-    listener, seen = socket.create_server(('', 80)), [0]
-    def serve(peer):
-        seen.append(int(peer.recv(9)))
-        always(seen[-1] > seen[-2], 'requests keep their order')
-        peer.close()
-    while True: threading.Thread(target=serve, args=[listener.accept()[0]]).start()
-for number in itertools.count(1) if sys.argv[1] == 'web-1' else []:
-    try:
-        with socket.create_connection(('db', 80), 0.2) as db: db.send(b'%d' % number); db.recv(1)
-    except OSError: pass
-    time.sleep(0.1)
-";
-    room.write("job.py", program);
-    let nemesis = "nemesis = { swarm = true, kinds = ['cut'], every = '1m' }";
-    write(&room, "/usr/bin/python3 ${0%/*}/job.py $1", &[nemesis]);
-    let report = room.run("--allow sh run s.toml --seed 4").ended(1).out;
-    has(&report, &["\"requests keep their order\" failed", "before request to port 80 in web"]);
-    assert!(!report.contains("crashes were tried"), "{report}");
+fn long_a_request_fails_repeatedly_and_shrink_names_it() {
+    let code = "while True: ask(b'poll'); always(any(ask(b'pay 1') for _ in range(3)), 'it pays'); time.sleep(0.1)";
+    let room = room(code, &swarm("reset"));
+    // Two kinds have 13 actions each. Both got resets of their requests, and repeatedly.
+    has(&run(&room, "repeated-failures").ended(1).out, &["4 of 39 possible faults (10%)"]);
+    let failure = room.files("failures").into_iter().find(|it| it.ends_with(".json")).unwrap();
+    has(
+        &room.run(&format!("--allow sh replay failures/{failure}")).ended(1).out,
+        &["Profile: repeated-failures"],
+    );
+    room.run(&format!("--allow sh shrink failures/{failure} --nearby 1 -o r.toml")).ended(0);
+    assert_eq!(room.read("r.toml").matches("crash-point before request [pay]").count(), 3);
 }
 
 fn long_answers_change_their_order_without_a_timeout() {
     let code = "
-import select
-while sys.argv[1] == 'web-1':
+while True:
     first = socket.create_connection(('db', 80)); first.send(b'a'); time.sleep(0.05)
     second = socket.create_connection(('db', 80)); second.send(b'b')
     always(first in select.select([first, second], [], [])[0], 'answers keep their order')
-    first.recv(9), second.recv(9), first.close(), second.close()
-time.sleep(99)";
-    let room = Room::new();
-    room.write("job.py", format!("{PROGRAM}{code}"));
-    let keys =
-        ["duration = '20s'", "nemesis = { swarm = true, kinds = ['reorder'], every = '9m' }"];
-    write(&room, "exec /usr/bin/python3 ${0%/*}/job.py $1", &keys);
-    let report = room.run("--allow sh run s.toml --seed 8").ended(1).out;
-    has(&report, &["\"answers keep their order\" failed"]);
-    room.run("--allow sh run s.toml --seed 0").ended(0);
+    first.recv(9), second.recv(9), first.close(), second.close()";
+    let room = room(code, &format!("duration = '20s'\n{}", swarm("reorder")));
+    has(&run(&room, "unsteady-network").ended(1).out, &["\"answers keep their order\" failed"]);
+}
+
+/// Whether this code, with one written fault, leaves this value in `seen`.
+fn check(fault: &str, code: &str, expected: &str) {
+    let code = format!("{code}\nalways(seen == {expected}, 'as expected', {{'seen': seen}})");
+    let room = room(&code, &format!("faults = [{{ {fault} }}]\nexpect.holds = ['as expected']"));
+    room.run("--allow sh run s.toml --strict").ended(0);
+}
+
+fn long_a_reset_takes_one_message_of_one_connection() {
+    let code = "
+one, other = connect(), connect()
+try: one.send(b'pay 1'); one.recv(9)
+except ConnectionResetError: seen = ask(b'pay 1', other)";
+    check("on = 'crash-point before request [pay]', reset = 'doer'", code, "1");
+    check("on = 'crash-point before answer [pay]', reset = 'doer'", code, "2");
+    check("on = 'crash-point before request [pay]', reset = 'db'", code, "2");
+    check("at = '1s', reset = 'web-1'", &format!("time.sleep(1){code}"), "1");
+}
+
+fn long_a_held_request_arrives_after_its_timeout_or_its_retry() {
+    let code = "seen = [ask(b'pay 1'), ask(b'pay 1'), time.sleep(0.5) or ask(b'pay 1')]";
+    let on = "on = 'crash-point before request [pay]', hold-connection";
+    check(&format!("{on} = 'doer'"), code, "[None, 2, 3]");
+    check(&format!("{on} = {{ nodes = 'doer', longer = '300ms' }}"), code, "[None, 1, 3]");
+    check(&format!("{on} = 'doer', for = '100ms'"), code, "[1, 2, 3]");
+    // On the same connection, the next request gets the late answer.
+    let code = "db = connect(); ask(b'a'); seen = [ask(b'pay 1', db), ask(b'a', db)]";
+    check("on = 'crash-point before answer [pay]', hold-connection = 'doer'", code, "[None, 1]");
+}
+
+fn long_short_names_of_points_match_as_they_were_released() {
+    let code = "db = connect(); db.send(b'COMMIT'); time.sleep(0.1); seen = [ask(b'a', db)]";
+    check("on = 'crash-point before COMMIT to port 80 in web', reset = 'doer'", code, "[None]");
+    let room = room("ask(b'rename it')", "faults = [{ on = 'crash-point rename', kill = 'doer' }]");
+    has(&room.run("--allow sh run s.toml").ended(0).out, &["its event did not happen"]);
 }

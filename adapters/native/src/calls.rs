@@ -39,6 +39,8 @@ mod transfer;
 mod users;
 
 pub use exec::interpreter_in;
+pub use sockets::Header;
+pub use transfer::Buffers;
 
 use crate::abi::{EIO, Error, Fd, c_int};
 use crate::kernel::thread::State;

@@ -38,7 +38,7 @@ pub use choice::Choice;
 #[doc(hidden)]
 pub use container::{Container, Content, Exec, Image, ImageFile, Mount};
 #[doc(hidden)]
-pub use point::{Call, Point, Side};
+pub use point::{Call, Point, Side, Transfer};
 #[doc(hidden)]
 pub use project::{HERE, Project};
 pub use sim_core::foreign::guest::{Clocks, End};

@@ -1,5 +1,8 @@
 //! A moment at which a crash is worth trying.
 
+use sim_core::NodeId;
+use sim_core::foreign::requests::Stage;
+use sockets::tcp::SocketId;
 use std::fmt;
 
 /// What a call does.
@@ -38,6 +41,24 @@ pub struct Point {
     pub call: Call,
     /// The file or the message.
     pub object: String,
+    /// If the call uses a connection.
+    pub transfer: Option<Transfer>,
+}
+
+/// A request or an answer on a TCP connection to another machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Transfer {
+    /// How far the request has come.
+    pub stage: Stage,
+    /// The socket that has opened the connection.
+    pub connection: SocketId,
+    /// The other machine.
+    pub other: NodeId,
+    /// The port that has accepted the connection.
+    pub port: u16,
+    /// Before a request: its first bytes.
+    pub start: Vec<u8>,
 }
 
 impl fmt::Display for Point {

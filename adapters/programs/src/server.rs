@@ -21,7 +21,7 @@ use crate::launch::dump::Dump;
 use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, run};
 use common::catalogue::base_options;
 use common::{Configured, Description, Protocol};
-use runtime::{coverage, executions, proof::Proofs, rehearsal};
+use runtime::{choices, coverage, executions, proof::Proofs, rehearsal};
 use sim_core::fault::{Disturbs, FaultKind};
 use spec::{groups, installed, options};
 
@@ -56,6 +56,7 @@ impl Protocol for Server {
             .adapter(|adapter| {
                 adapter.usual_causes = USUAL_CAUSES;
                 adapter.starts_slowly = true;
+                adapter.choices = |options, seed| choices::names(base_options(options), seed);
                 adapter.under_swarm = |options| {
                     std::sync::Arc::new(base_options::<options::Options>(options).under_swarm())
                 };

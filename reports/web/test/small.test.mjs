@@ -118,3 +118,10 @@ test("a ring stands clockwise in its order, with only the links to successors", 
     assert.equal(await page.locator(".still .link").count(), 4);
     assert.equal(await page.locator(".still .successor").count(), 4);
   }));
+
+test("the grid of requests counts only possible faults, and shows names as text", () =>
+  look({ ...small(4), requests: { actions: ["sender killed", "answer reset"], rows: [["a > b:80 [<b>x</b>]", [true, false]], ["test > a:80 [GET /]", [null, true]]] } }, async (page) => {
+    assert.deepEqual(await texts(page, "#requests tbody :is(th, td)"), ["a > b:80 [<b>x</b>]", "✓", "○", "test > a:80 [GET /]", "", "✓"]);
+    assert.match(await page.textContent("#requests"), /2 of 3 possible faults/);
+    assert.deepEqual(await complaints(page), []);
+  }));

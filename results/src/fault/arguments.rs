@@ -195,6 +195,11 @@ pub(super) fn patience(grace: &mut Option<SpanRange>) -> Argument<'_> {
     argument("grace", about, ArgumentValue::Later(grace))
 }
 
+pub(super) fn overtime(longer: &mut Option<SpanRange>) -> Argument<'_> {
+    let about = "How long the message still waits after that, so that a retry can overtake it. Default: `\"0s\"`.";
+    argument("longer", about, ArgumentValue::Later(longer))
+}
+
 pub(super) fn version(to: &mut Option<String>) -> Argument<'_> {
     let about = "A name in `[server.versions]`, or `original`. Default: the version that runs.";
     argument("to", about, ArgumentValue::Version(to))

@@ -82,6 +82,8 @@ impl FaultKind {
             FaultKind::Kill | FaultKind::Stop => FaultKind::Crash,
             FaultKind::Freeze => FaultKind::Pause,
             FaultKind::IoError => FaultKind::FullDisk,
+            FaultKind::Reset => FaultKind::Cut,
+            FaultKind::HoldConnection => FaultKind::Delay,
             own => own,
         }
     }
@@ -114,6 +116,12 @@ impl FaultKind {
     /// Whether this fault ends processes.
     pub fn is_crash(self) -> bool {
         self.verb() == FaultKind::Crash || self == FaultKind::Kill
+    }
+
+    /// Whether this fault affects one TCP connection.
+    #[doc(hidden)]
+    pub fn is_of_connection(self) -> bool {
+        matches!(self, FaultKind::Reset | FaultKind::HoldConnection)
     }
 
     /// Whether the disk can lose synced data.
@@ -207,6 +215,12 @@ impl Fired {
         }
         *count += 1;
     }
+    /// Counts one fault less, because it has had no effect.
+    #[doc(hidden)]
+    pub fn take_back(&mut self, kind: FaultKind) {
+        self.counts[kind as usize] = self.of(kind).saturating_sub(1);
+    }
+
     /// How often this kind occurred.
     pub fn of(&self, kind: FaultKind) -> u64 {
         self.counts[kind as usize]

@@ -3,7 +3,7 @@
 
 use super::arguments::{
     action, between, drift, jump, kept, later, lying, manner, messages, named, on_links, one,
-    patience, pattern, rejected, several, share, spoiled, time, times, version,
+    overtime, patience, pattern, rejected, several, share, spoiled, time, times, version,
 };
 use super::kind::{Declaration, Disturbs, Random};
 use super::{About, Argument, DiskLoss, Fault, Lie, Links, Messages, Sides};
@@ -542,4 +542,30 @@ kinds! {
         default: Fault::Timeout { nodes: Vec::new() },
     }
     Fault::Timeout { nodes } => [several(nodes)];
+
+    Reset {
+        name: "reset",
+        about: "the next TCP message of a real server is lost, and both ends of its connection get a reset",
+        text: "reset a connection of {nodes}",
+        disturbs: Disturbs::Links,
+        lasts: false,
+        takes_down: false,
+        random: Random::Once,
+        example: "reset = \"n1\"",
+        default: Fault::Reset { nodes: Vec::new() },
+    }
+    Fault::Reset { nodes } => [one(nodes)];
+
+    HoldConnection {
+        name: "hold-connection",
+        about: "the next TCP message of a real server waits until the caller gives up or tries again",
+        text: "hold a connection of {nodes}",
+        disturbs: Disturbs::Links,
+        lasts: true,
+        takes_down: false,
+        random: Random::Once,
+        example: "hold-connection = { nodes = \"n1\", longer = \"300ms\" }",
+        default: Fault::HoldConnection { nodes: Vec::new(), longer: None },
+    }
+    Fault::HoldConnection { nodes, longer } => [one(nodes), overtime(longer)];
 }

@@ -171,7 +171,7 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
     let about = "Nodes or services at which no random fault is aimed. Other nodes can still be cut off from them.";
     table["properties"]["spare"] = described(of::<Nodes>(generator), about);
     let about = "Crashes of real servers at their [crash points](machine.md#crash-points): `none`, `some` in each \
-                 seed that has crashes, or `all` and no other random fault. Default: some in up to half of the seeds \
+                 seed that has crashes, or `all` and no other random fault. Default: some in a part of the seeds \
                  of a swarm.";
     table["properties"]["crash-points"] =
         described(of::<crate::nemesis::crash_points::CrashPoints>(generator), about);

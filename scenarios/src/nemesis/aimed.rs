@@ -1,58 +1,64 @@
 //! Faults that hit a program as it sends or receives a message of a drawn `type`. The time between a vote
 //! and its decision lasts milliseconds, so a fault that comes by the clock rarely meets it.
 
-use super::patterns::cut;
-use super::{ClusterInfo, MOST, allowed, numbered};
-use crate::format::{Nemesis, Scenario};
-use common::Entry;
+use super::draft::{Draft, Setup, cut};
+use super::{MOST, allowed, numbered};
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Links, Moment, PlannedFault, Target};
-use sim_core::random::{Rng, Stream, key};
+use sim_core::random::Rng;
 use sim_core::{Span, Time};
 
-pub(crate) const KINDS: [FaultKind; 5] =
+const KINDS: [FaultKind; 5] =
     [FaultKind::Cut, FaultKind::Crash, FaultKind::Delay, FaultKind::Pause, FaultKind::OneWayCut];
 
-/// Of each ten seeds, those from this one on aim. The others have each rhythm of [`partitions`](super::partitions).
-const FIRST: u64 = 5;
+/// Which of each ten seeds aim. The others have each rhythm of [`partitions`](super::partitions).
+pub(super) const SEEDS: &[u64] = &[5, 6, 7, 8, 9];
 
-/// What a seed has in place of the faults that come by the clock.
-pub(crate) enum Pattern {
-    Aimed,
-    Bursts,
-}
+impl Setup<'_> {
+    /// The kinds of fault that can aim. There are none unless the scenario wants these patterns.
+    pub(super) fn aimed_kinds(&self) -> Vec<FaultKind> {
+        let Setup { nemesis, cluster, scenario, .. } = self;
+        let is_wanted = scenario
+            .and_then(|it| it.keys.aim)
+            .unwrap_or(nemesis.swarm && nemesis.moments.is_empty());
+        if !is_wanted || self.message_types.is_none() || cluster.nodes < 2 {
+            return Vec::new();
+        }
+        let allowed = allowed(nemesis, cluster);
+        KINDS.into_iter().filter(|kind| allowed.contains(kind)).collect()
+    }
 
-pub(crate) fn pattern(seed: u64, kinds: &[FaultKind]) -> Option<Pattern> {
-    match seed % 10 {
-        FIRST.. if !kinds.is_empty() => Some(Pattern::Aimed),
-        1 | 3 | 4 if kinds.contains(&FaultKind::Delay) => Some(Pattern::Bursts),
-        _ => None,
+    pub(super) fn types(&self) -> Vec<String> {
+        self.message_types.map_or_else(Vec::new, |learn| learn())
     }
 }
 
-/// Whether a scenario has these patterns.
-pub(crate) fn is_wanted(scenario: &Scenario, entry: &dyn Entry) -> bool {
-    let aims = |it: &Nemesis| scenario.keys.aim.unwrap_or(it.swarm && it.moments.is_empty());
-    entry.adapter().has_unknown_messages && scenario.nemesis.as_ref().is_some_and(aims)
+impl Draft<'_> {
+    /// The faults have one kind, so that the cluster goes on working.
+    pub(super) fn at_messages(&mut self, rng: &mut Rng) {
+        let turn = self.seed / 10 * SEEDS.len() as u64 + self.seed % 10 - SEEDS[0];
+        let kinds = self.aimed_kinds();
+        let kind = kinds[(turn % kinds.len() as u64) as usize];
+        self.replace_timed(draw(kind, &self.types(), self.cluster.duration, self.first, rng));
+    }
+
+    /// The new faults have the first ids. Kinds such as a slow disk cannot aim, and keep their times.
+    pub(super) fn replace_timed(&mut self, mut faults: Vec<PlannedFault>) {
+        self.faults.retain(|one| !KINDS.contains(&one.fault.kind()));
+        for other in &mut self.faults {
+            other.id.fault += faults.len() as u32;
+        }
+        self.faults.append(&mut faults);
+    }
 }
 
-/// The kinds of fault that can aim.
-pub(crate) fn kinds(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
-    let allowed = allowed(nemesis, cluster);
-    KINDS.into_iter().filter(|kind| cluster.nodes > 1 && allowed.contains(kind)).collect()
-}
-
-/// The faults of a seed, numbered from `next`. They have one kind, so that the cluster goes on working.
-pub(crate) fn draw(
-    kinds: &[FaultKind],
+fn draw(
+    kind: FaultKind,
     types: &[String],
     duration: Span,
-    seed: u64,
     mut next: u32,
+    rng: &mut Rng,
 ) -> Vec<PlannedFault> {
-    let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 40);
-    let turn = seed / 10 * (10 - FIRST) + seed % 10 - FIRST;
-    let kind = kinds[(turn % kinds.len() as u64) as usize];
     let (mut faults, mut at) = (Vec::new(), Time::ZERO + rng.within(Span::ZERO, Span::millis(200)));
     while at.0 < duration.0 && faults.len() < MOST {
         // A quick restart meets the messages that are still on their way. A long fault outlasts the timeouts.

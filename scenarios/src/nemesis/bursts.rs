@@ -3,20 +3,19 @@
 
 use super::{ClusterInfo, MOST, numbered};
 use sim_core::fault::{DiskLoss, Fault, FaultKind, Lasts, Links, PlannedFault, Sides, Target};
-use sim_core::random::{Rng, Stream, key};
+use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};
 
 /// In a larger cluster, only the links among this many nodes have bursts.
 const MOST_NODES: u32 = 5;
 
 /// The faults of a seed, numbered from `next`.
-pub(crate) fn draw(
+pub(super) fn draw(
     kinds: &[FaultKind],
     cluster: &ClusterInfo<'_>,
-    seed: u64,
     mut next: u32,
+    rng: &mut Rng,
 ) -> Vec<PlannedFault> {
-    let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 42);
     // It should be near the time after which nodes try again, which is not known.
     let longest = rng.within(Span::millis(60), Span::millis(200));
     let nodes =

@@ -6,26 +6,40 @@
 //!
 //! The times of the faults are drawn from one sequence. Each fault itself comes from its own random generator, which
 //! its number selects. So the faults of the file do not influence them.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `table` `profile` `draft` | all patterns of faults; those of one seed; what their generators work on |
+//! | this file, `style` `arguments` `sides` `liars` | the nemeses, whose faults are independent of each other |
+//! | `patterns` `holds` `partitions` | the generators for all protocols |
+//! | `aimed` `bursts` | those for programs that exchange JSON |
+//! | `servers` `crash_points` `requests` | those for real servers |
+//! | `long` `spare` | the times for slow protocols; the nodes without faults |
 
-pub(crate) mod aimed;
+mod aimed;
 mod arguments;
-pub(crate) mod bursts;
+mod bursts;
 pub(crate) mod crash_points;
-pub(crate) mod holds;
+mod draft;
+mod holds;
 mod liars;
 pub(crate) mod long;
-pub(crate) mod outages;
-pub(crate) mod partitions;
+mod partitions;
 mod patterns;
-pub(crate) mod services;
+mod profile;
+mod requests;
+mod servers;
 mod sides;
 pub(crate) mod spare;
 mod style;
+mod table;
 
+use self::draft::Draft;
+pub(crate) use self::draft::Setup;
 use self::liars::Liars;
 #[doc(hidden)]
 pub use self::long::duration as default_duration;
-use self::patterns::Patterns;
+pub(crate) use self::profile::Profile;
 use self::style::NemesisStyle;
 pub(crate) use self::style::aim_at_doer;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
@@ -142,17 +156,13 @@ const UNBOUNDED: u32 = 1_000_000;
 /// fraction of the runs that one needs. Bugs that prevent recovery show best if little else fails.
 const SEVERAL: [u32; 4] = [1, 2, 4, 8];
 
-/// Real servers recover slowly, and serve little under many nemeses. Some of their seeds have only patterns, so that
-/// no later restart hides a server that hangs.
-fn several(cluster: &ClusterInfo<'_>, allowed: &[FaultKind], rng: &mut Rng) -> u32 {
-    let counts: &[u32] = match cluster.nodes {
-        _ if cluster.words.adapter().services.is_none()
-            || patterns::troubles(allowed).is_empty() =>
-        {
-            &SEVERAL
-        }
-        ..3 => &[0, 0, 1, 1, 2, 4],
-        _ => &[0, 1, 2, 2, 4, 8],
+/// Real servers recover slowly, and serve little under many nemeses.
+fn several(setup: &Setup<'_>, rng: &mut Rng) -> u32 {
+    let counts: &[u32] = match setup.cluster.nodes {
+        _ if !setup.nemesis.swarm => return 1,
+        _ if !setup.has_servers() => &SEVERAL,
+        ..3 => &[1, 1, 2, 4],
+        _ => &[1, 2, 2, 4, 8],
     };
     counts[rng.index(counts.len())]
 }
@@ -164,70 +174,56 @@ pub fn draw(
     seed: u64,
     first: u32,
 ) -> Vec<PlannedFault> {
-    let stream = key(seed, Stream::Nemesis);
-    let allowed = allowed(nemesis, cluster);
-    let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
-    let has_long_lives = seed % 8 == 3;
-    let several = match nemesis.swarm {
-        true => several(cluster, &allowed, &mut Rng::named(stream, u64::MAX - 5))
-            .max(has_long_lives.into()),
-        false => 1,
-    };
-    let mut strikes = Vec::new();
-    let mut next = first;
-    if nemesis.swarm && allowed.contains(&FaultKind::Forge) {
-        let told = liars.conspiracy(cluster, &mut Rng::named(stream, u64::MAX - 6));
-        strikes.extend(told.into_iter().map(|drawn| numbered(drawn, &mut next)));
-    }
-    for which in 0..several {
-        let stream = match which {
-            0 => stream,
-            _ => Rng::named(stream, u64::MAX - 8 - u64::from(which)).below(u64::MAX),
-        };
-        let style = match nemesis.swarm {
-            true => NemesisStyle::draw(nemesis, cluster, &mut Rng::named(stream, u64::MAX - 1)),
-            false => NemesisStyle::steady(nemesis),
-        };
-        let mut clock = Rng::named(stream, 0);
-        let kinds = subset(&allowed, &mut clock);
-        let hunt = Hunt { cluster, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
-        let room = MOST.saturating_sub(strikes.len());
-        let mut more = hunt.strikes(clock, &mut next, room);
-        if nemesis.swarm && which == 0 && !cluster.services().is_application() {
-            style.lose_one_for_good(&mut more, cluster, &mut Rng::named(stream, u64::MAX - 2));
+    Profile::of(&Setup::new(nemesis, *cluster, None), seed).faults(first)
+}
+
+impl Draft<'_> {
+    /// The faults of all nemeses, which choose among these kinds.
+    fn nemeses(&mut self, allowed: &[FaultKind]) {
+        let (Setup { nemesis, cluster, .. }, stream) =
+            (self.setup, key(self.seed, Stream::Nemesis));
+        if let Some(interval) = self.partitions {
+            self.faults = partitions::draw(interval, cluster, self.seed, self.first);
+            self.next += self.faults.len() as u32;
         }
-        strikes.append(&mut more);
-    }
-    if nemesis.swarm {
-        let rng = |number| Rng::named(stream, u64::MAX - number);
-        let strikes = &mut strikes;
-        let mut patterns = Patterns { cluster, allowed: &allowed, next, strikes };
-        patterns.clocks_at_the_bound(&mut rng(7));
-        patterns.chains(nemesis, &mut rng(16));
-        patterns.outcasts(&mut rng(17));
-        patterns.power_failures(nemesis, &mut rng(18));
-        if cluster.words.adapter().services.is_some() {
-            patterns.lost_clients(nemesis, has_long_lives, &mut rng(23));
-            patterns.restless_clocks(has_long_lives, &mut rng(24));
-            match has_long_lives {
-                true => patterns.long_lives(),
-                false => patterns.troubled_machine(several == 0, &mut rng(25)),
+        let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
+        if nemesis.swarm && allowed.contains(&FaultKind::Forge) {
+            for drawn in liars.conspiracy(cluster, &mut Rng::named(stream, u64::MAX - 6)) {
+                self.faults.push(numbered(drawn, &mut self.next));
             }
         }
-        // A real server needs longer to start than these patterns let it live.
-        if !cluster.words.adapter().starts_slowly {
-            patterns.earlier_lives(&mut rng(20));
-            patterns.torn_steps(nemesis, &mut rng(21));
-            patterns.long_absence(&mut rng(22));
+        for which in 0..several(self, &mut Rng::named(stream, u64::MAX - 5)) {
+            let stream = match which {
+                0 => stream,
+                _ => Rng::named(stream, u64::MAX - 8 - u64::from(which)).below(u64::MAX),
+            };
+            let style = match nemesis.swarm {
+                true => NemesisStyle::draw(nemesis, cluster, &mut Rng::named(stream, u64::MAX - 1)),
+                false => NemesisStyle::steady(nemesis),
+            };
+            let mut clock = Rng::named(stream, 0);
+            let kinds = subset(allowed, &mut clock);
+            let hunt =
+                Hunt { cluster, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
+            let room = MOST.saturating_sub(self.faults.len());
+            let mut more = hunt.strikes(clock, &mut self.next, room);
+            if nemesis.swarm && which == 0 && !cluster.services().is_application() {
+                style.lose_one_for_good(&mut more, cluster, &mut Rng::named(stream, u64::MAX - 2));
+            }
+            self.faults.append(&mut more);
         }
     }
-    // A fault that comes and goes may continue after the end.
-    strikes.retain(|strike| strike.at.0 < cluster.duration.0);
-    strikes.truncate(MOST);
-    if !nemesis.beyond {
-        cluster.bound_drift(&mut strikes);
+
+    /// One fault of this kind by the clock, with drawn targets and arguments.
+    fn add_drawn(&mut self, kind: FaultKind, at: Time, lasts: Span, rng: &mut Rng) {
+        let Setup { nemesis, cluster, .. } = self.setup;
+        let (style, liars) =
+            (&NemesisStyle::steady(nemesis), &Liars::draw(cluster, nemesis.beyond, rng));
+        let hunt = Hunt { cluster, style, nemesis, kinds: &[], liars, stream: 0 };
+        if let Some(fault) = hunt.conjure(&[kind], 1, nemesis.beyond, liars, rng) {
+            self.add(at, None, fault, Lasts::For(lasts));
+        }
     }
-    strikes
 }
 
 /// The kinds that a nemesis may use, in the order of their numbers. `restart` is not among them: a crashed node

@@ -56,7 +56,7 @@ enum Shape {
 const SHAPES: [Shape; 5] = [Shape::Halves, Shape::One, Shape::Ring, Shape::Third, Shape::Bridge];
 
 /// The partitions of a seed, numbered from `next`. `interval` is their mean length in Jepsen.
-pub(crate) fn draw(
+pub(super) fn draw(
     interval: Span,
     cluster: &ClusterInfo<'_>,
     seed: u64,

@@ -22,6 +22,10 @@ pub(crate) fn apply(
     let never_lead = cluster.services().never_lead;
     let may_lead = spared.iter().any(|node| is_server(node) && !never_lead.contains(node));
     faults.retain_mut(|planned| {
+        // The other end of a connection must cope with its faults, also if this end is spared.
+        if planned.fault.kind().is_of_connection() && planned.on.is_some() {
+            return true;
+        }
         let (mut is_left, mut is_first) = (true, true);
         planned.fault.each_targets(&mut |targets| {
             // The other side of a cut is only what the first one cannot reach.
@@ -41,7 +45,11 @@ pub(crate) fn apply(
                     Target::All | Target::Every(_) => cluster.nodes,
                     _ => {
                         if let (Target::Doer, Some(on)) = (&target, &mut planned.on) {
-                            on.by = others.iter().copied().map(Target::Node).collect();
+                            on.by.retain(|by| others.iter().any(|it| *by == Target::Node(*it)));
+                            if on.by.is_empty() {
+                                on.by = others.iter().copied().map(Target::Node).collect();
+                            }
+                            is_left &= !others.is_empty();
                         }
                         targets.push(target);
                         continue;

@@ -1,11 +1,8 @@
-//! Learns the types of a program's messages from a short run, and [aims](crate::nemesis::aimed) faults at them.
+//! The patterns of a seed. Some aim at the types of a program's messages, which a short run shows.
 
 use super::{Case, Extras, Runner};
-use crate::nemesis::{
-    aimed::{self, Pattern},
-    bursts, spare,
-};
-use crate::plan::first_random;
+use crate::plan;
+use sim_core::fault::Plan;
 use sim_core::trace::TraceEffect;
 use sim_core::{Span, Time};
 use std::collections::BTreeSet;
@@ -14,29 +11,38 @@ use std::collections::BTreeSet;
 const LEAST: Span = Span::secs(3);
 
 impl Runner<'_> {
+    /// The name and the description of each pattern that a swarm has drawn. There are none if the faults of this case
+    /// are not those of its seed.
+    #[doc(hidden)]
+    pub fn patterns(&self, case: &Case<'_>) -> Vec<(&'static str, &'static str)> {
+        let (plan, patterns) = self.aimed(case);
+        // A slow start has changed the times.
+        let [drawn, own] = [&plan, &case.plan]
+            .map(|it| it.strikes.iter().map(|one| (&one.fault, &one.on, one.lasts)));
+        let has_choice =
+            patterns.len() > 1 || case.scenario.nemesis.as_ref().is_some_and(|it| it.swarm);
+        if has_choice && drawn.eq(own) { patterns } else { Vec::new() }
+    }
+
     /// Replaces the random faults of some seeds.
     pub(super) fn aim(&self, case: &mut Case<'_>) {
-        let (scenario, seed) = (case.scenario.as_ref(), case.seed);
-        let is_wanted = aimed::is_wanted(scenario, self.entry) && !self.is_real_time();
-        let Some(nemesis) = scenario.nemesis.as_ref().filter(|_| is_wanted) else { return };
-        let (cluster, first) = (self.cluster(case), first_random(scenario));
-        let kinds = aimed::kinds(nemesis, &cluster);
-        let mut faults = match aimed::pattern(seed, &kinds) {
-            Some(Pattern::Aimed) if !self.message_types().is_empty() => {
-                aimed::draw(&kinds, self.message_types(), scenario.duration, seed, first)
-            }
-            Some(Pattern::Bursts) => bursts::draw(&kinds, &cluster, seed, first),
-            _ => return,
-        };
-        spare::apply(&mut faults, &scenario.keys.spared, &cluster, seed);
-        // Kinds such as a slow disk cannot aim, and keep their times.
-        case.plan
-            .strikes
-            .retain(|one| one.id.fault < first || !aimed::KINDS.contains(&one.fault.kind()));
-        for other in case.plan.strikes.iter_mut().filter(|one| one.id.fault >= first) {
-            other.id.fault += faults.last().map_or(0, |last| last.id.fault + 1 - first);
+        if self.can_aim() {
+            case.plan = self.aimed(case).0;
         }
-        case.plan.strikes.append(&mut faults);
+    }
+
+    fn can_aim(&self) -> bool {
+        self.entry.adapter().has_unknown_messages && !self.is_real_time()
+    }
+
+    fn aimed(&self, case: &Case<'_>) -> (Plan, Vec<(&'static str, &'static str)>) {
+        let types: &dyn Fn() -> Vec<String> = &|| self.message_types().to_vec();
+        plan::with_patterns(
+            &case.scenario,
+            self.cluster(case),
+            case.seed,
+            self.can_aim().then_some(types),
+        )
     }
 
     fn message_types(&self) -> &[String] {

@@ -136,6 +136,8 @@ impl dyn Cluster + '_ {
             // The adapter of real servers carries these out.
             Fault::Stop { .. }
             | Fault::Freeze { .. }
+            | Fault::Reset { .. }
+            | Fault::HoldConnection { .. }
             | Fault::Upgrade { .. }
             | Fault::Command { .. } => {}
             Fault::Restart { .. } => {}
@@ -246,6 +248,8 @@ impl dyn Cluster + '_ {
             | Fault::Kill { .. }
             | Fault::Stop { .. }
             | Fault::Freeze { .. }
+            | Fault::Reset { .. }
+            | Fault::HoldConnection { .. }
             | Fault::Upgrade { .. }
             | Fault::Command { .. }
             | Fault::Restart { .. }

@@ -44,6 +44,8 @@ impl View<'_> {
             Fault::Stop { nodes, .. }
             | Fault::Timeout { nodes, .. }
             | Fault::Freeze { nodes, .. }
+            | Fault::Reset { nodes, .. }
+            | Fault::HoldConnection { nodes, .. }
             | Fault::Command { nodes, .. } => self.find_nodes(nodes, &Self::is_up, DOWN, rng),
             Fault::Crash { nodes, .. } | Fault::Kill { nodes, .. } => {
                 let mut hit = self.find_nodes(nodes, &Self::runs, DOWN, rng)?;

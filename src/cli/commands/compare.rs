@@ -63,7 +63,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
         for ((_, runner), Contender { summary, .. }) in runners.iter().zip(&mut compared.contenders)
         {
             summary.never = never_occurred(runner, &seeds, summary);
-            strict::require(summary);
+            strict::require(summary, runner);
         }
     }
     // After an interruption, the contenders have run different seeds.

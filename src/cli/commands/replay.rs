@@ -3,6 +3,7 @@
 use crate::cli::app::{App, Exit};
 use crate::cli::args::{Replay, Views};
 use crate::cli::departure::departs;
+use crate::cli::dry_run::profile;
 use crate::cli::error::Error;
 use crate::cli::failure_file::{Kept, failure_file};
 use crate::cli::look::{self, Look};
@@ -244,6 +245,7 @@ fn findings(one: &One<'_>, kept: Option<&Kept>, unused: &[String], layout: Layou
         outcome.steps,
         scenarios::failure::hex(outcome.digest)
     );
+    text += &profile(runner, one.case, false);
     let caveats = reports::verdict::caveats(outcome);
     if !caveats.is_empty() {
         let _ = writeln!(text, "{caveats}");

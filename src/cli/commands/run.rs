@@ -297,7 +297,7 @@ impl Batch<'_> {
         let differs =
             twice::judge(runner, &unsteady.into_inner().unwrap_or_default(), &mut summary);
         if args.strict.is_on {
-            strict::require(&mut summary);
+            strict::require(&mut summary, runner);
         }
         summary.chosen.clone_from(&args.show.measures);
         let fix = self.check_fix(store, &summary)?;
@@ -350,6 +350,7 @@ impl Batch<'_> {
             self.app,
             runner,
             &runner.case(seed),
+            &summary.notes,
             &report::by_seed(runner, seed),
             &name,
         )

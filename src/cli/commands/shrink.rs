@@ -242,7 +242,14 @@ fn write_views(
     let runner = Runner::new(app.catalogue, &name, scenario, &scenario.subjects[0], &[])?;
     let replay = file.map(|path| replay_command(program::typed(), path)).unwrap_or_default();
     let case = runner.case(scenario.own_seeds().start);
-    Ok(args.views.run_and_write(app, &runner, &case, &replay, &Path::to_path_buf)?)
+    Ok(args.views.run_and_write(
+        app,
+        &runner,
+        &case,
+        &Default::default(),
+        &replay,
+        &Path::to_path_buf,
+    )?)
 }
 
 /// The file to write. In a directory, it gets the name of the failure.

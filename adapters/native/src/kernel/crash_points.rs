@@ -1,24 +1,27 @@
 //! The moments at which a crash is worth trying: before and after each call that changes a file or uses a connection.
 //! A point has the name of what the call does, such as `after rename log-*.tmp`.
 
-use super::descriptor::OpenFile;
 use super::paths::{SHARED_MEMORY, is_within};
-use super::socket::{Role, SocketAddress};
+use super::socket::Role;
 use super::{Id, Kernel, Result};
 use crate::abi::*;
-use crate::{Call, HOME, Point, Side};
+use crate::calls::{Buffers, Header};
+use crate::{Call, HOME, Point, Side, Transfer};
 use sim_core::foreign::WRITES;
+use sim_core::foreign::requests::Stage;
 use sim_core::sorted::VecMap;
 use syscalls::Sysno;
 
-/// A call with its object.
-type Action = (Call, String);
+/// The bytes of a request that can name it. The table of a query comes after all its columns.
+const NAMING_BYTES: usize = 4_096;
+/// The bytes that can have the verb of its short name.
+const VERB_BYTES: usize = 24;
 
 #[derive(Clone, Default)]
 pub struct CrashPoints {
     pub is_on: bool,
     /// What each thread does that has passed the point before its call.
-    running: VecMap<Id, Action>,
+    running: VecMap<Id, Point>,
 }
 
 /// A path with `*` for its numbers and random parts.
@@ -44,6 +47,28 @@ fn pattern(path: &str) -> String {
     pattern.replace(|it: char| it.is_control() || it == '`', "?")
 }
 
+fn before(call: Call, object: String) -> Point {
+    Point { side: Side::Before, call, object, transfer: None }
+}
+
+fn after(mut point: Point) -> Point {
+    if let Some(transfer) = &mut point.transfer {
+        transfer.stage =
+            if transfer.stage.is_at_sender() { Stage::RequestSent } else { Stage::AnswerSent };
+        transfer.start = Vec::new();
+    }
+    Point { side: Side::After, ..point }
+}
+
+fn verb(request: &[u8]) -> Option<&'static str> {
+    let start = request[..request.len().min(VERB_BYTES)].to_ascii_uppercase();
+    // A byte of a length can stand before it, but `postgres` is no `POST`.
+    let is_there = |verb: &&str| {
+        start.split(|byte| !byte.is_ascii_alphabetic()).any(|word| word.ends_with(verb.as_bytes()))
+    };
+    ["COMMIT"].iter().chain(WRITES).copied().find(is_there)
+}
+
 impl Kernel {
     /// Handles a call, and ends the turn at its points.
     pub fn pass_crash_points(
@@ -58,46 +83,38 @@ impl Kernel {
         }
         let (id, number) = (self.current, Sysno::new(number as usize));
         if !self.crash_points.running.contains_key(&id)
-            && let Some(action) = number.and_then(|it| self.action(it, arguments))
+            && let Some(point) = number.and_then(|it| self.point_before(it, arguments))
         {
-            self.reach(Side::Before, action.clone());
-            self.crash_points.running.insert(id, action);
+            self.reach(point.clone());
+            self.crash_points.running.insert(id, after(point));
             return Err(Error::Blocked);
         }
         let result = call(self);
-        let action = match (number, result) {
+        let point = match (number, result) {
             (_, Err(Error::Blocked)) => None,
             (Some(Sysno::read | Sysno::readv | Sysno::recvfrom | Sysno::recvmsg), Ok(1..)) => {
-                let connection = self
-                    .open_file(Fd(arguments[0] as c_int))
-                    .ok()
-                    .and_then(|it| self.service_port(&it));
-                connection.map(|(port, is_own)| match is_own {
-                    true => (Call::Transfer, format!("request at port {port}")),
-                    false => (Call::Transfer, format!("answer from port {port}")),
-                })
+                self.has_read(Fd(arguments[0] as c_int))
             }
             _ => self.crash_points.running.remove(&id).filter(|_| matches!(result, Ok(0..))),
         };
-        if let Some(action) = action {
-            self.reach(Side::After, action);
+        if let Some(point) = point {
+            self.reach(point);
         }
         result
     }
 
-    fn reach(&mut self, side: Side, (call, object): Action) {
+    fn reach(&mut self, point: Point) {
         // Each point has its own time, so that a scenario can name it.
         self.clock.now += 10;
-        let point = Point { side, call, object };
         (self.turn.crash_point, self.turn.point) = (Some(point.to_string()), Some(point));
     }
 
     /// What a call is about to change.
-    fn action(&self, call: Sysno, arguments: &[u64; 6]) -> Option<Action> {
+    fn point_before(&self, call: Sysno, arguments: &[u64; 6]) -> Option<Point> {
         use Sysno::*;
         let descriptor = |place: usize| Fd(arguments[place] as c_int);
         let named = |verb: Call, path: &str| {
-            (!is_within(path, SHARED_MEMORY)).then(|| (verb, pattern(path)))
+            (!is_within(path, SHARED_MEMORY)).then(|| before(verb, pattern(path)))
         };
         let by_path = |verb, base, place: usize, exists: bool| {
             let found = self.find(base, Address(arguments[place]), false).ok()?;
@@ -118,15 +135,13 @@ impl Kernel {
             with(O_CREAT, Call::Create, false).or_else(|| with(O_TRUNC, Call::Truncate, true))
         };
         match call {
-            write | sendto => by_descriptor(Call::Write)
-                .or_else(|| self.sending(descriptor(0), arguments[1], arguments[2])),
-            writev | pwrite64 | pwritev | pwritev2 | sendmsg | sendfile => {
-                by_descriptor(Call::Write).or_else(|| self.sending(descriptor(0), 0, 0))
+            write | sendto | writev | pwrite64 | pwritev | pwritev2 | sendmsg | sendfile => {
+                by_descriptor(Call::Write).or_else(|| self.sending(call, arguments))
             }
             fsync | fdatasync => by_descriptor(Call::Sync),
-            io_submit => Some((Call::Transfer, "asynchronous transfer".into())),
-            msync => Some((Call::Sync, "of a mapped file".into())),
-            sync | syncfs => Some((Call::Sync, "of all files".into())),
+            io_submit => Some(before(Call::Transfer, "asynchronous transfer".into())),
+            msync => Some(before(Call::Sync, "of a mapped file".into())),
+            sync | syncfs => Some(before(Call::Sync, "of all files".into())),
             ftruncate => by_descriptor(Call::Truncate),
             fallocate => by_descriptor(Call::Allocate),
             truncate => by_path(Call::Truncate, Fd::CWD, 0, true),
@@ -147,36 +162,49 @@ impl Kernel {
         }
     }
 
-    fn sending(&self, fd: Fd, at: u64, length: u64) -> Option<Action> {
-        let (port, is_own) = self.service_port(&*self.open_file(fd).ok()?)?;
-        if is_own {
-            return Some((Call::Transfer, format!("answer at port {port}")));
-        }
-        let start = self.memory().read(Address(at), length.min(24) as usize).unwrap_or_default();
-        let is_there = |verb: &&str| {
-            // A byte of a length can stand before it, but `postgres` is no `POST`.
-            start
-                .split(|byte| !byte.is_ascii_alphabetic())
-                .any(|word| word.to_ascii_uppercase().ends_with(verb.as_bytes()))
+    fn sending(&self, call: Sysno, arguments: &[u64; 6]) -> Option<Point> {
+        let mut transfer =
+            self.transfer(Fd(arguments[0] as c_int), Stage::BeforeRequest, Stage::BeforeAnswer)?;
+        let object = if transfer.stage.is_at_sender() {
+            transfer.start = self.first_bytes(call, arguments).unwrap_or_default();
+            // Stored scenarios call it a `request` if it has several buffers.
+            let verb =
+                verb(&transfer.start).filter(|_| matches!(call, Sysno::write | Sysno::sendto));
+            format!("{} to port {}", verb.unwrap_or("request"), transfer.port)
+        } else {
+            format!("answer at port {}", transfer.port)
         };
-        let verb = ["COMMIT"].iter().chain(WRITES).copied().find(is_there);
-        Some((Call::Transfer, format!("{} to port {port}", verb.unwrap_or("request"))))
+        Some(Point { transfer: Some(transfer), ..before(Call::Transfer, object) })
     }
 
-    /// For a TCP connection to another machine: the port that has accepted it, and whether that is one of ours.
-    fn service_port(&self, open_file: &OpenFile) -> Option<(u16, bool)> {
-        let socket = open_file.socket().ok().filter(|it| matches!(it.role(), Role::Tcp(_)))?;
-        let (own, Some(SocketAddress::Inet(peer))) = (socket.inet(), socket.peer.borrow().clone())
-        else {
-            return None;
+    fn first_bytes(&self, call: Sysno, arguments: &[u64; 6]) -> Result<Vec<u8>> {
+        let at = Address(arguments[1]);
+        let buffers = match call {
+            Sysno::write | Sysno::sendto => Buffers::One(at, arguments[2]),
+            Sysno::writev | Sysno::pwritev2 => Buffers::List(at, arguments[2]),
+            Sysno::sendmsg => Header::read(self.memory(), at)?.buffers,
+            _ => return Ok(Vec::new()),
         };
-        let mut bound = self.network.bound.iter().filter_map(|it| it.upgrade());
-        // A server may have closed its port already. Linux chooses the ports of clients from 32 768 on.
-        let is_own = own.port() < 32_768
-            || bound.any(|it| {
-                it.socket().is_ok_and(|it| it.listens() && it.inet().port() == own.port())
-            });
-        (own.ip() != peer.ip()).then_some((if is_own { own.port() } else { peer.port() }, is_own))
+        buffers.parts(self.memory())?.gather(0, NAMING_BYTES)
+    }
+
+    fn has_read(&self, fd: Fd) -> Option<Point> {
+        let transfer = self.transfer(fd, Stage::AnswerRead, Stage::RequestRead)?;
+        let what = if transfer.stage.is_at_sender() { "answer from" } else { "request at" };
+        let object = format!("{what} port {}", transfer.port);
+        Some(Point { side: Side::After, call: Call::Transfer, object, transfer: Some(transfer) })
+    }
+
+    /// None unless it is a TCP connection to another machine. The stage depends on which end this is.
+    fn transfer(&self, fd: Fd, at_sender: Stage, at_peer: Stage) -> Option<Transfer> {
+        let Role::Tcp(id) = self.open_file(fd).ok()?.socket().ok()?.role() else { return None };
+        let ends = self.network.tcp.connection(id)?.ends;
+        let (stage, connection, port) = match ends.is_server {
+            true => (at_peer, ends.peer_id, ends.port),
+            false => (at_sender, ends.id, ends.peer_port),
+        };
+        let transfer = Transfer { stage, connection, other: ends.peer, port, start: Vec::new() };
+        (!self.network.is_own(ends.peer)).then_some(transfer)
     }
 }
 

@@ -6,16 +6,18 @@
 //! | `supervisor` `client` `tester` | what runs on the machine of a node; of a client; of the tests |
 //! | `life_cycle` `deadlines` | the states of a service; the times of a run |
 //! | `choices` `lives` | which of Linux's legal answers a run gets; what a machine keeps after a kill |
-//! | `operator` | the faults that need signals or commands |
+//! | `operator` `connections` | the faults that need signals or commands; those of one connection |
+//! | `requests` | the kinds of request between machines, and which of them get faults |
 //! | `start` `proof` `cost` | the start that seeds share; which runs are repeated; where the time goes |
 //! | `executions` `rehearsal` | the runs behind one result; what only a run without faults can show |
 //! | `coverage` `lost_files` | how much a run has tested; the lost files that errors name |
 //! | `rules` | the rules that programs state |
 //! | `progress` | what the machines of a run share, and what they add to its result |
 
-mod choices;
+pub mod choices;
 mod client;
 mod computer;
+mod connections;
 pub mod cost;
 pub mod coverage;
 mod deadlines;
@@ -29,6 +31,7 @@ pub mod process;
 mod progress;
 pub mod proof;
 pub mod rehearsal;
+mod requests;
 pub mod rules;
 mod start;
 mod supervisor;

@@ -110,7 +110,10 @@ pub fn around(
         workload,
         topology,
         quiet: Span(settle.0 / 3),
-        clients: Clients::new(job.seed),
+        // The disks of servers differ between even and odd seeds. Each form of the load must meet both.
+        clients: Clients::new(
+            job.seed ^ if cluster.has_libraries() { job.seed / 32 % 2 } else { 0 },
+        ),
         cluster: Some(cluster),
         ..Run::default()
     };

@@ -44,6 +44,8 @@ pub struct Adapter {
     pub under_disk_faults: fn(&Options) -> Options,
     /// The options for a scenario with `nemesis.swarm`.
     pub under_swarm: fn(&Options) -> Options,
+    /// What a seed chooses for its machines, in a few words each.
+    pub choices: fn(&Options, u64) -> Vec<String>,
     /// Whether its syncs can fail, although it runs no real servers.
     pub takes_io_errors: bool,
     /// If the options must name a program: a scenario to start from, and then its programs. Each has its file name.
@@ -145,6 +147,7 @@ impl Default for Adapter {
             has_unknown_messages: false,
             under_disk_faults: Options::clone,
             under_swarm: Options::clone,
+            choices: |_, _| Vec::new(),
             takes_io_errors: false,
             first_files: &[],
             services: None,

@@ -52,6 +52,14 @@ export interface Wording {
 export interface Report extends Page {
   moments: Moments;
   small?: Small;
+  requests?: Requests;
+}
+
+/** The faults that a swarm has tried at the requests between services. */
+export interface Requests {
+  actions: string[];
+  /** Each kind of request, and for each action whether it was tried. Null: it is not possible. */
+  rows: [kind: string, tried: (boolean | null)[]][];
 }
 
 /** Only for a small run: one with a few written operations, or a few elections. */

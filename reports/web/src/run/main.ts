@@ -18,6 +18,7 @@ import { logs } from "./panes/logs";
 import { moments } from "./panes/moments";
 import { operations } from "./panes/operations";
 import { overview } from "./panes/overview";
+import { requests } from "./panes/requests";
 import { spread } from "./panes/spread";
 import { state } from "./panes/state";
 import { story } from "./panes/story";
@@ -58,7 +59,7 @@ function frame(cursor: Cursor, chosen: Pick<Moment, "at" | "place">[]): void {
   if (cursor.view.time > cursor.view.until) begin(cursor, last);
 }
 
-function mount(cursor: Cursor, { moments: told, small }: Report): void {
+function mount(cursor: Cursor, { moments: told, small, requests: tried }: Report): void {
   const { page: run } = cursor.run;
   document.title = `${label(run.head.scenario, 80)}, seed ${label(run.head.seed)}`;
   mountTip();
@@ -74,7 +75,7 @@ function mount(cursor: Cursor, { moments: told, small }: Report): void {
   const opening = header(cursor, tables("small", small?.tables), isMap ? null : moments(cursor, chosen, told), ...about(cursor, told));
   const sticky = make("div", { class: "sticky" }, toolbar(cursor, help.toggle), overview(cursor));
   const [main, below] = isMap ? [spread(cursor), null] : [diagram(cursor, chosen, caused), spread(cursor)];
-  const panes = [make("div", { class: "around" }, main, details(cursor)), below, logs(cursor), operations(cursor), charts(cursor), isMap ? null : state(cursor), events(cursor), story(run.story)];
+  const panes = [make("div", { class: "around" }, main, details(cursor)), below, logs(cursor), operations(cursor), charts(cursor), isMap ? null : state(cursor), requests(tried), events(cursor), story(run.story)];
   page().classList.toggle("named", run.names !== undefined);
   page().replaceChildren(opening, sticky, ...panes.filter((pane) => pane !== null), help.element);
   listenToKeys(cursor, chosen, help.toggle);

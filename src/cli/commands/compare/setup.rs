@@ -16,7 +16,7 @@ const MOST_VALUES: usize = 4;
 type Family = (&'static str, fn(FaultKind) -> bool);
 const FAMILIES: [Family; 7] = [
     ("crashes", FaultKind::is_crash),
-    ("partitions", |kind| kind.disturbs() == Disturbs::Links),
+    ("partitions", |kind| kind.verb() == FaultKind::Cut),
     ("lost or late messages", |kind| kind.disturbs() == Disturbs::Messages),
     ("pauses", |kind| kind == FaultKind::Pause),
     ("clock faults", |kind| kind.disturbs() == Disturbs::Clock),

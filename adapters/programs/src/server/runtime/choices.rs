@@ -26,6 +26,13 @@ fn is_drawn(choice: Choice, seed: u64) -> bool {
     choice.stream(seed / 4).choose(&[0, 1, 2, 3], share(choice)).contains(&(seed % 4))
 }
 
+/// The rules of the disk and the choices of a seed, by their names in scenario files.
+pub fn names(options: &Options, seed: u64) -> Vec<String> {
+    let mut all = vec![format!("{:?}", options.disk_rules(seed)).to_ascii_lowercase()];
+    all.extend(Choices::new(seed, options, &[]).chosen.iter().map(|it| it.name().to_owned()));
+    all
+}
+
 impl Choices {
     /// To leave some out changes nothing else that the seed draws.
     pub fn new(seed: u64, options: &Options, without: &[Choice]) -> Choices {

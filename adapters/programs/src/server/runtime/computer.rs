@@ -1,5 +1,6 @@
 //! The machine of a node or client: its turns become packets, log lines and one timer.
 
+use super::connections::{Fate, Released};
 use super::cost::Cost;
 use super::life_cycle::Status;
 use super::process::{Ctx, Stop, Wake};
@@ -249,6 +250,72 @@ impl Computer {
         }
     }
 
+    pub fn arrive(&mut self, from: NodeId, packet: &Packet, ctx: &mut Ctx<'_>) {
+        match ctx.progress.connections.arrive([from, self.id], packet, ctx.true_now()) {
+            Fate::Arrives => self.receive(from, packet, ctx),
+            Fate::Waits => {}
+            Fate::Reset(id, reset) => {
+                let text =
+                    format!("a message from {from} to {} ({packet}) is lost in the reset", self.id);
+                highlight("resets", text, ctx);
+                ctx.progress.see_end_of_connection_fault(id, ctx.true_now());
+                self.receive(from, &reset, ctx);
+                self.send(Vec::from_iter(packet.reset().map(|reset| (from, reset))), ctx);
+            }
+        }
+    }
+
+    pub fn release_held(&mut self, ctx: &mut Ctx<'_>) {
+        let now = ctx.true_now();
+        while let Some(Released { id, from, after, packets }) =
+            ctx.progress.connections.release(self.id, now)
+        {
+            let text =
+                format!("the held message from {from} reaches {}, {} late", self.id, after.short());
+            highlight("held messages", text, ctx);
+            ctx.progress.see_end_of_connection_fault(id, now);
+            for packet in &packets {
+                self.receive(from, packet, ctx);
+            }
+        }
+    }
+
+    fn receive(&self, from: NodeId, packet: &Packet, ctx: &mut Ctx<'_>) {
+        capture::see_arrived(ctx.progress.date + ctx.true_now().0, [from, self.id], packet);
+        if self.id.is_client() && packet.can_be_answer() {
+            ctx.run
+                .clients
+                .exchanges
+                .entry(self.id)
+                .or_default()
+                .received
+                .insert(from, ctx.world.now());
+        }
+        self.machine.receive(from, packet);
+    }
+
+    fn send(&self, packets: Vec<(NodeId, Packet)>, ctx: &mut Ctx<'_>) {
+        let now = ctx.true_now();
+        capture::see_sent(ctx.progress.date + now.0, self.id, &packets);
+        dump::write_lines(&self.id, "packets", || {
+            packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()
+        });
+        for (to, packet) in packets {
+            if self.id.is_client() && packet.message().is_some() {
+                ctx.run
+                    .clients
+                    .exchanges
+                    .entry(self.id)
+                    .or_default()
+                    .sent
+                    .insert(to, ctx.world.now());
+            }
+            ctx.progress.connections.see_sent(self.id, &packet, now);
+            ctx.progress.crash_points.see_sent(&packet, now);
+            ctx.send(to, packet);
+        }
+    }
+
     pub fn turn(&mut self, ctx: &mut Ctx<'_>) -> Turn {
         self.follow_phase(ctx);
         if let Some(loops) = loops::due(ctx.true_now().0, &mut self.loops) {
@@ -295,18 +362,10 @@ impl Computer {
             ctx.run.notes.add(refusal, [ctx.id().to_string()]);
             ctx.world.log(format!("({} {refusal})", ctx.id()));
         }
-        capture::see_sent(ctx.progress.date + ctx.true_now().0, self.id, &turn.packets);
-        dump::write_lines(&self.id, "packets", || {
-            turn.packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()
-        });
-        for (to, _) in turn
-            .packets
-            .iter()
-            .filter(|(_, packet)| self.id.is_client() && packet.message().is_some())
-        {
-            ctx.run.clients.exchanges.entry(self.id).or_default().sent.insert(*to, ctx.world.now());
+        self.send(std::mem::take(&mut turn.packets), ctx);
+        if let Some(end) = ctx.progress.connections.next_release(self.id) {
+            self.wake_at(ctx.now() + end.since(ctx.true_now()).max(Span::micros(1)), ctx);
         }
-        turn.packets.drain(..).for_each(|(to, packet)| ctx.send(to, packet));
         self.wake_at(turn.wake.map_or(Time::NEVER, Time), ctx);
         turn
     }

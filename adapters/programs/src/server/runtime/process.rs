@@ -6,8 +6,8 @@ use super::progress::{self, Progress};
 use super::progress::{Complaint, Suspect};
 use super::supervisor::Supervisor;
 use super::tester::Tester;
+use crate::launch::tape;
 use crate::launch::watch::HasMachine;
-use crate::launch::{capture, tape};
 use crate::server::spec::options::Options;
 use crate::workload::run::{self, Run};
 use crate::workload::{Debt, NODES_RECOVER, Op, Requests};
@@ -114,6 +114,8 @@ impl Server {
         let (computer, software) = &mut *running.get();
         enter(|progress, run| {
             let ctx = &mut Ctx { world, progress, run };
+            ctx.progress.crash_points.leave();
+            computer.release_held(ctx);
             event(computer, ctx);
             let step = match software {
                 Software::Node(supervisor) => supervisor.step(computer, ctx),
@@ -201,15 +203,9 @@ impl Process for Server {
         server
     }
     fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut World) {
-        self.step(ctx, &|computer, ctx| {
-            capture::see_arrived(ctx.progress.date + ctx.true_now().0, [from, ctx.id()], packet);
-            let (id, now) = (ctx.id(), ctx.now());
-            if id.is_client() && packet.can_be_answer() {
-                ctx.run.clients.exchanges.entry(id).or_default().received.insert(from, now);
-            }
-            computer.machine.receive(from, packet);
-        });
+        self.step(ctx, &|computer, ctx| computer.arrive(from, packet, ctx));
     }
+
     fn on_timer(&mut self, _: Wake, ctx: &mut World) {
         self.step(ctx, &|computer, _| computer.alarm = Time::NEVER);
     }

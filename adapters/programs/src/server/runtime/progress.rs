@@ -4,16 +4,17 @@ mod crash_points;
 pub mod kinder;
 mod verdict;
 
-pub(super) use crash_points::Place;
 pub(super) use verdict::{Complaint, STARTED, Suspect};
 
 use super::choices::Choices;
+use super::connections::Connections;
 use super::coverage::Coverage;
 use super::deadlines::Deadlines;
 use super::life_cycle::{self, Action, Event, State};
 use super::lost_files::Loss;
 use super::operator::Operator;
 use super::rehearsal::{Question, Rehearsal};
+use super::requests::End;
 use super::rules::Rules;
 use super::start::{Phase, SharedStart};
 use crate::launch::{capture, tape};
@@ -22,10 +23,10 @@ use crate::server::spec::installed::{self, Installed};
 use crate::server::spec::roles::Roles;
 use crate::workload::{Cluster, run};
 use common::catalogue::{added_options, base_options};
-use common::{FirstRandom, Job, RunOutput};
-use crash_points::CrashPoints;
+use common::{FirstRandom, Job, RunOutput, Services};
+use crash_points::{CrashPoints, Place};
 use kinder::Harshness;
-use native::{Unwritten, Volumes};
+use native::{Point, Unwritten, Volumes};
 use regex_lite::Regex;
 use sim_core::fault::{Disturbs, Fault, FaultId, FaultKind, PlannedFault};
 use sim_core::files::DiskRules;
@@ -67,6 +68,7 @@ pub struct Progress {
     pub(super) uncopied: Duration,
     pub(super) choices: Choices,
     pub(super) crash_points: CrashPoints,
+    pub(super) connections: Connections,
     pub(super) disk_rules: DiskRules,
     /// Whether a fault has occurred whose effect depends on them.
     has_tested_disk: bool,
@@ -236,6 +238,7 @@ impl Progress {
                 groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
                 group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),
                 crash_points: CrashPoints::new(job),
+                connections: Connections::new(&job.plan, job.seed),
                 disk_rules: if without.disk {
                     DiskRules::Ext4
                 } else {
@@ -281,6 +284,27 @@ impl Progress {
 
     pub(super) fn group_of(&self, node: NodeId) -> Option<usize> {
         self.groups.iter().position(|nodes| nodes.contains(&node))
+    }
+
+    /// After each step of a node.
+    pub(super) fn reach(&mut self, node: NodeId, state: State, point: Option<Point>, at: Time) {
+        if matches!(state, State::Ready | State::Ended) {
+            self.crash_points.aim.see_ready(node, at);
+        }
+        let Some(point) = point else { return };
+        let other = point.transfer.as_ref().map_or(node, |transfer| transfer.other);
+        let (group, other_group) = (self.group_of(node), self.group_of(other));
+        let end = |node: NodeId, group: Option<usize>| {
+            let (service, is_under_test) = match group {
+                Some(group) => (&*self.group_names[group], true),
+                None if node.is_client() => ("client", false),
+                None if self.tester == Some(node) => (Services::TESTER, false),
+                None => ("node", true),
+            };
+            End { node, service, is_under_test }
+        };
+        let place = Place { group, state, ends: [end(node, group), end(other, other_group)] };
+        self.crash_points.reach(place, at, point);
     }
 
     /// The only way in which the state of a service changes.
@@ -396,6 +420,20 @@ impl Progress {
         self.is_tested |= !self.active.is_empty() && at <= self.deadlines.healed;
     }
 
+    /// A reset ends later than the engine knows, and a hold earlier.
+    pub(super) fn see_end_of_connection_fault(&mut self, id: FaultId, at: Time) {
+        self.see_end(id, at);
+        self.active.retain(|other| *other != id);
+        self.coverage.see_faults(at.min(self.deadlines.healed), !self.active.is_empty());
+        self.crash_points.see_effect(id, at);
+    }
+
+    fn see_end(&mut self, id: FaultId, at: Time) {
+        if let Some((_, _, end, _)) = self.disturbances.iter_mut().rfind(|it| it.0 == id) {
+            *end = at;
+        }
+    }
+
     pub fn see_fault(&mut self, step: &FaultStep<'_>) {
         capture::see_fault(self.date + step.at.0);
         if step.phase != FaultPhase::Idle {
@@ -410,13 +448,12 @@ impl Progress {
         }
         self.active.retain(|id| *id != step.id);
         self.faults.get(&step.id).into_iter().for_each(|fault| self.operator.see(step, fault));
-        if step.phase == FaultPhase::Heals
-            && let Some((_, _, end, _)) = self.disturbances.iter_mut().rfind(|it| it.0 == step.id)
-        {
-            *end = step.at;
+        if step.phase == FaultPhase::Heals {
+            self.see_end(step.id, step.at);
         }
+        self.highlights.extend(self.crash_points.see_fault(step));
+        self.connections.see_fault(step, &|node| self.crash_points.connection(step.id, node));
         if step.phase == FaultPhase::Strikes {
-            self.highlights.extend(self.crash_points.see_fault(step));
             if [FaultKind::FullDisk, FaultKind::IoError].contains(&step.kind) {
                 self.unfelt.push((step.id, step.kind, step.hit.to_vec()));
             }

@@ -12,7 +12,7 @@ use super::computer::{Computer, describe, highlight};
 use super::life_cycle::{Action, Event, State, Status};
 use super::lost_files::Loss;
 use super::process::{Ctx, Step, Stop};
-use super::progress::{Past, Place, Progress};
+use super::progress::{Past, Progress};
 use super::rehearsal::Question;
 use crate::json::{printable, quoted};
 use crate::launch::threads;
@@ -170,13 +170,7 @@ impl Supervisor {
             state if state != State::Stopping && self.role.policy.is_job() => State::Ready,
             state => state,
         };
-        let service =
-            progress.group_of(self.id).map(|group| (group, &*progress.group_names[group]));
-        progress.crash_points.reach(
-            Place { node: self.id, service, state },
-            world.true_now(),
-            point,
-        );
+        progress.reach(self.id, state, point, world.true_now());
     }
 
     fn read_logs(&mut self, turn: &Turn, ctx: &mut Ctx<'_>) {

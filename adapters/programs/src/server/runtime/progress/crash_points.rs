@@ -2,14 +2,18 @@
 //! pass is a draw. Its chance is the lower the more often the point occurs, which gives all points the same share.
 
 use crate::server::runtime::life_cycle::State;
+use crate::server::runtime::requests::{Aim, End, Kinds, Request, Traffic};
 use common::Job;
 use native::{Call, Side};
 use sim_core::drive::replay::stable_hash;
-use sim_core::fault::{FaultId, FaultKind};
-use sim_core::foreign::CRASH_POINT;
+use sim_core::fault::{FaultId, FaultKind, Target};
+use sim_core::foreign::{CRASH_POINT, requests};
+use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::sorted::VecMap;
 use sim_core::{FaultStep, Highlight, NodeId, Rng, Span, Time};
+use sockets::Packet;
+use sockets::tcp::SocketId;
 
 /// The mean time for which a fault waits. Several then wait at once, so that one is ready for a rare point.
 const WAIT: Span = Span::millis(1_500);
@@ -22,17 +26,29 @@ const MOST_POINTS: usize = 1_000;
 
 /// The same call is another point in another service, and in the code that recovers or shuts down.
 pub struct Place<'a> {
-    pub node: NodeId,
-    /// Its group, with the name.
-    pub service: Option<(usize, &'a str)>,
+    pub group: Option<usize>,
     pub state: State,
+    /// The node itself, and the other end if the call uses a connection.
+    pub ends: [End<'a>; 2],
+}
+
+/// The point that a fault waits for.
+enum Wanted {
+    /// The seed chooses it.
+    Any,
+    /// A part of its name.
+    Named(String),
+    /// The series of [`Aim`] that chooses it.
+    Request(usize),
 }
 
 struct Waiting {
     id: FaultId,
     kind: FaultKind,
-    /// A part of the name of its point. If it is empty, the seed chooses.
-    wanted: String,
+    wanted: Wanted,
+    by: Vec<Target>,
+    /// The nodes that it has hit.
+    hit: Vec<NodeId>,
     /// How long after its point it occurs.
     after: Span,
     found: Option<Pass>,
@@ -43,6 +59,9 @@ struct Pass {
     node: NodeId,
     at: Time,
     name: String,
+    /// Without the name of its request.
+    short_name: String,
+    request: Option<Request>,
     is_open: bool,
 }
 
@@ -65,11 +84,16 @@ pub struct CrashPoints {
     /// By their places in the plan.
     faults: VecMap<u32, Waiting>,
     points: VecMap<String, Point>,
+    /// The number of points with each short name. They have one share together, so that files keep theirs.
+    short_names: VecMap<String, u64>,
     /// The number of points of each service. A database has many, but must not take all faults.
     sizes: VecMap<Option<usize>, u64>,
     /// Where the last step has ended.
     current: Option<Pass>,
     chosen: Vec<(FaultId, Time, NodeId, String)>,
+    traffic: Traffic,
+    kinds: Kinds,
+    pub aim: Aim,
 }
 
 fn is_unsynced(point: &Point) -> bool {
@@ -86,71 +110,123 @@ fn weighted(chance: u64, point: &Point, kind: FaultKind) -> u64 {
         / if point.is_at_start { 4 } else { 1 }
 }
 
+/// Such as `before answer [GET /cart] at port 80`.
+fn with_request(point: &native::Point, transfer: &native::Transfer, name: &str) -> String {
+    use requests::Stage::{AnswerRead, AnswerSent, BeforeAnswer, RequestRead};
+    let side = if point.side == Side::Before { "before" } else { "after" };
+    let (what, preposition) = match transfer.stage {
+        RequestRead => ("request", "at"),
+        BeforeAnswer | AnswerSent => ("answer", "at"),
+        AnswerRead => ("answer", "from"),
+        _ => ("request", "to"),
+    };
+    format!("{side} {what} [{name}] {preposition} port {}", transfer.port)
+}
+
 impl CrashPoints {
     pub fn new(job: &Job<'_>) -> CrashPoints {
-        let mut faults = VecMap::new();
+        let mut all =
+            CrashPoints { seed: job.seed, until: job.plan.heal, ..CrashPoints::default() };
         for (place, one) in (0..).zip(&job.plan.strikes) {
-            if let Some(on) = &one.on
-                && let Some(wanted) = on.event.strip_prefix(CRASH_POINT)
-            {
-                let (id, kind, wanted) = (one.id, one.fault.kind(), wanted.trim().to_owned());
-                faults.insert(place, Waiting { id, kind, wanted, after: on.after, found: None });
-            }
+            let Some(on) = &one.on else { continue };
+            let Some(text) = on.event.strip_prefix(CRASH_POINT).map(str::trim) else { continue };
+            let (id, kind) = (one.id, one.fault.kind());
+            let wanted = match requests::read(&on.event) {
+                Some((stage, pick)) => Wanted::Request(all.aim.add(stage, pick, kind)),
+                None if text.is_empty() => Wanted::Any,
+                None => Wanted::Named(text.to_owned()),
+            };
+            let (by, hit) = (on.by.clone(), Vec::new());
+            all.faults
+                .insert(place, Waiting { id, kind, wanted, by, hit, after: on.after, found: None });
         }
-        CrashPoints { seed: job.seed, until: job.plan.heal, faults, ..CrashPoints::default() }
+        all
     }
 
     pub fn is_awaited(&self) -> bool {
         !self.faults.is_empty()
     }
 
-    /// After each step of a node.
+    pub fn see_sent(&mut self, packet: &Packet, at: Time) {
+        if self.is_awaited() && at < self.until {
+            self.traffic.see_sent(packet, at);
+        }
+    }
+
+    /// Before each step of any machine.
+    pub fn leave(&mut self) {
+        self.current = None;
+    }
+
+    /// After a step that has ended at a point.
     pub fn reach(
         &mut self,
-        Place { node, service, state }: Place<'_>,
+        Place { group: service, state, ends }: Place<'_>,
         at: Time,
-        reached: Option<native::Point>,
+        reached: native::Point,
     ) {
-        self.current = None;
-        let Some(reached) = reached.filter(|_| at < self.until) else { return };
-        let mut name = reached.to_string();
-        if let Some((_, group)) = service {
-            name.extend([" in ", group]);
+        if at >= self.until {
+            return;
         }
-        name += match state {
+        if self.since.is_none() {
+            self.since = Some(at);
+            self.aim.begin(self.seed, at, self.until);
+        }
+        let mut place = service.map_or(String::new(), |_| format!(" in {}", ends[0].service));
+        place += match state {
             State::Stopping => " while it stops",
             State::Ready => "",
             _ => " while it starts",
         };
-        let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
-        if self.points.len() >= MOST_POINTS && !self.points.contains_key(&name) {
-            name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
-            is_at_start = false;
+        let mut short_name = format!("{reached}{place}");
+        let (mut name, mut request) = (short_name.clone(), None);
+        if let Some(transfer) = &reached.transfer {
+            let own = self.traffic.name(transfer, at);
+            request = Some(self.kinds.pass(transfer, &own, ends, at));
+            name = with_request(&reached, transfer, &own) + &place;
         }
-        self.since.get_or_insert(at);
-        let (call, service) = ((reached.side, reached.call), service.map(|(group, _)| group));
+        let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
+        // The names of requests have their own limit.
+        if request.is_none()
+            && self.short_names.len() >= MOST_POINTS
+            && !self.points.contains_key(&name)
+        {
+            name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
+            (short_name, is_at_start) = (name.clone(), false);
+        }
+        let call = (reached.side, reached.call);
         let new = Point { call, is_at_start, service, passes: 0, tried: Vec::new() };
         let point = self.points.entry(name.clone()).or_insert(new);
-        *self.sizes.entry(service).or_default() += u64::from(point.passes == 0);
+        if point.passes == 0 {
+            let names = self.short_names.entry(short_name.clone()).or_default();
+            *self.sizes.entry(service).or_default() += u64::from(*names == 0);
+            *names += 1;
+        }
         point.passes += 1;
-        let pass = Pass { node, at, name, is_open: false };
+        let pass = Pass { node: ends[0].node, at, name, short_name, request, is_open: false };
         self.current = Some(Pass { is_open: self.is_open(&pass), ..pass });
     }
 
     /// Whether the fault at this place of the plan takes the current point.
     pub fn is_due(&mut self, place: u32) -> bool {
-        let (Some(pass), Some(fault)) = (&self.current, self.faults.get_mut(&place)) else {
+        let (Some(pass), Some(fault)) = (&self.current, self.faults.get(&place)) else {
             return false;
         };
-        if !fault.wanted.is_empty() {
-            let fits = pass.name.contains(&fault.wanted);
-            fault.found = fits.then(|| pass.clone());
-            return fits;
-        }
-        let (id, kind) = (fault.id, fault.kind);
-        let is_due = pass.is_open && self.draws(pass, id, kind);
-        if let Some(fault) = self.faults.get_mut(&place) {
-            fault.found = self.current.take_if(|_| is_due);
+        let is_other = |target: &Target| matches!(target, Target::Node(node) if *node != pass.node);
+        let is_due = match (&fault.wanted, &pass.request) {
+            _ if !fault.by.is_empty() && fault.by.iter().all(is_other) => false,
+            // A stored `write` must not find a request of this name.
+            (Wanted::Named(text), Some(_)) if !text.contains('[') => pass.short_name.contains(text),
+            (Wanted::Named(text), _) => pass.name.contains(text),
+            (Wanted::Any, _) => pass.is_open && self.draws(pass, fault.id, fault.kind),
+            (Wanted::Request(series), Some(request)) => {
+                self.aim.takes((fault.id, *series), request, &self.kinds, pass.at)
+            }
+            (Wanted::Request(_), None) => false,
+        };
+        if is_due && let Some(fault) = self.faults.get_mut(&place) {
+            let is_named = matches!(fault.wanted, Wanted::Named(_));
+            fault.found = if is_named { self.current.clone() } else { self.current.take() };
         }
         is_due
     }
@@ -166,8 +242,9 @@ impl CrashPoints {
             _ => (1, true),
         };
         let all = WAIT.0 * self.sizes[&point.service] * self.sizes.len() as u64;
-        let chance =
-            weighted(self.interval(point, pass.at).0, point, kind) / (1 + point.tried.len() as u64);
+        let chance = weighted(self.interval(point, pass.at).0, point, kind)
+            / (1 + point.tried.len() as u64)
+            / self.short_names.get(&pass.short_name).unwrap_or(&1);
         fits && point.tried.iter().filter(|it| **it == kind).count() < most
             && Rng::named(self.seed, stable_hash(&(id, &pass.name, point.passes))).below(all)
                 < chance.min(all / 2)
@@ -191,17 +268,28 @@ impl CrashPoints {
             return Rng::named(self.seed, stable_hash(&(name, point.passes))).below(odds) == 0;
         }
         // Some work begins only after a long life. So in half of the seeds, some lives end only at a rare point.
-        let is_patient = matches!(self.seed % 8, 0 | 1 | 6 | 7) && self.crashes.is_multiple_of(3);
+        let is_patient = Rng::named(self.seed, stable_hash(&"patience")).below(2) == 0
+            && self.crashes.is_multiple_of(3);
         !is_patient
             || at.since(self.last_crash).0 > self.until.0 / 3
             || self.crashes > 0 && rare().next().is_none()
     }
 
-    /// For a fault that occurs: its id and its point, which reports add to its sentence.
+    /// If the fault occurs at a point: its id and this point, which reports add to its sentence.
     pub fn see_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
+        if step.phase != FaultPhase::Strikes || !step.kind.lasts() {
+            self.aim.see_end(step.id, step.at);
+        }
+        if step.phase != FaultPhase::Strikes {
+            return None;
+        }
+        self.kinds.see_fault(step.kind, step.hit, step.at);
         let fault = self.faults.values_mut().find(|it| it.id == step.id)?;
-        let Pass { node, at, name, .. } = fault.found.take()?;
-        self.points.get_mut(&name)?.tried.extend(step.hit.contains(&node).then_some(fault.kind));
+        let Pass { node, at, name, .. } = fault.found.clone()?;
+        fault.hit = step.hit.to_vec();
+        if step.hit.contains(&node) {
+            self.points.get_mut(&name)?.tried.push(fault.kind);
+        }
         if fault.kind.is_crash() {
             (self.last_crash, self.crashes) = (at, self.crashes + 1);
         }
@@ -210,16 +298,48 @@ impl CrashPoints {
             after => format!("{} after", after.short()),
         };
         let text = format!("{} {when} the crash point `{name}`", step.id);
-        self.chosen.extend(fault.wanted.is_empty().then_some((step.id, at, node, name)));
+        if !matches!(fault.wanted, Wanted::Named(_)) {
+            self.chosen.push((step.id, at, node, name));
+        }
+        if !step.kind.is_of_connection() {
+            self.count_try(step.id);
+        }
         Some(Highlight { at: step.at, text, kind: "crash points" })
+    }
+
+    /// A fault of a connection counts only when it has met a message.
+    pub fn see_effect(&mut self, id: FaultId, at: Time) {
+        self.aim.see_end(id, at);
+        self.count_try(id);
+    }
+
+    fn count_try(&mut self, id: FaultId) {
+        if let Some(fault) = self.faults.values().find(|it| it.id == id)
+            && let Some(Pass { request: Some(request), .. }) = &fault.found
+        {
+            for node in &fault.hit {
+                self.kinds.see_try(request, fault.kind, *node);
+            }
+        }
+    }
+
+    /// The connection at the point of a fault, if this node is one of its ends.
+    pub fn connection(&self, id: FaultId, node: NodeId) -> Option<SocketId> {
+        let request = self.faults.values().find(|it| it.id == id)?.found.as_ref()?.request?;
+        [request.sender, request.peer].contains(&node).then_some(request.connection)
     }
 
     pub fn report(self, outcome: &mut Outcome) {
         // Cuts and stalls also wait for these points.
         let has_crashes = self.faults.values().any(|fault| fault.kind.is_crash());
-        self.points.iter().filter(|_| has_crashes).for_each(|(name, it)| {
-            outcome.notes.add_crash_point(name, it.tried.iter().any(|kind| kind.is_crash()))
-        });
+        for (name, point) in &self.points {
+            if has_crashes {
+                outcome.notes.add_crash_point(name, point.tried.iter().any(|kind| kind.is_crash()));
+            } else {
+                outcome.notes.add_reached_point(name);
+            }
+        }
+        self.kinds.report(self.aim.has_faults(), &mut outcome.notes);
         outcome.crash_points = self.chosen;
     }
 }

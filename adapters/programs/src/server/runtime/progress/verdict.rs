@@ -57,14 +57,17 @@ impl Progress {
         self.installed.containers.notes.iter().for_each(|note| outcome.notes.add(note, None));
         self.note_weak_readiness(outcome);
         std::mem::take(&mut self.crash_points).report(outcome);
-        for (id, kind, _) in std::mem::take(&mut self.unfelt) {
+        let of_disks = self.unfelt.iter().map(|(id, kind, _)| (*id, *kind));
+        for (id, kind) in of_disks.chain(self.connections.unfelt.iter().copied()) {
             let why = match kind {
                 FaultKind::IoError => "no such file was synced with new bytes",
-                _ => "no call needed more space",
+                FaultKind::FullDisk => "no call needed more space",
+                _ => "the node sent no message over TCP",
             };
             outcome.idle.push(id.to_string());
             outcome.no_effect.push(NoEffect { id, kind, why: why.into() });
         }
+        self.connections.count_only_effects(&mut outcome.fired);
         std::mem::take(&mut self.rules).report(outcome, trace.as_mut());
         if let Some(trace) = trace {
             (trace.is_of_servers, trace.details.tester) = (true, self.tester);

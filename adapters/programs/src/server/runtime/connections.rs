@@ -1,0 +1,188 @@
+//! The faults of one connection. They act where its segments arrive, as a proxy or a firewall in front of a machine
+//! would. The *caller* is the end that has opened the connection.
+
+use sim_core::fault::{Fault, FaultId, FaultKind, Fired, Lasts, Plan};
+use sim_core::observe::FaultPhase;
+use sim_core::{FaultStep, NodeId, Rng, Span, Time};
+use sockets::tcp::SocketId;
+use sockets::{Body, Packet, Segment};
+
+/// What a caller sends this soon is the rest of its request, and no new attempt.
+const REST_OF_REQUEST: Span = Span::millis(20);
+
+#[derive(Clone, Copy)]
+struct Planned {
+    id: FaultId,
+    kind: FaultKind,
+    lasts: Span,
+    longer: Span,
+}
+
+/// A fault that has occurred, and waits for the next message of a node.
+struct Trap {
+    fault: Planned,
+    node: NodeId,
+    connection: Option<SocketId>,
+    until: Time,
+}
+
+struct Hold {
+    fault: Planned,
+    from: NodeId,
+    to: NodeId,
+    connection: SocketId,
+    since: Time,
+    until: Time,
+    /// The number of the caller's first segment that is no repetition.
+    next_of_caller: u32,
+    packets: Vec<Packet>,
+}
+
+/// What happens to a packet.
+pub enum Fate {
+    Arrives,
+    Waits,
+    /// The machine gets this packet instead, and answers the original with a reset.
+    Reset(FaultId, Packet),
+}
+
+/// A hold that has ended.
+pub struct Released {
+    pub id: FaultId,
+    pub from: NodeId,
+    pub after: Span,
+    pub packets: Vec<Packet>,
+}
+
+#[derive(Default)]
+pub struct Connections {
+    planned: Vec<Planned>,
+    healed: Time,
+    traps: Vec<Trap>,
+    holds: Vec<Hold>,
+    /// The faults that have occurred, but have met no message.
+    pub unfelt: Vec<(FaultId, FaultKind)>,
+}
+
+fn caller(segment: &Segment) -> SocketId {
+    if segment.is_reply { segment.to } else { segment.from }
+}
+
+impl Connections {
+    pub fn new(plan: &Plan, seed: u64) -> Connections {
+        let mut planned = Vec::new();
+        for one in plan.strikes.iter().filter(|it| it.fault.kind().is_of_connection()) {
+            let rng = &mut Rng::named(seed, u64::from(one.id.fault) << 32 | u64::from(one.id.nth));
+            let longer = match one.fault {
+                Fault::HoldConnection { longer: Some(longer), .. } => longer.draw(rng),
+                _ => Span::ZERO,
+            };
+            let lasts = if let Lasts::For(lasts) = one.lasts { lasts } else { Span(plan.heal.0) };
+            planned.push(Planned { id: one.id, kind: one.fault.kind(), lasts, longer });
+        }
+        Connections { planned, healed: plan.heal, ..Connections::default() }
+    }
+
+    /// `connection` gives that of the fault's crash point, if a node is one of its ends.
+    pub fn see_fault(
+        &mut self,
+        step: &FaultStep<'_>,
+        connection: &dyn Fn(NodeId) -> Option<SocketId>,
+    ) {
+        if step.phase != FaultPhase::Strikes {
+            return;
+        }
+        if step.kind.is_crash() {
+            self.holds.retain(|hold| !step.hit.contains(&hold.to));
+        }
+        let Some(&fault) = self.planned.iter().find(|it| it.id == step.id) else { return };
+        let until = self.healed.min(step.at + fault.lasts);
+        for &node in step.hit {
+            self.traps.push(Trap { fault, node, connection: connection(node), until });
+        }
+        self.unfelt.push((fault.id, fault.kind));
+    }
+
+    pub fn arrive(&mut self, [from, to]: [NodeId; 2], packet: &Packet, at: Time) -> Fate {
+        let Packet::Tcp(segment) = packet else { return Fate::Arrives };
+        let connection = caller(segment);
+        if let Some(hold) = self.hold_at(to, segment) {
+            hold.watch(segment, at);
+            hold.packets.push(packet.clone());
+            return Fate::Waits;
+        }
+        let fits = |trap: &Trap| {
+            trap.node == from
+                && at < trap.until
+                && trap.connection.is_none_or(|it| it == connection)
+        };
+        let Some(place) = packet.message().and(self.traps.iter().position(fits)) else {
+            return Fate::Arrives;
+        };
+        let Trap { fault, until, .. } = self.traps.remove(place);
+        self.unfelt.retain(|(id, _)| *id != fault.id);
+        if fault.kind == FaultKind::Reset {
+            return Fate::Reset(fault.id, Packet::Tcp(Segment { body: Body::Reset, ..*segment }));
+        }
+        let next_of_caller = if segment.is_reply { segment.ack } else { segment.number + 1 };
+        let packets = vec![packet.clone()];
+        self.holds.push(Hold {
+            fault,
+            from,
+            to,
+            connection,
+            since: at,
+            until,
+            next_of_caller,
+            packets,
+        });
+        Fate::Waits
+    }
+
+    pub fn see_sent(&mut self, from: NodeId, packet: &Packet, at: Time) {
+        if let Packet::Tcp(segment) = packet
+            && let Some(hold) = self.hold_at(from, segment)
+        {
+            hold.watch(segment, at);
+        }
+    }
+
+    /// The engine has also counted the faults that have met no message.
+    pub fn count_only_effects(&self, fired: &mut Fired) {
+        for (_, kind) in &self.unfelt {
+            fired.take_back(*kind);
+        }
+    }
+
+    fn hold_at(&mut self, machine: NodeId, segment: &Segment) -> Option<&mut Hold> {
+        self.holds.iter_mut().find(|hold| hold.to == machine && hold.connection == caller(segment))
+    }
+
+    /// When the next hold in front of this machine ends.
+    pub fn next_release(&self, machine: NodeId) -> Option<Time> {
+        self.holds.iter().filter(|hold| hold.to == machine).map(|hold| hold.until).min()
+    }
+
+    pub fn release(&mut self, machine: NodeId, at: Time) -> Option<Released> {
+        let place = self.holds.iter().position(|hold| hold.to == machine && hold.until <= at)?;
+        let Hold { fault, from, since, packets, .. } = self.holds.remove(place);
+        Some(Released { id: fault.id, from, after: at.since(since), packets })
+    }
+}
+
+impl Hold {
+    /// Ends it if the caller gives up, or sends again.
+    fn watch(&mut self, segment: &Segment, at: Time) {
+        let is_new = segment.number >= self.next_of_caller;
+        match segment.body {
+            _ if segment.is_reply => return,
+            Body::Reset => {}
+            Body::Data(_) | Body::Close if is_new && at.since(self.since) > REST_OF_REQUEST => {}
+            Body::Data(_) | Body::Close if is_new => {
+                return self.next_of_caller = segment.number + 1;
+            }
+            _ => return,
+        }
+        self.until = self.until.min(at + self.fault.longer);
+    }
+}

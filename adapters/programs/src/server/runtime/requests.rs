@@ -1,0 +1,18 @@
+//! The kinds of request between machines, and which of them get faults.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `names` `sql` | the name of a request, from its first bytes |
+//! | `traffic` | the current request of each connection |
+//! | `kinds` | how often each kind has occurred, and what was tried at it |
+//! | `aim` | whether a fault of the swarm takes the current request |
+
+mod aim;
+mod kinds;
+mod names;
+mod sql;
+mod traffic;
+
+pub use aim::Aim;
+pub use kinds::{End, Kinds, Request};
+pub use traffic::Traffic;

@@ -1,0 +1,248 @@
+//! Whether a fault of the swarm takes the current request. A run cannot know what other runs have tried. So all runs
+//! have the kinds in one order, and each round starts where earlier rounds have left the widest gap.
+
+use super::kinds::{Kind, Kinds, Request};
+use sim_core::fault::{FaultId, FaultKind};
+use sim_core::foreign::requests::{Pick, Stage};
+use sim_core::sorted::VecMap;
+use sim_core::{NodeId, Rng, Span, Time};
+
+/// Times, in hundredths of the time for faults. Services get a pause after the fault of a process.
+const PAUSE: u64 = 2;
+/// A kind is rare if this much time lies between its requests.
+const RARE: u64 = 12;
+/// If other kinds should come first, a fault waits this long for them, and lets this many requests of the current kind
+/// pass. The others may follow only from a request that succeeds.
+const PATIENCE: u64 = 7;
+const PASSES: u32 = 2;
+
+/// The faults that do the same at the same stage of a request.
+struct Series {
+    stage: Stage,
+    pick: Pick,
+    fault: FaultKind,
+    planned: u32,
+    left: u32,
+    /// By kind: its faults, and the requests that have passed for the sake of other kinds.
+    tries: VecMap<u64, u32>,
+    passed: VecMap<u64, u32>,
+    /// The number of tries at common kinds, less those at rare ones.
+    credit: i32,
+    /// The last point at which one of its faults has asked. The others would get the same answer.
+    asked: Option<(NodeId, Time)>,
+}
+
+/// The faults of a lane follow each other.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Lane {
+    Processes,
+    /// Those of one sending service.
+    Connections(u64),
+    Recoveries,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum State {
+    /// With the node that must be ready again afterwards.
+    Busy(FaultId, Option<NodeId>),
+    Restarts(NodeId),
+    FreeSince(Time),
+}
+
+#[derive(Default)]
+pub struct Aim {
+    series: Vec<Series>,
+    lanes: VecMap<Lane, State>,
+    seed: u64,
+    start: Time,
+    hundredth: Span,
+}
+
+impl Aim {
+    /// Adds a fault, and returns its series.
+    pub fn add(&mut self, stage: Stage, pick: Pick, fault: FaultKind) -> usize {
+        let known =
+            self.series.iter().position(|it| (it.stage, it.pick, it.fault) == (stage, pick, fault));
+        let place = known.unwrap_or(self.series.len());
+        if known.is_none() {
+            self.series.push(Series {
+                stage,
+                pick,
+                fault,
+                planned: 0,
+                left: 0,
+                passed: VecMap::new(),
+                tries: VecMap::new(),
+                credit: 0,
+                asked: None,
+            });
+        }
+        self.series[place].planned += 1;
+        self.series[place].left += 1;
+        place
+    }
+
+    pub fn has_faults(&self) -> bool {
+        !self.series.is_empty()
+    }
+
+    /// At the first crash point of a run.
+    pub fn begin(&mut self, seed: u64, start: Time, end: Time) {
+        (self.seed, self.start, self.hundredth) = (seed, start, Span(end.since(start).0 / 100));
+    }
+
+    pub fn see_end(&mut self, fault: FaultId, at: Time) {
+        for state in self.lanes.values_mut() {
+            if let State::Busy(id, node) = *state
+                && id == fault
+            {
+                *state = node.map_or(State::FreeSince(at), State::Restarts);
+            }
+        }
+    }
+
+    pub fn see_ready(&mut self, node: NodeId, at: Time) {
+        for state in self.lanes.values_mut().filter(|it| **it == State::Restarts(node)) {
+            *state = State::FreeSince(at);
+        }
+    }
+
+    /// If it returns true, the fault must occur.
+    pub fn takes(
+        &mut self,
+        (id, place): (FaultId, usize),
+        request: &Request,
+        kinds: &Kinds,
+        at: Time,
+    ) -> bool {
+        let node = if request.stage.is_at_sender() { request.sender } else { request.peer };
+        let series = &mut self.series[place];
+        if series.stage != request.stage || series.asked.replace((node, at)) == Some((node, at)) {
+            return false;
+        }
+        let kind = &kinds.all[&request.kind];
+        let lane = series.lane(kind);
+        let state = *self.lanes.entry(lane).or_insert(State::FreeSince(at));
+        let is_rare = self.is_rare(kind, request.stage, at);
+        let (series, rng) = (&self.series[place], &mut Rng::named(self.seed, at.0 + place as u64));
+        let tries = series.tries_of(request.kind);
+        let is_due = match (series.pick, state) {
+            (_, State::Busy(..)) => false,
+            (Pick::InRecovery, _) => {
+                tries == 0 && rng.below(8) < eighths_in_recovery(request, kinds, is_rare)
+            }
+            (Pick::InTurn { times, .. }, _) if tries % times > 0 => true,
+            _ if series.skips(kind)
+                && kinds
+                    .all
+                    .values()
+                    .any(|it| !it.is_read && it.passes[request.stage as usize] > 2) =>
+            {
+                false
+            }
+            // Otherwise the first request of a loop, or the first rare one, would get all faults.
+            _ if rng.below(5) == 0 => false,
+            // A rare kind cannot wait for its turn. Its chance is the share of the kinds that this run can try.
+            (Pick::InTurn { times, .. }, _)
+                if is_rare
+                    && tries == 0
+                    && series.credit >= 0
+                    && rng.index(kinds.all.len()) <= (series.planned / times) as usize =>
+            {
+                true
+            }
+            (Pick::InTurn { round, times }, State::FreeSince(since)) => {
+                let pause = if lane == Lane::Processes { PAUSE } else { 0 };
+                if self.has_turn(series, (round, times), request, kinds, at) {
+                    at.since(since) >= self.hundredth * pause
+                } else {
+                    let passed = self.series[place].passed.entry(request.kind).or_default();
+                    *passed += 1;
+                    *passed > PASSES && at.since(since) >= self.hundredth * (pause + PATIENCE)
+                }
+            }
+            _ => false,
+        };
+        if is_due {
+            let series = &mut self.series[place];
+            series.tries.insert(request.kind, tries + 1);
+            series.passed.retain(|key, _| kinds.all[key].sender != kind.sender);
+            series.left = series.left.saturating_sub(1);
+            series.credit += if is_rare { -1 } else { 1 };
+            self.lanes.insert(lane, State::Busy(id, series.fault.takes_down().then_some(node)));
+        }
+        is_due
+    }
+
+    fn is_rare(&self, kind: &Kind, stage: Stage, at: Time) -> bool {
+        let passes = u64::from(kind.passes[stage as usize]);
+        kind.is_new && passes <= 2 || at.since(self.start) > self.hundredth * RARE * passes
+    }
+
+    /// False if other kinds should get a fault first.
+    fn has_turn(
+        &self,
+        series: &Series,
+        (round, times): (u32, u32),
+        request: &Request,
+        kinds: &Kinds,
+        at: Time,
+    ) -> bool {
+        let (stage, lane) = (series.stage as usize, series.lane(&kinds.all[&request.kind]));
+        let mut ring = Vec::from_iter(kinds.all.iter());
+        ring.retain(|(key, kind)| {
+            let may_not_return =
+                kind.passes[stage] == 0 || kind.is_new && self.is_rare(kind, series.stage, at);
+            **key == request.kind
+                || !may_not_return && series.lane(kind) == lane && !series.skips(kind)
+        });
+        // With reversed bits, the rounds start at 0, 1/2, 1/4, 3/4 and so on. Each action has its own origin.
+        let origin = Rng::named(stage as u64, series.fault as u64).bits() as u32;
+        let first =
+            (u64::from(round.reverse_bits().wrapping_add(origin)) * ring.len() as u64) >> 32;
+        let own = series.tries_of(request.kind);
+        let keys = ring.iter().cycle().skip(first as usize).map(|(key, _)| **key);
+        let earlier =
+            keys.take_while(|key| *key != request.kind).filter(|key| series.tries_of(*key) == own);
+        // The order does not matter among the kinds for which faults are left.
+        earlier.count() < series.left.div_ceil(times) as usize
+            && ring.iter().all(|(key, _)| series.tries_of(**key) >= own)
+    }
+}
+
+impl Series {
+    fn tries_of(&self, kind: u64) -> u32 {
+        self.tries.get(&kind).copied().unwrap_or(0)
+    }
+
+    /// A run has time for few stalls, and a late read does little harm. So only each fourth round has reads.
+    fn skips(&self, kind: &Kind) -> bool {
+        let has_reads = matches!(self.pick, Pick::InTurn { round, .. } if round % 4 == 3);
+        kind.is_read
+            && (self.fault, self.stage) == (FaultKind::Freeze, Stage::BeforeRequest)
+            && !has_reads
+    }
+
+    fn lane(&self, kind: &Kind) -> Lane {
+        match self.pick {
+            Pick::InRecovery => Lane::Recoveries,
+            _ if self.fault.is_of_connection() => Lane::Connections(kind.sender),
+            _ => Lane::Processes,
+        }
+    }
+}
+
+/// The chance of a request. A start has many reads, and a fault at each of them would keep it from its writes.
+fn eighths_in_recovery(request: &Request, kinds: &Kinds, is_rare: bool) -> u64 {
+    let kind = &kinds.all[&request.kind];
+    let is_new = kind.is_new && is_rare;
+    if !is_new && !request.follows_restart {
+        0
+    } else if kind.is_write {
+        6
+    } else if is_new && !kinds.all.values().any(|other| other.link == kind.link && other.is_write) {
+        4
+    } else {
+        1
+    }
+}

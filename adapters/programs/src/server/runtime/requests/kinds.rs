@@ -1,0 +1,169 @@
+//! How often each kind of request has occurred, and what was tried at it. A *kind* is a name on the link from one
+//! service to a port of another. Replicas share their kinds.
+
+use native::Transfer;
+use sim_core::drive::replay::text_hash;
+use sim_core::fault::FaultKind;
+use sim_core::foreign::WRITES;
+use sim_core::foreign::requests::Stage;
+use sim_core::outcome::Notes;
+use sim_core::sorted::VecMap;
+use sim_core::{NodeId, Time};
+use sockets::tcp::SocketId;
+
+const STAGES: usize = 6;
+const READS: [&str; 5] = ["GET", "HEAD", "SELECT", "SHOW", "PING"];
+/// Places in [`Notes::ACTIONS`]. Four faults of a process follow each of the first two, and a reset and a hold each of
+/// the next two.
+const SENDER: usize = 0;
+const PEER: usize = 4;
+const REQUEST: usize = 8;
+const ANSWER: usize = 10;
+const REPEATEDLY: usize = 12;
+/// The failures of a kind in one life of its sender that count as repeated.
+const REPEATED: u32 = 3;
+
+/// One end of a connection.
+#[derive(Clone, Copy)]
+pub struct End<'a> {
+    pub node: NodeId,
+    pub service: &'a str,
+    /// False for tests and clients, which have no crash points.
+    pub is_under_test: bool,
+}
+
+/// A request at a crash point.
+#[derive(Clone, Copy)]
+pub struct Request {
+    pub kind: u64,
+    pub stage: Stage,
+    pub connection: SocketId,
+    pub sender: NodeId,
+    pub peer: NodeId,
+    /// Whether it is the first of its kind since a fault has ended its sender.
+    pub follows_restart: bool,
+}
+
+#[derive(Default)]
+pub struct Kind {
+    title: String,
+    /// Hashes of the service that sends it, and of its link.
+    pub sender: u64,
+    pub link: u64,
+    /// Whether its name shows that it changes data, or that it only reads.
+    pub is_write: bool,
+    pub is_read: bool,
+    /// Whether it has first occurred after a fault.
+    pub is_new: bool,
+    /// By stage: how often it was passed, and when last.
+    pub passes: [u32; STAGES],
+    last: [Time; STAGES],
+    is_sender_tested: bool,
+    is_peer_tested: bool,
+    failures: u32,
+    tried: [bool; Notes::ACTIONS.len()],
+}
+
+#[derive(Default)]
+pub struct Kinds {
+    /// By the hashes of their titles, so that all runs have them in the same order.
+    pub all: VecMap<u64, Kind>,
+    has_faults: bool,
+    /// When a fault has last ended each node.
+    ended: VecMap<NodeId, Time>,
+}
+
+impl Kinds {
+    pub fn pass(
+        &mut self,
+        transfer: &Transfer,
+        name: &str,
+        [own, other]: [End<'_>; 2],
+        at: Time,
+    ) -> Request {
+        let Transfer { stage, connection, port, .. } = *transfer;
+        let (sender, peer) = if stage.is_at_sender() { (own, other) } else { (other, own) };
+        let link = format!("{} > {}:{port}", sender.service, peer.service);
+        let title = format!("{link} [{name}]");
+        let (key, verb) = (text_hash(&title), name.split(' ').next().unwrap_or_default());
+        let kind = self.all.entry(key).or_insert_with(|| Kind {
+            title,
+            sender: text_hash(sender.service),
+            link: text_hash(&link),
+            is_write: WRITES.contains(&verb),
+            is_read: READS.contains(&verb),
+            is_new: self.has_faults,
+            is_sender_tested: sender.is_under_test,
+            is_peer_tested: peer.is_under_test,
+            ..Kind::default()
+        });
+        let last = std::mem::replace(&mut kind.last[stage as usize], at);
+        let follows_restart = self.ended.get(&sender.node).is_some_and(|ended| last <= *ended);
+        kind.passes[stage as usize] += 1;
+        if follows_restart {
+            kind.failures = 0;
+        }
+        Request {
+            kind: key,
+            stage,
+            connection,
+            sender: sender.node,
+            peer: peer.node,
+            follows_restart,
+        }
+    }
+
+    /// For each fault that occurs.
+    pub fn see_fault(&mut self, fault: FaultKind, hit: &[NodeId], at: Time) {
+        self.has_faults |= fault.takes_down() || fault.is_of_connection();
+        if fault.general().is_crash() {
+            for node in hit {
+                self.ended.insert(*node, at);
+            }
+        }
+    }
+
+    /// For a fault that has hit this node at a request.
+    pub fn see_try(&mut self, request: &Request, fault: FaultKind, hit: NodeId) {
+        let Some(kind) = self.all.get_mut(&request.kind) else { return };
+        let (process, message) = match hit {
+            _ if hit == request.sender => (SENDER, REQUEST),
+            _ if hit == request.peer => (PEER, ANSWER),
+            _ => return,
+        };
+        let action = match fault.verb() {
+            FaultKind::Kill => process,
+            FaultKind::Stop => process + 1,
+            FaultKind::Freeze | FaultKind::Pause => process + 2,
+            FaultKind::Crash => process + 3,
+            FaultKind::Reset => message,
+            FaultKind::HoldConnection => message + 1,
+            _ => return,
+        };
+        kind.tried[action] = true;
+        if fault == FaultKind::Reset || action == PEER && request.stage != Stage::AnswerSent {
+            kind.failures += 1;
+            kind.tried[REPEATEDLY] |= kind.failures >= REPEATED;
+        }
+    }
+
+    /// Only a run that `has_aimed` at requests says what is possible, so that other scenarios get no grid.
+    pub fn report(&self, has_aimed: bool, notes: &mut Notes) {
+        for kind in self.all.values() {
+            for (action, name) in Notes::ACTIONS.iter().enumerate() {
+                let is_possible = match action {
+                    SENDER..PEER | REQUEST..ANSWER => kind.is_sender_tested,
+                    PEER..REQUEST => kind.is_peer_tested,
+                    ANSWER..REPEATEDLY => kind.passes[Stage::BeforeAnswer as usize] > 0,
+                    _ => true,
+                };
+                if is_possible && has_aimed {
+                    notes.add_possible_action(&kind.title, name);
+                }
+                if kind.tried[action] {
+                    notes.add_tried_action(&kind.title, name);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,277 @@
+//! The name of a request, from its first bytes. Requests that differ only in their ids have the same name.
+
+use super::sql::{self, Prepared};
+
+const LONGEST_WORD: usize = 32;
+const PATH_SEGMENTS: usize = 5;
+/// The bytes of an unknown protocol that are searched for words.
+const START: usize = 96;
+/// The keys that name a request in JSON.
+const JSON_KEYS: [&str; 6] =
+    ["\"type\"", "\"method\"", "\"op\"", "\"cmd\"", "\"command\"", "\"action\""];
+
+/// What some bytes show.
+#[derive(Debug, PartialEq)]
+pub enum Name {
+    /// They start a request of a known protocol.
+    Sure(String),
+    /// They may also continue the last request.
+    Guess(String),
+    Continuation,
+}
+
+/// What earlier requests have shown about a connection.
+#[derive(Default)]
+pub enum Protocol {
+    #[default]
+    Unknown,
+    Http,
+    Http2,
+    Tls,
+    Postgres(Prepared),
+}
+
+impl Protocol {
+    pub fn name(&mut self, bytes: &[u8]) -> Name {
+        if bytes.starts_with(b"PRI * HTTP/2") {
+            *self = Protocol::Http2;
+        } else if let [0x14..=0x17, 3, 1..=4, ..] = bytes {
+            *self = Protocol::Tls;
+            return Name::Guess(if bytes[0] == 0x17 {
+                sized("encrypted", bytes)
+            } else {
+                "TLS control".into()
+            });
+        } else if let Some(name) = http(bytes) {
+            *self = Protocol::Http;
+            return Name::Sure(name);
+        } else if let [0, 0, _, _, 0, 3, 0, _, ..] | [0, 0, 0, 8, 4, 210, 22, _] = bytes
+            && (bytes.len() == 8 || bytes.windows(5).any(|word| word == b"user\0"))
+        {
+            *self = Protocol::Postgres(Prepared::new());
+            return Name::Sure("login".into());
+        }
+        match self {
+            Protocol::Http | Protocol::Tls => Name::Continuation,
+            Protocol::Http2 => http2(bytes),
+            Protocol::Postgres(prepared) => {
+                sql::postgres(bytes, prepared).map_or(Name::Continuation, Name::Sure)
+            }
+            Protocol::Unknown => {
+                redis(bytes).or_else(|| sql::mysql(bytes)).map_or_else(|| guess(bytes), Name::Sure)
+            }
+        }
+    }
+}
+
+/// The word with `*` for its numbers and random parts.
+pub fn without_id(word: &str) -> String {
+    let stem = word.trim_end_matches(|it: char| !it.is_ascii_alphabetic());
+    let count = |class: fn(&u8) -> bool| stem.bytes().skip(1).filter(class).count();
+    let is_random = count(u8::is_ascii_lowercase) > 0
+        && 3 * count(u8::is_ascii_uppercase) > stem.len()
+        || word.len() >= 6 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let is_plain = stem.bytes().all(|byte| byte.is_ascii_alphabetic() || b"_-.".contains(&byte));
+    if is_random || !is_plain || !(2..=LONGEST_WORD).contains(&stem.len()) {
+        "*".into()
+    } else if stem == word {
+        word.into()
+    } else {
+        format!("{stem}*")
+    }
+}
+
+/// The words that are no ids, without the numbers at their ends.
+fn words(bytes: &[u8]) -> Vec<String> {
+    let mut all = Vec::new();
+    for word in bytes.split(|byte| !byte.is_ascii_alphanumeric() && !b"_-".contains(byte)) {
+        let word = without_id(str::from_utf8(word).unwrap_or_default());
+        if word != "*" {
+            all.push(word.trim_end_matches('*').to_owned());
+        }
+    }
+    all
+}
+
+fn first_two(mut words: Vec<String>) -> Option<String> {
+    words.truncate(2);
+    (!words.is_empty()).then(|| words.join(" "))
+}
+
+fn sized(what: &str, bytes: &[u8]) -> String {
+    let size = match bytes.len() {
+        ..64 => "short",
+        64..512 => "medium",
+        _ => "long",
+    };
+    format!("{what}, {size}")
+}
+
+fn http(bytes: &[u8]) -> Option<String> {
+    let line = String::from_utf8_lossy(bytes.split(|byte| *byte == b'\n').next()?);
+    let (method, target) = line.split_once(" HTTP/1.")?.0.split_once(' ')?;
+    if !(3..12).contains(&method.len()) || !method.bytes().all(|byte| byte.is_ascii_uppercase()) {
+        return None;
+    }
+    let mut name = format!("{method} ");
+    for segment in target.split('?').next()?.split('/').skip(1).take(PATH_SEGMENTS) {
+        name.push('/');
+        match segment.as_bytes() {
+            [] | [b'v', b'0'..=b'9'] => name += segment,
+            _ => name += &without_id(segment),
+        }
+    }
+    Some(name)
+}
+
+/// Its headers are compressed. Frames without them continue a request.
+fn http2(bytes: &[u8]) -> Name {
+    let mut rest = bytes.strip_prefix(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").unwrap_or(bytes);
+    while let [0, high, low, kind, ..] = rest {
+        if *kind == 1 {
+            return Name::Sure(sized("HTTP/2", bytes));
+        }
+        rest = rest.get(9 + usize::from(u16::from_be_bytes([*high, *low]))..).unwrap_or_default();
+    }
+    Name::Continuation
+}
+
+/// The command and the first word of its key. A transaction has the name of its first command.
+fn redis(bytes: &[u8]) -> Option<String> {
+    let [b'*', b'1'..=b'9', ..] = bytes else { return None };
+    let lines = Vec::from_iter(bytes.split(|byte| *byte == b'\n').take(9).map(<[u8]>::trim_ascii));
+    let is_transaction = lines.get(2)?.eq_ignore_ascii_case(b"MULTI") && lines.len() > 5;
+    let lines = if is_transaction { &lines[3..] } else { &lines };
+    let command = words(&lines[2].to_ascii_uppercase()).pop()?;
+    let key = match (&*command, lines.get(4)) {
+        ("AUTH" | "EVAL", _) | (_, None) => None,
+        // The hash names a script.
+        ("EVALSHA", Some(hash)) => hash.get(..6).map(|start| start.escape_ascii().to_string()),
+        (_, Some(key)) => words(key).into_iter().next(),
+    };
+    Some(key.map_or(command.clone(), |key| format!("{command} {key}")))
+}
+
+fn guess(bytes: &[u8]) -> Name {
+    let text = String::from_utf8_lossy(bytes);
+    for key in JSON_KEYS {
+        if let Some((_, value)) = text.split_once(key)
+            && let Some(name) =
+                value.split('"').nth(1).and_then(|it| first_two(words(it.as_bytes())))
+        {
+            return Name::Guess(name);
+        }
+    }
+    let start = &bytes[..bytes.len().min(START)];
+    let line = start.trim_ascii().split(|byte| *byte == b'\n').next().unwrap_or_default();
+    if start.iter().take(12).all(|byte| matches!(byte, b'\t' | b'\n' | b'\r' | b' '..=b'~')) {
+        let mut words = words(line);
+        // A single letter can be a command.
+        if let [letter @ (b'A'..=b'Z' | b'a'..=b'z'), rest @ ..] = line
+            && rest.first().is_none_or(u8::is_ascii_whitespace)
+        {
+            words.insert(0, char::from(*letter).into());
+        }
+        return Name::Guess(first_two(words).unwrap_or("text".into()));
+    }
+    // Compressed bytes have short words by chance. Half of them are not ASCII.
+    let is_dense = 4 * start.iter().filter(|byte| !byte.is_ascii()).count() > start.len();
+    let mut words = words(start);
+    words.retain(|word| word.len() >= 3 && !is_dense);
+    Name::Guess(first_two(words).unwrap_or_else(|| sized("binary", bytes)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sim_core::Rng;
+    use std::collections::BTreeSet;
+
+    const LOGIN: &[u8] = b"\0\0\0\x10\0\x03\0\0user\0a\0\0";
+    const SAMPLES: &[(&[u8], &str)] = &[
+        (b"POST /v1/orders/17/pay?key=a HTTP/1.1\r\nHost: a\r\n\r\n", "POST /v1/orders/*/pay"),
+        (b"GET /u/3f2b8c1e-aa01-4c55-9d1e-0123456789ab/item-7 HTTP/1.0\r\n", "GET /*/*/item*"),
+        (b"*3\r\n$3\r\nset\r\n$7\r\njob:123\r\n$1\r\nx\r\n", "SET job"),
+        (b"*1\r\n$5\r\nMULTI\r\n*2\r\n$4\r\nINCR\r\n$6\r\nvisits\r\n", "INCR visits"),
+        (b"*2\r\n$4\r\nAUTH\r\n$6\r\nsecret\r\n", "AUTH"),
+        (b"\x13\0\0\0\x03delete from `jobs`", "DELETE jobs"),
+        (b"{\"id\": 7, \"method\": \"cart.add\"}", "cart add"),
+        (b"IS refund:17 0;SET refund:17 1\n", "IS refund"),
+        (b"R 17\n", "R"),
+        (b"\x32\x12\0\x0csensors/door\0\x01on", "sensors door"),
+        (b"\x17\x03\x03\0\x04abcd", "encrypted, short"),
+        (
+            b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0\0\0\x01\x01\x04\0\0\0\x01\x82",
+            "HTTP/2, short",
+        ),
+        (LOGIN, "login"),
+    ];
+
+    fn name(protocol: &mut Protocol, bytes: &[u8]) -> String {
+        match protocol.name(bytes) {
+            Name::Sure(name) | Name::Guess(name) => name,
+            Name::Continuation => String::new(),
+        }
+    }
+
+    fn message(kind: u8, body: &str) -> Vec<u8> {
+        [&[kind][..], &(body.len() as u32 + 4).to_be_bytes(), body.as_bytes()].concat()
+    }
+
+    #[test]
+    fn names_have_no_ids() {
+        for (bytes, expected) in SAMPLES {
+            assert_eq!(name(&mut Protocol::Unknown, bytes), *expected);
+        }
+    }
+
+    #[test]
+    fn a_statement_has_its_table() {
+        let db = &mut Protocol::Unknown;
+        name(db, LOGIN);
+        for (query, expected) in [
+            ("/* update */ select a, 'from b' from \"public\".\"jobs\" for update", "SELECT jobs"),
+            ("WITH next AS (SELECT id FROM queue) UPDATE jobs SET a = 1", "UPDATE jobs"),
+            ("BEGIN; INSERT INTO log_2026 VALUES (1)", "INSERT log*"),
+            ("SELECT pg_advisory_lock(7)", "SELECT pg_advisory_lock"),
+            ("SELECT 1", "SELECT"),
+            ("commit", "COMMIT"),
+        ] {
+            assert_eq!(name(db, &message(b'Q', query)), expected);
+        }
+        let batch =
+            [message(b'Q', "BEGIN"), message(b'P', "s1\0DELETE FROM carts\0"), message(b'S', "")];
+        assert_eq!(name(db, &batch.concat()), "DELETE carts");
+        assert_eq!(name(db, &message(b'B', "\0s1\0")), "DELETE carts");
+        assert_eq!(db.name(&message(b'S', "")), Name::Continuation);
+    }
+
+    #[test]
+    fn random_bytes_have_few_names() {
+        let (rng, mut names) = (&mut Rng::at(1), BTreeSet::new());
+        for _ in 0..1_000 {
+            let bytes = Vec::from_iter((0..30 + rng.below(900)).map(|_| rng.bits() as u8));
+            names.insert(name(&mut Protocol::Unknown, &bytes));
+        }
+        assert!(names.len() <= 4, "{names:?}");
+    }
+
+    #[test]
+    fn damaged_requests_have_short_and_plain_names() {
+        let (rng, query) = (&mut Rng::at(2), message(b'P', "s\0-- a\nSELECT 'b' FROM c.d\0"));
+        for _ in 0..20_000 {
+            let (mut protocol, mut bytes) = match SAMPLES.get(rng.index(SAMPLES.len() + 3)) {
+                Some((bytes, _)) => (Protocol::Unknown, bytes.to_vec()),
+                None => (Protocol::Postgres(Prepared::new()), query.clone()),
+            };
+            let place = rng.index(bytes.len());
+            bytes[place] = rng.bits() as u8;
+            bytes.truncate(rng.index(2 * bytes.len()));
+            let name = name(&mut protocol, &bytes);
+            assert!(
+                name.len() < 200 && name.bytes().all(|byte| matches!(byte, b' '..=b'~')),
+                "{name}"
+            );
+        }
+    }
+}

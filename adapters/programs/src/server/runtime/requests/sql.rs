@@ -1,0 +1,103 @@
+//! Names the requests to PostgreSQL and MySQL by their statement and its table.
+
+use super::names::without_id;
+use sim_core::sorted::VecMap;
+
+const MOST_PREPARED: usize = 1_000;
+/// The statements that a table can follow.
+const VERBS: [&str; 6] = ["SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "REPLACE"];
+
+/// The names of the prepared statements of a connection.
+pub type Prepared = VecMap<String, String>;
+
+/// The words in capitals, without comments and strings.
+fn words(text: &[u8]) -> Vec<String> {
+    let text = String::from_utf8_lossy(text).to_ascii_uppercase();
+    let (mut rest, mut words) = (&*text, Vec::new());
+    let is_letter = |it: char| it.is_ascii_alphanumeric() || "_.\"`".contains(it);
+    while let Some(first) = rest.chars().next() {
+        let skipped = [("--", "\n"), ("/*", "*/"), ("'", "'")];
+        if let Some((start, end)) = skipped.iter().find(|(start, _)| rest.starts_with(start)) {
+            rest = rest[start.len()..].split_once(end).map_or("", |(_, after)| after);
+        } else if is_letter(first) {
+            let (word, after) = rest.split_at(rest.find(|it| !is_letter(it)).unwrap_or(rest.len()));
+            // The schema adds little.
+            words.push(word.rsplit('.').next().unwrap_or(word).trim_matches(['"', '`']).to_owned());
+            rest = after;
+        } else {
+            rest = &rest[first.len_utf8()..];
+        }
+    }
+    words
+}
+
+/// Such as `UPDATE orders`. Of several statements, the first write counts.
+fn statement(text: &[u8]) -> String {
+    let words = words(text);
+    let is_one_of = |place: usize, these: &[&str]| these.contains(&&*words[place]);
+    let is_write = |place: &usize| {
+        is_one_of(*place, &VERBS[1..])
+            && (*place == 0 || !is_one_of(place - 1, &["FOR", "KEY", "ON", "OR"]))
+    };
+    let read = || (0..words.len()).find(|place| is_one_of(*place, &VERBS[..1]));
+    let Some(verb) = (0..words.len()).find(is_write).or_else(read) else {
+        return words.first().map_or("empty query".into(), |word| without_id(word));
+    };
+    let is_table = |place: &usize| {
+        is_one_of(place - 1, &["FROM", "INTO", "UPDATE"]) && !is_one_of(*place, &VERBS)
+    };
+    // Without a table, the name of a function says the most.
+    let table = words.get((verb + 1..words.len()).find(is_table).unwrap_or(verb + 1));
+    match table.map(|table| without_id(&table.to_ascii_lowercase())) {
+        Some(table) if table != "*" => format!("{} {table}", words[verb]),
+        _ => words[verb].clone(),
+    }
+}
+
+/// None if these messages of PostgreSQL's frontend protocol only continue a request.
+pub fn postgres(mut bytes: &[u8], prepared: &mut Prepared) -> Option<String> {
+    let mut name = None;
+    while let [kind, 0, high, middle, low, rest @ ..] = bytes {
+        let length = (u32::from_be_bytes([0, *high, *middle, *low]) as usize).checked_sub(4)?;
+        let (body, after) = rest.split_at(length.min(rest.len()));
+        let mut strings = body.split(|byte| *byte == 0);
+        let (first, second) = (strings.next()?, strings.next().unwrap_or_default());
+        bytes = after;
+        let own = match kind {
+            b'Q' => statement(first),
+            b'P' => {
+                let own = statement(second);
+                if prepared.len() < MOST_PREPARED {
+                    prepared.insert(String::from_utf8_lossy(first).into(), own.clone());
+                }
+                own
+            }
+            b'B' => prepared
+                .get(&*String::from_utf8_lossy(second))
+                .map_or("EXECUTE".into(), String::clone),
+            b'p' => "login".into(),
+            b'X' => "logout".into(),
+            b'C' | b'D' | b'E' | b'H' | b'S' => continue,
+            _ => break,
+        };
+        if matches!(name.as_deref(), None | Some("BEGIN")) {
+            name = Some(own);
+        }
+    }
+    name
+}
+
+/// None unless it is a query or a prepared statement. Only an answer has the number of the latter.
+pub fn mysql(bytes: &[u8]) -> Option<String> {
+    let [low, high, 0, 0, command, rest @ ..] = bytes else { return None };
+    if usize::from(u16::from_le_bytes([*low, *high])) <= rest.len() {
+        return None;
+    }
+    match command {
+        0x03 | 0x16 if rest.iter().skip(2).take(3).all(|byte| matches!(byte, b'\t'..=b'~')) => {
+            Some(statement(rest))
+        }
+        0x17 => Some("EXECUTE".into()),
+        _ => None,
+    }
+}

@@ -1,0 +1,138 @@
+//! The current request of each connection. An answer belongs to the last request that was sent on its connection.
+
+use super::names::{Name, Protocol};
+use native::Transfer;
+use sim_core::foreign::requests::Stage;
+use sim_core::sorted::VecMap;
+use sim_core::{Span, Time};
+use sockets::tcp::SocketId;
+use sockets::{Body, Packet};
+
+/// Ids that look like words would make ever more names. These are the most names of a port, and the most that differ
+/// only in their last word.
+const MOST_NAMES: usize = 100;
+const MOST_ENDINGS: usize = 16;
+/// Beyond this number, closed connections are forgotten.
+const MOST_CLOSED: usize = 1_000;
+/// Bytes that follow this soon, without an answer between them, belong to one request.
+const BURST: Span = Span::micros(300);
+/// A length or a type of up to this many bytes can stand before the words of a request.
+const HEADER: usize = 8;
+
+#[derive(Default)]
+pub struct Traffic {
+    /// By the sockets that have opened them.
+    connections: VecMap<SocketId, Connection>,
+    closed: usize,
+    names: Vec<(u16, String)>,
+}
+
+#[derive(Default)]
+struct Connection {
+    protocol: Protocol,
+    name: Option<String>,
+    /// Until when further bytes continue the request.
+    continues_until: Time,
+    /// The segments before this one are known. All are if the sender shows its requests at crash points.
+    next_segment: u32,
+    is_closed: bool,
+}
+
+impl Traffic {
+    /// Tests, clients and a shared start have no crash points, so their requests show only in their packets.
+    pub fn see_sent(&mut self, packet: &Packet, at: Time) {
+        let Packet::Tcp(segment) = packet else { return };
+        let id = if segment.is_reply { segment.to } else { segment.from };
+        match (&segment.body, self.connections.get_mut(&id)) {
+            (Body::Data(_), Some(connection)) if segment.is_reply => {
+                connection.continues_until = Time::ZERO
+            }
+            (Body::Data(_), Some(connection)) if segment.number < connection.next_segment => {}
+            (Body::Data(bytes), _) if !segment.is_reply => {
+                self.see_request(id, segment.port, &bytes.0, at).next_segment = segment.number + 1;
+            }
+            (Body::Close | Body::Reset, Some(connection)) => {
+                connection.is_closed = true;
+                self.closed += 1;
+            }
+            _ => {}
+        }
+        if self.closed > MOST_CLOSED {
+            self.connections.retain(|_, connection| !connection.is_closed);
+            self.closed = 0;
+        }
+    }
+
+    /// The name of the request at a crash point.
+    pub fn name(&mut self, transfer: &Transfer, at: Time) -> String {
+        if transfer.stage == Stage::BeforeRequest && !transfer.start.is_empty() {
+            self.see_request(transfer.connection, transfer.port, &transfer.start, at)
+                .next_segment = u32::MAX;
+        }
+        let name = self.connections.get(&transfer.connection).and_then(|it| it.name.clone());
+        name.unwrap_or("greeting".into())
+    }
+
+    fn see_request(&mut self, id: SocketId, port: u16, bytes: &[u8], at: Time) -> &mut Connection {
+        let connection = self.connections.entry(id).or_default();
+        let name = match connection.protocol.name(bytes) {
+            Name::Sure(name) => Some(name),
+            Name::Guess(name) if at >= connection.continues_until => Some(name),
+            Name::Guess(_) | Name::Continuation => None,
+        };
+        if let Some(name) = name {
+            connection.name = Some(limited(&mut self.names, port, name));
+        }
+        if bytes.len() > HEADER {
+            connection.continues_until = at + BURST;
+        }
+        connection
+    }
+}
+
+fn limited(known: &mut Vec<(u16, String)>, port: u16, name: String) -> String {
+    fn start(name: &str) -> &str {
+        &name[..name.rfind([' ', '/']).map_or(0, |place| place + 1)]
+    }
+    let of_port = || known.iter().filter(|it| it.0 == port).map(|it| &it.1);
+    if of_port().any(|other| *other == name) {
+        name
+    } else if of_port().filter(|other| start(other) == start(&name)).count() >= MOST_ENDINGS {
+        format!("{}*", start(&name))
+    } else if of_port().count() >= MOST_NAMES {
+        "*".into()
+    } else {
+        known.push((port, name.clone()));
+        name
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn name(traffic: &mut Traffic, request: &str, micros: u64) -> String {
+        let at = Time::ZERO + Span::micros(micros);
+        traffic.see_request(1, 80, request.as_bytes(), at).name.clone().unwrap()
+    }
+
+    #[test]
+    fn a_body_has_the_name_of_its_head() {
+        let traffic = &mut Traffic::default();
+        assert_eq!(name(traffic, "store note 11\n", 0), "store note");
+        assert_eq!(name(traffic, "hello world", 10), "store note");
+        assert_eq!(name(traffic, "PUT /notes HTTP/1.1\r\n\r\n", 20), "PUT /notes");
+        assert_eq!(name(traffic, "hello world", 9_000), "PUT /notes");
+    }
+
+    #[test]
+    fn ids_that_look_like_words_leave_room_for_other_requests() {
+        let traffic = &mut Traffic::default();
+        let mut get = |path: &str| name(traffic, &format!("GET {path} HTTP/1.1"), 0);
+        let names = Vec::from_iter(('a'..='z').map(|letter| get(&format!("/users/jo{letter}"))));
+        assert_eq!(
+            [&names[0], &names[25], &get("/cart")],
+            ["GET /users/joa", "GET /users/*", "GET /cart"]
+        );
+    }
+}

@@ -1,0 +1,138 @@
+//! The patterns of one seed.
+
+use super::crash_points::CrashPoints;
+use super::draft::{Draft, Setup, fault_of};
+use super::table::{ADDITIONS, ANY, Added, Dealt, MAIN, Pattern, Seeds};
+use sim_core::drive::replay::text_hash;
+use sim_core::fault::FaultKind::{
+    self, Crash, Cut, Freeze, Kill, OneWayCut, Pause, Stop, TornCrash,
+};
+use sim_core::fault::{Lasts, PlannedFault, Target};
+use sim_core::random::{Rng, Stream, key};
+
+/// Each block of this many seeds has the exact shares of the main patterns. Many users stop after the first one.
+const BLOCK: u64 = 16;
+/// The places of the first seeds among the shares. Crashes and outages find the most, so they come early.
+const FIRST_BLOCK: [u64; BLOCK as usize] = [6, 7, 2, 9, 0, 13, 12, 15, 10, 3, 8, 5, 4, 11, 14, 1];
+/// The faults that also affect an idle server. Those without a restart are first, because it can hide a failure.
+const SURE: [FaultKind; 8] = [Freeze, Pause, Cut, OneWayCut, Kill, Stop, Crash, TornCrash];
+
+pub(crate) struct Profile<'a> {
+    setup: &'a Setup<'a>,
+    seed: u64,
+    main: &'static Pattern<Dealt>,
+    turn: u64,
+    additions: Vec<(&'static Pattern<Added>, Rng)>,
+}
+
+impl<'a> Profile<'a> {
+    pub(crate) fn of(setup: &'a Setup<'a>, seed: u64) -> Profile<'a> {
+        let ((main, turn), mut additions) = (main_pattern(setup, seed), Vec::new());
+        for pattern in ADDITIONS.iter().filter(|it| it.share.fits(main)) {
+            let (is_drawn, rng) = pattern.share.draw(seed);
+            let is_due = is_drawn || seed < BLOCK && pattern.share.stand_in(setup) == Some(seed);
+            if is_due && (pattern.applies)(setup) {
+                additions.push((pattern, rng));
+            }
+        }
+        Profile { setup, seed, main, turn, additions }
+    }
+
+    /// The name and the description of each pattern.
+    pub(crate) fn patterns(&self) -> Vec<(&'static str, &'static str)> {
+        let mut all = vec![(self.main.name, self.main.about)];
+        all.extend(self.additions.iter().map(|(it, _)| (it.name, it.about)));
+        all
+    }
+
+    /// They are numbered from `first`.
+    pub(crate) fn faults(self, first: u32) -> Vec<PlannedFault> {
+        let Profile { setup, seed, main, turn, additions } = self;
+        let mut draft = Draft { setup, seed, turn, first, next: first, faults: Vec::new() };
+        let rng = &mut Rng::named(key(seed, Stream::Nemesis), text_hash(main.name));
+        (main.generate)(&mut draft, rng);
+        for (pattern, mut rng) in additions {
+            (pattern.generate)(&mut draft, &mut rng);
+        }
+        draft.trim();
+        if setup.nemesis.swarm && setup.crash_points != Some(CrashPoints::All) {
+            draft.ensure_a_fault(rng);
+        }
+        draft.faults
+    }
+}
+
+/// With the number of its earlier turns.
+fn main_pattern(setup: &Setup<'_>, seed: u64) -> (&'static Pattern<Dealt>, u64) {
+    if setup.has_servers() {
+        let mut card = card(seed);
+        for pattern in MAIN {
+            let Dealt { applications, servers } = pattern.share;
+            let share = if setup.is_application { applications } else { servers };
+            match card.checked_sub(share) {
+                Some(left) => card = left,
+                None if (pattern.applies)(setup) => return (pattern, seed / BLOCK * share + card),
+                None => break,
+            }
+        }
+    }
+    (MAIN.iter().find(|it| (it.applies)(setup)).expect("one of the first three applies"), seed)
+}
+
+/// The place of a seed among the shares. Each block is shuffled anew, so that a pattern meets all other choices of a
+/// seed. Even and odd seeds have different rules of the disk, so a place changes between them from block to block.
+fn card(seed: u64) -> u64 {
+    if seed < BLOCK {
+        return FIRST_BLOCK[seed as usize];
+    }
+    let (block, half) = (seed / BLOCK, BLOCK / 2);
+    let order = Rng::named(block, seed % 2).choose(&Vec::from_iter(0..half), half as usize);
+    2 * order[(seed / 2 % half) as usize] + (seed ^ block) % 2
+}
+
+impl Added {
+    fn fits(&self, main: &Pattern<Dealt>) -> bool {
+        self.to == ANY || self.to.contains(&main.name)
+    }
+
+    /// Whether a seed draws it, and the random numbers of its generator.
+    fn draw(&self, seed: u64) -> (bool, Rng) {
+        let mut rng = Rng::named(key(seed, Stream::Nemesis), u64::MAX - self.stream);
+        let is_drawn = match self.seeds {
+            Seeds::OneIn(all) => rng.below(all) == 0,
+            Seeds::AllButOneIn(all) => rng.below(all) > 0,
+            Seeds::OfTen(digits) => digits.contains(&(seed % 10)),
+        };
+        (is_drawn, rng)
+    }
+
+    /// The seed that gets it if none of the first block draws it.
+    fn stand_in(&self, setup: &Setup<'_>) -> Option<u64> {
+        let seeds =
+            Vec::from_iter((0..BLOCK).filter(|seed| self.fits(main_pattern(setup, *seed).0)));
+        if seeds.is_empty() || seeds.iter().any(|seed| self.draw(*seed).0) {
+            return None;
+        }
+        Some(seeds[self.stream as usize % seeds.len()])
+    }
+}
+
+impl Draft<'_> {
+    /// Real servers may never reach an event, and faults during their start are left out.
+    fn ensure_a_fault(&mut self, rng: &mut Rng) {
+        let is_sure = |one: &PlannedFault| {
+            one.on.is_none() && one.at.0 >= self.part(10).0 && SURE.contains(&one.fault.kind())
+        };
+        if !self.has_servers() && !self.faults.is_empty() || self.faults.iter().any(is_sure) {
+            return;
+        }
+        let (at, lasts) = (self.time(90, 95, rng), self.nemesis.lasts.draw(rng));
+        if let Some(kind) = self.allowed_of(&SURE).first() {
+            self.add(at, None, fault_of(*kind, vec![Target::Random]), Lasts::For(lasts));
+        } else if self.faults.is_empty()
+            && let Some(&kind) = self.allowed.first()
+        {
+            self.add_drawn(kind, at, lasts, rng);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Patterns that try an action at one kind of request after the other. Only the run knows these kinds, so the plan has
+//! about as many faults as fit into the run, and each of them waits until the run gives it a request.
+
+use super::draft::{Draft, Setup, fault_of, moment};
+use sim_core::fault::FaultKind::{self, Crash, Freeze, HoldConnection, Kill, Reset, Stop};
+use sim_core::fault::{Fault, Lasts, Target};
+use sim_core::foreign::requests::Stage::{self, *};
+use sim_core::foreign::requests::{Pick, event};
+use sim_core::{Rng, Span, SpanRange, Time};
+
+/// A fault, which hits the node that passes this stage.
+pub(super) type Action = (FaultKind, Stage);
+
+pub(super) const SENDERS: &[Action] =
+    &[(Kill, BeforeRequest), (Stop, RequestSent), (Crash, RequestSent), (Kill, AnswerRead)];
+pub(super) const PEERS: &[Action] = &[
+    (Kill, BeforeAnswer),
+    (Stop, RequestRead),
+    (Crash, AnswerSent),
+    (Kill, RequestRead),
+    (Crash, BeforeAnswer),
+    (Freeze, RequestRead),
+];
+pub(super) const STALLS: &[Action] = &[(Freeze, BeforeRequest)];
+pub(super) const RESETS: &[Action] = &[(Reset, BeforeRequest), (Reset, BeforeAnswer)];
+pub(super) const HOLDS: &[Action] =
+    &[(HoldConnection, BeforeRequest), (HoldConnection, BeforeAnswer)];
+/// A request fails while its sender lives.
+pub(super) const FAILURES: &[Action] =
+    &[(Reset, BeforeRequest), (Reset, BeforeAnswer), (Kill, RequestRead)];
+/// The second fault, at a request that the first one has caused.
+const SECOND: &[Action] = &[
+    (Kill, BeforeRequest),
+    (Kill, RequestRead),
+    (Crash, RequestSent),
+    (Reset, BeforeAnswer),
+    (Reset, BeforeRequest),
+];
+
+/// In percent of the duration. Until then, the run learns the usual kinds.
+const START: u64 = 10;
+/// Limits of attempts and sizes of pools are often 3, 5 or 10.
+const REPETITIONS: [u32; 4] = [4, 6, 4, 11];
+
+impl Setup<'_> {
+    pub(super) fn actions(&self, all: &[Action]) -> Vec<Action> {
+        all.iter().copied().filter(|(kind, _)| self.allows(&[*kind])).collect()
+    }
+}
+
+impl Draft<'_> {
+    /// Two of these actions share a run. The seeds take turns at them.
+    pub(super) fn at_each_request(&mut self, all: &[Action], rng: &mut Rng) {
+        let count = self.actions(all).len().min(2) as u64;
+        for place in 0..count {
+            self.series(all, self.turn * count + place, count, 1, rng);
+        }
+        let second = self.actions(SECOND);
+        if !second.is_empty() && self.nemesis.at_once > 1 {
+            let action = second[rng.index(second.len())];
+            for start in [START, 25, 40, 55] {
+                self.at_request(Time::ZERO + self.part(start), action, Pick::InRecovery, rng);
+            }
+        }
+        // Without a load, services may send requests only when they start.
+        if self.callers().is_empty() && self.allows(&[Kill]) {
+            let fault = fault_of(Kill, vec![Target::Random]);
+            self.add(self.time(START, 20, rng), None, fault, Lasts::For(self.nemesis.lasts.from));
+        }
+    }
+
+    /// A second fault would lead to further kinds, for which the few stalls of a run are not enough.
+    pub(super) fn stalls(&mut self, round: u64, rng: &mut Rng) {
+        self.series(STALLS, round, 1, 1, rng);
+    }
+
+    pub(super) fn repeated_failures(&mut self, rng: &mut Rng) {
+        self.series(FAILURES, self.turn, 1, REPETITIONS[(self.turn % 4) as usize], rng);
+    }
+
+    /// It has only one restart, because another one would repeat a recovery that has failed.
+    pub(super) fn failed_recovery(&mut self, rng: &mut Rng) {
+        let at = self.time(35, 45, rng);
+        self.at_request(
+            at,
+            (Kill, BeforeRequest),
+            Pick::InTurn { round: self.turn as u32, times: 1 },
+            rng,
+        );
+        for _ in 0..6 {
+            self.at_request(at, (Kill, RequestRead), Pick::InRecovery, rng);
+        }
+    }
+
+    /// The faults of the action with this turn. `count` actions share the time.
+    fn series(&mut self, all: &[Action], turn: u64, count: u64, times: u32, rng: &mut Rng) {
+        let actions = self.actions(all);
+        let (round, place) = (turn / actions.len() as u64, turn % actions.len() as u64);
+        let (action, pick) = (actions[place as usize], Pick::InTurn { round: round as u32, times });
+        let mut at = Time::ZERO + self.part(START);
+        while at < Time::ZERO + self.part(90) {
+            for _ in 0..times {
+                self.at_request(at, action, pick, rng);
+            }
+            // Several services can have faults of their connections at once.
+            let each = match action.0 {
+                Reset => self.part(1),
+                HoldConnection => self.part(3),
+                Freeze => self.nemesis.lasts.to + self.part(2),
+                _ => self.nemesis.lasts.from + self.part(2),
+            };
+            at = at + each * count * times.into();
+        }
+    }
+
+    fn at_request(&mut self, at: Time, (kind, stage): Action, pick: Pick, rng: &mut Rng) {
+        let (mut fault, mut on) = (fault_of(kind, vec![Target::Doer]), moment(event(stage, pick)));
+        // Stalls and holds must outlast leases and timeouts. Short outages leave time for more kinds.
+        let lasts = match kind {
+            HoldConnection if rng.below(6) == 0 && self.has_default_times() => {
+                self.part(60).max(self.nemesis.lasts.to)
+            }
+            Freeze | HoldConnection => self.nemesis.lasts.to,
+            _ if rng.below(8) == 0 => self.nemesis.lasts.draw(rng),
+            _ => self.nemesis.lasts.from,
+        };
+        let is_late = rng.below(2) == 0;
+        match &mut fault {
+            Fault::HoldConnection { longer, .. } if is_late => {
+                *longer = Some(SpanRange::exactly(Span::millis(50 + rng.below(550))));
+            }
+            // The service needs a moment to begin its work.
+            Fault::Stop { .. } if is_late => on.after = Span::millis(1 + rng.below(20)),
+            _ => {}
+        }
+        self.add(at, Some(on), fault, Lasts::For(lasts));
+    }
+}

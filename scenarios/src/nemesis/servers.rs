@@ -1,0 +1,165 @@
+//! Patterns for real servers whose faults come by the clock. The [table](super::table) describes each of them.
+
+use super::draft::{Draft, Setup, fault_of, moment};
+use super::{ClusterInfo, MOST, allowed, between};
+use sim_core::fault::FaultKind::{
+    self, Crash, Cut, Freeze, FullDisk, IoError, Kill, OneWayCut, Stop,
+};
+use sim_core::fault::{Fault, Lasts, Links, Moment, Sides, Target};
+use sim_core::foreign::CRASH_POINT;
+use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
+
+pub(super) const OUTAGES: [FaultKind; 7] = [Kill, Kill, Crash, Stop, Freeze, Freeze, Cut];
+pub(super) const TROUBLES: [FaultKind; 3] = [IoError, FullDisk, Freeze];
+/// The maximum number of parts of a run with an unsteady network. Further services share a part.
+const MOST_PARTS: usize = 4;
+
+impl Setup<'_> {
+    /// The clients, and the node of the tests.
+    pub(super) fn callers(&self) -> Vec<NodeId> {
+        let ClusterInfo { nodes, clients, .. } = self.cluster;
+        (0..clients).map(NodeId::client).chain(self.cluster.services().tester(nodes)).collect()
+    }
+
+    pub(super) fn kinds_without_restart(&self) -> Vec<FaultKind> {
+        self.allowed.iter().copied().filter(|kind| !kind.general().is_crash()).collect()
+    }
+}
+
+impl Draft<'_> {
+    /// The services of an application differ, so each needs its turn.
+    pub(super) fn victim(&self) -> Vec<Target> {
+        let all = self.targets();
+        Vec::from_iter(all.get((self.turn % all.len().max(1) as u64) as usize).cloned())
+    }
+
+    pub(super) fn outages(&mut self, rng: &mut Rng) {
+        let (kinds, usual) = (self.allowed_of(&OUTAGES), self.nemesis.lasts);
+        let mut at = self.time(10, 30, rng);
+        for is_long in [false, true, false, false] {
+            let lasts = match is_long && self.has_default_times() {
+                true => rng.within(self.part(20), self.part(50)).max(usual.from),
+                false => usual.draw(rng),
+            };
+            self.add(
+                at,
+                None,
+                fault_of(kinds[rng.index(kinds.len())], self.victim()),
+                Lasts::For(lasts),
+            );
+            at = at + lasts + rng.within(self.part(10), self.part(20));
+        }
+    }
+
+    pub(super) fn long_lives(&mut self, rng: &mut Rng) {
+        self.nemeses(&self.kinds_without_restart());
+        self.lost_clients(rng);
+        if self.allows(&[FaultKind::ClockJump]) {
+            self.restless_clocks(rng);
+        }
+    }
+
+    /// It leaves the end of the run to [`wrong_order`](Self::wrong_order).
+    pub(super) fn each_kind(&mut self, rng: &mut Rng) {
+        let slot = Span(self.part(60).0 / self.allowed.len() as u64);
+        for (place, kind) in (0..).zip(rng.choose(&self.allowed, self.allowed.len())) {
+            let lasts = self.nemesis.lasts.draw(rng).min(Span(slot.0 / 4 * 3));
+            self.add_drawn(kind, Time::ZERO + self.part(10) + slot * place, lasts, rng);
+        }
+    }
+
+    pub(super) fn wrong_order(&mut self, rng: &mut Rng) {
+        let (at, nodes) = (self.time(75, 80, rng), self.targets());
+        let on = Moment {
+            by: nodes.clone(),
+            nth: between(1, 8, rng),
+            ..moment(format!("{CRASH_POINT} to port"))
+        };
+        let SpanRange { from: short, to: long } = self.nemesis.lasts;
+        self.add(at, Some(on.clone()), fault_of(Kill, vec![Target::Doer]), Lasts::For(short));
+        // If all faults last about equally long, the others must die later to come back later.
+        let after = Span((short.0 + short.0 / 2).saturating_sub(long.0));
+        self.add(at, Some(Moment { after, ..on }), fault_of(Kill, nodes), Lasts::For(long));
+    }
+
+    pub(super) fn unsteady_network(&mut self, rng: &mut Rng) {
+        let mut nodes = self.targets();
+        let first = rng.index(nodes.len());
+        nodes.rotate_left(first);
+        let parts = nodes.chunks(nodes.len().div_ceil(MOST_PARTS));
+        let (mut at, lasts) =
+            (Time::ZERO + self.part(10), Span(self.part(90).0 / parts.len() as u64));
+        for senders in parts {
+            let sides = Sides { groups: vec![senders.to_vec(), vec![Target::Rest]], one_way: true };
+            let (of, rate) = (Links::Between(sides).into(), Chance::percent(25));
+            self.add(
+                at,
+                None,
+                Fault::Reorder { of, rate, by: SpanRange::millis(20, 500) },
+                Lasts::For(lasts),
+            );
+            at = at + lasts;
+        }
+    }
+
+    pub(super) fn troubled_machine(&mut self, rng: &mut Rng) {
+        let mut kinds = self.allowed_of(&TROUBLES).repeat(2);
+        let slot = Span(self.cluster.duration.0 / (kinds.len() as u64 + 1));
+        let (first, longest) = (rng.index(kinds.len()), Span(slot.0 / 3).min(Span::secs(2)));
+        kinds.rotate_left(first);
+        for (place, kind) in (1..).zip(kinds) {
+            let at = Time::ZERO + slot * place + rng.within(Span::ZERO, longest);
+            let lasts = rng.within(Span(longest.0 / 3), longest);
+            self.add(at, None, fault_of(kind, self.victim()), Lasts::For(lasts + Span::millis(1)));
+            let later = if rng.below(2) == 0 || kind == Freeze { Span::ZERO } else { longest };
+            self.add(
+                at + lasts + later,
+                None,
+                fault_of(Crash, self.victim()),
+                Lasts::For(Span::millis(20)),
+            );
+        }
+    }
+
+    /// The node of the tests is only cut off.
+    pub(super) fn lost_clients(&mut self, rng: &mut Rng) {
+        let (Setup { nemesis, cluster, .. }, all) = (self.setup, self.callers());
+        // A single node can be cut off from its clients, too.
+        let allowed = allowed(nemesis, &ClusterInfo { nodes: cluster.nodes + 1, ..*cluster });
+        let mut at = Time::ZERO + nemesis.every.draw(rng);
+        while at.0 < cluster.duration.0 && !all.is_empty() && self.faults.len() < MOST {
+            let (node, lasts) = (all[rng.index(all.len())], nemesis.lasts.draw(rng));
+            let kind =
+                [Cut, OneWayCut, Crash, Kill][rng.index(if node.is_client() { 4 } else { 2 })];
+            if allowed.contains(&kind) {
+                self.add(at, None, fault_of(kind, vec![Target::Node(node)]), Lasts::For(lasts));
+            }
+            at = at + lasts + nemesis.every.draw(rng).max(Span(1));
+        }
+    }
+
+    /// Each jump is soon undone.
+    pub(super) fn restless_clocks(&mut self, rng: &mut Rng) {
+        let (node, mut at) = (self.node(rng), self.time(0, 50, rng));
+        for _ in 0..20 {
+            let (by, first) = (rng.within(Span::secs(1), Span::secs(5)), rng.below(2) == 0);
+            for back in [first, !first] {
+                at = at + rng.within(Span::millis(10), Span::millis(250));
+                self.add(
+                    at,
+                    None,
+                    Fault::ClockJump { nodes: vec![node.clone()], by, back },
+                    Lasts::UntilHealed,
+                );
+            }
+        }
+    }
+
+    /// It has several parts, because a fault before the end of the start is left out.
+    pub(super) fn slow_disks(&mut self) {
+        for start in [10, 40, 70] {
+            let fault = Fault::SlowDisk { nodes: vec![Target::All], factor: 10 };
+            self.add(Time::ZERO + self.part(start), None, fault, Lasts::For(self.part(30)));
+        }
+    }
+}
