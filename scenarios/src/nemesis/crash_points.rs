@@ -44,6 +44,15 @@ impl Draft<'_> {
         self.at_points(&kinds, (Time::ZERO, every), &by, rng);
     }
 
+    pub(super) fn few_crash_points(&mut self, rng: &mut Rng) {
+        self.at_points(
+            &self.allowed_of(&KINDS),
+            (Time::ZERO + self.part(10), self.part(6)),
+            &[],
+            rng,
+        );
+    }
+
     pub(super) fn failed_syncs(&mut self, rng: &mut Rng) {
         for start in (0..100).step_by(12) {
             let (at, lasts) = (self.time(start, start + 6, rng), Lasts::For(Span::millis(3)));

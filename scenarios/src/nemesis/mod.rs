@@ -161,7 +161,7 @@ fn several(setup: &Setup<'_>, rng: &mut Rng) -> u32 {
     let counts: &[u32] = match setup.cluster.nodes {
         _ if !setup.nemesis.swarm => return 1,
         _ if !setup.has_servers() => &SEVERAL,
-        ..3 => &[1, 1, 2, 4],
+        nodes if nodes < 3 || setup.is_application => &[1, 1, 2, 4],
         _ => &[1, 2, 2, 4, 8],
     };
     counts[rng.index(counts.len())]

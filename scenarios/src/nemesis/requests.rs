@@ -14,14 +14,15 @@ pub(super) type Action = (FaultKind, Stage);
 pub(super) const SENDERS: &[Action] =
     &[(Kill, BeforeRequest), (Stop, RequestSent), (Crash, RequestSent), (Kill, AnswerRead)];
 pub(super) const PEERS: &[Action] = &[
-    (Kill, BeforeAnswer),
-    (Stop, RequestRead),
-    (Crash, AnswerSent),
     (Kill, RequestRead),
+    (Crash, AnswerSent),
+    (Kill, BeforeAnswer),
     (Crash, BeforeAnswer),
-    (Freeze, RequestRead),
+    (Stop, RequestRead),
+    (Kill, BeforeAnswer),
 ];
 pub(super) const STALLS: &[Action] = &[(Freeze, BeforeRequest)];
+const ALL_STALLS: &[Action] = &[(Freeze, RequestRead), (Freeze, BeforeRequest)];
 pub(super) const RESETS: &[Action] = &[(Reset, BeforeRequest), (Reset, BeforeAnswer)];
 pub(super) const HOLDS: &[Action] =
     &[(HoldConnection, BeforeRequest), (HoldConnection, BeforeAnswer)];
@@ -49,12 +50,8 @@ impl Setup<'_> {
 }
 
 impl Draft<'_> {
-    /// Two of these actions share a run. The seeds take turns at them.
     pub(super) fn at_each_request(&mut self, all: &[Action], rng: &mut Rng) {
-        let count = self.actions(all).len().min(2) as u64;
-        for place in 0..count {
-            self.series(all, self.turn * count + place, count, 1, rng);
-        }
+        self.two_series(all, self.turn, rng);
         let second = self.actions(SECOND);
         if !second.is_empty() && self.nemesis.at_once > 1 {
             let action = second[rng.index(second.len())];
@@ -70,8 +67,32 @@ impl Draft<'_> {
     }
 
     /// A second fault would lead to further kinds, for which the few stalls of a run are not enough.
-    pub(super) fn stalls(&mut self, round: u64, rng: &mut Rng) {
-        self.series(STALLS, round, 1, 1, rng);
+    pub(super) fn stalls(&mut self, rng: &mut Rng) {
+        self.series(STALLS, self.turn, 1, 1, rng);
+    }
+
+    pub(super) fn stalls_of_both_ends(&mut self, rng: &mut Rng) {
+        self.series(ALL_STALLS, self.turn, 1, 1, rng);
+    }
+
+    /// Two of these actions share a run. The seeds take turns at them.
+    pub(super) fn two_series(&mut self, all: &[Action], turn: u64, rng: &mut Rng) {
+        let count = self.actions(all).len().min(2) as u64;
+        for place in 0..count {
+            self.series(all, turn * count + place, count, 1, rng);
+        }
+    }
+
+    /// They come late, so that the first outages meet a service that runs.
+    pub(super) fn lost_answers(&mut self, rng: &mut Rng) {
+        let (first, by) = (self.faults.len(), self.victim());
+        for start in [40, 50, 60, 70] {
+            let pick = Pick::InTurn { round: self.turn as u32, times: 1 };
+            self.at_request(Time::ZERO + self.part(start), (Kill, BeforeAnswer), pick, rng);
+        }
+        for on in self.faults[first..].iter_mut().flat_map(|it| &mut it.on) {
+            on.by.clone_from(&by);
+        }
     }
 
     pub(super) fn repeated_failures(&mut self, rng: &mut Rng) {
@@ -121,16 +142,20 @@ impl Draft<'_> {
                 self.part(60).max(self.nemesis.lasts.to)
             }
             Freeze | HoldConnection => self.nemesis.lasts.to,
-            _ if rng.below(8) == 0 => self.nemesis.lasts.draw(rng),
+            _ if rng.below(16) == 0 => self.nemesis.lasts.draw(rng),
             _ => self.nemesis.lasts.from,
         };
-        let is_late = rng.below(2) == 0;
+        let is_late = rng.below(3) > 0;
         match &mut fault {
             Fault::HoldConnection { longer, .. } if is_late => {
                 *longer = Some(SpanRange::exactly(Span::millis(50 + rng.below(550))));
             }
             // The service needs a moment to begin its work.
             Fault::Stop { .. } if is_late => on.after = Span::millis(1 + rng.below(20)),
+            // It then dies in the middle of its work, for example during a sync.
+            Fault::Kill { .. } if is_late && stage == RequestRead && pick != Pick::InRecovery => {
+                on.after = Span::micros(100 + rng.below(900))
+            }
             _ => {}
         }
         self.add(at, Some(on), fault, Lasts::For(lasts));

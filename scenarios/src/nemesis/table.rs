@@ -138,7 +138,7 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
     Pattern {
         name: "peers-fail",
         share: Dealt { applications: 2, servers: 1 },
-        about: "At each kind of request, the peer is killed, is stopped, stalls or loses power.",
+        about: "At each kind of request, the peer is killed, is stopped or loses power.",
         applies: |it| can_try(it, requests::PEERS),
         generate: |it, rng| it.at_each_request(requests::PEERS, rng),
     },
@@ -148,7 +148,7 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
         about: "Before each kind of request, the sender stalls for the longest time of `for`. Its lease can \
             expire.",
         applies: |it| can_try(it, requests::STALLS),
-        generate: |it, rng| it.stalls(it.turn, rng),
+        generate: |it, rng| it.stalls(rng),
     },
     Pattern {
         name: "resets",
@@ -268,9 +268,30 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "stalls",
         share: Added { seeds: OneIn(1), to: &["long-lives"], stream: 27 },
-        about: "The services of an application also stall before their requests.",
+        about: "The services of an application also stall as they send or read a request.",
         applies: |it| it.is_application && can_try(it, requests::STALLS),
-        generate: |it, rng| it.stalls(rng.below(64), rng),
+        generate: |it, rng| it.stalls_of_both_ends(rng),
+    },
+    Pattern {
+        name: "holds",
+        share: Added { seeds: OneIn(1), to: &["failed-syncs"], stream: 28 },
+        about: "An application also has late messages, which need no restart.",
+        applies: |it| it.is_application && can_try(it, requests::HOLDS),
+        generate: |it, rng| it.two_series(requests::HOLDS, it.turn + 2, rng),
+    },
+    Pattern {
+        name: "lost-answers",
+        share: Added { seeds: OneIn(1), to: &["outages"], stream: 29 },
+        about: "That service of an application is also killed just before some of its answers.",
+        applies: |it| it.is_application && has_points(it) && it.allows(&[Kill]),
+        generate: |it, rng| it.lost_answers(rng),
+    },
+    Pattern {
+        name: "crashes-at-files",
+        share: Added { seeds: OneIn(1), to: &["senders-end"], stream: 30 },
+        about: "Services also crash as they change their files.",
+        applies: |it| has_crashes(it) && it.nemesis.at_once > 1,
+        generate: |it, rng| it.few_crash_points(rng),
     },
     Pattern {
         name: "short-holds",

@@ -19,8 +19,9 @@ use sockets::tcp::SocketId;
 const WAIT: Span = Span::millis(1_500);
 /// A point is rare if this much time lies between its passes.
 const RARE: Span = Span::millis(400);
-/// How often a run tries a point with one kind of crash. Each torn crash leaves other bytes.
-const TORN_TRIES: usize = 3;
+/// How often a run tries a point with a crash whose result varies. A torn crash leaves other bytes each time, and
+/// what a kill leaves unsynced depends on the next fault.
+const TRIES: usize = 3;
 /// Names of files that we cannot recognise as random would make ever more points.
 const MOST_POINTS: usize = 1_000;
 
@@ -181,9 +182,9 @@ impl CrashPoints {
         let mut short_name = format!("{reached}{place}");
         let (mut name, mut request) = (short_name.clone(), None);
         if let Some(transfer) = &reached.transfer {
-            let own = self.traffic.name(transfer, at);
+            let own = self.traffic.pass(transfer, at);
             request = Some(self.kinds.pass(transfer, &own, ends, at));
-            name = with_request(&reached, transfer, &own) + &place;
+            name = with_request(&reached, transfer, &own.name) + &place;
         }
         let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
         // The names of requests have their own limit.
@@ -218,6 +219,8 @@ impl CrashPoints {
             // A stored `write` must not find a request of this name.
             (Wanted::Named(text), Some(_)) if !text.contains('[') => pass.short_name.contains(text),
             (Wanted::Named(text), _) => pass.name.contains(text),
+            // The requests of this run have their own faults.
+            (Wanted::Any, Some(_)) if self.aim.has_faults() => false,
             (Wanted::Any, _) => pass.is_open && self.draws(pass, fault.id, fault.kind),
             (Wanted::Request(series), Some(request)) => {
                 self.aim.takes((fault.id, *series), request, &self.kinds, pass.at)
@@ -234,7 +237,8 @@ impl CrashPoints {
     fn draws(&self, pass: &Pass, id: FaultId, kind: FaultKind) -> bool {
         let point = &self.points[&pass.name];
         let (most, fits) = match kind {
-            FaultKind::TornCrash => (TORN_TRIES, true),
+            FaultKind::TornCrash => (TRIES, true),
+            FaultKind::Kill if is_unsynced(point) => (TRIES, true),
             FaultKind::IoError => (1, point.call == (Side::Before, Call::Sync)),
             FaultKind::FullDisk => {
                 (1, matches!(point.call, (Side::Before, Call::Write | Call::Create)))

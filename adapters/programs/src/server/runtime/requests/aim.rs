@@ -8,13 +8,13 @@ use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Rng, Span, Time};
 
 /// Times, in hundredths of the time for faults. Services get a pause after the fault of a process.
-const PAUSE: u64 = 2;
+const PAUSE: u64 = 1;
 /// A kind is rare if this much time lies between its requests.
-const RARE: u64 = 12;
+const RARE: u64 = 8;
 /// If other kinds should come first, a fault waits this long for them, and lets this many requests of the current kind
 /// pass. The others may follow only from a request that succeeds.
 const PATIENCE: u64 = 7;
-const PASSES: u32 = 2;
+const PASSES: u32 = 4;
 
 /// The faults that do the same at the same stage of a request.
 struct Series {
@@ -136,12 +136,12 @@ impl Aim {
                 && kinds
                     .all
                     .values()
-                    .any(|it| !it.is_read && it.passes[request.stage as usize] > 2) =>
+                    .any(|it| !series.skips(it) && it.passes[request.stage as usize] > 2) =>
             {
                 false
             }
-            // Otherwise the first request of a loop, or the first rare one, would get all faults.
-            _ if rng.below(5) == 0 => false,
+            // Otherwise all seeds would hit the same round of a loop, and the same one of several rare kinds.
+            _ if rng.below(if kind.is_midway { 2 } else { 6 }) == 0 => false,
             // A rare kind cannot wait for its turn. Its chance is the share of the kinds that this run can try.
             (Pick::InTurn { times, .. }, _)
                 if is_rare
@@ -166,7 +166,7 @@ impl Aim {
         if is_due {
             let series = &mut self.series[place];
             series.tries.insert(request.kind, tries + 1);
-            series.passed.retain(|key, _| kinds.all[key].sender != kind.sender);
+            series.passed.clear();
             series.left = series.left.saturating_sub(1);
             series.credit += if is_rare { -1 } else { 1 };
             self.lanes.insert(lane, State::Busy(id, series.fault.takes_down().then_some(node)));
@@ -188,13 +188,12 @@ impl Aim {
         kinds: &Kinds,
         at: Time,
     ) -> bool {
-        let (stage, lane) = (series.stage as usize, series.lane(&kinds.all[&request.kind]));
+        let stage = series.stage as usize;
         let mut ring = Vec::from_iter(kinds.all.iter());
         ring.retain(|(key, kind)| {
             let may_not_return =
                 kind.passes[stage] == 0 || kind.is_new && self.is_rare(kind, series.stage, at);
-            **key == request.kind
-                || !may_not_return && series.lane(kind) == lane && !series.skips(kind)
+            **key == request.kind || !may_not_return && !series.skips(kind)
         });
         // With reversed bits, the rounds start at 0, 1/2, 1/4, 3/4 and so on. Each action has its own origin.
         let origin = Rng::named(stage as u64, series.fault as u64).bits() as u32;
@@ -215,12 +214,17 @@ impl Series {
         self.tries.get(&kind).copied().unwrap_or(0)
     }
 
-    /// A run has time for few stalls, and a late read does little harm. So only each fourth round has reads.
+    /// A run has time for few stalls and holds. A late read does little harm, and neither does a late answer to a test.
+    /// So only each fourth round has them.
     fn skips(&self, kind: &Kind) -> bool {
-        let has_reads = matches!(self.pick, Pick::InTurn { round, .. } if round % 4 == 3);
-        kind.is_read
-            && (self.fault, self.stage) == (FaultKind::Freeze, Stage::BeforeRequest)
-            && !has_reads
+        match (self.pick, self.fault, self.stage) {
+            (Pick::InTurn { round, .. }, ..) if round % 4 == 3 => false,
+            (_, FaultKind::Freeze | FaultKind::HoldConnection, Stage::BeforeRequest) => {
+                kind.is_read
+            }
+            (_, FaultKind::HoldConnection, _) => !kind.is_sender_tested,
+            _ => false,
+        }
     }
 
     fn lane(&self, kind: &Kind) -> Lane {

@@ -1,6 +1,10 @@
 //! How often each kind of request has occurred, and what was tried at it. A *kind* is a name on the link from one
 //! service to a port of another. Replicas share their kinds.
+//!
+//! One name can stand for several places in the code. So each frequent shape of it is a kind of its own, and so is the
+//! middle of a message or of a loop. Reports show them together.
 
+use super::traffic::Current;
 use native::Transfer;
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind;
@@ -22,6 +26,9 @@ const ANSWER: usize = 10;
 const REPEATEDLY: usize = 12;
 /// The failures of a kind in one life of its sender that count as repeated.
 const REPEATED: u32 = 3;
+/// The shapes of a name that are remembered, and those that can be kinds.
+const MOST_SHAPES: usize = 32;
+const MOST_FORMS: usize = 4;
 
 /// One end of a connection.
 #[derive(Clone, Copy)]
@@ -55,10 +62,11 @@ pub struct Kind {
     pub is_read: bool,
     /// Whether it has first occurred after a fault.
     pub is_new: bool,
+    pub is_midway: bool,
     /// By stage: how often it was passed, and when last.
     pub passes: [u32; STAGES],
     last: [Time; STAGES],
-    is_sender_tested: bool,
+    pub is_sender_tested: bool,
     is_peer_tested: bool,
     failures: u32,
     tried: [bool; Notes::ACTIONS.len()],
@@ -68,6 +76,8 @@ pub struct Kind {
 pub struct Kinds {
     /// By the hashes of their titles, so that all runs have them in the same order.
     pub all: VecMap<u64, Kind>,
+    /// The shapes of each title, and whether each is a kind.
+    shapes: VecMap<u64, Vec<(u64, bool)>>,
     has_faults: bool,
     /// When a fault has last ended each node.
     ended: VecMap<NodeId, Time>,
@@ -77,7 +87,7 @@ impl Kinds {
     pub fn pass(
         &mut self,
         transfer: &Transfer,
-        name: &str,
+        Current { name, shape, is_midway }: &Current,
         [own, other]: [End<'_>; 2],
         at: Time,
     ) -> Request {
@@ -85,7 +95,9 @@ impl Kinds {
         let (sender, peer) = if stage.is_at_sender() { (own, other) } else { (other, own) };
         let link = format!("{} > {}:{port}", sender.service, peer.service);
         let title = format!("{link} [{name}]");
-        let (key, verb) = (text_hash(&title), name.split(' ').next().unwrap_or_default());
+        let (hash, verb) = (text_hash(&title), name.split(' ').next().unwrap_or_default());
+        // The forms of a name stay next to each other, even if their shapes differ from run to run.
+        let key = hash ^ (self.form(hash, *shape) >> 32) ^ u64::from(*is_midway);
         let kind = self.all.entry(key).or_insert_with(|| Kind {
             title,
             sender: text_hash(sender.service),
@@ -93,6 +105,7 @@ impl Kinds {
             is_write: WRITES.contains(&verb),
             is_read: READS.contains(&verb),
             is_new: self.has_faults,
+            is_midway: *is_midway,
             is_sender_tested: sender.is_under_test,
             is_peer_tested: peer.is_under_test,
             ..Kind::default()
@@ -111,6 +124,21 @@ impl Kinds {
             peer: peer.node,
             follows_restart,
         }
+    }
+
+    /// A shape that occurs only once may come from the data. It counts as the first shape of its name.
+    fn form(&mut self, title: u64, shape: u64) -> u64 {
+        let known = self.shapes.entry(title).or_insert_with(|| vec![(shape, true)]);
+        let has_room = known.iter().filter(|it| it.1).count() < MOST_FORMS;
+        match known.iter().position(|it| it.0 == shape) {
+            Some(place) if known[place].1 || has_room => {
+                known[place].1 = true;
+                return shape;
+            }
+            None if known.len() < MOST_SHAPES => known.push((shape, false)),
+            _ => {}
+        }
+        known[0].0
     }
 
     /// For each fault that occurs.

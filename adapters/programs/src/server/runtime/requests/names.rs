@@ -1,11 +1,14 @@
 //! The name of a request, from its first bytes. Requests that differ only in their ids have the same name.
 
 use super::sql::{self, Prepared};
+use sim_core::drive::replay::text_hash;
 
 const LONGEST_WORD: usize = 32;
 const PATH_SEGMENTS: usize = 5;
 /// The bytes of an unknown protocol that are searched for words.
 const START: usize = 96;
+/// The bytes that give a request its shape.
+const SHAPE: usize = 1_000;
 /// The keys that name a request in JSON.
 const JSON_KEYS: [&str; 6] =
     ["\"type\"", "\"method\"", "\"op\"", "\"cmd\"", "\"command\"", "\"action\""];
@@ -91,6 +94,11 @@ fn words(bytes: &[u8]) -> Vec<String> {
         }
     }
     all
+}
+
+/// A hash of all words. It tells two statements on one table apart, or two calls with one path.
+pub fn shape(bytes: &[u8]) -> u64 {
+    text_hash(&words(&bytes[..bytes.len().min(SHAPE)]).concat())
 }
 
 fn first_two(mut words: Vec<String>) -> Option<String> {

@@ -1,6 +1,6 @@
 //! The current request of each connection. An answer belongs to the last request that was sent on its connection.
 
-use super::names::{Name, Protocol};
+use super::names::{Name, Protocol, shape};
 use native::Transfer;
 use sim_core::foreign::requests::Stage;
 use sim_core::sorted::VecMap;
@@ -18,6 +18,16 @@ const MOST_CLOSED: usize = 1_000;
 const BURST: Span = Span::micros(300);
 /// A length or a type of up to this many bytes can stand before the words of a request.
 const HEADER: usize = 8;
+/// A request that repeats this soon belongs to a loop.
+const LOOP: Span = Span::millis(50);
+
+/// What is known about the request at a crash point.
+pub struct Current {
+    pub name: String,
+    pub shape: u64,
+    /// Whether this is a further part of a message, or a further round of a loop.
+    pub is_midway: bool,
+}
 
 #[derive(Default)]
 pub struct Traffic {
@@ -31,6 +41,12 @@ pub struct Traffic {
 struct Connection {
     protocol: Protocol,
     name: Option<String>,
+    shape: u64,
+    began: Time,
+    is_in_loop: bool,
+    /// The writes of the request so far, and those of its answer.
+    request_parts: u32,
+    answer_parts: u32,
     /// Until when further bytes continue the request.
     continues_until: Time,
     /// The segments before this one are known. All are if the sender shows its requests at crash points.
@@ -63,14 +79,23 @@ impl Traffic {
         }
     }
 
-    /// The name of the request at a crash point.
-    pub fn name(&mut self, transfer: &Transfer, at: Time) -> String {
+    pub fn pass(&mut self, transfer: &Transfer, at: Time) -> Current {
         if transfer.stage == Stage::BeforeRequest && !transfer.start.is_empty() {
             self.see_request(transfer.connection, transfer.port, &transfer.start, at)
                 .next_segment = u32::MAX;
         }
-        let name = self.connections.get(&transfer.connection).and_then(|it| it.name.clone());
-        name.unwrap_or("greeting".into())
+        let connection = self.connections.entry(transfer.connection).or_default();
+        connection.answer_parts += u32::from(transfer.stage == Stage::BeforeAnswer);
+        let parts = match transfer.stage {
+            Stage::BeforeRequest | Stage::RequestSent => connection.request_parts,
+            Stage::BeforeAnswer | Stage::AnswerSent => connection.answer_parts,
+            _ => 1,
+        };
+        Current {
+            name: connection.name.clone().unwrap_or("greeting".into()),
+            shape: connection.shape,
+            is_midway: connection.is_in_loop || parts > 1,
+        }
     }
 
     fn see_request(&mut self, id: SocketId, port: u16, bytes: &[u8], at: Time) -> &mut Connection {
@@ -82,7 +107,12 @@ impl Traffic {
         };
         if let Some(name) = name {
             connection.name = Some(limited(&mut self.names, port, name));
+            let shape = shape(bytes);
+            connection.is_in_loop = shape == connection.shape && at.since(connection.began) < LOOP;
+            (connection.shape, connection.began) = (shape, at);
+            (connection.request_parts, connection.answer_parts) = (0, 0);
         }
+        connection.request_parts += 1;
         if bytes.len() > HEADER {
             connection.continues_until = at + BURST;
         }
