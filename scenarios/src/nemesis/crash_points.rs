@@ -33,7 +33,7 @@ impl Draft<'_> {
 
     pub(super) fn some_crash_points(&mut self, rng: &mut Rng) {
         let usual = self.nemesis.every.from.0.midpoint(self.nemesis.every.to.0);
-        let every = Span(usual / [3, 6, 12][rng.index(3)]);
+        let every = Span(usual / [6, 12, 18][rng.index(3)]);
         // If they all hit one node, the others keep what they believe about it.
         let by = if rng.below(2) == 0 { self.victim() } else { Vec::new() };
         let mut kinds = self.allowed_of(&KINDS);

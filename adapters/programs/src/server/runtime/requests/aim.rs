@@ -128,6 +128,7 @@ impl Aim {
         let tries = series.tries_of(request.kind);
         let is_due = match (series.pick, state) {
             (_, State::Busy(..)) => false,
+            _ if request.is_abandoned => false,
             (Pick::InRecovery, _) => {
                 tries == 0 && rng.below(8) < eighths_in_recovery(request, kinds, is_rare)
             }
@@ -153,7 +154,9 @@ impl Aim {
             }
             (Pick::InTurn { round, times }, State::FreeSince(since)) => {
                 let pause = if lane == Lane::Processes { PAUSE } else { 0 };
-                if self.has_turn(series, (round, times), request, kinds, at) {
+                // A hold takes so long that further ones would keep the run from reaching its rare kinds.
+                let is_costly = tries > 0 && series.fault == FaultKind::HoldConnection;
+                if !is_costly && self.has_turn(series, (round, times), request, kinds, at) {
                     at.since(since) >= self.hundredth * pause
                 } else {
                     let passed = self.series[place].passed.entry(request.kind).or_default();

@@ -49,6 +49,7 @@ pub struct Request {
     pub peer: NodeId,
     /// Whether it is the first of its kind since a fault has ended its sender.
     pub follows_restart: bool,
+    pub is_abandoned: bool,
 }
 
 #[derive(Default)]
@@ -87,7 +88,7 @@ impl Kinds {
     pub fn pass(
         &mut self,
         transfer: &Transfer,
-        Current { name, shape, is_midway }: &Current,
+        Current { name, shape, is_midway, is_abandoned }: &Current,
         [own, other]: [End<'_>; 2],
         at: Time,
     ) -> Request {
@@ -122,6 +123,7 @@ impl Kinds {
             connection,
             sender: sender.node,
             peer: peer.node,
+            is_abandoned: *is_abandoned,
             follows_restart,
         }
     }

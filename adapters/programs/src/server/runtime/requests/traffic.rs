@@ -27,6 +27,8 @@ pub struct Current {
     pub shape: u64,
     /// Whether this is a further part of a message, or a further round of a loop.
     pub is_midway: bool,
+    /// Whether its sender has stopped waiting for the answer.
+    pub is_abandoned: bool,
 }
 
 #[derive(Default)]
@@ -52,6 +54,7 @@ struct Connection {
     /// The segments before this one are known. All are if the sender shows its requests at crash points.
     next_segment: u32,
     is_closed: bool,
+    is_abandoned: bool,
 }
 
 impl Traffic {
@@ -69,6 +72,9 @@ impl Traffic {
             }
             (Body::Close | Body::Reset, Some(connection)) => {
                 connection.is_closed = true;
+                // Some senders end each request by closing their half of the connection.
+                connection.is_abandoned |=
+                    segment.body == Body::Reset || at.since(connection.began) > LOOP;
                 self.closed += 1;
             }
             _ => {}
@@ -95,6 +101,7 @@ impl Traffic {
             name: connection.name.clone().unwrap_or("greeting".into()),
             shape: connection.shape,
             is_midway: connection.is_in_loop || parts > 1,
+            is_abandoned: connection.is_abandoned,
         }
     }
 
