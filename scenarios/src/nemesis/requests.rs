@@ -108,7 +108,7 @@ impl Draft<'_> {
             Pick::InTurn { round: self.turn as u32, times: 1 },
             rng,
         );
-        for _ in 0..6 {
+        for _ in 0..10 {
             self.at_request(at, (Kill, RequestRead), Pick::InRecovery, rng);
         }
     }

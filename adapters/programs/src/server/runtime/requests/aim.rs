@@ -130,7 +130,7 @@ impl Aim {
             (_, State::Busy(..)) => false,
             _ if request.is_abandoned => false,
             (Pick::InRecovery, _) => {
-                tries == 0 && rng.below(8) < eighths_in_recovery(request, kinds, is_rare)
+                tries == 0 && is_drawn_in_recovery(request, kinds, is_rare, rng)
             }
             (Pick::InTurn { times, .. }, _) if tries % times > 0 => true,
             _ if series.skips(kind)
@@ -239,17 +239,18 @@ impl Series {
     }
 }
 
-/// The chance of a request. A start has many reads, and a fault at each of them would keep it from its writes.
-fn eighths_in_recovery(request: &Request, kinds: &Kinds, is_rare: bool) -> u64 {
+fn is_drawn_in_recovery(request: &Request, kinds: &Kinds, is_rare: bool, rng: &mut Rng) -> bool {
     let kind = &kinds.all[&request.kind];
-    let is_new = kind.is_new && is_rare;
+    let (is_new, of_link) =
+        (kind.is_new && is_rare, || kinds.all.values().filter(|it| it.link == kind.link));
     if !is_new && !request.follows_restart {
-        0
+        false
     } else if kind.is_write {
-        6
-    } else if is_new && !kinds.all.values().any(|other| other.link == kind.link && other.is_write) {
-        4
+        rng.below(4) > 0
+    } else if is_new && !of_link().any(|other| other.is_write) {
+        rng.below(2) == 0
     } else {
-        1
+        // A start can have many reads, and faults at several of them would keep it from its writes.
+        rng.index(4 * of_link().count()) == 0
     }
 }

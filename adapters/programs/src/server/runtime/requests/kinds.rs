@@ -16,7 +16,9 @@ use sim_core::{NodeId, Time};
 use sockets::tcp::SocketId;
 
 const STAGES: usize = 6;
-const READS: [&str; 5] = ["GET", "HEAD", "SELECT", "SHOW", "PING"];
+/// The first words of names whose requests change no data.
+const READS: [&str; 9] =
+    ["GET", "HEAD", "SELECT", "SHOW", "PING", "BEGIN", "ROLLBACK", "login", "empty"];
 /// Places in [`Notes::ACTIONS`]. Four faults of a process follow each of the first two, and a reset and a hold each of
 /// the next two.
 const SENDER: usize = 0;

@@ -113,8 +113,9 @@ impl Traffic {
             Name::Guess(_) | Name::Continuation => None,
         };
         if let Some(name) = name {
+            // All transactions end with the same word.
+            let shape = if name == "COMMIT" { !connection.shape } else { shape(bytes) };
             connection.name = Some(limited(&mut self.names, port, name));
-            let shape = shape(bytes);
             connection.is_in_loop = shape == connection.shape && at.since(connection.began) < LOOP;
             (connection.shape, connection.began) = (shape, at);
             (connection.request_parts, connection.answer_parts) = (0, 0);
