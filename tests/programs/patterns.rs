@@ -15,9 +15,11 @@ pub fn all() -> Vec<Test> {
         Collection long_a_rare_request_gets_each_action,
         Collection long_a_request_fails_repeatedly_and_shrink_names_it,
         Collection long_answers_change_their_order_without_a_timeout,
+        Collection long_a_single_server_loses_answers_to_its_tests,
         Collection long_a_reset_takes_one_message_of_one_connection,
         Collection long_a_held_request_arrives_after_its_timeout_or_its_retry,
         Collection long_short_names_of_points_match_as_they_were_released,
+        Collection long_a_wrong_name_of_a_request_gets_a_hint,
     ]
 }
 
@@ -206,6 +208,19 @@ while True:
     has(&run(&room, "unsteady-network").ended(1).out, &["\"answers keep their order\" failed"]);
 }
 
+fn long_a_single_server_loses_answers_to_its_tests() {
+    let code = "
+for id in range(30): always((ask(b'pay %d' % id) or ask(b'pay %d' % id)) != 2, 'once'); time.sleep(0.1)
+sys.exit()";
+    let room = room(code, "");
+    let scenario = "title = 'One server'\nprotocol = 'server'\nnodes = 1\nduration = '2s'
+nemesis = { swarm = true, kinds = ['reset', 'freeze'], for = '10ms' }
+server.groups.db = { bin = 'sh', args = ['{here}/service.sh', 'db'] }
+server.test.drivers = 'test -e job || /usr/bin/python3 -S job.py test'";
+    room.write("s.toml", scenario);
+    has(&run(&room, "failed-answers").ended(1).out, &["\"once\" failed", "before answer [pay]"]);
+}
+
 /// Whether this code, with one written fault, leaves this value in `seen`.
 fn check(fault: &str, code: &str, expected: &str) {
     let code = format!("{code}\nalways(seen == {expected}, 'as expected', {{'seen': seen}})");
@@ -240,4 +255,15 @@ fn long_short_names_of_points_match_as_they_were_released() {
     check("on = 'crash-point before COMMIT to port 80 in web', reset = 'doer'", code, "[None]");
     let room = room("ask(b'rename it')", "faults = [{ on = 'crash-point rename', kill = 'doer' }]");
     has(&room.run("--allow sh run s.toml").ended(0).out, &["its event did not happen"]);
+}
+
+fn long_a_wrong_name_of_a_request_gets_a_hint() {
+    let room = room(
+        "ask(b'pay now')",
+        "faults = [{ on = 'crash-point before answer [pay nw]', reset = 'doer' }]",
+    );
+    has(
+        &room.run("--allow sh run s.toml").ended(0).out,
+        &["the most similar is `before answer [pay now]"],
+    );
 }

@@ -79,6 +79,8 @@ struct Struck {
     sides: Vec<Vec<usize>>,
     from: u64,
     until: Option<u64>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    idle: bool,
 }
 
 impl Faults {
@@ -111,6 +113,7 @@ impl Faults {
                     .collect(),
                 from: at,
                 until: lasts.then_some(end),
+                idle: !["strikes", "heals"].contains(phase),
             });
         }
         faults

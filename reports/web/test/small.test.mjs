@@ -125,3 +125,8 @@ test("the grid of requests counts only possible faults, and shows names as text"
     assert.match(await page.textContent("#requests"), /2 of 3 possible faults/);
     assert.deepEqual(await complaints(page), []);
   }));
+
+test("a fault whose event never came does not count", () =>
+  look({ ...small(4), faults: [{ id: "1", kind: "reset", words: "reset has no effect", hit: [], from: 0, until: null, idle: true }] }, async (page) => {
+    assert.match(await page.textContent("header"), /No fault occurred/);
+  }));

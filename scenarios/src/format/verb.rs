@@ -252,6 +252,14 @@ impl Reader<'_, '_> {
         let (kind, tester) =
             (self.word.kind(), self.scope.nodes.and_then(|it| self.scope.services.tester(it)));
         let wrong = match kind.verb().disturbs() {
+            _ if kind.is_of_connection()
+                && targets
+                    .iter()
+                    .any(|it| is_client(it) || tester.map(Target::Node).as_ref() == Some(it)) =>
+            {
+                Draft::at(place, "this fault takes only a message that a server sends")
+                    .help("name the server that answers")
+            }
             _ if tester.is_some_and(|node| targets.contains(&Target::Node(node))) => {
                 Draft::at(place, "only faults of the network can hit the tests")
                     .help("write cut = \"test | rest\"")

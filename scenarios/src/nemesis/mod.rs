@@ -235,7 +235,11 @@ pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
         FaultKinds::All => true,
         FaultKinds::These(these) => these.contains(kind),
     };
-    let cuts = |kind: &FaultKind| kind.disturbs() == Disturbs::Links;
+    // A single server still has connections to its clients and tests.
+    let has_callers = || cluster.clients > 0 || cluster.services().has_tests;
+    let cuts = |kind: &FaultKind| {
+        kind.disturbs() == Disturbs::Links && !(kind.is_of_connection() && has_callers())
+    };
     // A server that cannot survive a crash must not get its other forms by default.
     let is_listed = matches!(nemesis.kinds, FaultKinds::These(_));
     FaultKind::every()

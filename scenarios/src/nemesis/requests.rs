@@ -26,6 +26,7 @@ const ALL_STALLS: &[Action] = &[(Freeze, RequestRead), (Freeze, BeforeRequest)];
 pub(super) const RESETS: &[Action] = &[(Reset, BeforeRequest), (Reset, BeforeAnswer)];
 pub(super) const HOLDS: &[Action] =
     &[(HoldConnection, BeforeRequest), (HoldConnection, BeforeAnswer)];
+pub(super) const ANSWERS: &[Action] = &[(Reset, BeforeAnswer), (HoldConnection, BeforeAnswer)];
 /// A request fails while its sender lives.
 pub(super) const FAILURES: &[Action] =
     &[(Reset, BeforeRequest), (Reset, BeforeAnswer), (Kill, RequestRead)];
@@ -80,6 +81,14 @@ impl Draft<'_> {
         let count = self.actions(all).len().min(2) as u64;
         for place in 0..count {
             self.series(all, turn * count + place, count, 1, rng);
+        }
+    }
+
+    /// Only a few, so that the other faults of the run meet a server at work.
+    pub(super) fn failed_answers(&mut self, rng: &mut Rng) {
+        for (place, action) in (1..9).zip(self.actions(ANSWERS).into_iter().cycle()) {
+            let pick = Pick::InTurn { round: self.turn as u32, times: 1 };
+            self.at_request(Time::ZERO + self.part(START * place), action, pick, rng);
         }
     }
 

@@ -238,7 +238,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "lost-clients",
         share: Added { seeds: OneIn(3), to: MIXED, stream: 23 },
-        about: "A client of real servers dies or is cut off, and does not learn the result of its request.",
+        about: "A client of real servers dies, or a client or test is cut off. It does not learn a result.",
         applies: |it| it.nemesis.swarm && it.has_servers() && !it.callers().is_empty(),
         generate: |it, rng| it.lost_clients(rng),
     },
@@ -292,6 +292,13 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         about: "Services also crash as they change their files.",
         applies: |it| has_crashes(it) && it.nemesis.at_once > 1,
         generate: |it, rng| it.few_crash_points(rng),
+    },
+    Pattern {
+        name: "failed-answers",
+        share: Added { seeds: OneIn(1), to: &["peers-fail", "outages"], stream: 31 },
+        about: "Some answers of other servers are lost in a reset, or come after a timeout.",
+        applies: |it| !it.is_application && can_try(it, requests::ANSWERS),
+        generate: |it, rng| it.failed_answers(rng),
     },
     Pattern {
         name: "short-holds",

@@ -147,6 +147,8 @@ export interface Fault {
   from: number;
   /** Null for a fault without a duration; the end of the run for one that never heals. */
   until: number | null;
+  /** True if it did not occur, for example because its event never came. */
+  idle?: boolean;
 }
 
 export interface Lane {

@@ -1,8 +1,9 @@
 //! The faults of one connection. They act where its segments arrive, as a proxy or a firewall in front of a machine
 //! would. The *caller* is the end that has opened the connection.
 
-use sim_core::fault::{Fault, FaultId, FaultKind, Fired, Lasts, Plan};
+use sim_core::fault::{Fault, FaultId, FaultKind, Lasts, Plan};
 use sim_core::observe::FaultPhase;
+use sim_core::outcome::Outcome;
 use sim_core::{FaultStep, NodeId, Rng, Span, Time};
 use sockets::tcp::SocketId;
 use sockets::{Body, Packet, Segment};
@@ -148,9 +149,12 @@ impl Connections {
     }
 
     /// The engine has also counted the faults that have met no message.
-    pub fn count_only_effects(&self, fired: &mut Fired) {
+    pub fn count_only_effects(&self, outcome: &mut Outcome) {
         for (_, kind) in &self.unfelt {
-            fired.take_back(*kind);
+            outcome.fired.take_back(*kind);
+            if let Some(count) = outcome.counts.get_mut("faults-struck") {
+                *count = count.saturating_sub(1);
+            }
         }
     }
 

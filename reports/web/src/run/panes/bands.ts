@@ -20,14 +20,14 @@ export class FaultStrip {
     const faults = run.page.faults;
     const busy: number[] = [];
     const levels = new Map<Fault, number>();
-    for (const fault of [...faults].sort((a, b) => a.from - b.from)) {
+    for (const fault of faults.filter(({ idle }) => !idle).sort((a, b) => a.from - b.from)) {
       let level = busy.findIndex((until) => until <= fault.from);
       if (level < 0) level = busy.length < MOST_LEVELS ? busy.push(0) - 1 : busy.indexOf(Math.min(...busy));
       // A fault without a duration still needs space for its name.
       busy[level] = Math.max(fault.until ?? 0, fault.from + run.end * 0.03);
       levels.set(fault, level);
     }
-    this.levels = faults.map((fault) => levels.get(fault)!);
+    this.levels = faults.map((fault) => levels.get(fault) ?? -1);
     this.next = faults.map((fault, i) => {
       const later = faults.filter((other, j) => this.levels[j] === this.levels[i] && other.from > fault.from);
       return Math.min(Infinity, ...later.map((other) => other.from));
@@ -37,6 +37,7 @@ export class FaultStrip {
 
   draw(plane: Plane, top: number): void {
     this.run.page.faults.forEach((fault, i) => {
+      if (fault.idle) return;
       const [left, right] = extent(plane, fault);
       if (right < 0 || left > plane.width) return;
       const room = Math.min(plane.x(this.next[i]!), plane.width) - Math.max(left, 0) - 4;
@@ -69,6 +70,7 @@ export class FaultStrip {
   at(plane: Plane, x: number, y: number, top: number): Fault | null {
     return (
       this.run.page.faults.find((fault, i) => {
+        if (fault.idle) return false;
         const [left, right] = extent(plane, fault);
         const level = Math.floor((y - top) / BAR);
         return level === this.levels[i] && x >= left - 3 && x <= Math.max(right, left + 12) + 3;
@@ -94,7 +96,7 @@ function extent(plane: Plane, fault: Fault): [number, number] {
 export function drawBands(plane: Plane, faults: Fault[], top: number, bottom: number, strength = 0.1): void {
   const { context } = plane;
   context.fillStyle = colours().fault;
-  for (const fault of faults) {
+  for (const fault of faults.filter(({ idle }) => !idle)) {
     const [left, right] = extent(plane, fault);
     if (right < 0 || left > plane.width) continue;
     context.globalAlpha = strength;

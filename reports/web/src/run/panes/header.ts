@@ -76,7 +76,8 @@ function reason(run: Run, { why, property }: Finding): [string, string] {
 
 /** The run in numbers: the faults, the checks and the operations. */
 function result({ page, operations }: Run): string {
-  const { faults, findings, head } = page;
+  const { findings, head } = page;
+  const faults = page.faults.filter(({ idle }) => !idle);
   const kinds = [...new Set(faults.map(({ kind }) => label(kind)))];
   const named = kinds.slice(0, MOST_KINDS).join(", ") + (kinds.length > MOST_KINDS ? ", …" : "");
   const held = findings.filter((finding) => finding.verdict === "holds").length;

@@ -12,7 +12,7 @@ export function requests(grid?: Requests): HTMLElement | null {
     "requests",
     "Faults at each kind of request",
     "A row is a kind of request: its sender, the peer with its port, and its name without ids. A column is a fault that can occur at such a request.",
-    "More seeds or a longer duration try more. A request that no run has sent has no row.",
+    "More seeds or a longer duration try more, unless the scenario excludes a fault or spares a service. A request that no run has sent has no row.",
   );
   const cells = grid.rows.flatMap(([, tried]) => tried).filter((tried) => tried !== null);
   const share = `${count(cells.filter((tried) => tried).length)} of ${count(cells.length)} possible faults were tried, in all runs of the command that wrote this page.`;

@@ -14,6 +14,7 @@ use sim_core::sorted::VecMap;
 use sim_core::{FaultStep, Highlight, NodeId, Rng, Span, Time};
 use sockets::Packet;
 use sockets::tcp::SocketId;
+use std::cmp::Reverse;
 
 /// The mean time for which a fault waits. Several then wait at once, so that one is ready for a rare point.
 const WAIT: Span = Span::millis(1_500);
@@ -333,6 +334,26 @@ impl CrashPoints {
         [request.sender, request.peer].contains(&node).then_some(request.connection)
     }
 
+    /// Users must guess the name of a request.
+    fn hint(&self, fault: &Waiting) -> Option<String> {
+        let Wanted::Named(text) = &fault.wanted else { return None };
+        if !text.contains('[') || self.points.keys().any(|name| name.contains(text)) {
+            return None;
+        }
+        let likeness = |name: &&String| {
+            let triples = text.as_bytes().windows(3);
+            (
+                triples.filter(|it| name.as_bytes().windows(3).any(|own| own == *it)).count(),
+                Reverse(name.len()),
+            )
+        };
+        let nearest = self.points.keys().max_by_key(likeness)?;
+        Some(format!(
+            "in a run, fault {} found no such crash point; the most similar is `{nearest}`",
+            fault.id.fault
+        ))
+    }
+
     pub fn report(self, outcome: &mut Outcome) {
         // Cuts and stalls also wait for these points.
         let has_crashes = self.faults.values().any(|fault| fault.kind.is_crash());
@@ -342,6 +363,9 @@ impl CrashPoints {
             } else {
                 outcome.notes.add_reached_point(name);
             }
+        }
+        if let Some(hint) = self.faults.values().find_map(|fault| self.hint(fault)) {
+            outcome.notes.add(&hint, None);
         }
         self.kinds.report(self.aim.has_faults(), &mut outcome.notes);
         outcome.crash_points = self.chosen;

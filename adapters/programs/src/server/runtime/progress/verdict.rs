@@ -62,12 +62,12 @@ impl Progress {
             let why = match kind {
                 FaultKind::IoError => "no such file was synced with new bytes",
                 FaultKind::FullDisk => "no call needed more space",
-                _ => "the node sent no message over TCP",
+                _ => "the node sent nothing on the connection",
             };
             outcome.idle.push(id.to_string());
             outcome.no_effect.push(NoEffect { id, kind, why: why.into() });
         }
-        self.connections.count_only_effects(&mut outcome.fired);
+        self.connections.count_only_effects(outcome);
         std::mem::take(&mut self.rules).report(outcome, trace.as_mut());
         if let Some(trace) = trace {
             (trace.is_of_servers, trace.details.tester) = (true, self.tester);

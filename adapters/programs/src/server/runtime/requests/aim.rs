@@ -15,6 +15,8 @@ const RARE: u64 = 8;
 /// pass. The others may follow only from a request that succeeds.
 const PATIENCE: u64 = 7;
 const PASSES: u32 = 4;
+/// After this time without a request, services probably send none.
+const NO_SENDERS: u64 = 30;
 
 /// The faults that do the same at the same stage of a request.
 struct Series {
@@ -117,7 +119,15 @@ impl Aim {
     ) -> bool {
         let node = if request.stage.is_at_sender() { request.sender } else { request.peer };
         let series = &mut self.series[place];
-        if series.stage != request.stage || series.asked.replace((node, at)) == Some((node, at)) {
+        // If only tests and clients send requests, the services get the faults of senders as they serve them.
+        let is_stand_in = series.stage.is_at_sender()
+            && !series.fault.is_of_connection()
+            && request.stage == Stage::BeforeAnswer
+            && at.since(self.start) > self.hundredth * NO_SENDERS
+            && !kinds.all.values().any(|kind| kind.is_sender_tested);
+        if series.stage != request.stage && !is_stand_in
+            || series.asked.replace((node, at)) == Some((node, at))
+        {
             return false;
         }
         let kind = &kinds.all[&request.kind];
@@ -133,6 +143,8 @@ impl Aim {
                 tries == 0 && is_drawn_in_recovery(request, kinds, is_rare, rng)
             }
             (Pick::InTurn { times, .. }, _) if tries % times > 0 => true,
+            // Many mistakes show only if the retry succeeds.
+            _ if tries > 0 && kind.is_retry(request.stage) => false,
             _ if series.skips(kind)
                 && kinds
                     .all
@@ -191,11 +203,11 @@ impl Aim {
         kinds: &Kinds,
         at: Time,
     ) -> bool {
-        let stage = series.stage as usize;
+        let stage = request.stage as usize;
         let mut ring = Vec::from_iter(kinds.all.iter());
         ring.retain(|(key, kind)| {
             let may_not_return =
-                kind.passes[stage] == 0 || kind.is_new && self.is_rare(kind, series.stage, at);
+                kind.passes[stage] == 0 || kind.is_new && self.is_rare(kind, request.stage, at);
             **key == request.kind || !may_not_return && !series.skips(kind)
         });
         // With reversed bits, the rounds start at 0, 1/2, 1/4, 3/4 and so on. Each action has its own origin.

@@ -26,7 +26,7 @@ const PEER: usize = 4;
 const REQUEST: usize = 8;
 const ANSWER: usize = 10;
 const REPEATEDLY: usize = 12;
-/// The failures of a kind in one life of its sender that count as repeated.
+/// The failures in a row that count as repeated.
 const REPEATED: u32 = 3;
 /// The shapes of a name that are remembered, and those that can be kinds.
 const MOST_SHAPES: usize = 32;
@@ -71,7 +71,9 @@ pub struct Kind {
     last: [Time; STAGES],
     pub is_sender_tested: bool,
     is_peer_tested: bool,
+    /// Its failures in a row, and `passes` at the last one.
     failures: u32,
+    failed_at: [u32; STAGES],
     tried: [bool; Notes::ACTIONS.len()],
 }
 
@@ -84,6 +86,13 @@ pub struct Kinds {
     has_faults: bool,
     /// When a fault has last ended each node.
     ended: VecMap<NodeId, Time>,
+}
+
+impl Kind {
+    /// Whether the last request at this stage has directly followed a failure.
+    pub fn is_retry(&self, stage: Stage) -> bool {
+        self.failures > 0 && self.passes[stage as usize] <= self.failed_at[stage as usize] + 1
+    }
 }
 
 impl Kinds {
@@ -174,7 +183,8 @@ impl Kinds {
         };
         kind.tried[action] = true;
         if fault == FaultKind::Reset || action == PEER && request.stage != Stage::AnswerSent {
-            kind.failures += 1;
+            kind.failures = if kind.is_retry(request.stage) { kind.failures + 1 } else { 1 };
+            kind.failed_at = kind.passes;
             kind.tried[REPEATEDLY] |= kind.failures >= REPEATED;
         }
     }

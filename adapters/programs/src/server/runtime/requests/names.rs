@@ -243,6 +243,7 @@ mod tests {
             ("BEGIN; INSERT INTO log_2026 VALUES (1)", "INSERT log*"),
             ("SELECT pg_advisory_lock(7)", "SELECT pg_advisory_lock"),
             ("SELECT 1", "SELECT"),
+            ("select extract(year from now()) from orders", "SELECT orders"),
             ("commit", "COMMIT"),
         ] {
             assert_eq!(name(db, &message(b'Q', query)), expected);

@@ -44,7 +44,9 @@ fn statement(text: &[u8]) -> String {
         return words.first().map_or("empty query".into(), |word| without_id(word));
     };
     let is_table = |place: &usize| {
-        is_one_of(place - 1, &["FROM", "INTO", "UPDATE"]) && !is_one_of(*place, &VERBS)
+        is_one_of(place - 1, &["FROM", "INTO", "UPDATE"])
+            && !is_one_of(*place, &VERBS)
+            && !is_one_of(place.saturating_sub(3), &["EXTRACT", "SUBSTRING"])
     };
     // Without a table, the name of a function says the most.
     let table = words.get((verb + 1..words.len()).find(is_table).unwrap_or(verb + 1));
