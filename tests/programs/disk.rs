@@ -96,10 +96,9 @@ fn long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own() {
     room.run("--allow sh shrink last --nearby 1 -o small.toml").ended(0);
     let small = room.read("small.toml");
     assert_eq!(small.matches("\"crash-point ").count(), 1, "{small}");
-    assert!(
-        small.contains("after remove a in db") || small.contains("before rename a.* in db"),
-        "{small}"
-    );
+    // Until the folder is synced, a torn crash can keep the removal without the new name.
+    let points = ["after remove a", "before rename a.*", "after rename a.*", "before sync ."];
+    assert!(points.iter().any(|point| small.contains(&format!("{point} in db"))), "{small}");
     room.run("--allow sh run small.toml").ended(1);
 }
 

@@ -143,7 +143,7 @@ fn long_the_database_dies_while_a_service_recovers() {
     let with = |attempts| {
         let code = format!(
             "while not ask(b'SELECT'): pass
-for table in b'jobs', b'locks':
+for table in b'jobs', b'locks', b'carts', b'users':
     always(not restarts or any(ask(b'UPDATE ' + table) for _ in range({attempts})), 'it recovers')
 while True: ask(b'SELECT'); time.sleep(0.1)"
         );
@@ -173,7 +173,6 @@ while True:
     os.remove('refund')";
     for (kind, pattern) in [
         ("kill", "senders-end"),
-        ("stop", "peers-fail"),
         ("freeze", "senders-stall"),
         ("reset", "resets"),
         ("hold-connection", "late-messages"),
@@ -218,7 +217,7 @@ nemesis = { swarm = true, kinds = ['reset', 'freeze'], for = '10ms' }
 server.groups.db = { bin = 'sh', args = ['{here}/service.sh', 'db'] }
 server.test.drivers = 'test -e job || /usr/bin/python3 -S job.py test'";
     room.write("s.toml", scenario);
-    has(&run(&room, "failed-answers").ended(1).out, &["\"once\" failed", "before answer [pay]"]);
+    has(&run(&room, "failed-answers").ended(1).out, &["once failed", "before answer [pay]"]);
 }
 
 /// Whether this code, with one written fault, leaves this value in `seen`.

@@ -54,7 +54,7 @@ impl Draft<'_> {
     }
 
     pub(super) fn failed_syncs(&mut self, rng: &mut Rng) {
-        for start in (0..100).step_by(12) {
+        for start in (5..65).step_by(3) {
             let (at, lasts) = (self.time(start, start + 6, rng), Lasts::For(Span::millis(3)));
             self.add(
                 at,

@@ -83,6 +83,8 @@ pub struct CrashPoints {
     until: Time,
     last_crash: Time,
     crashes: u32,
+    /// Whether all faults whose points the seed chooses are failed syncs.
+    has_only_errors: bool,
     /// By their places in the plan.
     faults: VecMap<u32, Waiting>,
     points: VecMap<String, Point>,
@@ -142,6 +144,9 @@ impl CrashPoints {
             all.faults
                 .insert(place, Waiting { id, kind, wanted, by, hit, after: on.after, found: None });
         }
+        let is_error =
+            |it: &Waiting| it.kind == FaultKind::IoError || !matches!(it.wanted, Wanted::Any);
+        all.has_only_errors = all.faults.values().all(is_error);
         all
     }
 
@@ -222,6 +227,7 @@ impl CrashPoints {
             (Wanted::Named(text), _) => pass.name.contains(text),
             // The requests of this run have their own faults.
             (Wanted::Any, Some(_)) if self.aim.has_faults() => false,
+            (Wanted::Any, _) if self.has_only_errors => self.fails_sync(pass),
             (Wanted::Any, _) => pass.is_open && self.draws(pass, fault.id, fault.kind),
             (Wanted::Request(series), Some(request)) => {
                 self.aim.takes((fault.id, *series), request, &self.kinds, pass.at)
@@ -233,6 +239,19 @@ impl CrashPoints {
             fault.found = if is_named { self.current.clone() } else { self.current.take() };
         }
         is_due
+    }
+
+    /// An error takes no time, so it need not be spread over the run. Some errors end the server, and its restart can
+    /// repair the others. So each seed leaves out most points, except rare ones that stand for many files.
+    fn fails_sync(&self, pass: &Pass) -> bool {
+        let point = &self.points[&pass.name];
+        let draw = |passes: u64| Rng::named(self.seed, stable_hash(&(&pass.name, passes)));
+        let is_data = pass.name.contains('*') && self.interval(point, pass.at) >= RARE;
+        point.call == (Side::Before, Call::Sync)
+            && !point.is_at_start
+            && point.tried.len() < 2
+            && (is_data || draw(0).below(3) == 0)
+            && draw(point.passes).below(2) == 0
     }
 
     fn draws(&self, pass: &Pass, id: FaultId, kind: FaultKind) -> bool {
