@@ -72,6 +72,9 @@ struct Point {
     is_at_start: bool,
     service: Option<usize>,
     passes: u64,
+    /// Its last pass, and the time since the one before.
+    last: Time,
+    pause: Span,
     tried: Vec<FaultKind>,
 }
 
@@ -202,7 +205,15 @@ impl CrashPoints {
             (short_name, is_at_start) = (name.clone(), false);
         }
         let call = (reached.side, reached.call);
-        let new = Point { call, is_at_start, service, passes: 0, tried: Vec::new() };
+        let new = Point {
+            call,
+            is_at_start,
+            service,
+            passes: 0,
+            last: at,
+            pause: Span::ZERO,
+            tried: Vec::new(),
+        };
         let point = self.points.entry(name.clone()).or_insert(new);
         if point.passes == 0 {
             let names = self.short_names.entry(short_name.clone()).or_default();
@@ -210,6 +221,7 @@ impl CrashPoints {
             *names += 1;
         }
         point.passes += 1;
+        (point.last, point.pause) = (at, at.since(point.last));
         let pass = Pass { node: ends[0].node, at, name, short_name, request, is_open: false };
         self.current = Some(Pass { is_open: self.is_open(&pass), ..pass });
     }
@@ -246,7 +258,7 @@ impl CrashPoints {
     fn fails_sync(&self, pass: &Pass) -> bool {
         let point = &self.points[&pass.name];
         let draw = |passes: u64| Rng::named(self.seed, stable_hash(&(&pass.name, passes)));
-        let is_data = pass.name.contains('*') && self.interval(point, pass.at) >= RARE;
+        let is_data = pass.name.contains('*') && point.pause >= RARE;
         point.call == (Side::Before, Call::Sync)
             && !point.is_at_start
             && point.tried.len() < 2
