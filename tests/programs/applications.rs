@@ -298,6 +298,8 @@ fn long_a_service_can_use_the_module_for_python() {
 
 fn long_only_the_named_rules_are_ignored() {
     let (room, key) = (Room::new(), ["server.ignore-rules = ['no error']"]);
+    let off = ["server.env.ANTITHESIS_SDK_LOCAL_OUTPUT = '/dev/null'"];
+    run(&room, "test $ANTITHESIS_SDK_LOCAL_OUTPUT = /dev/null || exit 1", &off).ended(0);
     has(
         &run(&room, "rule always false 'no error'", &key).ended(0).out,
         &["violated a rule of `ignore-rules`"],

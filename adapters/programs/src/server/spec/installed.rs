@@ -244,7 +244,10 @@ impl Installed {
     pub fn variables(&self, start: &Start) -> Vec<std::ffi::OsString> {
         let mut env = self.env.clone();
         env.extend(start.env.clone());
-        set_paths_of_rules(&mut env);
+        // A scenario can turn the rules of a program off in this way.
+        if env.get("ANTITHESIS_SDK_LOCAL_OUTPUT").is_none_or(|path| path != "/dev/null") {
+            set_paths_of_rules(&mut env);
+        }
         // The last folder has the module `splitbrain`.
         env.entry("PYTHONPATH".into())
             .and_modify(|path| *path = format!("{HOME}:{path}:{PROVIDED}"))
