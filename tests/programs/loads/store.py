@@ -26,8 +26,11 @@ class Store:
         with open("new", "w") as file:
             print(json.dumps([self.jobs, self.balances]), file=file, flush=True)
             os.fsync(file.fileno())
-            os.rename("new", "state")
-            os.fsync(file.fileno())
+        os.rename("new", "state")
+        # POSIX keeps the new name only after a sync of its folder.
+        folder = os.open(".", os.O_RDONLY)
+        os.fsync(folder)
+        os.close(folder)
 
     def enqueue(self, job: int) -> None:
         if not ("drops" in FLAGS and job == 3):
