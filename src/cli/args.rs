@@ -30,7 +30,7 @@ Exit codes:
     0  All checks passed
     1  A promise was violated, or an expectation of the scenario was not met
     2  Wrong arguments, or an invalid file
-    3  Undecided: a check reached its limit before it had a result
+    3  Undecided: a check reached its limit, or a server did not start
     4  Not deterministic: the same seed gave two different runs
   130  Interrupted; no failure until then";
 
@@ -118,7 +118,7 @@ pub enum Command {
     Mutants(Mutants),
     /// Judge the recorded history of a real system, such as that of a Jepsen test
     Check(Check),
-    /// Write a commented scenario to start from, also for a real server (`new server`)
+    /// Write a scenario to start from, also for a real server or a compose file (`--from`)
     New(New),
     /// List protocols, scenarios, bugs, faults and more
     List(List),
