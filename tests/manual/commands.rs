@@ -6,8 +6,7 @@ use crate::{root, trial};
 use libtest_mimic::Trial;
 
 /// Only the full tests run these pages.
-const LONG: [&str; 7] = [
-    "README.md",
+const LONG: [&str; 8] = ["README.md", "/bugs-found.md",
     "/ci.md",
     "/cluster.md",
     "/explore.md",
@@ -18,8 +17,10 @@ const LONG: [&str; 7] = [
 
 pub fn all() -> Vec<Trial> {
     let mut names = page::below("docs/guides");
-    names.extend(["README.md", "docs/reference/commands.md"].map(String::from));
-    let systems = ["raft", "paxos", "byzantine", "elections", "transactions"];
+    names.push("README.md".into());
+let references = ["commands", "histories", "reports"];
+names.extend(references.map(|name| format!("docs/reference/{name}.md")));
+    let systems = ["raft", "paxos", "byzantine", "elections", "transactions", "bugs-found"];
     names.extend(systems.map(|name| format!("docs/systems/{name}.md")));
     let mut trials = vec![trial("commands::output_is_compared".into(), output_is_compared)];
     for name in names {
@@ -27,7 +28,7 @@ pub fn all() -> Vec<Trial> {
         let has = |word: &str| page.blocks.iter().any(|block| block.text.contains(word));
         let needs = [(".py", "python3"), (".mjs", "node")].into_iter().filter(|(end, _)| has(end));
         let is_skipped = lacks(&Vec::from_iter(needs.map(|(_, program)| program)))
-            || name == "README.md" && lacks_redis();
+            || name.ends_with("/bugs-found.md") && lacks_redis();
         if page.blocks.iter().any(|block| block.tag == "slow") {
             let page = Page::read(&name);
             trials.push(
