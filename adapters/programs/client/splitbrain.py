@@ -235,7 +235,7 @@ class _Mistake(Exception):
 
 def _plain(value: Any) -> Any:
     """Workloads write whole numbers, and most libraries return them as text."""
-    if isinstance(value, bytes | bytearray | memoryview):
+    if isinstance(value, (bytes, bytearray, memoryview)):
         value = bytes(value).decode(errors="replace")
     if isinstance(value, str):
         return int(value) if value.isascii() and value.removeprefix("-").isdigit() else value
