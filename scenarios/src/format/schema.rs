@@ -16,6 +16,7 @@ use serde_json::{Map, Value, json};
 use sim_core::fault::{ArgumentValue, DiskLoss, Verb};
 use sim_core::settings::{Clocks, Costs, NetworkSettings};
 use sim_core::{Chance, Span, SpanRange};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The schema of a scenario file, in draft 7. It never allows `null`: TOML has none, and an editor that finds it among
 /// the alternatives marks the whole value instead of the wrong part.
@@ -78,7 +79,7 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     let operations = json!({ "type": "array", "items": operation(g) });
     key("operations", "Exact requests at exact times. Clients then draw none.", operations);
     let products = catalogue.iter().flat_map(|entry| entry.products()).map(|one| one.name);
-    let product = json!({ "enum": products.collect::<std::collections::BTreeSet<_>>() });
+    let product = json!({ "enum": products.collect::<BTreeSet<_>>() });
     let like = json!({ "anyOf": [product, { "type": "array", "items": product }] });
     key(
         "like",
@@ -146,6 +147,12 @@ fn of<T: JsonSchema>(generator: &mut SchemaGenerator) -> Value {
     generator.subschema_for::<T>().to_value()
 }
 
+/// Stores a schema under a name, and returns a reference to it.
+fn define(name: &str, schema: Value, generator: &mut SchemaGenerator) -> Value {
+    generator.definitions_mut().insert(name.into(), schema);
+    json!({ "$ref": format!("#/definitions/{name}") })
+}
+
 /// A schema with a description. Draft 7 ignores all keys next to a `$ref`, so a reference is wrapped.
 fn described(schema: Value, about: &str) -> Value {
     match schema {
@@ -175,8 +182,7 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
                  of a swarm.";
     table["properties"]["crash-points"] =
         described(of::<crate::nemesis::crash_points::CrashPoints>(generator), about);
-    generator.definitions_mut().insert("Nemesis".into(), table);
-    json!({ "$ref": "#/definitions/Nemesis" })
+    define("Nemesis", table, generator)
 }
 
 /// A fault: the keys of [`When`] with `at` or `on`, and exactly one verb.
@@ -259,24 +265,30 @@ fn variants(keys: &Map<String, Value>) -> Value {
     })
 }
 
-/// Lists of values for each key, or for the keys of each section.
+/// Lists of values for each key, or for the keys of each section. Their items refer to the schemas of these keys.
 fn lists(keys: &Map<String, Value>, generator: &SchemaGenerator) -> Value {
-    let list = |of: &Value| json!({ "type": "array", "items": of, "minItems": 1 });
-    let drawn =
-        keys.iter().filter(|(key, _)| DRAWN.contains(&key.as_str()) || is_section(key, keys));
-    let drawn = drawn.map(|(key, schema)| {
-        let whole = schema["allOf"][0].as_object().map_or(schema, |_| &schema["allOf"][0]);
-        let own = resolved(whole, generator).get("properties").and_then(Value::as_object);
-        let schema = match own {
-            None => list(schema),
-            Some(own) => {
-                let each = own.iter().map(|(key, schema)| (key.clone(), list(schema))).collect();
-                json!({ "anyOf": [list(schema), table(each)] })
-            }
+    let list = |path: &str| json!({ "type": "array", "items": { "$ref": path }, "minItems": 1 });
+    let mut lists = Map::new();
+    for (key, schema) in keys {
+        if !DRAWN.contains(&key.as_str()) && !is_section(key, keys) {
+            continue;
+        }
+        let path = format!("#/properties/{key}");
+        let (section_path, section) = match schema["allOf"][0]["$ref"].as_str() {
+            Some(definition) => (definition, resolved(&schema["allOf"][0], generator)),
+            None => (path.as_str(), schema),
         };
-        (key.clone(), schema)
-    });
-    table(drawn.collect())
+        let mut allowed = list(&path);
+        if let Some(own) = section["properties"].as_object() {
+            let mut each = Map::new();
+            for name in own.keys() {
+                each.insert(name.clone(), list(&format!("{section_path}/properties/{name}")));
+            }
+            allowed = json!({ "anyOf": [allowed, table(each)] });
+        }
+        lists.insert(key.clone(), allowed);
+    }
+    table(lists)
 }
 
 /// Whether a key is the section of a protocol.
@@ -295,24 +307,24 @@ fn message(generator: &mut SchemaGenerator) -> Value {
 
 fn operation(generator: &mut SchemaGenerator) -> Value {
     let mut table = OperationLine::json_schema(generator).to_value();
-    table["required"] = json!(["at", "client", "do"]);
+    table["required"] = json!(["at", "do"]);
     table
 }
 
 /// The keys that all loads share, and all keys that any load has.
 fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let mut section = Section::json_schema(generator).to_value();
-    let mut own: Map<String, Value> = Map::new();
+    // Two loads may have different values for one key; both are allowed.
+    let mut own: BTreeMap<String, Vec<Value>> = BTreeMap::new();
     let mut loads: Vec<String> = Vec::new();
     for entry in catalogue.iter() {
         for load in entry.loads() {
             let schema = entry.load_schema(generator).to_value();
             let keys = resolved(&schema, generator).get("properties").cloned();
             for (key, schema) in keys.as_ref().and_then(Value::as_object).into_iter().flatten() {
-                let before = own.entry(key.clone()).or_insert_with(|| schema.clone());
-                // Two loads may have different values for one key; both are allowed.
-                if before != schema {
-                    *before = json!({ "anyOf": [before.clone(), schema] });
+                let forms = own.entry(key.clone()).or_default();
+                if !forms.contains(schema) {
+                    forms.push(schema.clone());
                 }
             }
             if !loads.iter().any(|known| known == load) {
@@ -320,9 +332,12 @@ fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
             }
         }
     }
-    for (key, schema) in own {
+    for (key, forms) in own {
         if section["properties"].get(&key).is_none() {
-            section["properties"][key] = schema;
+            section["properties"][key] = match forms.as_slice() {
+                [only] => only.clone(),
+                several => json!({ "anyOf": several }),
+            };
         }
     }
     let about = section["properties"]["load"]["description"].take();
@@ -341,10 +356,15 @@ fn table(properties: Map<String, Value>) -> Value {
     json!({ "type": "object", "properties": properties, "additionalProperties": false })
 }
 
-/// Every measure with a value, or with one for each statistic.
-fn measures_of(catalogue: &Catalogue, value: &Value) -> Value {
+/// Every measure with a value, or with one for each statistic. `name` is the name of the table of statistics.
+fn measures_of(
+    catalogue: &Catalogue,
+    value: &Value,
+    name: &str,
+    generator: &mut SchemaGenerator,
+) -> Value {
     let statistics = Statistic::ALL.iter().map(|one| (one.name().to_string(), value.clone()));
-    let statistics = table(statistics.collect());
+    let statistics = define(name, table(statistics.collect()), generator);
     let of = |distribution| if distribution { &statistics } else { value };
     let all = catalogue.all_measures();
     let measures = all.iter().map(|one| (one.name.to_string(), of(one.distribution).clone()));
@@ -353,14 +373,16 @@ fn measures_of(catalogue: &Catalogue, value: &Value) -> Value {
 
 fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let bound = of::<Bound>(generator);
-    let measures = measures_of(catalogue, &bound);
+    let measures = measures_of(catalogue, &bound, "BoundsOfStatistics", generator);
+    let measures = define("BoundsOfMeasures", measures, generator);
     let mut properties: Vec<&str> = Vec::new();
     for entry in catalogue.iter() {
         properties.extend(entry.properties());
     }
     properties.sort_unstable();
     properties.dedup();
-    let properties = json!({ "type": "array", "items": { "enum": properties } });
+    let property = define("PropertyName", json!({ "enum": properties }), generator);
+    let properties = json!({ "type": "array", "items": property });
     let mut keys = Map::new();
     let mut key = |name: &str, about: &str, schema: &Value| {
         keys.insert(name.to_string(), described(schema.clone(), about));
@@ -375,8 +397,13 @@ fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     key("each", "Bounds for every single run.", &measures);
     key("all", "Bounds for all runs together.", &measures);
     let comparison = json!({ "type": "string", "examples": ["pbft > 3 x raft"] });
+    let comparison = define("ComparisonOfMeasure", comparison, generator);
     let about = "Comparisons between the protocols or variants, over all runs.";
-    key("between", about, &measures_of(catalogue, &comparison));
+    key(
+        "between",
+        about,
+        &measures_of(catalogue, &comparison, "ComparisonsOfStatistics", generator),
+    );
     table(keys)
 }
 

@@ -50,8 +50,9 @@ fn the_words_of_the_catalogue_are_in_it() {
         json!(["kv", "append", "lock", "transfers"])
     );
     assert_eq!(keys["clients"]["properties"]["keys"]["type"], "integer");
-    let each = &keys["expect"]["properties"]["each"]["properties"];
-    assert!(each["failover"]["properties"]["p99"].is_object());
+    let each = &schema["definitions"]["BoundsOfMeasures"]["properties"];
+    assert_eq!(each["failover"]["$ref"], "#/definitions/BoundsOfStatistics");
+    assert!(schema["definitions"]["BoundsOfStatistics"]["properties"]["p99"].is_object());
 }
 
 #[test]
