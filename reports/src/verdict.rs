@@ -18,11 +18,13 @@ const NAMED: usize = 3;
 const BASIC: [&str; 2] = ["no-panic", DETERMINISTIC];
 const DETERMINISTIC: &str = "deterministic";
 
-/// The verdict that reports show. Runs without any promise or requirement are not judged.
+/// The verdict that reports show. Runs without any promise are not judged if they have no requirement, or are too few
+/// to show the failure that the scenario is about.
 pub(crate) fn of(summary: &Summary) -> Verdict {
     let is_empty = nothing_promised(summary).is_some()
         && summary.properties.iter().all(|one| !one.promised)
-        && summary.expectations.iter().all(|one| one.scope == "strict");
+        && (summary.expectations.iter().all(|one| one.scope == "strict")
+            || meant(summary).is_empty() && !awaited(summary).is_empty());
     match summary.verdict() {
         Verdict::Holds if is_empty || untested(summary).is_some() => Verdict::NotJudged,
         other => other,
@@ -101,6 +103,11 @@ pub(crate) fn headline(summary: &Summary) -> String {
             let harm = harm(summary);
             // The failed properties say where the cluster should have served. In other runs, too few nodes may be left.
             parts.retain(|part| !part.starts_with(NEVER_SERVED));
+            let required = with(summary, |one| one.unpromised > 0 && is_required(summary, one));
+            // Otherwise the headline would name only the failures that do not count.
+            if !required.is_empty() && !parts.is_empty() {
+                parts.insert(0, format!("{} failed (required)", join(&required)));
+            }
             parts.insert(0, format!("{} failed{harm}", runs(seeds.broken)))
         }
         Verdict::Unknown if has_not_started(summary) => {
@@ -143,6 +150,11 @@ pub(crate) fn headline(summary: &Summary) -> String {
     if summary.verdict() == Verdict::Holds {
         text += &unanswered(summary);
         text += &never_ended(summary);
+        text += given_up(summary);
+        let awaited = awaited(summary);
+        if !awaited.is_empty() {
+            text += &format!("; more runs are needed to see {} fail", listed(&awaited));
+        }
         text.extend(crate::text::untried_crash_points(summary).map(|left| format!("; {left}")));
         text.extend(not_judged(summary).map(|open| format!("; {open}")));
     }
@@ -200,6 +212,22 @@ fn unanswered(summary: &Summary) -> String {
         Some(one) => format!("; {} got no answer", counted(one.total, "operation")),
         None => String::new(),
     }
+}
+
+/// That a limit on the latency says nothing about the longest waits.
+fn given_up(summary: &Summary) -> &'static str {
+    let has_limit = summary.expectations.iter().any(|one| one.text.starts_with("latency.max"));
+    if has_limit && summary.measure("unknown").is_some_and(|one| one.total > 0) {
+        "; `latency` leaves out the requests without an answer, so also limit `unavailable`"
+    } else {
+        ""
+    }
+}
+
+/// The properties that are meant to fail, and have not failed in fewer runs than the scenario asks for.
+fn awaited(summary: &Summary) -> Vec<String> {
+    let open = summary.expectations.iter().filter(|one| one.scope == "breaks" && one.met.is_none());
+    open.map(|one| named(&one.text)).collect()
 }
 
 /// The protocol's own waits, if most of them never ended.
@@ -382,6 +410,7 @@ fn requests(summary: &Summary) -> String {
             None => String::new(),
         },
         0 if summary.properties.iter().any(|one| one.rule.is_some()) => String::new(),
+        0 if summary.seeds.broken > 0 => String::new(),
         0 => ", without clients".to_owned(),
         _ => ", but the clients sent no requests".to_owned(),
     }

@@ -402,7 +402,7 @@ impl Collector {
                 };
             }
         }
-        unpromised::explain(&mut properties, &self.beyond, runner);
+        unpromised::explain(&mut properties, &self.beyond, &self.nodes, runner);
         properties.sort_by_key(|tally| !tally.promised);
         let measures = with_own(&own_measures).into_iter().filter_map(|measure| {
             self.measures.get(measure.name).map(|values| {

@@ -292,6 +292,9 @@ impl Measures {
     fn decides(&mut self, me: NodeId, at: Time, slot: u64) {
         self.catch_up.reach(me, slot, at);
         if slot > self.catch_up.decided {
+            if self.catch_up.decided == 0 && self.faults.first_start.is_none() {
+                self.leaders.forget_losses();
+            }
             self.catch_up.decided = slot;
             self.counts.commits_after_heal += u64::from(at > self.healed);
             self.counts.commits_by_deposed += u64::from(self.leaders.is_deposed(me));

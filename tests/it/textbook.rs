@@ -254,7 +254,11 @@ fn the_report_says_how_each_node_ends_and_why() {
                  { at = '1401ms', timeout = 'n3' }]";
     let rows = [
         ("2pc", asks("transfer 1 2 50") + dies, "is still in doubt (blocked) at n2 and n3"),
-        ("2pc", asks("transfer 1 2 50") + dies, "is down; at its crash: start 1: 1.1 preparing"),
+        (
+            "2pc",
+            asks("transfer 1 2 50") + dies,
+            "is down; it had in memory: start 1: 1.1 preparing",
+        ),
         (
             "paxos",
             asks("propose 1 7 @ n1") + split,

@@ -168,3 +168,21 @@ fn a_working_leader_that_hands_over_to_a_higher_node_was_not_lost() {
     let scenario = "protocol = 'ring'\nfaults = [{ at = '1s', crash = 'n3', for = '1s' }]";
     measures(scenario, 0, &[("election-time", 0.03..0.3)]);
 }
+
+#[test]
+fn rivals_for_the_first_election_are_no_failover() {
+    let scenario = "protocol = 'multi-paxos'\nnetwork.topology = 'three-continents'";
+    let summary = run(scenario, "run s.toml --seeds 4 --format json", 0).json();
+    let measures = &summary["measures"];
+    assert!(measures["elections"]["max"].as_f64() > Some(1.0), "{measures}");
+    for name in ["failover", "election-time"] {
+        assert_eq!(measures[name]["samples"].as_u64().unwrap_or(0), 0, "{}", measures[name]);
+    }
+}
+
+#[test]
+fn a_limit_on_latency_names_the_requests_that_were_given_up() {
+    let scenario = "protocol = 'raft'\nfaults = [{ at = '1s', crash = 'all', for = '1s' }]\n\
+                    clients.patience = '300ms'\nexpect.each.latency.max = '< 1s'";
+    says(scenario, 0, &["`latency` leaves out the requests without an answer"]);
+}

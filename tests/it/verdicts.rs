@@ -277,3 +277,15 @@ fn a_headline_names_every_failed_property() {
 fn a_headline_names_its_protocol_if_there_are_several() {
     says("protocols = ['raft', 'zab']", 0, &["HOLDS raft in s.toml:", "HOLDS zab in s.toml:"]);
 }
+
+#[test]
+fn too_many_byzantine_nodes_are_the_reason_and_a_missing_failure_is_no_pass() {
+    let command = "run pbft/beyond-f --nodes 6 --seeds 1 --set duration=2s";
+    let text = flat(&Room::new().run(command).ended(0).out);
+    assert!(text.starts_with("NOT JUDGED"), "{text}");
+    for part in
+        ["than pbft tolerates (at most 1 of 6)", "more runs are needed to see agreement fail"]
+    {
+        assert!(text.contains(part), "{text}");
+    }
+}

@@ -273,7 +273,7 @@ pub(crate) fn measured(one: &Expectation) -> String {
 /// A requirement, what was measured, and whether it was met. `run` is the number of runs.
 pub(super) fn expected(one: &Expectation, run: u64) -> Row {
     let measured = measured(one);
-    let not = one.missed_by.map(|seed| format!(" (not seed {seed})")).unwrap_or_default();
+    let not = one.missed_by.map(|seed| format!(" (fails in seed {seed})")).unwrap_or_default();
     let more = one.needs.map_or_else(
         || "needs more seeds".to_owned(),
         |needs| format!("needs {} runs", count(needs)),

@@ -1,7 +1,8 @@
 //! The measures of clients, leaders, logs, transactions and locks.
 
 measures! {
-    "latency" Time true "time from a client's call to its success, or to the end of the run";
+    "latency" Time true
+        "time from a client's call to its success, or to the end of the run; requests that are given up do not count";
     "failover" Time true "time from the loss of the leader until a new leader commits";
     "election-time" Time true "time from the loss of the leader until a new leader is elected";
     "rounds" Count true "epochs with a candidate, per election that was won";

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 pub(super) fn explain(
     properties: &mut [PropertyTally],
     beyond: &BTreeSet<FaultKind>,
+    sizes: &BTreeSet<u32>,
     runner: &Runner<'_>,
 ) {
     if properties
@@ -18,7 +19,7 @@ pub(super) fn explain(
     {
         return;
     }
-    let why = reason(beyond, runner);
+    let why = too_many_liars(beyond, sizes, runner).unwrap_or_else(|| reason(beyond, runner));
     for tally in properties.iter_mut().filter(|one| !one.promised && one.not_judged == 0) {
         tally.why_not.clone_from(&why);
     }
@@ -47,4 +48,24 @@ fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
         true => format!("{name} makes no other promise with these options"),
         false => format!("the promises of {name} do not cover {}", join(&kinds)),
     }
+}
+
+/// The reason if the protocol tolerates these kinds of fault, but only in fewer nodes.
+fn too_many_liars(
+    beyond: &BTreeSet<FaultKind>,
+    sizes: &BTreeSet<u32>,
+    runner: &Runner<'_>,
+) -> Option<String> {
+    let (entry, options) = (runner.entry(), runner.options());
+    let tolerated = entry.survives(options);
+    let is_only_the_number =
+        |kind: &FaultKind| entry.makes_liars(*kind) && tolerated.contains(kind);
+    if beyond.is_empty() || !beyond.iter().all(is_only_the_number) {
+        return None;
+    }
+    let mut why = format!("more nodes were Byzantine than {} tolerates", entry.name());
+    if let [nodes] = Vec::from_iter(sizes)[..] {
+        why += &format!(" (at most {} of {nodes})", entry.liars(options, *nodes));
+    }
+    Some(why)
 }

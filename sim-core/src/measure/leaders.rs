@@ -218,6 +218,13 @@ impl Leaders {
         }
     }
 
+    /// The cluster has started without a fault. Rivals for its first election have not replaced a working leader.
+    pub fn forget_losses(&mut self) {
+        self.election_times.clear();
+        self.failovers.clear();
+        (self.vacant_since, self.lost_since) = (None, None);
+    }
+
     /// A Byzantine node no longer believes that it leads.
     pub fn resigns(&mut self, node: NodeId, at: Time) {
         self.forget(node, at);

@@ -42,7 +42,7 @@ const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {
     of: |n| (n * n + n).saturating_sub(2),
     about: "the first election, which every node starts: one ELECTION message and one OK for \
             each pair of nodes, and two announcements from the highest node to each other \
-            node",
+            node, if all delays are equal",
 }];
 
 impl Protocol for Bully {

@@ -191,12 +191,20 @@ pub fn reigns(log: &Log) -> Vec<Reign> {
     all
 }
 
+/// The first decision, unless a fault comes before it.
+fn undisturbed_start(log: &Log) -> Option<Place> {
+    let (first, ..) =
+        log.claims(0).find(|(.., fact)| matches!(fact, Fact::Decides { slot: 1.., .. }))?;
+    log.faults.iter().all(|fault| fault.start > first).then_some(first)
+}
+
 /// `election-time` and `failover`.
 pub fn replacements(log: &Log) -> (Times, Times) {
     let (reigns, mut elections, mut failovers) = (reigns(log), Times::default(), Times::default());
     // Losses before this place belong to a failover that was counted.
     let (mut counted, gaps) = (0, clients::gaps(log));
-    for (place, reign) in reigns.iter().enumerate() {
+    let started = undisturbed_start(log).unwrap_or(0);
+    for (place, reign) in reigns.iter().enumerate().filter(|(_, reign)| reign.end >= started) {
         let (Some(lost), later) = (reign.lost, &reigns[place + 1..]) else { continue };
         match later.first() {
             Some(next) => elections.ended.push(log.at(next.start) - lost),
