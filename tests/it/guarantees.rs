@@ -68,3 +68,24 @@ fn blocking_is_named_although_a_saga_has_no_such_measure() {
     let text = Room::new().run("compare two-phase-commit saga --seeds 6").ended(0).out;
     assert!(flat(&text).contains("Only two-phase-commit blocks transactions after"), "{text}");
 }
+
+#[test]
+fn blocking_in_few_runs_is_in_the_answer_and_the_set_up_has_the_users_keys() {
+    let room = Room::new();
+    room.write(
+        "s.toml",
+        "title = 'a'\nprotocols = ['two-phase-commit', 'saga-transfer']\nnodes = 4\nduration = '8s'\n\
+         seeds = 10\nnetwork.delay = '10ms'\ncosts.sync = '2ms'\n\
+         clients = { load = 'bank', accounts = 100, think = '50ms' }\n\
+         faults = [{ at = '5s', crash = 'n1', for = '2s' }]",
+    );
+    let text = flat(&room.run("compare s.toml").ended(0).out);
+    for part in [
+        "Only two-phase-commit blocks transactions after their votes in",
+        "at = 5s, crash = n1, for = 2s",
+        "accounts = 100",
+        "sync = 2ms",
+    ] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}

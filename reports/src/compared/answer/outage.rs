@@ -13,6 +13,8 @@ type Kind = (&'static str, &'static str);
 const OF_ALL: Kind = ("unavailable.p50", "an outage of");
 const OF_WRITES: Kind = ("write-outage.p50", "an outage of writes of");
 
+const IN_DOUBT: &str = "in-doubt.max";
+
 /// A shorter wait is a matter of latency.
 const SHORTEST: u64 = Span::secs(1).0;
 /// An outage is at least this many times as long as a usual answer takes.
@@ -53,17 +55,33 @@ pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
 
 /// Who blocks, if others have no votes to wait after. A measure that only one side has is in no ranking.
 pub(super) fn blocking(compared: &Compared) -> Option<Sentence<'_>> {
-    const IN_DOUBT: &str = "in-doubt.max";
     let wait = |place: &usize| ranking::median(&compared.contenders[*place], IN_DOUBT);
     let who = Vec::from_iter((0..compared.contenders.len()).filter(|place| wait(place).is_some()));
-    let shortest =
-        who.iter().min_by_key(|place| wait(place)).filter(|place| wait(place) >= Some(SHORTEST))?;
+    if who.len() == compared.contenders.len() {
+        return None;
+    }
+    let shortest = who.iter().min_by_key(|place| wait(place))?;
+    if wait(shortest) < Some(SHORTEST) {
+        return if who.len() == 1 { rare_blocking(compared, *shortest) } else { None };
+    }
     let length = ranking::shown(&compared.contenders[*shortest], IN_DOUBT)?;
     let more = if who.len() > 1 { " or more" } else { "" };
     let words =
         format!("block transactions after their votes, the longest of a run for {length}{more}");
-    (who.len() < compared.contenders.len())
-        .then(|| Sentence::new(compared).text("Only ").clause(&who, &words, IN_DOUBT))
+    Some(Sentence::new(compared).text("Only ").clause(&who, &words, IN_DOUBT))
+}
+
+/// A crash blocks a transaction only if it comes just after a vote, so the median of the runs can hide this.
+fn rare_blocking(compared: &Compared, place: usize) -> Option<Sentence<'_>> {
+    let one = &compared.contenders[place];
+    let waits = one.measured.keys().filter_map(|seed| ranking::value(one, *seed, IN_DOUBT));
+    let long: Vec<u64> = waits.filter(|wait| *wait >= SHORTEST).collect();
+    let words = format!(
+        "block transactions after their votes in {}, for {} or more",
+        of_runs(long.len() as u64, one.measured.len() as u64),
+        brief(Span(*long.iter().min()?))
+    );
+    Some(Sentence::new(compared).text("Only ").clause(&[place], &words, IN_DOUBT))
 }
 
 /// The longest outage of each run of a contender.

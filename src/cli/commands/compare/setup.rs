@@ -43,7 +43,10 @@ pub fn add(app: &App, compared: &mut Compared, runners: &[(String, Runner<'_>)])
     let mut all = vec![
         line("nodes", &|one, _| drawn(&one.summary.nodes, "node")),
         line("network", &|_, runner| network(app, runner)),
+        line("costs", &|_, runner| sections(app, runner, "[costs]").concat().join(", ")),
         line("load", &load),
+        line("load options", &|_, runner| load_options(app, runner)),
+        line("written faults", &|_, runner| written_faults(app, runner)),
         line("faults tried", &|one, _| faults(one)),
         ("not tried".to_owned(), Vec::from_iter(untried.map(|(name, _)| *name)).join(", ")),
         line("timeouts", &|one, _| {
@@ -67,6 +70,7 @@ fn together<'a>(each: impl Iterator<Item = (&'a Contender, String)>) -> String {
     if let [(value, _)] = values.as_slice() {
         return value.clone();
     }
+    values.retain(|(value, _)| !value.is_empty());
     let shown = if values.len() > MOST_VALUES { 1 } else { values.len() };
     let mut lines = Vec::from_iter(
         values[..shown].iter().map(|(value, names)| format!("{}: {value}", join(names))),
@@ -75,17 +79,35 @@ fn together<'a>(each: impl Iterator<Item = (&'a Contender, String)>) -> String {
     lines.join("\n")
 }
 
-/// The keys of `[network]`, as a scenario has them.
-fn network(app: &App, runner: &Runner<'_>) -> String {
+/// The keys of each section with this header, as a scenario has them.
+fn sections(app: &App, runner: &Runner<'_>, header: &str) -> Vec<Vec<String>> {
     let text = format::write(runner.scenario, &app.catalogue, &[]).unwrap_or_default();
-    let section = text
-        .lines()
-        .skip_while(|line| *line != "[network]")
-        .skip(1)
-        .take_while(|line| !line.is_empty());
-    let mut keys = Vec::from_iter(
-        section.map(|line| Vec::from_iter(line.split_whitespace()).join(" ").replace('"', "")),
-    );
+    let plain = |line: &str| Vec::from_iter(line.split_whitespace()).join(" ").replace('"', "");
+    let sections = text.split("\n\n").filter_map(|section| section.strip_prefix(header));
+    sections.map(|keys| keys.trim().lines().map(plain).collect()).collect()
+}
+
+/// The keys of `[clients]` that no other line shows.
+fn load_options(app: &App, runner: &Runner<'_>) -> String {
+    let mut keys = sections(app, runner, "[clients]").concat();
+    keys.retain(|key| {
+        !["count ", "load ", "think ", "timeout "].iter().any(|shown| key.starts_with(shown))
+    });
+    keys.join(", ")
+}
+
+fn written_faults(app: &App, runner: &Runner<'_>) -> String {
+    let faults = sections(app, runner, "[[faults]]");
+    let mut shown: Vec<String> =
+        faults.iter().take(MOST_VALUES).map(|keys| keys.join(", ")).collect();
+    if faults.len() > shown.len() {
+        shown.push(format!("and {} more", faults.len() - shown.len()));
+    }
+    shown.join("; ")
+}
+
+fn network(app: &App, runner: &Runner<'_>) -> String {
+    let mut keys = sections(app, runner, "[network]").concat();
     let network = &runner.scenario.network;
     if network.topology.is_none() && network.delay == NetworkSettings::default().delay {
         keys.insert(0, format!("the default delays, up to {}", network.longest_delay().short()));
