@@ -223,7 +223,10 @@ pub(crate) fn tested(summary: &Summary) -> Option<String> {
     let faults = words::counted(faults.total, "injected fault");
     let mut text = format!("Tested in all: {time} under faults, {faults}.");
     if let Some(MeasureSummary { total, min, samples, .. }) = summary.measure("drivers-passed") {
-        text += &format!(" {} succeeded meanwhile", words::counted(*total, "driver"));
+        text += &format!(
+            " {} succeeded between the first fault and the recovery",
+            words::counted(*total, "driver")
+        );
         if *samples > 1 {
             text += &format!("; the fewest in one run: {}", count(*min));
         }

@@ -8,6 +8,7 @@ pub fn all() -> Vec<Test> {
         Native tests_run_in_their_order_and_share_files_that_the_host_never_gets,
         Native a_test_that_fails_or_never_ends_is_no_pass,
         Native long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it,
+        Native a_failed_driver_keeps_its_pace_in_the_recovery,
         Native long_a_template_runs_its_commands_by_their_names,
         Native rules_are_rows_and_cases_and_their_text_stays_text,
         Native long_only_the_named_rules_are_ignored,
@@ -123,6 +124,17 @@ fn long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it() {
             &["did not succeed within"],
         );
     }
+}
+
+/// The driver stands for a service that drops one dead connection with each request.
+fn a_failed_driver_keeps_its_pace_in_the_recovery() {
+    let keys = [
+        "server.test.drivers = 'test $(date +%S) -lt 4 || { echo >> tries; test $(wc -l < tries) -gt 20; }'",
+        "server.test.allowed-codes = [1]",
+        "server.test.pause = '250ms'",
+        "faults = [{ at = '1s', kill = 'db', for = '1s' }]",
+    ];
+    run(&Room::new(), "", &keys).ended(0);
 }
 
 fn long_a_template_runs_its_commands_by_their_names() {

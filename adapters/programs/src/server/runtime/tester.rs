@@ -381,8 +381,12 @@ impl Tester {
                 if !is_drawn {
                     let since = attempts.map_or(start, |(since, ..)| since);
                     let left = self.deadlines.end.since(now);
-                    self.free
-                        .fill(now + Span((now - since).min(left).0 / 2).clamp(RETRY.0, RETRY.1));
+                    let mut pause = Span((now - since).min(left).0 / 2);
+                    if stage == Stage::Drivers {
+                        // A service may recover only through requests, such as one for each dead connection.
+                        pause = pause.min(self.steps.pause.draw(ctx.rng()));
+                    }
+                    self.free.fill(now + pause.clamp(RETRY.0, RETRY.1));
                     let last = format!("Its last attempt {}{output}", describe(end));
                     self.attempts = Some((since, last, running.log.values()));
                 }
