@@ -104,6 +104,16 @@ fn everything_that_is_listed_can_be_explained() {
     assert_snapshot!("explain_property", explained("raft/linearizable"));
     assert_snapshot!("explain_measure", explained("failover"));
     assert_eq!(explained("vote-not-persisted"), explained("raft/vote-not-persisted"));
+    for (what, part) in [
+        ("crash", "crash = \""),
+        ("network", "topology: "),
+        ("operations", "put x 1 @ n2"),
+        ("faults", "  on: "),
+        ("server.test", "  eventually: "),
+        ("paxos", "`propose "),
+    ] {
+        assert!(explained(what).contains(part), "{what}: {}", explained(what));
+    }
     let said = room.run("explain nothing-at-all").refused();
     assert_snapshot!(said.err, @"error: nothing is called `nothing-at-all`; `splitbrain list` shows what exists");
 }
@@ -163,6 +173,17 @@ fn the_scenario_schema_takes_what_the_command_takes() {
     ] {
         assert!(SMALL.contains(right));
         schema.refuses(&json_of(&SMALL.replace(right, wrong)));
+    }
+    // These keys refer to shared parts of the schema.
+    for (key, right, wrong) in [
+        ("swarm.nodes", "[3, 5]", "['three']"),
+        ("swarm.network.loss", "['1%']", "[true]"),
+        ("sweep.clients.count", "[1, 2]", "[true]"),
+        ("variants.v.expect.each.latency", "{ p99 = '< 1s' }", "{ p98 = '< 1s' }"),
+        ("variants.v.expect.holds", "['linearizable']", "['linear']"),
+    ] {
+        schema.accepts(&json_of(&format!("{key} = {right}\n{SMALL}")));
+        schema.refuses(&json_of(&format!("{key} = {wrong}\n{SMALL}")));
     }
 }
 

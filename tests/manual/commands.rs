@@ -6,7 +6,9 @@ use crate::{root, trial};
 use libtest_mimic::Trial;
 
 /// Only the full tests run these pages.
-const LONG: [&str; 8] = ["README.md", "/bugs-found.md",
+const LONG: [&str; 8] = [
+    "README.md",
+    "/bugs-found.md",
     "/ci.md",
     "/cluster.md",
     "/explore.md",
@@ -18,8 +20,8 @@ const LONG: [&str; 8] = ["README.md", "/bugs-found.md",
 pub fn all() -> Vec<Trial> {
     let mut names = page::below("docs/guides");
     names.push("README.md".into());
-let references = ["commands", "histories", "reports"];
-names.extend(references.map(|name| format!("docs/reference/{name}.md")));
+    let references = ["commands", "histories", "reports"];
+    names.extend(references.map(|name| format!("docs/reference/{name}.md")));
     let systems = ["raft", "paxos", "byzantine", "elections", "transactions", "bugs-found"];
     names.extend(systems.map(|name| format!("docs/systems/{name}.md")));
     let mut trials = vec![trial("commands::output_is_compared".into(), output_is_compared)];

@@ -1,5 +1,7 @@
 //! `explain`: describes one protocol, scenario, bug, property, fault, measure or other entry of `list`.
 
+mod keys;
+
 use crate::cli::app::{App, Exit};
 use crate::cli::args::{Explain, Kind, List};
 use crate::cli::{program, sites, sources, terminal};
@@ -109,8 +111,10 @@ fn find(app: &App, what: &str) -> Option<String> {
     }
     if let Some(measure) = app.catalogue.all_measures().iter().find(|one| one.name == what) {
         let kind = if measure.distribution { "many values per run" } else { "one value per run" };
+        // `operations` and `messages` are also keys.
+        let key = keys::describe(app, what).map(|key| format!("\n\n{key}")).unwrap_or_default();
         return Some(format!(
-            "{}: {}\n  unit: {}, {kind}",
+            "{}: {}\n  unit: {}, {kind}{key}",
             measure.name,
             measure.about,
             measure.unit.name()
@@ -119,7 +123,7 @@ fn find(app: &App, what: &str) -> Option<String> {
     if let Some(topology) = Topology::named(what) {
         return Some(topology_text(topology));
     }
-    if let Some(text) = option(app, what).or_else(|| key(app, what)) {
+    if let Some(text) = option(app, what).or_else(|| keys::describe(app, what)) {
         return Some(text);
     }
     // The name of a bug or a property without its protocol. Several protocols may have it.
@@ -187,6 +191,10 @@ fn protocol(entry: &dyn Entry) -> String {
     let _ = writeln!(text, "\nRoles     {}", roles.join(", "));
     let _ = writeln!(text, "Messages  {}", entry.kinds().join(", "));
     let _ = writeln!(text, "Loads     {}", entry.loads().join(", "));
+    let requests = entry.loads().first().map(|load| entry.example_ops(load)).unwrap_or_default();
+    if !requests.is_empty() {
+        let _ = writeln!(text, "Requests  `{}`", requests.join("`, `"));
+    }
     for (at, (name, about)) in entry.lies().iter().enumerate() {
         let head = if at == 0 { "Lies" } else { "" };
         let _ = writeln!(text, "{head:9} {name}: {about}");
@@ -258,22 +266,6 @@ fn option(app: &App, what: &str) -> Option<String> {
     (!found.is_empty()).then(|| found.join("\n"))
 }
 
-/// The keys of scenario files with this name, apart from the options of protocols.
-fn key(app: &App, what: &str) -> Option<String> {
-    let schema = scenarios::format::schema(&app.catalogue);
-    let about = |key: &Value| key["description"].as_str().unwrap_or_default().replace('\n', " ");
-    let mut found = Vec::new();
-    for (section, value) in schema["properties"].as_object().into_iter().flatten() {
-        if section == what {
-            found.push(format!("{what}: a key of scenario files. {}", about(value)));
-        }
-        let own = value["properties"].get(what).filter(|_| app.catalogue.get(section).is_none());
-        found.extend(own.map(|own| format!("{what}: a key in [{section}]. {}", about(own))));
-    }
-    let wrap = |line: &String| reports::words::fill(line, terminal::width(), 2);
-    (!found.is_empty()).then(|| found.iter().map(wrap).collect::<Vec<_>>().join("\n"))
-}
-
 /// The values that an option can have, if they have names.
 fn values(option: &Value) -> Vec<(String, String)> {
     let lists = ["oneOf", "anyOf", "allOf"].iter().filter_map(|list| option[*list].as_array());
@@ -328,10 +320,16 @@ const CHANGED_BY: [(FaultKind, &str); 1] = [(FaultKind::FullDisk, "heartbeats-wa
 
 fn fault(app: &App, verb: Verb) -> String {
     let (mut text, kind) = (format!("{}: {}\n", verb.name(), verb.about()), verb.kind());
-    for entry in app.catalogue.iter() {
-        let survives = entry.survives(&entry.default_options());
-        let does = if survives.contains(&kind) { "promises" } else { "does not promise" };
-        let _ = writeln!(text, "  {} {does} to tolerate it", entry.name());
+    let _ = writeln!(text, "\n  [[faults]]\n  at = \"1s\"\n  {}\n", verb.example());
+    let _ = writeln!(text, "`{} explain faults` shows the other keys.", program::typed());
+    let tolerant = app
+        .catalogue
+        .iter()
+        .filter(|entry| entry.survives(&entry.default_options()).contains(&kind));
+    let names: Vec<&str> = tolerant.map(|entry| entry.name()).collect();
+    if !names.is_empty() {
+        let line = format!("These protocols promise to tolerate it: {}", names.join(", "));
+        let _ = writeln!(text, "{}", reports::words::fill(&line, terminal::width(), 2));
     }
     if let Some(option) =
         CHANGED_BY.iter().find(|(of, _)| *of == kind).and_then(|(_, name)| option(app, name))
