@@ -11,6 +11,7 @@ pub fn all() -> Vec<Test> {
         Python long_a_right_queue_and_a_right_bank_hold_under_random_faults,
         Python long_invented_jobs_are_found_and_repeated_ones_if_they_are_forbidden,
         Python long_a_late_job_is_not_lost,
+        Python long_the_quiet_time_after_a_late_timeout_is_no_outage,
         Python long_an_unknown_dequeue_excuses_one_job_and_with_acks_none,
         Python long_a_failed_ack_is_no_repeat,
         Python long_a_bank_needs_its_total_and_no_negative_balance,
@@ -70,6 +71,17 @@ fn long_invented_jobs_are_found_and_repeated_ones_if_they_are_forbidden() {
     judge(&["invents"], &[], 1, &["unexpected-element", "-7"]);
     judge(&["repeats"], &[], 0, &["HOLDS"]);
     judge(&["repeats"], &[ONCE], 1, &["exactly-once failed", "duplicate-element"]);
+}
+
+fn long_the_quiet_time_after_a_late_timeout_is_no_outage() {
+    let room = room_with("tests/programs/loads");
+    let crash = "{ at = '1800ms', on = 'crash-point before answer', crash = 'n1', for = '1ms' }";
+    let limit = "expect.each.unavailable.max = '< 2s'";
+    room.write(
+        "s.toml",
+        format!("{SCENARIO}faults = [{crash}]\n{limit}\n{ACKS}\nserver.args = ['acks']"),
+    );
+    room.run("--allow store.py --allow client.py run s.toml --seeds 4").ended(0);
 }
 
 fn long_a_late_job_is_not_lost() {

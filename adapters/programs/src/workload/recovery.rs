@@ -145,6 +145,18 @@ impl Recovery {
         }
     }
 
+    /// An old request can time out after the last write. Without another success, the quiet time before the final reads
+    /// would count as an outage.
+    fn write_after_late_failure(&mut self, now: Time) {
+        if self.workload.has_final_reads()
+            && self.has_write
+            && now + REPEAT <= self.last_write
+            && self.open.iter().chain(self.taken.values()).all(|task| task.goal != Goal::Write)
+        {
+            self.add(Goal::Write, None, Time::ZERO);
+        }
+    }
+
     /// A client starts its tasks, and looks after these nodes. Final reads start when it is `quiet`.
     pub fn join(&mut self, client: NodeId, nodes: impl Iterator<Item = NodeId>, quiet: Time) {
         // A key without an acknowledged write can still have a lock that is never released.
@@ -290,6 +302,9 @@ impl Recovery {
                 if is_ok && self.keys.insert(key) {
                     self.add(Goal::Key(key), None, Time::ZERO);
                 }
+            }
+            if !is_ok {
+                self.write_after_late_failure(at);
             }
             return;
         };
