@@ -15,7 +15,7 @@ pub fn all() -> Vec<Test> {
         Collection long_a_rare_request_gets_each_action,
         Collection long_a_request_fails_repeatedly_and_shrink_names_it,
         Collection long_answers_change_their_order_without_a_timeout,
-        Collection long_a_single_server_loses_answers_to_its_tests,
+        Collection long_a_single_server_loses_requests_and_answers_of_its_tests,
         Collection long_a_reset_takes_one_message_of_one_connection,
         Collection long_a_held_request_arrives_after_its_timeout_or_its_retry,
         Collection long_short_names_of_points_match_as_they_were_released,
@@ -207,7 +207,7 @@ while True:
     has(&run(&room, "unsteady-network").ended(1).out, &["\"answers keep their order\" failed"]);
 }
 
-fn long_a_single_server_loses_answers_to_its_tests() {
+fn long_a_single_server_loses_requests_and_answers_of_its_tests() {
     let code = "
 for id in range(30): always((ask(b'pay %d' % id) or ask(b'pay %d' % id)) != 2, 'once'); time.sleep(0.1)
 sys.exit()";
@@ -218,6 +218,13 @@ server.groups.db = { bin = 'sh', args = ['{here}/service.sh', 'db'] }
 server.test.drivers = 'test -e job || /usr/bin/python3 -S job.py test'";
     room.write("s.toml", scenario);
     has(&run(&room, "failed-answers").ended(1).out, &["once failed", "before answer [pay]"]);
+    // This server never sees the reset of an answer, because it closes the connection at once.
+    let fragile = room.read("job.py").replace(
+        ")); continue\n            except OSError: pass",
+        "))\n            except OSError: sys.exit(9)",
+    );
+    room.write("job.py", fragile.replace("!= 2", "!= -1"));
+    has(&run(&room, "failed-answers").ended(1).out, &["exited with code 9", "after answer ["]);
 }
 
 /// Whether this code, with one written fault, leaves this value in `seen`.

@@ -90,6 +90,23 @@ impl Draft<'_> {
             let pick = Pick::InTurn { round: self.turn as u32, times: 1 };
             self.at_request(Time::ZERO + self.part(START * place), action, pick, rng);
         }
+        self.lost_requests_of_clients(rng);
+    }
+
+    pub(super) fn resets(&mut self, rng: &mut Rng) {
+        self.at_each_request(RESETS, rng);
+        self.lost_requests_of_clients(rng);
+    }
+
+    /// A reset after an answer takes the next request.
+    fn lost_requests_of_clients(&mut self, rng: &mut Rng) {
+        if !self.allows(&[Reset]) {
+            return;
+        }
+        for start in [35, 65, 85] {
+            let pick = Pick::InTurn { round: self.turn as u32, times: 1 };
+            self.at_request(Time::ZERO + self.part(start), (Reset, AnswerSent), pick, rng);
+        }
     }
 
     /// They come late, so that the first outages meet a service that runs.

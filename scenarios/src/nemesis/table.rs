@@ -155,7 +155,7 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
         share: Dealt { applications: 1, servers: 0 },
         about: "At each kind of request, a reset of the connection takes the request or its answer.",
         applies: |it| can_try(it, requests::RESETS),
-        generate: |it, rng| it.at_each_request(requests::RESETS, rng),
+        generate: |it, rng| it.resets(rng),
     },
     Pattern {
         name: "late-messages",
@@ -296,7 +296,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {
         name: "failed-answers",
         share: Added { seeds: OneIn(1), to: &["peers-fail", "outages"], stream: 31 },
-        about: "Some answers of other servers are lost in a reset, or come after a timeout.",
+        about: "Other servers lose some requests and answers in a reset, or answer after a timeout.",
         applies: |it| !it.is_application && can_try(it, requests::ANSWERS),
         generate: |it, rng| it.failed_answers(rng),
     },

@@ -19,11 +19,20 @@ struct Planned {
     longer: Span,
 }
 
-/// A fault that has occurred, and waits for the next message of a node.
+/// The message of a node for which a fault waits.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Awaited {
+    Sent,
+    SentOn(SocketId),
+    /// Tests and clients have no crash points, so only the receiver can aim at their requests.
+    IncomingRequest,
+}
+
+/// A fault that has occurred, and waits for a message.
 struct Trap {
     fault: Planned,
     node: NodeId,
-    connection: Option<SocketId>,
+    awaited: Awaited,
     until: Time,
 }
 
@@ -84,12 +93,7 @@ impl Connections {
         Connections { planned, healed: plan.heal, ..Connections::default() }
     }
 
-    /// `connection` gives that of the fault's crash point, if a node is one of its ends.
-    pub fn see_fault(
-        &mut self,
-        step: &FaultStep<'_>,
-        connection: &dyn Fn(NodeId) -> Option<SocketId>,
-    ) {
+    pub fn see_fault(&mut self, step: &FaultStep<'_>, awaited: &dyn Fn(NodeId) -> Awaited) {
         if step.phase != FaultPhase::Strikes {
             return;
         }
@@ -99,7 +103,9 @@ impl Connections {
         let Some(&fault) = self.planned.iter().find(|it| it.id == step.id) else { return };
         let until = self.healed.min(step.at + fault.lasts);
         for &node in step.hit {
-            self.traps.push(Trap { fault, node, connection: connection(node), until });
+            let awaited = awaited(node);
+            let until = if awaited == Awaited::IncomingRequest { self.healed } else { until };
+            self.traps.push(Trap { fault, node, awaited, until });
         }
         self.unfelt.push((fault.id, fault.kind));
     }
@@ -112,10 +118,11 @@ impl Connections {
             hold.packets.push(packet.clone());
             return Fate::Waits;
         }
-        let fits = |trap: &Trap| {
-            trap.node == from
-                && at < trap.until
-                && trap.connection.is_none_or(|it| it == connection)
+        let fits = |trap: &Trap| match trap.awaited {
+            _ if at >= trap.until => false,
+            Awaited::Sent => trap.node == from,
+            Awaited::SentOn(own) => trap.node == from && own == connection,
+            Awaited::IncomingRequest => trap.node == to && !segment.is_reply,
         };
         let Some(place) = packet.message().and(self.traps.iter().position(fits)) else {
             return Fate::Arrives;

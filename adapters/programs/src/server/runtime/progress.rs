@@ -452,7 +452,7 @@ impl Progress {
             self.see_end(step.id, step.at);
         }
         self.highlights.extend(self.crash_points.see_fault(step));
-        self.connections.see_fault(step, &|node| self.crash_points.connection(step.id, node));
+        self.connections.see_fault(step, &|node| self.crash_points.awaited(step.id, node));
         if step.phase == FaultPhase::Strikes {
             if [FaultKind::FullDisk, FaultKind::IoError].contains(&step.kind) {
                 self.unfelt.push((step.id, step.kind, step.hit.to_vec()));

@@ -1,6 +1,7 @@
 //! Chooses the crash points of the faults that wait for one. A program reveals its points only by passing them, so each
 //! pass is a draw. Its chance is the lower the more often the point occurs, which gives all points the same share.
 
+use crate::server::runtime::connections::Awaited;
 use crate::server::runtime::life_cycle::State;
 use crate::server::runtime::requests::{Aim, End, Kinds, Request, Traffic};
 use common::Job;
@@ -13,7 +14,6 @@ use sim_core::outcome::Outcome;
 use sim_core::sorted::VecMap;
 use sim_core::{FaultStep, Highlight, NodeId, Rng, Span, Time};
 use sockets::Packet;
-use sockets::tcp::SocketId;
 use std::cmp::Reverse;
 
 /// The mean time for which a fault waits. Several then wait at once, so that one is ready for a rare point.
@@ -54,6 +54,20 @@ struct Waiting {
     /// How long after its point it occurs.
     after: Span,
     found: Option<Pass>,
+}
+
+impl Waiting {
+    fn awaited(&self, node: NodeId) -> Awaited {
+        let Some(Pass { request: Some(request), .. }) = &self.found else { return Awaited::Sent };
+        let has_answered = request.stage == requests::Stage::AnswerSent && request.peer == node;
+        if has_answered && self.kind == FaultKind::Reset {
+            Awaited::IncomingRequest
+        } else if [request.sender, request.peer].contains(&node) {
+            Awaited::SentOn(request.connection)
+        } else {
+            Awaited::Sent
+        }
+    }
 }
 
 #[derive(Clone)]
@@ -354,15 +368,20 @@ impl CrashPoints {
             && let Some(Pass { request: Some(request), .. }) = &fault.found
         {
             for node in &fault.hit {
-                self.kinds.see_try(request, fault.kind, *node);
+                // The next request can be of any kind.
+                if fault.awaited(*node) != Awaited::IncomingRequest {
+                    self.kinds.see_try(request, fault.kind, *node);
+                }
             }
         }
     }
 
-    /// The connection at the point of a fault, if this node is one of its ends.
-    pub fn connection(&self, id: FaultId, node: NodeId) -> Option<SocketId> {
-        let request = self.faults.values().find(|it| it.id == id)?.found.as_ref()?.request?;
-        [request.sender, request.peer].contains(&node).then_some(request.connection)
+    /// The message that a fault of a connection takes at this node.
+    pub fn awaited(&self, id: FaultId, node: NodeId) -> Awaited {
+        self.faults
+            .values()
+            .find(|it| it.id == id)
+            .map_or(Awaited::Sent, |fault| fault.awaited(node))
     }
 
     /// Users must guess the name of a request.

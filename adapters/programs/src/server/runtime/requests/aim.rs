@@ -139,6 +139,10 @@ impl Aim {
         let is_due = match (series.pick, state) {
             (_, State::Busy(..)) => false,
             _ if request.is_abandoned => false,
+            // The requests of services are reset at their own crash points.
+            _ if (series.fault, series.stage) == (FaultKind::Reset, Stage::AnswerSent) => {
+                !kind.is_sender_tested
+            }
             (Pick::InRecovery, _) => {
                 tries == 0 && is_drawn_in_recovery(request, kinds, is_rare, rng)
             }
