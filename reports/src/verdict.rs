@@ -157,6 +157,7 @@ pub(crate) fn headline(summary: &Summary) -> String {
         }
         text.extend(crate::text::untried_crash_points(summary).map(|left| format!("; {left}")));
         text.extend(not_judged(summary).map(|open| format!("; {open}")));
+        text.extend(open_requirements(summary).map(|open| format!("; {open}")));
     }
     text
 }
@@ -212,6 +213,19 @@ fn unanswered(summary: &Summary) -> String {
         Some(one) => format!("; {} got no answer", counted(one.total, "operation")),
         None => String::new(),
     }
+}
+
+/// The limits for all runs together, if fewer seeds have run than the scenario has.
+pub(crate) fn open_requirements(summary: &Summary) -> Option<String> {
+    let open = Vec::from_iter(
+        summary.expectations.iter().filter(|one| one.scope == "all" && one.met.is_none()),
+    );
+    let runs = counted(open.first()?.needs?, "run");
+    let what = match open[..] {
+        [one] => format!("`{}` is", one.text),
+        _ => format!("{} requirements are", open.len()),
+    };
+    Some(format!("{what} not judged in fewer than {runs}"))
 }
 
 /// That a limit on the latency says nothing about the longest waits.

@@ -289,3 +289,20 @@ fn too_many_byzantine_nodes_are_the_reason_and_a_missing_failure_is_no_pass() {
         assert!(text.contains(part), "{text}");
     }
 }
+
+#[test]
+fn a_requirement_that_needs_more_runs_is_named_at_the_start() {
+    let scenario = "protocols = ['raft', 'multi-paxos']\nexpect.all.latency.p50 = '< 1ms'";
+    for command in ["run s.toml --seeds 1", "compare s.toml --seeds 1"] {
+        let text = run(scenario, command, 0).out;
+        let start = flat(text.split("\n\n").next().unwrap());
+        assert!(start.contains("`latency.p50 < 1ms` is not judged in fewer than 2 runs"), "{text}");
+    }
+}
+
+#[test]
+fn the_headline_names_the_required_failure_before_those_that_do_not_count() {
+    let scenario = "protocol = 'bully'\nfaults = [{ at = '1s', cut = 'n3 | rest', for = '1s' }]\n\
+                    expect.holds = ['one-leader']";
+    says(scenario, 1, &["failed; one-leader failed (required); "]);
+}

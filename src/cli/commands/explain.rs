@@ -320,7 +320,7 @@ const CHANGED_BY: [(FaultKind, &str); 1] = [(FaultKind::FullDisk, "heartbeats-wa
 
 fn fault(app: &App, verb: Verb) -> String {
     let (mut text, kind) = (format!("{}: {}\n", verb.name(), verb.about()), verb.kind());
-    let _ = writeln!(text, "\n  [[faults]]\n  at = \"1s\"\n  {}\n", verb.example());
+    let _ = writeln!(text, "\nAn example:\n  [[faults]]\n  at = \"1s\"\n  {}\n", verb.example());
     let _ = writeln!(text, "`{} explain faults` shows the other keys.", program::typed());
     let tolerant = app
         .catalogue

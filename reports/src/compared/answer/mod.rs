@@ -106,6 +106,11 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     if is_about_checks && subject::properties(compared).is_empty() {
         all.extend(failures::none(compared).map(|one| one.text(&tried(compared))));
     }
+    if let Some(open) =
+        compared.contenders.iter().find_map(|one| crate::verdict::open_requirements(&one.summary))
+    {
+        all.push(Sentence::new(compared).text(&open));
+    }
     guarantees::add_timeouts(compared, &mut all);
     // The measures that the user has asked for come first.
     let failed = if super::chosen(compared).is_empty() { failed } else { all.len() };

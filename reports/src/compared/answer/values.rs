@@ -68,7 +68,13 @@ pub(super) fn values<'a>(compared: &'a Compared, measure: &str) -> Sentence<'a> 
             None => groups.push((text, vec![place])),
         }
     }
-    let start = Sentence::new(compared).text(if is_rare { "On average, " } else { "" });
+    let start = Sentence::new(compared).text(if is_rare {
+        "On average, "
+    } else if measure.ends_with(".max") {
+        "In the median run, "
+    } else {
+        ""
+    });
     let mut sentence = named(start, compared, measure);
     let is_range = groups.len() > VALUES;
     if is_range {
