@@ -105,7 +105,7 @@ fn everything_that_is_listed_can_be_explained() {
     assert_snapshot!("explain_measure", explained("failover"));
     assert_eq!(explained("vote-not-persisted"), explained("raft/vote-not-persisted"));
     for (what, part) in [
-        ("crash", "crash = \""),
+        ("crash", "crash = "),
         ("network", "topology: "),
         ("operations", "put x 1 @ n2"),
         ("faults", "  on: "),

@@ -303,6 +303,6 @@ fn a_requirement_that_needs_more_runs_is_named_at_the_start() {
 #[test]
 fn the_headline_names_the_required_failure_before_those_that_do_not_count() {
     let scenario = "protocol = 'bully'\nfaults = [{ at = '1s', cut = 'n3 | rest', for = '1s' }]\n\
-                    expect.holds = ['one-leader']";
-    says(scenario, 1, &["failed; one-leader failed (required); "]);
+                    expect.holds = ['leaders-agree']";
+    says(scenario, 1, &["failed; leaders-agree failed (required); "]);
 }

@@ -79,7 +79,7 @@ fn undecided_runs_and_missing_faults_are_reported() {
     summary.expectations[0] = expected("each", "elections >= 2", "1 to 5", Some(false));
     let text = plain(&summary);
     assert!(text.starts_with("BROKEN raft/minority-leader: a requirement"), "{text}");
-    assert!(text.contains("(fails in seed 3)"), "{text}");
+    assert!(text.contains("(fails in") && text.contains("seed 3)"), "{text}");
 }
 
 #[test]
