@@ -34,6 +34,12 @@ impl Lives {
         self.0.values().any(|life| life.role == Role::Leader)
     }
 
+    /// The node that is down, if all others are up.
+    pub(crate) fn only_one_down(&self) -> Option<NodeId> {
+        let mut down = self.0.iter().filter(|(_, life)| life.is_down).map(|(node, _)| *node);
+        down.next().filter(|_| down.next().is_none())
+    }
+
     /// Applies a step.
     pub(crate) fn advance(&mut self, step: &TraceStep) {
         if let TraceCause::Fault { kind, phase, hit, .. } = &step.cause {

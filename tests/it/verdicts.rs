@@ -301,6 +301,47 @@ fn a_requirement_that_needs_more_runs_is_named_at_the_start() {
 }
 
 #[test]
+fn a_limit_on_all_runs_fails_as_soon_as_more_runs_cannot_meet_it() {
+    for (limit, code) in [
+        ("latency.max = '< 1ms'", 1),
+        ("latency.max = '> 1h'", 0),
+        ("latency.max = '< 1h'", 0),
+        ("latency.min = '> 1h'", 1),
+        ("latency.min = '< 1ns'", 0),
+        ("latency.count = '1..2'", 1),
+        ("latency.mean = '< 1ms'", 0),
+        ("ok = 1", 1),
+        ("ok = 1000000", 0),
+        ("messages-per-op = '< 1'", 0),
+    ] {
+        let scenario = format!("protocol = 'raft'\nexpect.all.{limit}");
+        let text = flat(&run(&scenario, "run s.toml --seeds 1", code).out);
+        assert_eq!(text.contains("not judged in fewer than 2 runs"), code == 0, "{text}");
+    }
+}
+
+#[test]
+fn a_comparison_says_that_only_some_runs_had_a_failover() {
+    let compared = |fault: &str| {
+        let scenario =
+            format!("protocols = ['raft', 'zab']\nfaults = [{{ at = '1s', {fault}, for = '1s' }}]");
+        flat(&run(&scenario, "compare s.toml --seeds 8 --show failover.p50", 0).out)
+    };
+    let note = "Only some runs have a value for failover.p50 (";
+    assert!(compared("crash = 'n1'").contains(note));
+    assert!(!compared("crash = 'leader'").contains(note));
+}
+
+#[test]
+fn a_story_says_that_all_clients_waited_for_a_crashed_follower() {
+    let crash = |node: &str| {
+        format!("protocol = 'raft'\nfaults = [{{ at = '1s', crash = '{node}', for = '1s' }}]")
+    };
+    says(&crash("a-follower"), 0, &["which was down (see clients.timeout)"]);
+    assert!(!says(&crash("leader"), 0, &["answers again"]).contains("which was down"));
+}
+
+#[test]
 fn the_headline_names_the_required_failure_before_those_that_do_not_count() {
     let scenario = "protocol = 'bully'\nfaults = [{ at = '1s', cut = 'n3 | rest', for = '1s' }]\n\
                     expect.holds = ['leaders-agree']";

@@ -21,6 +21,8 @@ pub(super) struct Column {
     is_clear: bool,
     /// Whether it usually shows the same as another measure.
     follows: bool,
+    /// If some runs have no value: the measure, and the contender with the fewest values.
+    gaps: Option<String>,
 }
 
 impl Column {
@@ -135,7 +137,23 @@ pub(super) fn legend(columns: &[Column]) -> String {
     if columns.iter().any(|one| one.measure.ends_with("p50") || one.measure.ends_with("p99")) {
         notes.push("p50, p99: 50 % or 99 % of a run's values are at most this.");
     }
-    notes.join(" ")
+    let gaps = Vec::from_iter(columns.iter().filter_map(|column| column.gaps.clone()));
+    let mut text = notes.join(" ");
+    if !gaps.is_empty() {
+        text += &format!(" Only some runs have a value for {}.", join(&gaps));
+    }
+    text
+}
+
+/// A median leaves out the runs without a value, such as those that needed no failover.
+fn gaps(compared: &Compared, measure: &str) -> Option<String> {
+    let counts = compared.contenders.iter().map(|one| {
+        let values = one.measured.keys().filter_map(|seed| ranking::value(one, *seed, measure));
+        (values.count(), one.measured.len(), &one.name)
+    });
+    let (values, runs, name) =
+        counts.filter(|(values, runs, _)| (1..*runs).contains(values)).min()?;
+    Some(format!("{measure} ({values} of {runs} with {})", whole(name)))
 }
 
 /// The column of a measure. None if there is nothing to compare, and the answer does not name it.
@@ -166,5 +184,6 @@ fn column(compared: &Compared, measure: &str, is_named: bool) -> Option<Column> 
         is_named,
         is_clear,
         follows,
+        gaps: gaps(compared, measure),
     })
 }

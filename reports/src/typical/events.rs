@@ -8,7 +8,7 @@ use crate::trees::tree;
 use crate::words::{brief, join};
 use results::fault::Role;
 use results::outcome::{Outcome, Verdict};
-use results::trace::{Trace, TraceCause, TraceStep};
+use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -379,9 +379,38 @@ impl Teller<'_> {
             Some(_) if ended == outcome.waits_ended.get("start-up").copied() => {
                 format!("this ends an outage of {waited}, counted from the first fault")
             }
-            Some(_) => format!("clients receive answers again, after {waited} without any"),
+            Some(at) => {
+                let mut words =
+                    format!("clients receive answers again, after {waited} without any");
+                if let Some(node) = self.awaited_follower(Time(start.midpoint(at.0)), outcome) {
+                    words +=
+                        &format!("; all had asked {node}, which was down (see clients.timeout)");
+                }
+                words
+            }
         };
         self.add(ended.unwrap_or(end), OUTAGE, words);
+    }
+
+    /// The only crashed node, if all clients wait for it at this time, and the run keeps its leader.
+    fn awaited_follower(&self, at: Time, outcome: &Outcome) -> Option<NodeId> {
+        if outcome.samples.get("election-time").is_some_and(|losses| !losses.0.is_empty()) {
+            return None;
+        }
+        let (mut lives, mut asked) = (Lives::default(), BTreeMap::new());
+        for step in self.trace.steps.iter().take_while(|step| step.at <= at) {
+            lives.advance(step);
+            for effect in &step.effects {
+                if let (Some(client), TraceEffect::Ask { to, .. }) = (step.node, effect) {
+                    // A request to several nodes waits for no single one.
+                    let is_several = asked.get(&client).is_some_and(|(at, _)| *at == step.at);
+                    asked.insert(client, (step.at, (!is_several).then_some(*to)));
+                }
+            }
+        }
+        let node = lives.only_one_down()?;
+        let is_awaited = !asked.is_empty() && asked.values().all(|(_, to)| *to == Some(node));
+        (is_awaited && lives.has_leader()).then_some(node)
     }
 
     /// The first election of a run in which no election succeeds.

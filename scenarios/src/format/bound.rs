@@ -72,6 +72,28 @@ impl Bound {
         }
     }
 
+    /// Whether this value and all larger ones are outside the bound.
+    pub(crate) fn is_too_large(&self, measured: Quantity) -> bool {
+        let limit = match *self {
+            Bound::Is(Op::Equal | Op::Less | Op::AtMost, to) | Bound::Within(_, to) => to.amount(),
+            Bound::ClosedForm { gives: Some(value), .. } => value as f64,
+            _ => return false,
+        };
+        measured.amount() >= limit && self.holds(measured) == Some(false)
+    }
+
+    /// Whether this value and all smaller ones are outside the bound.
+    pub(crate) fn is_too_small(&self, measured: Quantity) -> bool {
+        let limit = match *self {
+            Bound::Is(Op::Equal | Op::Greater | Op::AtLeast, from) | Bound::Within(from, _) => {
+                from.amount()
+            }
+            Bound::ClosedForm { gives: Some(value), .. } => value as f64,
+            _ => return false,
+        };
+        measured.amount() <= limit && self.holds(measured) == Some(false)
+    }
+
     /// Whether the bound is a time; `None` for a formula, which fits any quantity.
     pub fn of_time(&self) -> Option<bool> {
         match self {

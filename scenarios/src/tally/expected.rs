@@ -54,7 +54,8 @@ impl Collector {
         }
     }
 
-    /// The expectations with their results. Those about all runs together are judged only after `needs` runs.
+    /// The expectations with their results. Those about all runs together are judged after `needs` runs, or as
+    /// soon as more runs cannot meet them.
     ///
     /// A required property that was never judged is missed. A rule inside the protocol stays open instead: stored
     /// scenarios require such rules of runs that decide nothing.
@@ -137,14 +138,15 @@ impl Collector {
                 None => Some(values.total),
             });
             let met = measured.is_some_and(|value| is_met(wanted, unit, value));
+            let is_lost = measured.is_some_and(|value| stays_missed(wanted, unit, value));
             list.push(Expectation {
                 scope: "all".into(),
                 text: wanted.to_string(),
                 measured: span_of(wanted, unit, open(wanted), measured, measured),
-                met: enough.then_some(met),
+                met: (enough || is_lost).then_some(met),
                 seeds: run,
                 missed_by: None,
-                needs,
+                needs: needs.filter(|_| !is_lost),
             });
         }
         list
@@ -170,6 +172,17 @@ pub(crate) fn unit(measure: &str, own: &[OwnMeasure]) -> Unit {
 fn is_met(wanted: &Wanted, unit: Unit, value: u64) -> bool {
     let quantity = quantity(unit, wanted.statistic, value);
     wanted.bound.holds(quantity).unwrap_or(false)
+}
+
+/// Whether a limit on all runs fails whatever further runs measure.
+fn stays_missed(wanted: &Wanted, unit: Unit, value: u64) -> bool {
+    let quantity = quantity(unit, wanted.statistic, value);
+    match wanted.statistic {
+        None if unit == Unit::Ratio => false,
+        None | Some(Statistic::Max | Statistic::Count) => wanted.bound.is_too_large(quantity),
+        Some(Statistic::Min) => wanted.bound.is_too_small(quantity),
+        Some(_) => false,
+    }
 }
 
 /// A measured value as text: `612ms`.
