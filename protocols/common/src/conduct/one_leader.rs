@@ -1,4 +1,4 @@
-//! Checks that at most one node leads in a calm period, even during an election.
+//! Checks that at most one node leads, even during an election.
 //!
 //! A crash cannot lead to two leaders. A restart can, until the others have noticed the node.
 
@@ -27,13 +27,18 @@ impl<P: Elects> Invariant<P> for OneLeader {
         self.step(nodes, step).map_or(Ok(()), |why| Err(ONE_LEADER.violation(why)))
     }
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
-        Check::<P>::fault(self, step);
+        if step.phase != FaultPhase::Idle && !SYNCHRONOUS.contains(&step.kind) {
+            self.disturbed = Some(step.at);
+            self.lasting.retain(|id| *id != step.id);
+            self.lasting.extend((step.phase == FaultPhase::Strikes).then_some(step.id));
+        }
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
         (property == ONE_LEADER.name).then(|| Check::<P>::evidence(self))
     }
 }
 
+/// Here only a restart excuses two leaders. The protocol's promises decide whether a violation under a cut counts.
 impl<P: Elects> Check<P> for OneLeader {
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
         if matches!(step.cause, Cause::Boot) && step.number > nodes.len() as u64 {
@@ -56,15 +61,7 @@ impl<P: Elects> Check<P> for OneLeader {
         ))
     }
 
-    fn fault(&mut self, step: &FaultStep<'_>) {
-        if step.phase != FaultPhase::Idle && !SYNCHRONOUS.contains(&step.kind) {
-            self.disturbed = Some(step.at);
-            self.lasting.retain(|id| *id != step.id);
-            self.lasting.extend((step.phase == FaultPhase::Strikes).then_some(step.id));
-        }
-    }
-
     fn evidence(&self) -> Evidence {
-        Evidence::new(self.steps, "steps of a leader in a calm period")
+        Evidence::new(self.steps, "checked steps of a leader")
     }
 }
