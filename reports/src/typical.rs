@@ -11,7 +11,7 @@ use crate::words::{count, counted, wrap};
 use events::{Event, events};
 use results::outcome::Outcome;
 use results::trace::Trace;
-use results::{CompactSort, Time};
+use results::{CompactSort, Fact, Time};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -93,7 +93,7 @@ fn with_events(
 ) -> String {
     let colour = layout.colour;
     let events = events(trace, outcome, false);
-    let in_all = in_all(outcome, &events, trace.details.wording.leader);
+    let in_all = in_all(outcome, &events, trace);
     let (shown, left_out) = pick(events, most);
     let seed = outcome.seed;
     let mut heading = match runs {
@@ -184,17 +184,31 @@ fn around(events: Vec<Event>, centre: Time, most: usize) -> Vec<Event> {
     ranked.into_iter().take(most).map(|(_, event)| event).collect()
 }
 
+/// How many nodes have led. One node can take over several times.
+fn leaders(trace: &Trace, takeovers: u64) -> String {
+    let mut nodes = Vec::new();
+    for step in &trace.steps {
+        let leads = crate::past::facts(step).any(|fact| matches!(fact, Fact::Leads { .. }));
+        if leads && !nodes.contains(&step.node) {
+            nodes.push(step.node);
+        }
+    }
+    let (nodes, leader) = (nodes.len() as u64, trace.details.wording.leader);
+    let text = match leader.strip_suffix('y').filter(|_| nodes > 1) {
+        Some(stem) => format!("{} {stem}ies", count(nodes)),
+        None => counted(nodes, leader),
+    };
+    if nodes < takeovers { format!("{text} ({} takeovers)", count(takeovers)) } else { text }
+}
+
 /// The run in numbers.
-fn in_all(outcome: &Outcome, events: &[Event], leader: &str) -> String {
+fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
     let number = |name: &str| outcome.counts.get(name).copied().unwrap_or_default();
     let mut parts = vec![counted(number("faults-struck"), "fault")];
     let (elections, campaigns) = (number("elections"), number("campaigns"));
     let (operations, ok) = (number("operations"), number("ok"));
     if elections > 0 {
-        parts.push(match leader.strip_suffix('y').filter(|_| elections > 1) {
-            Some(stem) => format!("{} {stem}ies", count(elections)),
-            None => counted(elections, leader),
-        });
+        parts.push(leaders(trace, elections));
     } else if campaigns > 0 && ok == 0 {
         // Some protocols serve clients without a leader.
         parts.push(format!("no leader after {}", counted(campaigns, "attempt")));

@@ -157,7 +157,7 @@ pub(crate) fn headline(summary: &Summary) -> String {
         }
         text.extend(crate::text::untried_crash_points(summary).map(|left| format!("; {left}")));
         text.extend(not_judged(summary).map(|open| format!("; {open}")));
-        text.extend(open_requirements(summary).map(|open| format!("; {open}")));
+        text.extend(open_requirements(&[summary]).map(|open| format!("; {open}")));
     }
     text
 }
@@ -216,11 +216,14 @@ fn unanswered(summary: &Summary) -> String {
 }
 
 /// The limits for all runs together, if fewer seeds have run than the scenario has.
-pub(crate) fn open_requirements(summary: &Summary) -> Option<String> {
-    let open = Vec::from_iter(
-        summary.expectations.iter().filter(|one| one.scope == "all" && one.met.is_none()),
-    );
-    let runs = counted(open.first()?.needs?, "run");
+pub(crate) fn open_requirements(summaries: &[&Summary]) -> Option<String> {
+    let mut open = Vec::<&Expectation>::new();
+    for one in summaries.iter().flat_map(|summary| &summary.expectations) {
+        if one.scope == "all" && one.met.is_none() && open.iter().all(|it| it.text != one.text) {
+            open.push(one);
+        }
+    }
+    let runs = counted(open.iter().filter_map(|one| one.needs).min()?, "run");
     let what = match open[..] {
         [one] => format!("`{}` is", one.text),
         _ => format!("{} requirements are", open.len()),

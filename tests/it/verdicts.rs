@@ -342,6 +342,31 @@ fn a_story_says_that_all_clients_waited_for_a_crashed_follower() {
 }
 
 #[test]
+fn two_leaders_during_a_cut_fail_one_leader_which_is_not_promised_then() {
+    for protocol in ["bully", "ring"] {
+        let cut = format!(
+            "protocol = '{protocol}'\nfaults = [{{ at = '1s', cut = 'leader | rest', for = '1s' }}]"
+        );
+        says(&cut, 0, &["one-leader failed"]);
+        says(&format!("{cut}\nexpect.holds = ['one-leader']"), 1, &["lead at the same time"]);
+    }
+}
+
+#[test]
+fn a_node_that_leads_twice_is_one_leader() {
+    let scenario = "protocol = '2pc'\nfaults = [{ at = '1s', crash = 'n1', for = '1s' }]";
+    says(scenario, 0, &["1 coordinator (2 takeovers)"]);
+}
+
+#[test]
+fn a_comparison_counts_the_open_requirements_of_all_contenders() {
+    let scenario =
+        "protocol = 'raft'\nvariants.a.expect.all.ok = '> 1'\nvariants.b.expect.all.ok = '> 2'";
+    let text = flat(&run(scenario, "compare s.toml --seeds 1", 0).out);
+    assert!(text.contains("2 requirements are not judged"), "{text}");
+}
+
+#[test]
 fn the_headline_names_the_required_failure_before_those_that_do_not_count() {
     let scenario = "protocol = 'bully'\nfaults = [{ at = '1s', cut = 'n3 | rest', for = '1s' }]\n\
                     expect.holds = ['leaders-agree']";

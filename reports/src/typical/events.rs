@@ -398,6 +398,8 @@ impl Teller<'_> {
             return None;
         }
         let (mut lives, mut asked) = (Lives::default(), BTreeMap::new());
+        // The clients go on waiting if the node restarts after the last request.
+        let mut was_down = None;
         for step in self.trace.steps.iter().take_while(|step| step.at <= at) {
             lives.advance(step);
             for effect in &step.effects {
@@ -405,10 +407,11 @@ impl Teller<'_> {
                     // A request to several nodes waits for no single one.
                     let is_several = asked.get(&client).is_some_and(|(at, _)| *at == step.at);
                     asked.insert(client, (step.at, (!is_several).then_some(*to)));
+                    was_down = if lives.of(*to).is_down { lives.only_one_down() } else { None };
                 }
             }
         }
-        let node = lives.only_one_down()?;
+        let node = was_down.or(lives.only_one_down())?;
         let is_awaited = !asked.is_empty() && asked.values().all(|(_, to)| *to == Some(node));
         (is_awaited && lives.has_leader()).then_some(node)
     }

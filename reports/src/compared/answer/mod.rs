@@ -106,9 +106,8 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     if is_about_checks && subject::properties(compared).is_empty() {
         all.extend(failures::none(compared).map(|one| one.text(&tried(compared))));
     }
-    if let Some(open) =
-        compared.contenders.iter().find_map(|one| crate::verdict::open_requirements(&one.summary))
-    {
+    let summaries = Vec::from_iter(compared.contenders.iter().map(|one| &one.summary));
+    if let Some(open) = crate::verdict::open_requirements(&summaries) {
         all.push(Sentence::new(compared).text(&open));
     }
     guarantees::add_timeouts(compared, &mut all);
