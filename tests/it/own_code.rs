@@ -51,6 +51,13 @@ fn one_leader_must_remain_after_a_partition() {
 }
 
 #[test]
+fn two_leaders_during_a_partition_fail_one_leader() {
+    let under = |fault| runs("election", &format!("faults = [{{ at = '1s', {fault} }}]"), "");
+    assert_eq!(count(&under("crash = 'n4', for = '1s'"), "one-leader", Verdict::Holds), 10);
+    assert_eq!(count(&under("cut = 'n4 | rest', for = '1s'"), "one-leader", Verdict::Broken), 10);
+}
+
+#[test]
 fn a_failure_under_undeclared_delays_points_to_their_declaration() {
     let all = runs("election", "election.undeclared = true\nnetwork.delay = '1ms..300ms'", "");
     assert!(format!("{:?}", all[0].notes).contains("max_delay"));

@@ -22,7 +22,7 @@ pub trait Elects: Process {
     /// How long after the last disturbance all live nodes must name the same leader.
     fn settling(&self) -> Span;
 
-    /// How long a leader may need to notice another one, after a restart or a healed partition.
+    /// How long a leader may need to notice another one after a restart.
     fn noticing(&self) -> Span {
         self.settling()
     }

@@ -3,10 +3,8 @@
 use checkers::properties;
 use sim_core::Property;
 
-pub(crate) use checkers::properties::{CATCH_UP, LEADER_AGAIN};
+pub(crate) use checkers::properties::{CATCH_UP, LEADER_AGAIN, ONE_LEADER};
 
-pub(crate) const ONE_LEADER: Property = properties::ONE_LEADER
-    .means("at most one node leads at any instant, unless a node has just restarted");
 pub(crate) const LEADERS_AGREE: Property =
     properties::LEADERS_AGREE.means("after an election, all live nodes name the same leader");
 pub(crate) const HIGHEST_LEADS: Property =

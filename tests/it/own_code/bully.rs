@@ -3,9 +3,11 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use splitbrain::checks::properties::{
-    HIGHEST_LEADS, LEADER_AGAIN, LEADERS_AGREE, NO_LOWER_LEADER, TRUTHFUL_ANSWERS,
+    HIGHEST_LEADS, LEADER_AGAIN, LEADERS_AGREE, NO_LOWER_LEADER, ONE_LEADER, TRUTHFUL_ANSWERS,
 };
-use splitbrain::checks::{Elects, HighestLeads, LeadersAgree, NoLowerLeader, TruthfulAnswers};
+use splitbrain::checks::{
+    Elects, HighestLeads, LeadersAgree, NoLowerLeader, OneLeader, TruthfulAnswers,
+};
 use splitbrain::{prelude::*, service::Election};
 
 planted_bugs! {
@@ -110,7 +112,7 @@ impl Elects for Node {
 }
 
 impl Protocol for Node {
-    type Safety = (LeadersAgree, HighestLeads, NoLowerLeader, TruthfulAnswers);
+    type Safety = (LeadersAgree, HighestLeads, NoLowerLeader, OneLeader, TruthfulAnswers);
     fn about() -> &'static str {
         "my Bully"
     }
@@ -118,7 +120,7 @@ impl Protocol for Node {
         let it = Description::<Self>::new()
             .promise(
                 &[FaultKind::Crash],
-                &[LEADERS_AGREE, HIGHEST_LEADS, NO_LOWER_LEADER, TRUTHFUL_ANSWERS],
+                &[LEADERS_AGREE, HIGHEST_LEADS, NO_LOWER_LEADER, ONE_LEADER, TRUTHFUL_ANSWERS],
             )
             .bugs(|options| &mut options.bugs);
         if options.undeclared { it } else { it.max_delay(Span::millis(12), "") }
