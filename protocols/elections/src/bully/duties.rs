@@ -159,9 +159,10 @@ impl Duties {
                     (self.open, self.up) =
                         (self.open.without(NodeSet::of(from)), self.up.or(NodeSet::of(from)));
                 }
+                let may_end_early = what != Ask::Halt || higher(turn).is_empty();
                 match ROUNDS.iter().position(|round| *round == what) {
                     _ if !yes && (is_awaited || is_checked) => 0,
-                    Some(round) if is_awaited && self.open.is_empty() => round + 1,
+                    Some(round) if is_awaited && self.open.is_empty() && may_end_early => round + 1,
                     _ => return must("go on waiting", !turn.touches_timers()),
                 }
             }

@@ -14,7 +14,8 @@
 //! so that none of them obeys an old leader. Then it appoints itself, and when all have accepted, it defines
 //! their task. At every instant, nodes that work together have the same coordinator (assertion 1) and the
 //! same task (assertion 2). The textbook variant promises this only after an election has ended: while two
-//! announcements are on their way, nodes may name different leaders.
+//! announcements are on their way, nodes may name different leaders. A node sends all its halts at once, so those
+//! of two elections can cross. Each node but the highest therefore waits for the whole time *T* before it appoints.
 //!
 //! **Assumptions** (section II of the paper). Messages arrive within a known time, no message is lost, and a
 //! node that does not answer in time is dead. Because no majority is needed, a network partition, a lost

@@ -249,6 +249,11 @@ impl Bully {
         }
         if what == Ask::Halt {
             self.reorganisation.up.insert(from);
+            // A node that has just restarted may have missed the halt of a higher node. That halt arrives here before
+            // the time for answers has passed.
+            if self.higher(ctx).next().is_some() {
+                return;
+            }
         }
         if self.reorganisation.open.is_empty() {
             ctx.cancel_timer(Timer::Answer);
