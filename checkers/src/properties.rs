@@ -71,7 +71,7 @@ pub const LEADERS_AGREE: Property =
 /// Checked by `OneLeader`.
 pub const ONE_LEADER: Property = Property::safety(
     "one-leader",
-    "at most one node leads at any instant, unless a node has just restarted",
+    "two nodes never lead at the same time, unless one of them has just restarted",
 );
 /// Checked by [`HighestLeads`](crate::safety::HighestLeads).
 pub const HIGHEST_LEADS: Property =

@@ -342,6 +342,23 @@ fn a_story_says_that_all_clients_waited_for_a_crashed_follower() {
 }
 
 #[test]
+fn restarts_of_a_follower_do_not_hide_two_leaders() {
+    for protocol in ["bully", "ring"] {
+        let split = format!(
+            "protocol = '{protocol}'\nnodes = 5\nfaults = [{{ at = '1s', cut = 'n5 | rest', for = '1500ms' }},
+             {{ at = '1s', every = '100ms', until = '2600ms', crash = 'n1', for = '10ms' }}]"
+        );
+        for property in ["one-leader", "leaders-agree", "highest-leads"] {
+            says(
+                &format!("{split}\nexpect.holds = ['{property}']"),
+                1,
+                &[&format!("{property} failed")],
+            );
+        }
+    }
+}
+
+#[test]
 fn two_leaders_during_a_cut_fail_one_leader_which_is_not_promised_then() {
     for protocol in ["bully", "ring"] {
         let cut = format!(

@@ -22,7 +22,7 @@ pub trait Elects: Process {
     /// How long after the last disturbance all live nodes must name the same leader.
     fn settling(&self) -> Span;
 
-    /// How long a leader may need to notice another one after a restart.
+    /// How long a leader may need to notice another one.
     fn noticing(&self) -> Span {
         self.settling()
     }
@@ -35,6 +35,8 @@ struct Calm {
     steps: u64,
     /// The faults that have not healed, and that can keep live nodes from hearing each other in time.
     lasting: Vec<(FaultId, FaultKind, Time)>,
+    /// Two machines that both lead during such faults, and since when.
+    rivals: Option<([Machine; 2], Time)>,
 }
 
 fn keeps_apart(kind: FaultKind) -> bool {
@@ -64,13 +66,32 @@ impl Calm {
         }
     }
 
-    /// Whether the last disturbance was long enough ago.
+    fn watch_rivals<P: Elects>(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        if self.lasting.is_empty() {
+            self.rivals = None;
+            return;
+        }
+        let leads = |at| nodes.process(at).and_then(P::leader) == Some(nodes.identity(at));
+        let restarts = |at| at == step.machine && matches!(step.cause, Cause::Boot);
+        self.rivals.take_if(|(pair, _)| pair.iter().any(|at| !leads(*at) || restarts(*at)));
+        if self.rivals.is_none() {
+            let mut leaders = nodes.live().map(|(at, _)| at).filter(|at| leads(*at));
+            self.rivals = leaders.next().zip(leaders.next()).map(|pair| (pair.into(), step.at));
+        }
+    }
+
+    /// Whether the election is over: the last disturbance was long enough ago, or two leaders have not noticed each
+    /// other in time. So other faults cannot hide a split.
     fn lasts<P: Elects>(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> bool {
         if let Cause::Boot = step.cause {
             self.disturbed = step.at;
         }
         let quiet = step.at.since(self.disturbed);
-        let lasts = nodes.process(step.machine).is_some_and(|process| quiet > process.settling());
+        self.watch_rivals(nodes, step);
+        let lasts = nodes.process(step.machine).is_some_and(|process| {
+            quiet > process.settling()
+                || self.rivals.is_some_and(|(_, since)| step.at.since(since) > process.noticing())
+        });
         self.steps += u64::from(lasts);
         lasts
     }
@@ -138,7 +159,10 @@ impl<P: Elects> Invariant<P> for HighestLeads {
         if !self.0.lasts(nodes, step) {
             return Ok(());
         }
-        let Some(highest) = nodes.live().map(|(machine, _)| nodes.identity(machine)).max() else {
+        // During a split, other nodes may have just restarted.
+        let settled =
+            nodes.live().filter(|(at, _)| self.0.rivals.is_none_or(|(pair, _)| pair.contains(at)));
+        let Some(highest) = settled.map(|(machine, _)| nodes.identity(machine)).max() else {
             return Ok(());
         };
         let leads = |(machine, process): (Machine, &P)| {

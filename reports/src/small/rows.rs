@@ -231,7 +231,8 @@ fn of_step(
         rows.push(Row::default());
     }
     if let TraceCause::Timer { text } = &step.cause {
-        says.insert(0, format!("times out ({})", plain(text)));
+        let name = if text == "()" { String::new() } else { format!(" ({})", plain(text)) };
+        says.insert(0, format!("times out{name}"));
     }
     if let Some(first) = rows.first_mut().filter(|_| !says.is_empty()) {
         (first.event, first.is_routine) = (format!("{node} {}", join(&says)), is_routine);
@@ -292,7 +293,8 @@ fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec
             Fact::Campaigns { .. }
                 if wording.epoch.is_none() && matches!(step.cause, TraceCause::Message { .. }) =>
             {
-                (before.role == Role::Leader)
+                let wins = facts(step).any(|fact| matches!(fact, Fact::Leads { .. }));
+                (before.role == Role::Leader && !wins)
                     .then(|| format!("is no longer the {}", wording.leader))
             }
             Fact::Campaigns { epoch } => Some(explainer.campaigns(epoch)),

@@ -5,15 +5,16 @@
 use super::Check;
 use checkers::properties::ONE_LEADER;
 use checkers::safety::Elects;
-use sim_core::{Cause, Evidence, Invariant, NodeId, Nodes, Step, Time, Violation};
+use sim_core::{Cause, Evidence, Invariant, Machine, NodeId, Nodes, Step, Time, Violation};
 
-/// At most one node leads, except for [a short time](Elects::noticing) after a restart.
+/// At most one node leads, except for [a short time](Elects::noticing) after a restart of one of two leaders.
 ///
 /// Two leaders during a cut violate it. The protocol's promises decide whether that counts.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct OneLeader {
-    restarted: Option<Time>,
+    /// The restarted nodes, and until when the others need not have noticed each of them.
+    unnoticed: Vec<(Machine, Time)>,
     steps: u64,
 }
 
@@ -30,19 +31,27 @@ impl<P: Elects> Invariant<P> for OneLeader {
 
 impl<P: Elects> Check<P> for OneLeader {
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
+        let node = nodes.process(step.machine)?;
+        let leads = |at| nodes.process(at).is_some_and(|it| it.leader() == Some(NodeId(at)));
+        self.unnoticed.retain(|(_, until)| step.at <= *until);
         if matches!(step.cause, Cause::Boot) && step.number > nodes.len() as u64 {
-            self.restarted = Some(step.at);
+            // This restart can delay the election of a node that restarted just before.
+            let later = step.at + node.noticing();
+            self.unnoticed.retain(|(at, _)| *at != step.machine);
+            for (_, until) in self.unnoticed.iter_mut().filter(|(at, _)| !leads(*at)) {
+                *until = later;
+            }
+            self.unnoticed.push((step.machine, later));
         }
-        let node = nodes.process(step.machine).filter(|node| node.leader() == Some(step.node))?;
-        if self.restarted.is_some_and(|at| step.at <= at + node.noticing()) {
+        let is_noticed = |at| self.unnoticed.iter().all(|(other, _)| *other != at);
+        if node.leader() != Some(step.node) || !is_noticed(step.machine) {
             return None;
         }
         self.steps += 1;
-        let (other, _) = nodes
-            .live()
-            .find(|(at, it)| *at != step.machine && it.leader() == Some(NodeId(*at)))?;
+        let (other, _) =
+            nodes.live().find(|(at, _)| *at != step.machine && leads(*at) && is_noticed(*at))?;
         Some(format!(
-            "{} and {} lead at the same time, although no node has just restarted",
+            "{} and {} lead at the same time, although neither has just restarted",
             step.node,
             NodeId(other)
         ))
