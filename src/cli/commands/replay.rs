@@ -25,7 +25,7 @@ use scenarios::nearby::property_of;
 use scenarios::run::{Case, Runner};
 use scenarios::tally;
 use sim_core::outcome::Verdict;
-use sim_core::summary::SeedViolation;
+use sim_core::summary::{SeedViolation, Summary};
 use sim_core::trace::Trace;
 use sim_core::{Span, Time};
 use std::fmt::Write as _;
@@ -155,20 +155,25 @@ fn show(
     if let Some((from, until)) = window(args, &trace)? {
         app.say(&steps::list(&trace, from, until, app.manner.verbose, report::layout(app)));
     }
-    let unused = reports::text::without_effect(&runner.sum_up_one(case, &outcome));
+    let summary = runner.sum_up_one(case, &outcome);
+    let unused = reports::text::without_effect(&summary);
+    // A failure file is about its property. Its faults may be fewer than those that the limits were written for.
+    let missed = if kept.is_none() { missed(&summary) } else { Vec::new() };
     if app.is_json() {
-        unused.iter().for_each(|text| app.warn(text));
+        unused.iter().chain(&missed).for_each(|text| app.warn(text));
         app.say(&json::outcome(&outcome));
     } else if args.inside.exec.is_none() && args.inside.gdb.is_none() {
         let hints = if look.is_none() { look::hints(&one) } else { "\n".into() };
-        app.say(&(findings(&one, kept, &unused, report::layout(app)) + &hints));
+        app.say(&(findings(&one, kept, &unused, &missed, report::layout(app)) + &hints));
     }
     let required = report::as_required(runner, &outcome);
-    let verdict = required.verdict();
+    let verdict = if missed.is_empty() { required.verdict() } else { Verdict::Broken };
     if args.junit.path.is_some() {
         let worst = required.findings.iter().find(|one| one.promised && one.verdict == verdict);
-        let why = worst.map(|one| format!("{}: {}\n", one.property, one.why)).unwrap_or_default();
-        let text = why + &findings(&one, kept, &unused, Colour::Never.into());
+        let why = worst
+            .map(|one| format!("{}: {}\n", one.property, one.why))
+            .unwrap_or_else(|| missed.first().map(|text| format!("{text}\n")).unwrap_or_default());
+        let text = why + &findings(&one, kept, &unused, &missed, Colour::Never.into());
         let result = match verdict {
             Verdict::Holds => junit::Case::Passed,
             Verdict::NotJudged => junit::Case::Skipped(text),
@@ -183,6 +188,13 @@ fn show(
         None => Exit::Held,
     };
     Ok(then.and(verdict.into()))
+}
+
+/// A sentence for each limit in `[expect.each]` that the run has missed.
+fn missed(summary: &Summary) -> Vec<String> {
+    let all =
+        summary.expectations.iter().filter(|one| one.scope == "each" && one.met == Some(false));
+    all.map(|one| format!("required, but not met: {} ({})", one.text, one.measured)).collect()
 }
 
 /// After a run that has passed: tries the nearby runs, if it was a failure once.
@@ -226,7 +238,13 @@ fn show_step(
 }
 
 /// Everything that failed or was not decided. The property of the failure file comes first.
-fn findings(one: &One<'_>, kept: Option<&Kept>, unused: &[String], layout: Layout) -> String {
+fn findings(
+    one: &One<'_>,
+    kept: Option<&Kept>,
+    unused: &[String],
+    missed: &[String],
+    layout: Layout,
+) -> String {
     let One { runner, outcome, trace, .. } = *one;
     let mut text = String::new();
     let (open, judged): (Vec<_>, Vec<_>) =
@@ -250,6 +268,9 @@ fn findings(one: &One<'_>, kept: Option<&Kept>, unused: &[String], layout: Layou
     if !caveats.is_empty() {
         let _ = writeln!(text, "{caveats}");
     }
+    for limit in missed {
+        let _ = writeln!(text, "{limit}");
+    }
     for note in outcome.notes.sentences() {
         let _ = writeln!(text, "Note: {note}.");
     }
@@ -257,8 +278,10 @@ fn findings(one: &One<'_>, kept: Option<&Kept>, unused: &[String], layout: Layou
         let _ = writeln!(text, "Warning: {warning}.");
     }
     if broken.is_empty() {
-        let (operations, other) =
-            (outcome.operations, if caveats.is_empty() { "" } else { " other" });
+        let (operations, other) = (
+            outcome.operations,
+            if caveats.is_empty() && missed.is_empty() { "" } else { " other" },
+        );
         let _ = writeln!(
             text,
             "all{other} checks passed: {passed} properties, {operations} operations in the checked history"
