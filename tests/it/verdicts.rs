@@ -342,11 +342,22 @@ fn a_story_says_that_all_clients_waited_for_a_crashed_follower() {
 }
 
 #[test]
+fn a_replayed_seed_must_meet_the_limits_for_each_run() {
+    let paused =
+        "protocol = 'raft-election'\nfaults = [{ at = '1s', pause = 'leader', for = '1s' }]";
+    for (limit, code) in [("0s", 1), ("0s..2s", 0)] {
+        let scenario = format!("{paused}\nexpect.each.leaders-overlap = '{limit}'");
+        let said = run(&scenario, "replay s.toml --seed 0", code).out;
+        assert_eq!(said.contains("required, but not met: leaders-overlap"), code == 1, "{said}");
+    }
+}
+
+#[test]
 fn restarts_of_a_follower_do_not_hide_two_leaders() {
     for protocol in ["bully", "ring"] {
         let split = format!(
-            "protocol = '{protocol}'\nnodes = 5\nfaults = [{{ at = '1s', cut = 'n5 | rest', for = '1500ms' }},
-             {{ at = '1s', every = '100ms', until = '2600ms', crash = 'n1', for = '10ms' }}]"
+            "protocol = '{protocol}'\nfaults = [{{ at = '1s', cut = 'n3 | rest', for = '2s' }},
+             {{ at = '1s', every = '200ms', until = '3s', crash = 'n1', for = '100ms' }}]"
         );
         for property in ["one-leader", "leaders-agree", "highest-leads"] {
             says(

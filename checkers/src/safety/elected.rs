@@ -35,8 +35,17 @@ struct Calm {
     steps: u64,
     /// The faults that have not healed, and that can keep live nodes from hearing each other in time.
     lasting: Vec<(FaultId, FaultKind, Time)>,
-    /// Two machines that both lead during such faults, and since when.
-    rivals: Option<([Machine; 2], Time)>,
+    rivals: Option<Rivals>,
+}
+
+/// Two machines that have led at the same time during lasting faults, without a restart.
+#[derive(Clone, Copy, Debug)]
+struct Rivals {
+    pair: [Machine; 2],
+    /// How long both have led. An election on one side interrupts this time, but does not end the split.
+    together: Span,
+    /// The time of the last step, if both led after it.
+    seen: Option<Time>,
 }
 
 fn keeps_apart(kind: FaultKind) -> bool {
@@ -72,12 +81,26 @@ impl Calm {
             return;
         }
         let leads = |at| nodes.process(at).and_then(P::leader) == Some(nodes.identity(at));
-        let restarts = |at| at == step.machine && matches!(step.cause, Cause::Boot);
-        self.rivals.take_if(|(pair, _)| pair.iter().any(|at| !leads(*at) || restarts(*at)));
-        if self.rivals.is_none() {
-            let mut leaders = nodes.live().map(|(at, _)| at).filter(|at| leads(*at));
-            self.rivals = leaders.next().zip(leaders.next()).map(|pair| (pair.into(), step.at));
+        self.rivals
+            .take_if(|it| matches!(step.cause, Cause::Boot) && it.pair.contains(&step.machine));
+        if let Some(rivals) = &mut self.rivals {
+            let before = rivals.seen.take().unwrap_or(step.at);
+            if rivals.pair.into_iter().all(leads) {
+                rivals.together += step.at.since(before);
+                rivals.seen = Some(step.at);
+                return;
+            }
         }
+        let mut leaders = nodes.live().map(|(at, _)| at).filter(|at| leads(*at));
+        if let (Some(one), Some(other)) = (leaders.next(), leaders.next()) {
+            self.rivals =
+                Some(Rivals { pair: [one, other], together: Span::ZERO, seen: Some(step.at) });
+        }
+    }
+
+    /// The rivals, if both lead now.
+    fn split(&self) -> Option<Rivals> {
+        self.rivals.filter(|rivals| rivals.seen.is_some())
     }
 
     /// Whether the election is over: the last disturbance was long enough ago, or two leaders have not noticed each
@@ -90,7 +113,7 @@ impl Calm {
         self.watch_rivals(nodes, step);
         let lasts = nodes.process(step.machine).is_some_and(|process| {
             quiet > process.settling()
-                || self.rivals.is_some_and(|(_, since)| step.at.since(since) > process.noticing())
+                || self.split().is_some_and(|rivals| rivals.together > process.noticing())
         });
         self.steps += u64::from(lasts);
         lasts
@@ -161,7 +184,7 @@ impl<P: Elects> Invariant<P> for HighestLeads {
         }
         // During a split, other nodes may have just restarted.
         let settled =
-            nodes.live().filter(|(at, _)| self.0.rivals.is_none_or(|(pair, _)| pair.contains(at)));
+            nodes.live().filter(|(at, _)| self.0.split().is_none_or(|it| it.pair.contains(at)));
         let Some(highest) = settled.map(|(machine, _)| nodes.identity(machine)).max() else {
             return Ok(());
         };
