@@ -10,7 +10,7 @@ use crate::verdict;
 use results::json::mutants::{Bug, Mutants};
 use results::json::{Between, Broken, Expected, Known, Measured, Property, Run};
 use results::json::{compared, matrix, measures, outcome, trace};
-use results::outcome::Outcome;
+use results::outcome::{Outcome, Verdict};
 use results::summary::{Expectation, SeedViolation, Summary};
 use schemars::Schema;
 use schemars::generate::SchemaSettings;
@@ -60,6 +60,14 @@ pub fn between(scenario: &str, contenders: &[String], expectations: &[Expectatio
 /// The outcome of one seed as one line, without the end of the line.
 pub fn outcome(outcome: &Outcome) -> String {
     line(&one::run(outcome))
+}
+
+/// The same with a verdict that includes the requirements of the scenario.
+#[doc(hidden)]
+pub fn outcome_with_verdict(outcome: &Outcome, verdict: Verdict) -> String {
+    let mut run = one::run(outcome);
+    run.verdict = verdict;
+    line(&run)
 }
 
 /// The planted bugs and whether they were found, as one line without the end of the line.

@@ -159,15 +159,15 @@ fn show(
     let unused = reports::text::without_effect(&summary);
     // A failure file is about its property. Its faults may be fewer than those that the limits were written for.
     let missed = if kept.is_none() { missed(&summary) } else { Vec::new() };
+    let required = report::as_required(runner, &outcome);
+    let verdict = if missed.is_empty() { required.verdict() } else { Verdict::Broken };
     if app.is_json() {
         unused.iter().chain(&missed).for_each(|text| app.warn(text));
-        app.say(&json::outcome(&outcome));
+        app.say(&json::outcome_with_verdict(&outcome, verdict));
     } else if args.inside.exec.is_none() && args.inside.gdb.is_none() {
         let hints = if look.is_none() { look::hints(&one) } else { "\n".into() };
         app.say(&(findings(&one, kept, &unused, &missed, report::layout(app)) + &hints));
     }
-    let required = report::as_required(runner, &outcome);
-    let verdict = if missed.is_empty() { required.verdict() } else { Verdict::Broken };
     if args.junit.path.is_some() {
         let worst = required.findings.iter().find(|one| one.promised && one.verdict == verdict);
         let why = worst
@@ -233,8 +233,9 @@ fn show_step(
     if kept.is_some_and(|kept| kept.failure.digest != scenarios::failure::hex(outcome.digest)) {
         app.warn("this is not the recorded run; `replay` without --step says why");
     }
-    app.say(&if app.is_json() { json::outcome(&outcome) } else { nodes });
-    Ok(report::as_required(runner, &outcome).verdict().into())
+    let verdict = report::as_required(runner, &outcome).verdict();
+    app.say(&if app.is_json() { json::outcome_with_verdict(&outcome, verdict) } else { nodes });
+    Ok(verdict.into())
 }
 
 /// Everything that failed or was not decided. The property of the failure file comes first.
