@@ -349,7 +349,17 @@ fn a_replayed_seed_must_meet_the_limits_for_each_run() {
         let scenario = format!("{paused}\nexpect.each.leaders-overlap = '{limit}'");
         let said = run(&scenario, "replay s.toml --seed 0", code).out;
         assert_eq!(said.contains("required, but not met: leaders-overlap"), code == 1, "{said}");
+        let json = run(&scenario, "replay s.toml --seed 0 --format json", code).out;
+        assert_eq!(json.contains(r#""verdict":"broken""#), code == 1, "{json}");
     }
+}
+
+#[test]
+fn restarts_of_a_leader_do_not_hide_a_split() {
+    let split = "protocol = 'ring'\nexpect.holds = ['highest-leads']
+        faults = [{ at = '1s', cut = 'n3 | rest', for = '2s' },
+                  { at = '1s', every = '300ms', crash = 'n3', for = '50ms' }]";
+    says(split, 1, &["the higher node n3 leads too"]);
 }
 
 #[test]

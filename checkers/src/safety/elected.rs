@@ -38,7 +38,7 @@ struct Calm {
     rivals: Option<Rivals>,
 }
 
-/// Two machines that have led at the same time during lasting faults, without a restart.
+/// Two machines that have led at the same time during lasting faults.
 #[derive(Clone, Copy, Debug)]
 struct Rivals {
     pair: [Machine; 2],
@@ -46,6 +46,7 @@ struct Rivals {
     together: Span,
     /// The time of the last step, if both led after it.
     seen: Option<Time>,
+    restarts: u32,
 }
 
 fn keeps_apart(kind: FaultKind) -> bool {
@@ -81,9 +82,15 @@ impl Calm {
             return;
         }
         let leads = |at| nodes.process(at).and_then(P::leader) == Some(nodes.identity(at));
-        self.rivals
-            .take_if(|it| matches!(step.cause, Cause::Boot) && it.pair.contains(&step.machine));
         if let Some(rivals) = &mut self.rivals {
+            if matches!(step.cause, Cause::Boot) && rivals.pair.contains(&step.machine) {
+                rivals.seen = None;
+                rivals.restarts += 1;
+                // Each restart may cause a short overlap. But it does not end a split by a cut.
+                if self.lasting.iter().all(|(_, kind, _)| kind.disturbs() != Disturbs::Links) {
+                    rivals.together = Span::ZERO;
+                }
+            }
             let before = rivals.seen.take().unwrap_or(step.at);
             if rivals.pair.into_iter().all(leads) {
                 rivals.together += step.at.since(before);
@@ -93,8 +100,12 @@ impl Calm {
         }
         let mut leaders = nodes.live().map(|(at, _)| at).filter(|at| leads(*at));
         if let (Some(one), Some(other)) = (leaders.next(), leaders.next()) {
-            self.rivals =
-                Some(Rivals { pair: [one, other], together: Span::ZERO, seen: Some(step.at) });
+            self.rivals = Some(Rivals {
+                pair: [one, other],
+                together: Span::ZERO,
+                seen: Some(step.at),
+                restarts: 0,
+            });
         }
     }
 
@@ -194,9 +205,9 @@ impl<P: Elects> Invariant<P> for HighestLeads {
         };
         match nodes.live().find_map(leads) {
             Some(lower) => {
-                let mut why = format!(
-                    "{lower} leads, although the higher node {highest} has been up for long"
-                );
+                let has_restarted = self.0.split().is_some_and(|rivals| rivals.restarts > 0);
+                let state = if has_restarted { "leads too" } else { "has been up for long" };
+                let mut why = format!("{lower} leads, although the higher node {highest} {state}");
                 if !self.0.lasting.is_empty() {
                     why = format!("{why}, {}", self.0.circumstances(step.at));
                 }
