@@ -112,7 +112,7 @@ const CRIPPLED: [[&str; 4]; 22] = [
         "ring",
         "",
         "faults = [{ at = '1s', cut = 'leader | rest', for = '2s' }]",
-        "bad fails one-leader … bad has two leaders",
+        "bad fails highest-leads, leaders-agree and one-leader; … bad has two leaders",
     ],
     ["two-phase-commit", "", SLOW_DISK, "bad takes … as long to answer"],
     ["two-phase-commit", "", DEAD_MAJORITY, "bad has an outage"],
