@@ -81,6 +81,17 @@ fn failures_of_the_third_version_fail_again() {
 }
 
 #[test]
+fn a_failure_of_the_sixth_version_and_its_reduced_scenario_fail_again() {
+    let room = room_with(&["2059e44e/failures"]);
+    let name = "2059e44e/failures/raft-swarm-monotonicity-65edc3";
+    let replayed = room.run(&format!("replay {name}.json"));
+    assert!(matches!(replayed.code, Some(1 | 4)), "{}", replayed.err);
+    assert!(replayed.out.contains("monotonicity"), "{}", replayed.out);
+    let run = room.run(&format!("run {name}.toml --format json")).ended(1).json();
+    assert_eq!(run["broken"][0]["fingerprint"], "65edc3");
+}
+
+#[test]
 fn a_stored_order_of_events_fails_again() {
     let file = "432139ae/failures/raft-explore-monotonicity-65edc3.json";
     let replayed = room_with(&[file]).run(&format!("replay {file}")).ended(1);
@@ -123,7 +134,7 @@ fn shares_can_be_merged_and_a_corpus_goes_on() {
 }
 
 #[test]
-fn every_scenario_that_shipped_is_still_valid() {
+fn sized_every_scenario_that_shipped_is_still_valid() {
     fn gather(folder: &Path, found: &mut Vec<PathBuf>) {
         for entry in fs::read_dir(folder).expect("a folder").flatten() {
             let path = entry.path();
@@ -136,6 +147,7 @@ fn every_scenario_that_shipped_is_still_valid() {
     gather(&released().join("6966a68e/scenarios"), &mut files);
     gather(&released().join("432139ae/scenarios"), &mut files);
     gather(&released().join("cb6a3f98/scenarios"), &mut files);
+    gather(&released().join("2059e44e/scenarios"), &mut files);
     assert!(files.len() > 300, "{}", files.len());
     let room = Room::new();
     files.sort();
@@ -149,7 +161,7 @@ fn every_scenario_that_shipped_is_still_valid() {
 #[test]
 #[ignore = "`.ci/run` runs it"]
 fn long_results_in_json_have_all_fields_that_they_had() {
-    let room = room_with(&["764ff8a/stale.jsonl"]);
+    let room = room_with(&["764ff8a/stale.jsonl", "2059e44e/scenarios"]);
     for (file, command, code) in [
         ("minority-leader-20.json", "run raft/minority-leader --seeds 20", 0),
         ("764ff8a/expiry-pause-3.json", "run locks/expiry-pause --seeds 3", 0),
@@ -159,11 +171,14 @@ fn long_results_in_json_have_all_fields_that_they_had() {
         ("432139ae/minority-leader-3.json", "run raft/minority-leader --seeds 3", 0),
         ("432139ae/explore.json", "explore raft --bug vote-not-persisted", 1),
         ("cb6a3f98/compare.json", "compare bully ring --seeds 0..3", 0),
+        ("2059e44e/run.json", "run 2059e44e/scenarios/rivals.toml", 0),
+        ("2059e44e/fuzz.json", "fuzz raft/swarm --bug vote-not-persisted --seeds 2", 1),
+        ("2059e44e/compare.json", "compare bully raft --seeds 0..3", 0),
     ] {
         let old = fs::read_to_string(released().join(file)).expect("a file");
         let old = old.lines().next().expect("a line");
         match command.split(' ').next() {
-            Some("run") => drop(serde_json::from_str::<Run>(old).expect(file)),
+            Some("run" | "fuzz") => drop(serde_json::from_str::<Run>(old).expect(file)),
             Some("compare") => drop(serde_json::from_str::<Compared>(old).expect(file)),
             Some("explore") => drop(serde_json::from_str::<Output>(old).expect(file)),
             _ => drop(serde_json::from_str::<Checked>(old).expect(file)),

@@ -9,11 +9,13 @@ pub fn all() -> Vec<Test> {
         Redis long_a_released_failure_and_its_regression_still_fail,
         Collection a_released_rule_still_fails_with_the_same_fields,
         Collection long_released_programs_run_at_their_crash_points,
+        Python long_released_starts_in_python_still_hold,
     ]
 }
 
 const FOURTH: &str = "tests/released/432139ae";
 const FIFTH: &str = "tests/released/cb6a3f98";
+const SIXTH: &str = "tests/released/2059e44e";
 
 fn released_scenarios_of_servers_are_still_valid() {
     let fourth = ["etcd", "postgres", "redis", "zookeeper"].map(|name| (FOURTH, name));
@@ -46,7 +48,12 @@ fn long_a_released_failure_and_its_regression_still_fail() {
 }
 
 fn a_released_rule_still_fails_with_the_same_fields() {
-    let (folder, name) = (format!("{FIFTH}/till"), "server-till-6b70-the-count-survives-aba011");
+    rule_fails(FIFTH);
+    rule_fails(SIXTH);
+}
+
+fn rule_fails(version: &str) {
+    let (folder, name) = (format!("{version}/till"), "server-till-6b70-the-count-survives-aba011");
     let room = room_with(&folder);
     let run = |words: &str| room.run(&format!("--allow sh --allow till.py {words}"));
     let old = room.read("run.json");
@@ -71,4 +78,13 @@ fn long_released_programs_run_at_their_crash_points() {
     let room = room_with(&format!("{FIFTH}/servers/sqlite"));
     room.run("--allow sh --allow store.py run crash-points.toml --allow client.py --seeds 2")
         .ended(0);
+}
+
+fn long_released_starts_in_python_still_hold() {
+    for start in ["election", "commit"] {
+        let room = room_with(&format!("{SIXTH}/{start}"));
+        for file in ["mine", "ours", "swarm"] {
+            room.run(&format!("--allow node.py run {file}.toml --seeds 2")).ended(0);
+        }
+    }
 }
