@@ -1,7 +1,6 @@
 //! Values in histories. They are the same whether the file was EDN or JSON.
 
 use checkers::foreign::syntax::{Kind, Node, Parser};
-use results::CompactSort;
 use rustc_hash::FxHashMap;
 use serde::Serialize;
 use std::fmt;
@@ -38,14 +37,14 @@ impl Value {
                 let mut items = Vec::with_capacity(node.items().count());
                 items.extend(node.items().map(Value::of));
                 if node.kind() == Kind::Set {
-                    items.compact_sort_by(Ord::cmp);
+                    items.sort_unstable();
                 }
                 Value::List(items.into())
             }
             Kind::Map => {
                 let pairs = node.pairs().map(|(key, value)| (Value::of(key), Value::of(value)));
                 let mut pairs: Box<[_]> = pairs.collect();
-                pairs.compact_sort_by(Ord::cmp);
+                pairs.sort_unstable();
                 Value::Map(pairs)
             }
         }

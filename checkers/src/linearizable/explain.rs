@@ -14,7 +14,6 @@ use crate::linearizable::space::Space;
 use crate::linearizable::timeline::Timeline;
 use crate::linearizable::zones::{self, Zones};
 use crate::model::{Access, Model};
-use sim_core::CompactSort;
 use sim_core::history::Operation;
 use sim_core::outcome::Verdict;
 use sim_core::{Ending, RequestId, Time};
@@ -109,7 +108,7 @@ fn bisect(
 ) -> Option<u64> {
     let mut returns: Vec<u64> =
         seen.iter().map(|one| one.ret).filter(|ret| *ret != u64::MAX).collect();
-    returns.compact_sort_by(Ord::cmp);
+    returns.sort_unstable();
     let (mut low, mut high) = (0, returns.len().checked_sub(1)?);
     if let Some(blamed) = blamed {
         // The known culprits suffice for a violation, so it has occurred by the time when the last of them has

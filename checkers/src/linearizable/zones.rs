@@ -9,7 +9,6 @@
 use crate::linearizable::key_op::KeyOp;
 use crate::model::{Access, Model};
 use rustc_hash::FxHashMap;
-use sim_core::CompactSort;
 
 /// The result for one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -103,7 +102,7 @@ fn verdict(zones: &[Zone]) -> Zones {
         None => Zones::Linearizable,
         Some(pair) => {
             let mut operations: Vec<_> = pair.iter().flat_map(|zone| zone.operations()).collect();
-            operations.compact_sort_by(Ord::cmp);
+            operations.sort_unstable();
             operations.dedup();
             Zones::Broken(operations)
         }

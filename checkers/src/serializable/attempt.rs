@@ -50,7 +50,7 @@ impl Check<'_> {
             let is_proof =
                 involved.is_empty() && blamed.is_empty() && judgement.forbidden().next().is_some();
             involved.append(&mut judgement.conflict);
-            involved.compact_sort_by(Ord::cmp);
+            involved.sort_unstable();
             involved.dedup();
             if !guesses.revise(blamed) {
                 judgement.anomalies.retain(|one| is_proof || !one.name.rules_out(judgement.level));

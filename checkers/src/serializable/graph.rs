@@ -9,7 +9,6 @@ use crate::serializable::anomaly::Stage;
 use crate::serializable::known::{At, Known};
 use crate::serializable::transaction::Status;
 use petgraph::graph::{DiGraph, NodeIndex};
-use sim_core::CompactSort;
 use std::collections::BTreeMap;
 
 /// Why one transaction came before another.
@@ -200,7 +199,7 @@ impl Graph {
 fn by_place(known: &Known<'_>, place: impl Fn(u32) -> u64) -> Vec<u32> {
     let all = 0..known.transactions.len() as u32;
     let mut committed: Vec<u32> = all.filter(|txn| known.committed[*txn as usize]).collect();
-    committed.compact_sort_by_key(|txn| place(*txn));
+    committed.sort_by_key(|txn| place(*txn));
     committed
 }
 

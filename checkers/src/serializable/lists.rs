@@ -7,7 +7,6 @@ use crate::serializable::known::{At, Base, Findings, Key, Known, Read};
 use crate::serializable::transaction::Status;
 use crate::serializable::versions::{future_read, intermediate_read, lost_updates};
 use rustc_hash::{FxHashMap, FxHashSet};
-use sim_core::CompactSort;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -101,8 +100,7 @@ fn appends_in(
             return None;
         }
         // An aborted append explains an element only if no other one is left.
-        writers
-            .compact_sort_by_key(|at| (known.status(at.txn) == Status::Fail, known.status(at.txn)));
+        writers.sort_by_key(|at| (known.status(at.txn) == Status::Fail, known.status(at.txn)));
         let possible = writers.iter().take_while(|at| known.status(at.txn) != Status::Fail);
         let mut options: Vec<Base> = possible.map(|at| Base::Written(*at)).collect();
         if earlier >= options.len() {

@@ -12,7 +12,6 @@ use crate::serializable::solver::{self, Hint, Order, Solution, Span};
 use crate::serializable::transaction::Status;
 use crate::serializable::witness::Event;
 use petgraph::visit::EdgeRef;
-use sim_core::CompactSort;
 
 /// Writes to one key that follow each other directly.
 pub struct Chain {
@@ -169,9 +168,8 @@ pub fn assume(graph: &mut Graph, open: &[Vec<Chain>], order: &[Event]) {
     order.iter().enumerate().for_each(|(place, event)| places[event.txn] = place);
     for chains in open {
         let mut chains: Vec<&Chain> = chains.iter().collect();
-        chains.compact_sort_by_key(|chain| {
-            (!chain.is_initial).then(|| places[chain.writes[0].txn as usize])
-        });
+        chains
+            .sort_by_key(|chain| (!chain.is_initial).then(|| places[chain.writes[0].txn as usize]));
         for (at, chain) in chains.iter().enumerate() {
             for next in chains[at + 1..].iter().take(LATER).map(|later| later.writes[0]) {
                 if let Some(last) = chain.writes.last() {

@@ -4,7 +4,6 @@ use super::{Finding, Task};
 use crate::Error;
 use crate::history::{Operation, Verb};
 use crate::value::Value;
-use results::CompactSort;
 
 /// A finished read: its index, its total, and its lowest balance.
 type Audit = (usize, i128, Option<i64>);
@@ -21,7 +20,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         let reads =
             indices.into_iter().filter(|at| all[*at].verb == Verb::Read && all[*at].is_ok());
         let mut audits = reads.map(|at| audit(at, &all[at])).collect::<Result<Vec<_>, _>>()?;
-        audits.compact_sort_by_key(|(at, ..)| all[*at].end);
+        audits.sort_by_key(|(at, ..)| all[*at].end);
         if let Some(found) = violation(task, &audits, given, first_transfer) {
             return Ok(found);
         }

@@ -6,7 +6,6 @@ use crate::Error;
 use crate::history::Operation;
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
-use results::CompactSort;
 use results::outcome::Verdict;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::ops::Range;
@@ -16,7 +15,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let all = &task.history.operations;
     let mut keys = Vec::new();
     all.iter().for_each(|one| collect_keys(&one.value, &mut keys));
-    keys.compact_sort_by(Ord::cmp);
+    keys.sort_unstable();
     keys.dedup();
     let grants = all.iter().map(|one| number(one.value.get("Input").get("LeaseGrant"), "LeaseID"));
     let mut names = Names { keys, values: Numbering::default(), granted: grants.collect() };

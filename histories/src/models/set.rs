@@ -9,7 +9,6 @@ use crate::history::{History, NEVER, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
 use crate::{Error, Level};
-use results::CompactSort;
 use rustc_hash::FxHashMap;
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
@@ -73,7 +72,7 @@ fn grows(history: &History, indices: &[usize]) -> Option<Finding> {
             reads.push((one.value.items().len() as u32, index));
         }
     }
-    reads.compact_sort_by(Ord::cmp);
+    reads.sort_unstable();
     let reads: Vec<usize> = reads.into_iter().map(|(_, index)| index).collect();
     chain(history, &reads, &mut elements)
         .or_else(|| against_time(history, indices, &reads, &elements))
@@ -131,7 +130,7 @@ fn against_time(
     let counts = |at: &&usize| element(**at).map_or(all[**at].is_ok(), |one| one.called == **at);
     let mut ranked: Vec<(u32, usize)> =
         indices.iter().filter(counts).map(|at| (rank(*at), *at)).collect();
-    ranked.compact_sort_by(Ord::cmp);
+    ranked.sort_unstable();
     // Of the lower ranks, the operation that started last.
     let mut latest: Option<usize> = None;
     for group in ranked.chunk_by(|one, other| one.0 == other.0) {

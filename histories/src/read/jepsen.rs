@@ -9,7 +9,6 @@ use crate::history::Status;
 use crate::value::{Value, is_nil};
 use checkers::foreign::jepsen_log::columns;
 use checkers::foreign::syntax::{Node, Parser};
-use results::CompactSort;
 
 /// Reads all events. With `sorts`, they are first collected and sorted by their indices.
 pub(super) fn read<'t>(
@@ -51,7 +50,7 @@ fn by_index(events: &[Event<'_>], reader: &mut Reader<'_>) -> impl Iterator<Item
         }
         order.push((index, at));
     }
-    order.compact_sort_by(Ord::cmp);
+    order.sort_unstable();
     order.into_iter().map(|(_, at)| at)
 }
 

@@ -14,7 +14,6 @@ use crate::serializable::meter::Meter;
 use order::Path;
 use overlaps::Overlaps;
 use rustc_hash::{FxHashMap, FxHashSet};
-use sim_core::CompactSort;
 
 /// A span comes before another if each of its two ends comes before the matching start of the other.
 pub struct Span {
@@ -128,7 +127,7 @@ impl Solver<'_> {
     /// The literal that puts the first of these spans before the second.
     fn literal(&mut self, pair: [u32; 2]) -> Literal {
         let mut spans = pair;
-        spans.compact_sort_by_key(|span| self.ranks[*span as usize]);
+        spans.sort_by_key(|span| self.ranks[*span as usize]);
         let literal = *self.pairs.entry(spans).or_insert_with(|| {
             let literal = 2 * self.variables.len() as u32;
             self.variables.push(Variable {

@@ -1,6 +1,5 @@
 //! A topological order that is kept while edges are added and removed (Pearce and Kelly, 2006).
 
-use sim_core::CompactSort;
 use std::collections::VecDeque;
 
 /// Where an event probably belongs, as a position in the history.
@@ -107,7 +106,7 @@ impl Order {
             });
         }
         drop((hints, earliest));
-        sorted.compact_sort_by_key(|node| times[*node as usize]);
+        sorted.sort_by_key(|node| times[*node as usize]);
         let mut places = waits;
         sorted.iter().zip(0..).for_each(|(node, place)| places[*node as usize] = place);
         let (added, newest, reached) = Default::default();

@@ -8,7 +8,6 @@ use crate::search::machine::{Effect, search};
 use crate::value::Value;
 use crate::{Error, Level, Model};
 use checkers::shrink::shrink;
-use results::CompactSort;
 use results::outcome::Verdict;
 
 /// The operations of a history with their numbers.
@@ -29,7 +28,7 @@ impl Counter<'_> {
         let events =
             indices.iter().flat_map(|at| [(self.all[*at].call, *at), (self.all[*at].ret(), *at)]);
         let mut events: Vec<(u32, usize)> = events.filter(|(place, _)| *place != NEVER).collect();
-        events.compact_sort_by(Ord::cmp);
+        events.sort_unstable();
         events
     }
 }

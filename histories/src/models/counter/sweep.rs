@@ -8,7 +8,6 @@
 use super::{Counter, gcd};
 use crate::history::Verb;
 use crate::models::Task;
-use results::CompactSort;
 use results::outcome::Verdict;
 use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
@@ -80,7 +79,7 @@ impl<'s> Sweep<'s> {
             .filter(|amount| *amount != 0)
             .map(|amount| unit.map_or(amount, |unit| unit * amount.signum()));
         let mut amounts = Vec::from_iter(BTreeSet::from_iter(amounts));
-        amounts.compact_sort_by_key(|amount| Reverse(amount.abs()));
+        amounts.sort_by_key(|amount| Reverse(amount.abs()));
         let only_grows = indices
             .iter()
             .all(|at| counter.all[*at].verb == Verb::Read || counter.number(*at) >= 0);
@@ -190,7 +189,7 @@ impl<'s> Sweep<'s> {
             }
         }
         if self.only_grows {
-            reads.compact_sort_by_key(|read| self.counter.number(*read));
+            reads.sort_by_key(|read| self.counter.number(*read));
             reads.truncate(1);
         }
         for read in reads {

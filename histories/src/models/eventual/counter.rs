@@ -5,7 +5,6 @@ use super::{Phases, without_final_read, worst};
 use crate::history::Verb;
 use crate::models::counter::{Counter, gcd};
 use crate::models::{Finding, Task};
-use results::CompactSort;
 
 pub fn judge(task: &Task<'_>, counter: Counter<'_>) -> Finding {
     let (mut stale, mut latency) = (0, 0);
@@ -31,7 +30,7 @@ fn impossible_read(
 ) -> Option<Finding> {
     let all = counter.all;
     let mut reads = reads.to_vec();
-    reads.compact_sort_by_key(|read| all[*read].end);
+    reads.sort_unstable_by_key(|read| all[*read].end);
     let (mut sums, mut called) =
         (Sums::new(counter.initial, adds.iter().map(|add| counter.number(*add))), 0);
     for read in reads {

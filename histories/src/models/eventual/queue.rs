@@ -5,7 +5,6 @@ use super::worst;
 use crate::history::Verb;
 use crate::models::{Finding, Task};
 use crate::value::Value;
-use results::CompactSort;
 use rustc_hash::FxHashMap;
 
 #[derive(Default)]
@@ -71,7 +70,7 @@ fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding
             enqueues.iter().filter(move |at| all[**at].ret() < before).skip(*received)
         });
         let mut missing: Vec<usize> = missing.copied().collect();
-        missing.compact_sort_by(Ord::cmp);
+        missing.sort_unstable();
         missing
     };
     let unknown = takers.iter().filter(|at| !all[**at].is_ok());

@@ -7,7 +7,6 @@ use crate::Error;
 use crate::history::{History, Verb};
 use crate::models::{Finding, Task};
 use crate::value::Value;
-use results::CompactSort;
 use results::outcome::Verdict;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -52,7 +51,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     if only_read > 0 {
         task.count(&[("lost-unacknowledged", only_read)]);
     }
-    latencies.compact_sort_by(Ord::cmp);
+    latencies.sort_unstable();
     for (name, percent) in [("p50", 50), ("p95", 95), ("p99", 99), ("max", 100)] {
         if let Some(latency) = latencies.get(latencies.len() * percent / 100).or(latencies.last()) {
             task.time(&format!("stable-latency.{name}"), *latency);

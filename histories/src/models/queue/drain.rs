@@ -4,7 +4,6 @@
 use crate::history::{History, NEVER, Operation, Verb};
 use crate::models::Finding;
 use crate::value::Value;
-use results::CompactSort;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The history with dequeues instead of drains, and for each of its operations the index in the original.
@@ -33,7 +32,7 @@ pub fn expand(history: &History) -> (History, Vec<usize>) {
         .enumerate()
         .flat_map(|(at, one)| [(one.call, at, false), (one.end, at, true)]);
     let mut events: Vec<_> = events.filter(|(place, ..)| *place != NEVER).collect();
-    events.compact_sort_by(Ord::cmp);
+    events.sort_unstable();
     for ((_, at, is_end), place) in events.into_iter().zip(1..) {
         *(if is_end { &mut operations[at].end } else { &mut operations[at].call }) = place;
     }

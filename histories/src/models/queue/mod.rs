@@ -10,7 +10,6 @@ use crate::history::{History, NEVER, Status, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
 use crate::{Error, Level};
-use results::CompactSort;
 use results::outcome::Verdict;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -111,7 +110,7 @@ fn violation(history: &History, indices: &[usize]) -> Option<Finding> {
     let entered =
         |at: usize| all[at].ret().min(values[&all[at].value].1.map_or(NEVER, |out| all[out].end));
     let mut entered: Vec<(u32, usize)> = enqueues.iter().map(|at| (entered(*at), *at)).collect();
-    entered.compact_sort_by(Ord::cmp);
+    entered.sort_unstable();
     // Dequeues with an unknown result take the values that no client received, the oldest first.
     let mut unknown = dequeues.iter().copied().filter(|at| !all[*at].is_ok());
     let stays = entered.into_iter().filter(|(from, _)| *from != NEVER).map(|(from, enqueue)| {
