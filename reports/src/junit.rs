@@ -83,6 +83,16 @@ impl Report {
         suite(&mut self.0, &result.summary, &stories, Some((result, story)));
     }
 
+    pub fn add_between(&mut self, scenario: &str, expectations: &[Expectation]) {
+        let case = |one: &Expectation| match one.met {
+            Some(true) => Case::Passed,
+            Some(false) => Case::Failed(format!("not met: {}", what_was_measured(one))),
+            None => Case::Skipped("not judged: too few runs".into()),
+        };
+        let cases = expectations.iter().map(|one| (expectation_name(one), case(one)));
+        self.add_cases(scenario, &Vec::from_iter(cases));
+    }
+
     pub fn add_histories(&mut self, all: &[Checked], unread: &[(String, String)]) {
         self.0 += &suite_of_histories(all, unread);
     }

@@ -58,9 +58,9 @@ pub struct Collector {
     each: Vec<Kept>,
     held: BTreeMap<String, Kept>,
     measures: BTreeMap<String, Values>,
-    /// Only `[expect.between]` needs these sums, and shares do not judge it.
-    #[serde(skip)]
-    within_duration: BTreeMap<&'static str, u64>,
+    /// Only `[expect.between]` needs these sums.
+    #[serde(default)]
+    within_duration: BTreeMap<String, u64>,
     fired: BTreeMap<FaultKind, (u64, u64)>,
     /// For each fault, the number of seeds in which it had no effect.
     idle: BTreeMap<String, u64>,
@@ -203,9 +203,9 @@ impl Collector {
         }
     }
 
-    fn add_totals(&mut self, totals: impl IntoIterator<Item = (&'static str, u64)>) {
+    fn add_totals(&mut self, totals: impl IntoIterator<Item = (impl Into<String>, u64)>) {
         for (name, value) in totals {
-            let sum = self.within_duration.entry(name).or_default();
+            let sum = self.within_duration.entry(name.into()).or_default();
             *sum = sum.saturating_add(value);
         }
     }
@@ -436,7 +436,10 @@ impl Collector {
             planted: runner.planted.clone(),
             own_bugs: runner.own_bugs(),
             idle_bugs: self.idle_bugs.iter().cloned().collect(),
-            within_duration: self.within_duration.clone(),
+            within_duration: with_own(&own_measures)
+                .into_iter()
+                .filter_map(|one| Some((one.name, *self.within_duration.get(one.name)?)))
+                .collect(),
             chosen: Vec::new(),
             is_real_time: runner.is_real_time(),
             notes: self.notes.clone(),

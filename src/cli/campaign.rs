@@ -2,6 +2,7 @@
 
 use crate::cli::app::{App, Exit};
 use crate::cli::args::Views;
+use crate::cli::commands::run;
 use crate::cli::error::Error;
 use crate::cli::external;
 use crate::cli::files::write_whole;
@@ -182,6 +183,30 @@ pub fn tell(
         exit = exit.and(if is_strict { Exit::Undecided } else { Exit::Held });
     }
     Told { exit, summary }
+}
+
+/// Judges and prints what each scenario expects between its targets.
+pub fn between(app: &App, stores: &[FailureStore<'_>], told: &[Told]) -> Exit {
+    let file = |store: &FailureStore<'_>| match store.runner.name.rsplit_once('@') {
+        Some((file, _)) if store.runner.scenario.variant.is_some() => file.to_owned(),
+        _ => store.runner.name.clone(),
+    };
+    let all = Vec::from_iter(stores.iter().zip(told));
+    let mut exit = Exit::Held;
+    for targets in all.chunk_by(|one, next| file(one.0) == file(next.0)) {
+        let first = targets[0].0;
+        let Ok(source) = sources::read(app.catalogue, &file(first), first.text.as_bytes()) else {
+            continue;
+        };
+        let mut sides = Vec::new();
+        for (store, told) in targets {
+            sides.push((store.runner.scenario.variant.clone(), told.summary.clone()));
+        }
+        let expectations = run::judged(&source, &sides);
+        exit = exit.and(run::between(app, &source, &expectations));
+        app.junit.add(|report| report.add_between(&source.name, &expectations));
+    }
+    exit
 }
 
 /// Reports a part without seeds: it passes whatever the other parts find, so its result means nothing.

@@ -9,7 +9,7 @@ fn share(room: &Room, file: &str) -> Value {
 }
 
 #[test]
-fn a_few_seeds_spread_evenly_and_merge_into_the_result_of_one_machine() {
+fn sized_a_few_seeds_spread_evenly_and_merge_into_the_result_of_one_machine() {
     for (words, code) in support::one_in(2, [("fuzz swarm.toml --seeds 7..+60", 0), (BUGGY, 1)]) {
         let (alone, room) = (with_swarm(), with_swarm());
         let whole = alone.run(&format!("{words} --junit report.xml")).ended(code);
@@ -126,4 +126,24 @@ fn a_search_of_nothing_is_refused_and_what_is_left_out_is_named() {
     let said = room.run("fuzz swarm.toml --seeds 2 --regressions typo --junit report.xml").ended(0);
     assert!(said.err.contains("typo does not exist"), "{}", said.err);
     assert!(room.read("report.xml").contains("<skipped>not judged: too few runs<"));
+}
+
+#[test]
+fn a_search_and_its_shares_judge_what_is_expected_between_variants() {
+    let room = Room::new();
+    for (claim, code) in [("few > many", 1), ("few < many", 0)] {
+        let text = format!(
+            "title = 't'\nprotocol = 'raft'\nnodes = 3\nduration = '1s'\nseeds = 2\n\
+             expect.between.messages = '{claim}'\n[variants]\nfew.nodes = 3\nmany.nodes = 7"
+        );
+        room.write("s.toml", text);
+        let last = |words: &str| room.run(words).ended(code).json_lines().pop();
+        let run = last("run s.toml --format json");
+        assert_eq!(last("fuzz s.toml --format json --junit j.xml"), run);
+        assert!(room.read("j.xml").contains("expected between"));
+        for share in [1, 2] {
+            room.run(&format!("fuzz s.toml --shard {share}/2 --json {share}.json")).ended(0);
+        }
+        assert_eq!(last("merge 1.json 2.json --format json"), run);
+    }
 }

@@ -59,3 +59,13 @@ fn a_stall_shows_what_each_node_waits_for_and_guesses_no_cause() {
     assert!(text.contains("What each node waits for") && text.contains("timers: status"), "{text}");
     assert!(!text.contains("likely cause"), "{text}");
 }
+
+#[test]
+fn a_search_fails_on_the_file_that_it_has_reduced() {
+    let room = Room::new();
+    room.run("fuzz raft/swarm --bug vote-not-persisted --seeds 1..2").ended(1);
+    let file = room.files("failures").into_iter().find(|name| name.ends_with(".toml"));
+    let file = file.expect("a reduced scenario");
+    let again = room.run(&format!("fuzz failures/{file} --no-shrink --format json")).ended(1);
+    assert_eq!(again.json()["broken"][0]["seed"], 1);
+}

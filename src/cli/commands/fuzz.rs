@@ -88,6 +88,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
         let known = known.iter().cloned().map(Into::into).collect();
         campaign::write_share(path, Share { interrupted, known, ..Share::new(all) })
     });
+    let exit = exit.and(campaign::between(app, &store, &told));
     let exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
     let exit = campaign::complain(
         app,
@@ -173,10 +174,11 @@ fn hunted(
 
 /// The seeds of one scenario, and the part of them to run.
 fn portion(args: &Fuzz, source: &Source) -> Portion {
+    let own = source.scenario.own_seeds();
     let seeds: Range<u64> = match (args.seeds.range(), args.max_time.limit) {
         (Some(seeds), _) => seeds,
-        (None, Some(_)) => 0..campaign::ENDLESS,
-        (None, None) => 0..source.scenario.seeds,
+        (None, Some(_)) => own.start..campaign::ENDLESS.max(own.end),
+        (None, None) => own,
     };
     match args.shard {
         Some(Shard { one, of }) => Portion { seeds, shard: one - 1, shards: of },

@@ -117,7 +117,7 @@ fn regressions(app: &App, args: &Runs, subjects: &Subjects, members: &[Member<'_
 
 /// The results of the expectations that compare the protocols or variants of a scenario. Empty when there are no such
 /// expectations, or when not all protocols and variants ran.
-pub(super) fn judged(source: &Source, sides: &[(Option<Variant>, Summary)]) -> Vec<Expectation> {
+pub fn judged(source: &Source, sides: &[(Option<Variant>, Summary)]) -> Vec<Expectation> {
     let scenario = &source.scenario;
     if scenario.variant.is_some() || sides.len() < scenario.members().count() {
         return Vec::new();
@@ -131,7 +131,7 @@ pub(super) fn judged(source: &Source, sides: &[(Option<Variant>, Summary)]) -> V
 }
 
 /// Prints these results, if there are any.
-pub(super) fn between(app: &App, source: &Source, expectations: &[Expectation]) -> Exit {
+pub fn between(app: &App, source: &Source, expectations: &[Expectation]) -> Exit {
     if expectations.is_empty() {
         return Exit::Held;
     }
