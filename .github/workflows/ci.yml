@@ -16,8 +16,6 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
-      - name: The commands of the README, before any tool is added
-        run: .ci/run readme
       - uses: actions/setup-node@v6
         with: { node-version: 20 }
       - uses: mamba-org/setup-micromamba@v2

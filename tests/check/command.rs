@@ -243,7 +243,7 @@ fn the_clients_of_an_etcd_test_are_judged_together() {
 }
 
 #[test]
-fn machines_get_json_with_a_schema_and_junit() {
+fn sized_machines_get_json_with_a_schema_and_junit() {
     let room = room();
     let said =
         room.run("check good stale.jsonl open <none> --format json --junit out.xml").ended(1);

@@ -77,7 +77,7 @@ fn a_list_can_be_of_one_protocol_only() {
 }
 
 #[test]
-fn everything_that_is_listed_can_be_explained() {
+fn sized_everything_that_is_listed_can_be_explained() {
     let room = Room::new();
     let explained = |what: &str| {
         let text = room.run_words(&["explain", what]).ended(0).out;
@@ -119,7 +119,7 @@ fn everything_that_is_listed_can_be_explained() {
 }
 
 #[test]
-fn what_new_writes_runs_and_is_never_written_over() {
+fn sized_what_new_writes_runs_and_is_never_written_over() {
     let seeds = support::sized(1, 2);
     let room = Room::new();
     for row in list(&room, "protocols") {
@@ -154,7 +154,7 @@ fn json_of(toml: &str) -> Value {
 }
 
 #[test]
-fn the_scenario_schema_takes_what_the_command_takes() {
+fn sized_the_scenario_schema_takes_what_the_command_takes() {
     let room = Room::new();
     let mut schema = validator(&room, "scenario");
     assert_eq!(room.run("schema").out, room.run("schema scenario").out);
@@ -188,7 +188,7 @@ fn the_scenario_schema_takes_what_the_command_takes() {
 }
 
 #[test]
-fn what_is_printed_for_machines_fits_its_schema() {
+fn sized_what_is_printed_for_machines_fits_its_schema() {
     let room = Room::new();
     room.write("small.toml", SMALL);
     let run = room.run("run small.toml raft/minority-leader --seeds 2 --format json").ended(0);
@@ -218,7 +218,7 @@ fn what_is_printed_for_machines_fits_its_schema() {
 }
 
 #[test]
-fn every_line_for_machines_fits_the_schema_that_it_names() {
+fn sized_every_line_for_machines_fits_the_schema_that_it_names() {
     let room = Room::new();
     let mut both = SMALL.replace("protocol = \"raft\"", "protocols = [\"raft\", \"multi-paxos\"]");
     both += "\n[expect.between]\nmessages-per-op = \"multi-paxos > 9 x raft\"\n";
@@ -304,7 +304,7 @@ fn store(sync: &str) -> String {
 }
 
 #[test]
-fn what_differs_in_one_cost_shows_just_that_and_the_same_shows_nothing() {
+fn sized_what_differs_in_one_cost_shows_just_that_and_the_same_shows_nothing() {
     let room = Room::new();
     room.write("fast.toml", store("1ms"));
     room.write("slow.toml", store("3ms"));

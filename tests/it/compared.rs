@@ -70,7 +70,7 @@ fn a_failure_of_a_variant_is_replayed_shrunk_and_hunted_as_that() {
 }
 
 #[test]
-fn what_was_swept_grows_as_it_should() {
+fn sized_what_was_swept_grows_as_it_should() {
     let room = Room::new();
     room.write("sizes.toml", SIZES);
     let run = "compare sizes.toml --seeds 8 --format json";

@@ -115,7 +115,7 @@ fn a_failure_has_the_smallest_bounds_and_replays() {
 }
 
 #[test]
-fn a_limit_gives_no_verdict() {
+fn sized_a_limit_gives_no_verdict() {
     let out = Room::new().run("explore raft --timeouts 9 --max-time 200ms").ended(3).out;
     assert!(out.starts_with("UNDECIDED") && out.contains("Only up to"), "{out}");
     if cfg!(target_os = "linux") && support::is_full() {

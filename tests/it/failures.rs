@@ -29,7 +29,7 @@ fn text(value: &Value) -> &str {
 }
 
 #[test]
-fn a_failure_is_kept_whole_and_told() {
+fn sized_a_failure_is_kept_whole_and_told() {
     let (room, said, name, failure) = failed();
     let schema = room.run("schema failure").ended(0).json();
     let mut schema = Peer::schema(&schema);
@@ -213,7 +213,7 @@ fn long_an_absurd_plan_is_refused_or_departs() {
 }
 
 #[test]
-fn a_damaged_failure_is_refused_or_replays_and_never_panics() {
+fn sized_a_damaged_failure_is_refused_or_replays_and_never_panics() {
     let (room, _, name, _) = failed();
     let whole = room.read(&name).into_bytes();
     for cut in (0..whole.len() - 2).step_by(whole.len() / support::sized(10, 60)) {

@@ -15,7 +15,7 @@ const MAIN: [(&str, &str, &str); 7] = [
 ];
 
 #[test]
-fn each_main_algorithm_works_in_each_command() {
+fn sized_each_main_algorithm_works_in_each_command() {
     for (name, bug, rival) in MAIN.into_iter().take(if support::is_full() { 7 } else { 2 }) {
         let room = Room::new();
         let run = |words: String, code| room.run(&words).ended(code);

@@ -210,7 +210,7 @@ fn a_bad_file_in_the_corpus_ends_no_campaign() {
 }
 
 #[test]
-fn finds_go_where_the_next_campaign_plays_them_first() {
+fn sized_finds_go_where_the_next_campaign_plays_them_first() {
     let room = with_swarm();
     room.run(&format!("{BUGGY} --corpus corpus")).ended(1);
     let found = failures(&room, "failures");

@@ -45,7 +45,7 @@ fn with_options(
 }
 
 #[test]
-fn a_contender_ties_with_its_copy_whatever_its_recovery_time() {
+fn sized_a_contender_ties_with_its_copy_whatever_its_recovery_time() {
     let variants = [("a", "settle = '30s'"), ("b", "settle = '30s'"), ("c", "settle = '60s'")];
     for protocol in support::one_in(5, PROTOCOLS) {
         let said =
@@ -66,7 +66,7 @@ fn a_longer_duration_is_no_advantage() {
 }
 
 #[test]
-fn the_order_of_the_contenders_does_not_matter() {
+fn sized_the_order_of_the_contenders_does_not_matter() {
     let [a, b, c] = [
         ("a", "network.delay = '3ms'"),
         ("b", "network.delay = '3200us'"),
@@ -126,7 +126,7 @@ const CRIPPLED: [[&str; 4]; 22] = [
 ];
 
 #[test]
-fn a_crippled_contender_is_worse_for_its_reason() {
+fn sized_a_crippled_contender_is_worse_for_its_reason() {
     let mut wrong = Vec::new();
     for [protocol, common, bad, wanted] in support::one_in(8, CRIPPLED) {
         let said = compared(protocol, common, &[("bad", bad), ("good", "")]);

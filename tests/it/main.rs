@@ -36,6 +36,7 @@
 //! | [`retries`] | what clients do after a failure: backoff, lost connections and lost sessions |
 //! | [`bad_input`] | invalid files and wrong command lines |
 //! | [`slips`] | obvious slips, which are accepted or corrected |
+//! | [`checkout`] | the stored schema; each unit test runs once |
 //! | [`released`] | files that released versions wrote |
 //! | [`in_tests`] | a search inside `cargo test` |
 //! | [`library_example`] | a small program with its own protocol |
@@ -46,6 +47,7 @@
 mod answers;
 mod bad_input;
 mod causes;
+mod checkout;
 mod cli;
 mod compared;
 mod conclusions;

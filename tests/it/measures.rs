@@ -81,7 +81,7 @@ fn the_table_adds_up_to_the_summary() {
 }
 
 #[test]
-fn the_machine_form_says_the_same_as_the_table_with_any_number_of_jobs() {
+fn sized_the_machine_form_says_the_same_as_the_table_with_any_number_of_jobs() {
     let room = Room::new();
     let both = SMALL.replace("protocol = \"raft\"", "protocols = [\"raft\", \"multi-paxos\"]");
     room.write("both.toml", both);

@@ -8,7 +8,7 @@ fn run(room: &Room, lines: &str, flags: &str) -> Said {
 }
 
 #[test]
-fn the_clients_of_every_protocol_back_off() {
+fn sized_the_clients_of_every_protocol_back_off() {
     let room = Room::new();
     for entry in
         support::one_in(5, protocols::all().iter().filter(|entry| !entry.loads().is_empty()))

@@ -296,6 +296,8 @@ fn dependencies_run_one_way() {
     let manifest: toml::Table = text.parse().expect("TOML");
     let members = manifest["workspace"]["members"].as_array().expect("a list");
     let members = members.iter().filter_map(toml::Value::as_str).chain([""]);
+    // It has only the sources of other crates.
+    seen.insert("tests/units");
     assert_eq!(members.collect::<BTreeSet<_>>(), seen, "every crate has a dependency rule");
     for tested in manifest["workspace"]["default-members"].as_array().expect("a list") {
         seen.remove(tested.as_str().expect("a folder").trim_matches('.'));
@@ -581,16 +583,4 @@ fn shipped_scenarios_have_different_short_titles() {
             panic!("{} and {other} have the same title", shipped.name);
         }
     }
-}
-
-#[test]
-fn the_schema_beside_the_library_is_the_one_that_the_command_prints() {
-    let path = root().join("scenarios/scenario.schema.json");
-    let printed = crate::room::Room::new().run("schema scenario").ended(0).out;
-    if std::env::var_os("SPLITBRAIN_UPDATE").is_some() {
-        fs::write(&path, &printed).expect("the schema can be written");
-    }
-    let kept = fs::read_to_string(&path).unwrap_or_default();
-    let command = "SPLITBRAIN_UPDATE=1 cargo test --release --workspace --test it";
-    assert!(kept == printed, "`{command}` writes {}", path.display());
 }

@@ -41,7 +41,7 @@ pub fn all() -> Vec<Trial> {
             Some("server.yml") => lacks_redis(),
             _ => lacks(&[]),
         };
-        trial(format!("recipes::{file}"), move || check(file, service))
+        trial(format!("recipes::sized_{file}"), move || check(file, service))
             .with_ignored_flag(is_skipped)
     });
     let action = [

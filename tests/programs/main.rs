@@ -165,7 +165,7 @@ fn main() -> ExitCode {
         Needs::Collection,
         Needs::Gdb,
     ]
-    .map(Needs::is_met);
+    .map(|needs| are_required || needs.is_met());
     let trial = |(name, needs, test): Test| {
         let test = move || {
             test();
@@ -173,7 +173,7 @@ fn main() -> ExitCode {
         };
         let takes_long =
             name.starts_with("long_") && !support::is_full() || name.starts_with("slow_");
-        let is_ignored = takes_long || !are_required && !are_met[needs as usize];
+        let is_ignored = takes_long || !are_met[needs as usize];
         Trial::test(name, test).with_ignored_flag(is_ignored)
     };
     let tests = [

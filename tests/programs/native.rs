@@ -37,17 +37,18 @@ const IDS: &str =
     "test -w unique-ids --bin node --node-count 2 --concurrency 4n --time-limit 3 --rate 200";
 const SET: &str = "test -w g-set --bin node --node-count 1 --time-limit 4 --rate 20 --seeds 3";
 
+/// Compiles a node, unless its program is newer than its source. Tests in other processes wait for this.
 pub fn compile(name: &str) -> PathBuf {
+    let source = root().join(format!("tests/programs/nodes/{name}.rs"));
     let program = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}-node"));
-    let mut rustc = Command::new("rustc");
-    rustc.args(["--edition", "2024", "-D", "warnings", "-C", "strip=symbols", "-o"]).arg(&program);
-    assert!(
-        rustc
-            .arg(root().join(format!("tests/programs/nodes/{name}.rs")))
-            .status()
-            .expect("rustc")
-            .success()
-    );
+    let lock = std::fs::File::create(program.with_extension("lock")).expect("a file");
+    lock.lock().expect("a lock");
+    let changed = |path: &Path| path.metadata().and_then(|file| file.modified()).ok();
+    if changed(&program) <= changed(&source) {
+        let mut rustc = Command::new("rustc");
+        rustc.args(["--edition", "2024", "-D", "warnings", "-C", "strip=symbols", "-o"]);
+        assert!(rustc.arg(&program).arg(source).status().expect("rustc").success());
+    }
     program
 }
 

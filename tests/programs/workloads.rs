@@ -27,7 +27,7 @@ const LONG: [&str; 5] = ["g-set", "g-counter", "lin-kv", "kafka", "txn-rw-regist
 pub fn all() -> Vec<Test> {
     let of_workload =
         |(workload, options, reason): (&'static str, &'static str, [&'static str; 2])| -> Test {
-            let long = if LONG.contains(&workload) { "long_" } else { "" };
+            let long = if LONG.contains(&workload) { "long_" } else { "sized_" };
             let name = format!("{long}a_right_node_passes_{workload}_and_a_wrong_one_fails")
                 .replace('-', "_");
             (name, Needs::Python, Box::new(move || right_and_wrong(workload, options, reason)))

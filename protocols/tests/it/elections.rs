@@ -34,7 +34,7 @@ fn bully(n: u64, initiator: u64) -> [u64; 3] {
 }
 
 #[test]
-fn bully_takes_m_squared_plus_n_minus_2_messages_for_each_initiator() {
+fn sized_bully_takes_m_squared_plus_n_minus_2_messages_for_each_initiator() {
     bully_takes_m_squared_plus_n_minus_2_messages(3..=support::sized(10, 20));
 }
 
@@ -96,7 +96,7 @@ fn ascending(n: u64) -> Vec<u64> {
 }
 
 #[test]
-fn a_list_takes_2n_messages_for_each_initiator() {
+fn sized_a_list_takes_2n_messages_for_each_initiator() {
     for n in support::one_in(3, [2, 3, 5, 10, 25, 40]) {
         for initiator in [1, n / 2 + 1, n] {
             assert_eq!(ring("list", &ascending(n), &[initiator]), (n, n), "n{initiator} of {n}");

@@ -194,7 +194,7 @@ fn configurations() -> Vec<(&'static str, Config)> {
 }
 
 #[test]
-fn raft_keeps_its_promises_under_faults() {
+fn sized_raft_keeps_its_promises_under_faults() {
     let mut facts: BTreeMap<usize, u64> = BTreeMap::new();
     for (name, config) in configurations() {
         for seed in 0..support::sized(4, 12) {
@@ -248,7 +248,7 @@ fn an_entry_costs_a_round_trip_to_each_follower_and_nothing_else() {
 }
 
 #[test]
-fn planted_bugs_violate_the_properties_that_they_name() {
+fn sized_planted_bugs_violate_the_properties_that_they_name() {
     let often = support::one_in(6, Bug::ALL.iter().filter(|bug| !SELDOM.contains(bug)));
     let survivors: Vec<&Bug> = often.filter(|bug| catch(**bug, 60).is_none()).collect();
     assert!(survivors.is_empty(), "{survivors:?} survive");

@@ -1,7 +1,7 @@
 //! Golden scripts: runs every `FAMILY/src/PROTOCOL/scripts/*.txt`, and checks that the scripts detect planted bugs.
 //!
 //! A script file contains an explanation, commands, a line `----`, and the expected output.
-//! `SPLITBRAIN_UPDATE=1 cargo test -p protocols` replaces the expected output. Review the difference before
+//! `.ci/update` replaces the expected output. Review the difference before
 //! you commit it.
 
 use protocols::{BugAbout, Entry};
@@ -94,11 +94,7 @@ fn scripts_produce_their_expected_output() {
             wrong += &format!("{}:\n{}", script.name(), difference(&script.golden, &happened));
         }
     }
-    assert!(
-        wrong.is_empty(),
-        "\n{wrong}\nTo accept the new output, run: SPLITBRAIN_UPDATE=1 \
-                               cargo test -p protocols"
-    );
+    assert!(wrong.is_empty(), "\n{wrong}\nTo accept the new output, run: .ci/update");
 }
 
 /// The first lines that differ, and a few lines before them.

@@ -95,7 +95,7 @@ fn history() -> Trace {
 }
 
 #[test]
-fn a_history_in_edn_is_read_by_another_reader() {
+fn sized_a_history_in_edn_is_read_by_another_reader() {
     let text = written("jepsen-edn", "t", &history(), &SeedViolation::default());
     insta::assert_snapshot!(text);
     for (trace, breach) in runs() {
@@ -140,7 +140,7 @@ fn a_drawn_sequence_is_xml() {
 }
 
 #[test]
-fn a_graph_is_read_by_another_reader() {
+fn sized_a_graph_is_read_by_another_reader() {
     for (trace, breach) in runs() {
         for title in ["A run", EVIL] {
             let text = written("graphviz", title, &trace, &breach);

@@ -418,7 +418,7 @@ mod tests {
         if std::env::var_os("SPLITBRAIN_UPDATE").is_some() {
             return std::fs::write(path, new).unwrap();
         }
-        assert!(new == old, "run SPLITBRAIN_UPDATE=1 cargo test --release -p scenarios --lib");
+        assert!(new == old, "run .ci/update");
     }
 
     #[test]

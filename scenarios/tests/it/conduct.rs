@@ -111,7 +111,7 @@ fn one_leader_is_not_promised_with_slow_processors() {
 }
 
 #[test]
-fn pbft_passes_with_the_smallest_window() {
+fn sized_pbft_passes_with_the_smallest_window() {
     let keys = "protocol = 'pbft'\nnodes = 4\nnemesis = { swarm = true, kinds = 'promised' }\n\
                 pbft = { checkpoint-every = 1, log-size = 2 }";
     let mut all = outcomes(keys, support::sized(20, 150)).into_iter().flat_map(|it| it.findings);

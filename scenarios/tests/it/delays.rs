@@ -96,7 +96,7 @@ fn the_longest_delay_covers_all_parts_and_kinds() {
 }
 
 #[test]
-fn each_form_fits_the_schema_and_is_written_back() {
+fn sized_each_form_fits_the_schema_and_is_written_back() {
     let mut schema = Peer::schema(&schema(&all()));
     let others = [r#"{ min = "235us", shape = 10 }"#, r#"{ mean = "3ms" }"#, r#""1ms..2ms""#];
     for delay in [TABLE, DISK].into_iter().chain(others) {

@@ -39,7 +39,7 @@ fn grows_faster(protocol: &str, load: Option<&str>) -> Option<String> {
 }
 
 #[test]
-fn a_step_costs_the_same_in_a_longer_run() {
+fn sized_a_step_costs_the_same_in_a_longer_run() {
     let mut faster = Vec::new();
     for entry in support::one_in(12, protocols::all().0) {
         let loads = entry.loads();
@@ -52,7 +52,7 @@ fn a_step_costs_the_same_in_a_longer_run() {
 }
 
 #[test]
-fn the_work_follows_the_number_of_clients() {
+fn sized_the_work_follows_the_number_of_clients() {
     let mut faster = Vec::new();
     for entry in support::one_in(8, protocols::all().0) {
         let Some(&load) = entry.loads().first() else { continue };

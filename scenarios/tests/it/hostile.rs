@@ -72,7 +72,7 @@ fn mutated(rng: &mut Rng) -> Vec<u8> {
 }
 
 #[test]
-fn no_mutant_of_a_file_panics() {
+fn sized_no_mutant_of_a_file_panics() {
     let mut rng = Rng::named(2, 3);
     let (mut read_well, mut wrong) = (0, 0);
     let files = support::sized(2_000, 20_000);

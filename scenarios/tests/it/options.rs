@@ -25,7 +25,7 @@ use std::path::Path;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-const UPDATE: &str = "SPLITBRAIN_UPDATE=1 cargo test --release -p scenarios --test it options::";
+const UPDATE: &str = ".ci/update";
 const END: &str = "<!-- end of options -->\n";
 /// The most values that a row lists.
 const VALUES: usize = 8;

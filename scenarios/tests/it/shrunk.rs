@@ -60,7 +60,7 @@ fn each_is_needed<T: Clone>(
 }
 
 #[test]
-fn the_result_has_the_same_violation_and_needs_every_part() {
+fn sized_the_result_has_the_same_violation_and_needs_every_part() {
     let failures = [
         ("raft/soak", "vote-not-persisted", "monotonicity"),
         ("raft/minority-leader", "follower-read-own-commit", "linearizable"),

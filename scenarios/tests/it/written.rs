@@ -33,7 +33,7 @@ fn options(scenario: &Scenario) -> String {
 }
 
 #[test]
-fn every_shipped_scenario_is_read_again_as_the_same() {
+fn sized_every_shipped_scenario_is_read_again_as_the_same() {
     let alone = |shipped: &'static Shipped| {
         let scenario = reads(shipped.text, shipped.name);
         let each: Vec<Scenario> = scenario.each().to_vec();
@@ -74,7 +74,7 @@ fn digest(scenario: &Scenario) -> u64 {
 }
 
 #[test]
-fn a_run_that_is_written_out_is_the_same_run() {
+fn sized_a_run_that_is_written_out_is_the_same_run() {
     written_runs_are_the_same(support::sized(49, 7));
 }
 
@@ -129,7 +129,7 @@ fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
 
 /// The schema accepts the files that splitbrain writes, and those that people write.
 #[test]
-fn what_is_written_fits_the_schema() {
+fn sized_what_is_written_fits_the_schema() {
     let schema = schema(&all());
     let mut schema = Peer::schema(&schema);
     let mut fits = |text: &str, name: &str| schema.accepts(&toml::from_str(text).expect(name));

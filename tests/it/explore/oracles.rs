@@ -109,7 +109,7 @@ fn reports_what_random_orders_violate(runner: &Runner<'_>, keys: &Explore) -> bo
 }
 
 #[test]
-fn whatever_random_orders_violate_is_reported() {
+fn sized_whatever_random_orders_violate_is_reported() {
     for small in SMALL.into_iter().filter(|small| small.0 != "pbft" || support::is_full()) {
         assert!(with_runner(small, reports_what_random_orders_violate), "{small:?}");
     }

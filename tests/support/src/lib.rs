@@ -6,7 +6,16 @@ mod peer;
 pub use peer::Peer;
 
 /// Whether these are the full tests.
+///
+/// # Panics
+///
+/// If the name of the test does not say that it has a full form. `.ci/run` would never run that form.
 pub fn is_full() -> bool {
+    if let Some(test) = std::thread::current().name().filter(|name| *name != "main") {
+        let marks = ["sized_", "oracle::", "long_", "slow_", "public_"];
+        let is_marked = marks.iter().any(|mark| format!("::{test}").contains(&format!("::{mark}")));
+        assert!(is_marked, "`{test}` has a full form, so its name must start with `sized_`");
+    }
     std::env::var_os("SPLITBRAIN_FULL").is_some()
 }
 

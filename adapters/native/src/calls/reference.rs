@@ -31,7 +31,7 @@ const END: &str = "
 2. Write the handler in the file of its group in `calls/`. Use `field!` and `encode!` for structs. To
    block, return `self.wait(…)`: the handler runs again from its start when the thread wakes up.
 3. Add a sequence to `adapters/native/tests/linux/sequences/`. The test compares it with Linux.
-4. Run `SPLITBRAIN_UPDATE=1 cargo test --release -p native`, which also rewrites this page.
+4. Run `.ci/update`, which also rewrites this page.
 ";
 
 fn all() -> impl Iterator<Item = &'static Call> {
@@ -79,10 +79,7 @@ fn the_reference_page_shows_the_table() {
         std::fs::write(path, page()).expect("the page can be written");
     }
     let is_current = std::fs::read_to_string(path).is_ok_and(|text| text == page());
-    assert!(
-        is_current,
-        "{path} is stale: run `SPLITBRAIN_UPDATE=1 cargo test --release -p native`"
-    );
+    assert!(is_current, "{path} is stale: run `.ci/update`");
 }
 
 #[test]

@@ -242,7 +242,7 @@ listed!(TESTS:
         assert_eq!(children(), [""; 0]);
     }
 
-    fn wild_arguments_cause_no_panic() {
+    fn sized_wild_arguments_cause_no_panic() {
         for seed in 0..support::sized(1, 10) {
             let run = run("wild_arguments", seed);
             assert_eq!(run.end, Some(End::Exited(0)), "seed {seed}: {}", run.stderr);

@@ -67,9 +67,10 @@ pub fn main() -> ExitCode {
             let same = sequences::all()
                 .into_iter()
                 .map(|(name, _)| trial(name, Box::new(move || compare(name))));
-            let copied = support::one_in(8, sequences::all()).map(|(name, _)| {
+            let copied = sequences::all().into_iter().enumerate().map(|(place, (name, _))| {
                 let test = move || assert_eq!(copies::compare(name), on_linux(name));
-                trial(&format!("copied::{name}"), Box::new(test))
+                let mark = if place % 8 == 0 { "" } else { "long_" };
+                trial(&format!("{mark}copied::{name}"), Box::new(test))
             });
             let own = guests::TESTS
                 .iter()

@@ -139,7 +139,7 @@ listed!(TESTS:
         assert_no_real_descriptor();
     }
 
-    fn wild_arguments_on_sockets_cause_no_panic() {
+    fn sized_wild_arguments_on_sockets_cause_no_panic() {
         for seed in 0..support::sized(1, 10) {
             let run = run("wild_sockets", seed);
             assert_eq!(run.end, Some(End::Exited(0)), "seed {seed}: {}", run.stderr);

@@ -134,7 +134,7 @@ fn a_client_library_is_cut_off_with_its_client() {
 }
 
 #[test]
-fn no_kind_of_fault_stops_the_simulator() {
+fn sized_no_kind_of_fault_stops_the_simulator() {
     let lines = "nodes = 4\nclients.count = 2\nnetwork.transport = 'stream'\n\
                  nemesis = { kinds = 'all', beyond = true, swarm = true, every = '100ms..300ms' }";
     for seed in 0..support::sized(6, 40) {

@@ -1,0 +1,36 @@
+//! The files of the repository that configure or follow the code.
+
+use std::fs;
+use std::path::Path;
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_default()
+}
+
+#[test]
+fn the_schema_beside_the_library_is_the_one_that_the_command_prints() {
+    let path = root().join("scenarios/scenario.schema.json");
+    let printed = crate::room::Room::new().run("schema scenario").ended(0).out;
+    if read(&path) != printed && std::env::var_os("SPLITBRAIN_UPDATE").is_some() {
+        fs::write(&path, &printed).expect("the schema can be written");
+    }
+    assert!(read(&path) == printed, "`.ci/update` writes {}", path.display());
+}
+
+#[test]
+fn each_unit_test_runs_once() {
+    let units = read(&root().join("tests/units/Cargo.toml"));
+    for file in crate::tidy::files() {
+        let name = file.strip_prefix(root()).expect("inside").to_string_lossy().replace('\\', "/");
+        let Some((folder, _)) = name.split_once("/src/") else { continue };
+        if read(&file).contains("#[test]") {
+            let manifest = read(&root().join(folder).join("Cargo.toml"));
+            let is_off = manifest.contains("\ntest = false");
+            assert_eq!(is_off, units.contains(&format!("../{folder}/src/lib.rs")), "{name}");
+        }
+    }
+}
