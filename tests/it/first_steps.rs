@@ -29,10 +29,10 @@ fn sized_each_main_algorithm_works_in_each_command() {
         run(format!("new {name}"), 0);
         has(run(format!("run {name}.toml --seeds 2"), 0), &["kept every promise", "!promised"]);
         has(run(format!("explore {name}.toml"), 0), &["^HOLDS", "!had no effect"]);
-        let report = run(format!("fuzz {name}.toml --seeds 3 --bug {bug}"), 1).out;
+        let report = run(format!("fuzz {name}.toml --seeds 3 --bug {bug} --no-shrink"), 1).out;
         let shown = report.lines().find(|line| line.starts_with("Replay it:")).unwrap();
         assert!(run("replay last".into(), 1).out.contains(shown), "{report}");
-        run("shrink last -o small.toml".into(), 0);
+        run("shrink last --runs 100 --nearby 2 -o small.toml".into(), 0);
         run("replay small.toml".into(), 1);
     }
 }

@@ -67,5 +67,9 @@ fn a_search_fails_on_the_file_that_it_has_reduced() {
     let file = room.files("failures").into_iter().find(|name| name.ends_with(".toml"));
     let file = file.expect("a reduced scenario");
     let again = room.run(&format!("fuzz failures/{file} --no-shrink --format json")).ended(1);
-    assert_eq!(again.json()["broken"][0]["seed"], 1);
+    let seed = again.json()["broken"][0]["seed"].clone();
+    assert!(
+        seed != 0
+            && room.read(&format!("failures/{file}")).contains(&format!("seed     = {seed}\n"))
+    );
 }

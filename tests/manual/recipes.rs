@@ -23,6 +23,9 @@ clients  = { count = 2, think = "20ms..60ms" }
 nemesis  = { kinds = ["crash", "cut"], every = "100ms..300ms", for = "100ms..500ms" }
 "#;
 
+/// All recipes have the same manifest. The real Cargo resolves it in the first build of this one.
+const WITH_CARGO: &str = "fuzz.sh";
+
 /// Runs the recipe for a build. Returns whether it passed.
 type Service = fn(&mut Build<'_>, &str) -> bool;
 
@@ -41,7 +44,8 @@ pub fn all() -> Vec<Trial> {
             Some("server.yml") => lacks_redis(),
             _ => lacks(&[]),
         };
-        trial(format!("recipes::sized_{file}"), move || check(file, service))
+        let mark = if file == WITH_CARGO { "sized_" } else { "" };
+        trial(format!("recipes::{mark}{file}"), move || check(file, service))
             .with_ignored_flag(is_skipped)
     });
     let action = [
@@ -58,6 +62,7 @@ fn check(file: &str, service: Service) {
     let mut seeds = Vec::new();
     for (number, has_bug) in [(1, false), (2, true), (3, true)] {
         let mut build = Build::new(&server, number, has_bug);
+        build.has_cargo = file == WITH_CARGO && number == 1 && support::is_full();
         assert_eq!(service(&mut build, &recipe), !has_bug, "build {number}:\n{}", build.log);
         let report = build.kept.expect(0, "cat $(find . -name splitbrain.xml)");
         assert!(report.contains("<testcase"), "{report}");
@@ -86,6 +91,7 @@ fn seed_of_a_failure_that_replays(build: &Build<'_>) -> u64 {
 struct Build<'a> {
     number: u32,
     has_bug: bool,
+    has_cargo: bool,
     /// What outlasts a build: the caches.
     server: &'a Shell,
     /// The artifacts.
@@ -96,7 +102,7 @@ struct Build<'a> {
 
 impl Build<'_> {
     fn new(server: &Shell, number: u32, has_bug: bool) -> Build<'_> {
-        Build { number, has_bug, server, kept: Shell::new(), log: String::new() }
+        Build { number, has_bug, has_cargo: false, server, kept: Shell::new(), log: String::new() }
     }
 
     /// A new copy of the repository.
@@ -114,7 +120,7 @@ impl Build<'_> {
         shell.write("redis.toml", guide.file("redis.toml").replace(r#""yes"]"#, sync));
         shell.write("client.py", guide.file("client.py"));
         shell.env.push(("BASH_FUNC_apt-get%%".into(), "() { :; }".into()));
-        cargo::add_project(&mut shell);
+        cargo::add_project(&mut shell, self.has_cargo);
         let archive = format!(
             "mkdir -p tools top/bin && ln -s '{SPLITBRAIN}' top/bin && tar -czf tools/splitbrain-0.tar.gz top"
         );

@@ -10,16 +10,16 @@ use std::path::Path;
 
 const FOLDER: &str = "tests/programs/collection";
 
-/// The pairs that `.ci/run` takes.
-const QUICK: [&str; 8] = [
-    "crash-in-recovery",
-    "eof-is-ok",
-    "log-in-shm",
-    "one-recv",
-    "race",
-    "rename-no-fsync",
-    "unlink-then-rename",
-    "unsorted-listing",
+/// The pairs that `.ci/run` takes, each with a seed that shows its mistake. `.ci/thorough` searches for all mistakes.
+const QUICK: [(&str, u64); 8] = [
+    ("crash-in-recovery", 0),
+    ("eof-is-ok", 1),
+    ("log-in-shm", 0),
+    ("one-recv", 1),
+    ("race", 2),
+    ("rename-no-fsync", 1),
+    ("unlink-then-rename", 0),
+    ("unsorted-listing", 0),
 ];
 
 /// The first 20 seeds. They run in batches, because each command executes its first seed twice.
@@ -31,8 +31,8 @@ pub fn all() -> Vec<Test> {
         Collection long_a_store_of_equal_bytes_makes_a_failed_page_dirty_again,
         Collection slow_collection_nine_of_ten_mistakes_are_found,
     ];
-    for name in QUICK {
-        all.push(named("long", name, only_the_wrong_form_fails));
+    for (name, seed) in QUICK {
+        all.push(named("long", name, move |server| only_the_wrong_form_fails(server, seed)));
     }
     for name in variants("correct.toml") {
         all.push(named("long", &name, the_correct_server_holds));
@@ -43,7 +43,7 @@ pub fn all() -> Vec<Test> {
     all
 }
 
-fn named(prefix: &str, server: &str, check: fn(&str)) -> Test {
+fn named(prefix: &str, server: &str, check: impl Fn(&str) + Send + 'static) -> Test {
     let name = format!("{prefix}_collection_{server}").replace('-', "_");
     let server = server.to_owned();
     (name, Needs::Collection, Box::new(move || check(&server)))
@@ -85,10 +85,12 @@ fn the_right_form_holds(room: &Room, server: &str, seeds: &str) {
     has(&run_form(room, server, "right", seeds).ended(0).out, &["HOLDS"]);
 }
 
-fn only_the_wrong_form_fails(server: &str) {
-    let room = room();
-    assert!(is_found(&room, server), "20 seeds did not find the mistake of {server}");
-    the_right_form_holds(&room, server, "3");
+fn only_the_wrong_form_fails(server: &str, seed: u64) {
+    let (room, seed) = (room(), format!("{seed}..+1"));
+    // A run depends on the libraries of the system. With others, the mistake may need another seed.
+    let fails = run_form(&room, server, "wrong", &format!("{seed} --format json")).code == Some(1);
+    assert!(fails || is_found(&room, server), "20 seeds did not find the mistake of {server}");
+    the_right_form_holds(&room, server, &seed);
 }
 
 fn long_a_story_names_the_choice_that_a_failure_needs() {

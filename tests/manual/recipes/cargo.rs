@@ -1,4 +1,4 @@
-//! The Rust project of the recipes. In the full tests, the real Cargo resolves its manifest at each `cargo build`,
+//! The Rust project of the recipes. In the full tests, the real Cargo resolves its manifest at a `cargo build`,
 //! against a Git repository with the files of this checkout. That needs the registry.
 
 use crate::page::Page;
@@ -24,9 +24,9 @@ fn publish(folder: &str) -> String {
 }
 
 /// Writes the project of the guide, and defines the command `cargo`.
-pub fn add_project(shell: &mut Shell) {
+pub fn add_project(shell: &mut Shell, has_cargo: bool) {
     let mut name = "my-protocol".to_owned();
-    if support::is_full() {
+    if has_cargo {
         let guide = Page::read("docs/guides/ci.md");
         let folder = shell.path(".published").display().to_string();
         let manifest = guide.file("Cargo.toml").replace("COMMIT", &publish(&folder));
