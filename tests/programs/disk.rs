@@ -93,7 +93,7 @@ fn long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own() {
         &["tried at all 10 crash points"],
     );
     has(&run(&room, &service("rm -f a;"), &changes).ended(1).out, &["at the crash point `"]);
-    room.run("--allow sh shrink last --nearby 1 -o small.toml").ended(0);
+    room.run("--allow sh shrink last --runs 40 --nearby 1 -o small.toml").ended(0);
     let small = room.read("small.toml");
     assert_eq!(small.matches("\"crash-point ").count(), 1, "{small}");
     // Until the folder is synced, a torn crash can keep the removal without the new name.

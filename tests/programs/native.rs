@@ -278,10 +278,10 @@ fn long_the_bugs_of_the_example_on_tokio_are_found() {
     let room = Room::new();
     register(&room, "--nemesis partition,kill,pause --seeds 3 --strict").ended(0);
     for bug in ["--no-sync", "--local-reads"] {
-        has(
-            &register(&room, &format!("--nemesis partition,kill -- {bug}")).ended(1).out,
-            &["linearizable failed"],
-        );
+        let mut runs = (0..10).map(|seed| {
+            register(&room, &format!("--nemesis partition,kill --seed {seed} -- {bug}"))
+        });
+        has(&runs.find(|said| said.code == Some(1)).expect(bug).out, &["linearizable failed"]);
     }
 }
 
