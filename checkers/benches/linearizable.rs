@@ -31,17 +31,15 @@ fn main() {
     }
 }
 
-/// The median of five runs.
-fn median(mut act: impl FnMut()) -> Duration {
-    let mut times: Vec<_> = (0..5)
-        .map(|_| {
-            let start = Instant::now();
-            act();
-            start.elapsed()
-        })
-        .collect();
-    times.sort_unstable();
-    times[2]
+/// The best of at least five runs and two seconds. A few runs of a millisecond differ by a factor of two.
+fn best(mut act: impl FnMut()) -> Duration {
+    let (begun, mut times) = (Instant::now(), Vec::new());
+    while times.len() < 5 || begun.elapsed() < Duration::from_secs(2) {
+        let start = Instant::now();
+        act();
+        times.push(start.elapsed());
+    }
+    times.into_iter().min().unwrap_or_default()
 }
 
 fn report(what: &str, time: Duration, yardstick: &str, other: Duration) {
@@ -61,9 +59,9 @@ fn recorded(folder: &Path) {
     let etcd: Vec<_> =
         texts("etcd").iter().map(|text| jepsen_log::cas_register(text).unwrap()).collect();
     let start = CasRegister::default();
-    let judged = median(|| all(&etcd, |one| drop(judge_from(&start, one, 1_000_000))));
-    let explained = median(|| all(&etcd, |one| drop(check_from(&start, one, 1_000_000))));
-    let plain = median(|| {
+    let judged = best(|| all(&etcd, |one| drop(judge_from(&start, one, 1_000_000))));
+    let explained = best(|| all(&etcd, |one| drop(check_from(&start, one, 1_000_000))));
+    let plain = best(|| {
         all(&etcd, |one| {
             black_box(wing_gong(&start, one));
         })
@@ -72,7 +70,7 @@ fn recorded(folder: &Path) {
     report(&what, judged, "plain Wing-Gong", plain);
     report(&format!("{what}, explained"), explained, "plain Wing-Gong", plain);
     let kv: Vec<_> = texts("kv").iter().map(|text| porcupine::text_kv(text).unwrap()).collect();
-    let judged = median(|| all(&kv, |one| drop(judge_from(&TextKv::default(), one, 1_000_000))));
+    let judged = best(|| all(&kv, |one| drop(judge_from(&TextKv::default(), one, 1_000_000))));
     println!("{:<44} {judged:>12.3?}", format!("{} key-value histories", kv.len()));
 }
 
@@ -93,8 +91,8 @@ fn mixed(count: u64, clients: usize) {
         }
     });
     let operations = &history.operations;
-    let judged = median(|| drop(black_box(judge_from(&Kv::default(), operations, 1_000_000))));
-    let done = median(|| {
+    let judged = best(|| drop(black_box(judge_from(&Kv::default(), operations, 1_000_000))));
+    let done = best(|| {
         let mut store = Kv::default();
         operations.iter().for_each(|one| drop(black_box(store.apply(&one.op))));
     });
@@ -109,13 +107,13 @@ fn generated(count: u64, clients: usize) {
         _ => KvOp::Put { key: 0, value },
     });
     let operations = &history.operations;
-    let judged = median(|| drop(black_box(judge_from(&Kv::default(), operations, 0))));
+    let judged = best(|| drop(black_box(judge_from(&Kv::default(), operations, 0))));
     let mut events: Vec<_> = operations.iter().flat_map(|one| [one.call, one.ret]).collect();
     let mut rng = Rng::named(9, 9);
     for i in (1..events.len()).rev() {
         events.swap(i, rng.index(i + 1));
     }
-    let sorted = median(|| {
+    let sorted = best(|| {
         let mut events = events.clone();
         events.sort_unstable();
         black_box(events);
@@ -123,7 +121,7 @@ fn generated(count: u64, clients: usize) {
     let what = format!("{count} operations of {clients} clients on a register");
     report(&what, judged, "sorting the events", sorted);
     let stale = history_with_a_stale_read(history);
-    let explained = median(|| drop(black_box(check_from(&Kv::default(), &stale, 0))));
+    let explained = best(|| drop(black_box(check_from(&Kv::default(), &stale, 0))));
     report("  the same with a stale read, explained", explained, "sorting the events", sorted);
 }
 

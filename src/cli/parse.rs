@@ -106,12 +106,14 @@ pub fn command(catalogue: Catalogue) -> clap::Command {
 
 /// Lets the hints in help texts start with what the user types, and leaves out the values of the environment.
 fn with_hints(mut command: clap::Command) -> clap::Command {
-    if let Some(about) = command.get_about().map(ToString::to_string) {
+    // These texts have no styles. To strip styles would take most of the time of a short command.
+    let plain = |text: &clap::builder::StyledStr| text.ansi().to_string();
+    if let Some(about) = command.get_about().map(plain) {
         command = command.about(program::in_hints(&about));
     }
     let command = command.mut_args(|arg| {
         let arg = arg.hide_env_values(true);
-        match arg.get_help().map(ToString::to_string) {
+        match arg.get_help().map(plain) {
             Some(help) => arg.help(program::in_hints(&help)),
             None => arg,
         }
