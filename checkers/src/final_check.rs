@@ -114,6 +114,21 @@ impl Exam {
         }
     }
 
+    /// Whether the last read, or the last write, that found no answer under load succeeds alone.
+    #[doc(hidden)]
+    pub fn succeeds_alone<S: Service>(
+        &mut self,
+        cluster: &mut dyn Cluster<S>,
+        reads: bool,
+    ) -> bool {
+        let is_starved = |one: &&Operation<S>| S::is_read(&one.op) == reads && !has_succeeded(one);
+        let Some(op) = cluster.history().iter().rfind(is_starved).map(|one| one.op.clone()) else {
+            return false;
+        };
+        self.begin(cluster);
+        self.ask(cluster, &op, None).is_some()
+    }
+
     /// Starts the time for a question. Before the first one, the clients stop.
     fn begin<S: Service>(&mut self, cluster: &mut dyn Cluster<S>) {
         self.deadline = self.now + self.time;

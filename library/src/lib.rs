@@ -40,6 +40,8 @@ pub mod testing;
 // For the command line.
 #[doc(hidden)]
 pub mod failures;
+#[doc(hidden)]
+pub mod strict;
 
 use protocols::Catalogue;
 

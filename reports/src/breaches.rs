@@ -10,16 +10,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether a scenario is meant to show a violation of this property.
 pub(crate) fn is_meant(summary: &Summary, property: &str) -> bool {
-    summary.expectations.iter().any(|one| one.scope == "breaks" && one.text == property)
+    summary.expects("breaks", property)
 }
 
-/// The violations of promises by property and fingerprint, in the order of their first seeds. Violations that the
+/// The violations that count, by property and fingerprint, in the order of their first seeds. Violations that the
 /// scenario is meant to show are left out.
 pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
     let mut places = BTreeMap::new();
     let mut groups: Vec<Vec<&SeedViolation>> = Vec::new();
-    let counts = |breach: &&SeedViolation| breach.promised && !is_meant(summary, &breach.property);
-    for breach in summary.broken.iter().filter(counts) {
+    for breach in summary.failures() {
         let key = (&breach.property, &breach.fingerprint);
         let place = *places.entry(key).or_insert_with(|| {
             groups.push(Vec::new());
@@ -107,8 +106,7 @@ fn followed(groups: &[Vec<&SeedViolation>], run: &str) -> Vec<String> {
 
 /// The seeds in which a promised property failed.
 fn seeds_of(summary: &Summary, property: &str) -> BTreeSet<u64> {
-    let breaches = summary.broken.iter();
-    tree(breaches.filter(|b| b.promised && b.property == property).map(|b| b.seed))
+    tree(summary.failures().filter(|one| one.property == property).map(|one| one.seed))
 }
 
 /// What held beside the first property that failed; none when nothing failed or nothing else is promised.
@@ -121,7 +119,7 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
     let mut runs_of_all = in_runs(summary.seeds.run, summary.seeds.run);
     for tally in summary.properties.iter().filter(|tally| tally.promised && tally.rule.is_none()) {
         let runs = Runs::of(summary, tally);
-        if tally.property == first.property {
+        if tally.property == first.property || !summary.applies(tally) {
             continue;
         }
         if runs.is_open() {

@@ -6,10 +6,11 @@
 mod one;
 
 use crate::mutants::MutantRow;
-use crate::verdict;
+use crate::verdict::Headline;
 use results::json::mutants::{Bug, Mutants};
 use results::json::{Between, Broken, Expected, Known, Measured, Property, Run};
 use results::json::{compared, matrix, measures, outcome, trace};
+use results::judge::Judgement;
 use results::outcome::{Outcome, Verdict};
 use results::summary::{Expectation, SeedViolation, Summary};
 use schemars::Schema;
@@ -52,20 +53,27 @@ pub fn between(scenario: &str, contenders: &[String], expectations: &[Expectatio
         schema: "splitbrain.between/1".into(),
         scenario: scenario.to_owned(),
         contenders: contenders.to_vec(),
-        verdict: verdict::between(expectations),
+        verdict: Judgement::between(expectations).verdict,
         expectations: expected(expectations),
     })
 }
 
 /// The outcome of one seed as one line, without the end of the line.
 pub fn outcome(outcome: &Outcome) -> String {
-    line(&one::run(outcome))
+    judged(outcome, &outcome.judgement())
+}
+
+/// The same with the judgement of its scenario.
+#[doc(hidden)]
+pub fn judged(outcome: &Outcome, judgement: &Judgement) -> String {
+    line(&one::run(outcome, judgement))
 }
 
 /// The same with a verdict that includes the requirements of the scenario.
 #[doc(hidden)]
+#[deprecated(note = "use `judged`")]
 pub fn outcome_with_verdict(outcome: &Outcome, verdict: Verdict) -> String {
-    let mut run = one::run(outcome);
+    let mut run = one::run(outcome, &outcome.judgement());
     run.verdict = verdict;
     line(&run)
 }
@@ -87,14 +95,17 @@ pub(crate) fn hex(digest: u64) -> String {
 }
 
 fn whole(summary: &Summary) -> Run {
+    let Headline { verdict, text: headline, caveats } = Headline::of(summary);
     Run {
         schema: "splitbrain.run/1".into(),
         scenario: summary.scenario.clone(),
         title: summary.title.clone(),
         protocol: summary.protocol.clone(),
         planted: summary.bugs(),
-        verdict: verdict::of(summary),
-        headline: verdict::headline(summary),
+        verdict,
+        headline,
+        caveats,
+        claims: summary.judgement().claims,
         seeds: summary.seeds,
         first_seed: summary.first_seed,
         nodes: summary.nodes.clone(),

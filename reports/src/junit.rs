@@ -4,7 +4,6 @@
 //! Times are virtual, so the same runs give the same file. All cases of a suite are checked in the same runs, so each
 //! has an equal share of their time.
 
-use crate::breaches::is_meant;
 use crate::known::{Fate, Known};
 use crate::text::{Runs, of_runs, warnings, what_was_measured};
 use crate::words::{WIDTH, join};
@@ -13,6 +12,7 @@ use crate::{Colour, checked};
 use results::Span;
 use results::explored::Exploration;
 use results::json::check::Checked;
+use results::judge::{Claim, Source, State};
 use results::outcome::{RuleKind, Verdict};
 use results::summary::{Expectation, PropertyTally, SeedViolation, Summary};
 use std::fmt::Write as _;
@@ -87,7 +87,7 @@ impl Report {
         let case = |one: &Expectation| match one.met {
             Some(true) => Case::Passed,
             Some(false) => Case::Failed(format!("not met: {}", what_was_measured(one))),
-            None => Case::Skipped("not judged: too few runs".into()),
+            None => Case::Skipped(format!("not judged: {}", why_open(one))),
         };
         let cases = expectations.iter().map(|one| (expectation_name(one), case(one)));
         self.add_cases(scenario, &Vec::from_iter(cases));
@@ -213,26 +213,31 @@ fn suite(
     search: Option<(&Exploration, &str)>,
 ) {
     // Violations that the scenario is meant to show are cases of their own, among the expectations.
-    let counts = |tally: &&PropertyTally| {
-        (tally.promised || tally.unpromised > 0) && !is_meant(summary, &tally.property)
-    };
-    let cases: Vec<&PropertyTally> = summary.properties.iter().filter(counts).collect();
+    let claims =
+        summary.properties.iter().filter_map(|tally| Some((tally, summary.claim(tally)?.state)));
+    let cases = Vec::from_iter(claims);
     let missed = &summary.expectations;
-    let nothing = match summary.seeds.run {
-        0 => Some(("runs", "no run was completed".to_owned())),
-        _ => crate::verdict::nothing_promised(summary).map(|why| ("promises", escaped(&why))),
-    };
-    let is_empty = nothing.is_some();
+    let mut open = summary.judgement().claims;
+    open.retain(|one| {
+        one.state == State::Open && matches!(one.source, Source::Runs | Source::Operation)
+    });
+    open.retain(|one| cases.iter().all(|(tally, _)| tally.property != one.name));
+    if open.iter().all(|one| one.name != Claim::PROMISES) {
+        open.extend(
+            summary.nothing_promised().map(|why| Claim::open(Source::Runs, Claim::PROMISES, &why)),
+        );
+    }
     let stopped = search.and_then(|(result, _)| result.stopped.as_deref());
-    let tests = usize::from(stopped.is_some()) + cases.len() + missed.len() + usize::from(is_empty);
+    let tests = usize::from(stopped.is_some()) + cases.len() + missed.len() + open.len();
     let count = tests.max(1) as u64;
-    let with = |wanted| cases.iter().filter(|tally| verdict(summary, tally) == wanted).count();
-    let errors = with(Verdict::Unknown) + usize::from(stopped.is_some());
-    let skipped = with(Verdict::NotJudged)
+    let with = |wanted| cases.iter().filter(|(_, state)| *state == wanted).count();
+    let errors = with(State::Undecided) + usize::from(stopped.is_some());
+    let skipped = with(State::Open)
+        + with(State::Excused)
         + missed.iter().filter(|expectation| expectation.met.is_none()).count()
-        + usize::from(is_empty);
+        + open.len();
     let share = seconds(Span(summary.virtual_time.0 / count));
-    let failures = cases.iter().filter(|tally| tally.broken > 0).count()
+    let failures = with(State::Failed)
         + missed.iter().filter(|expectation| expectation.met == Some(false)).count();
     let name = escaped(&format!("{} {}", summary.protocol, summary.scenario));
     let _ = writeln!(
@@ -241,7 +246,8 @@ fn suite(
          skipped=\"{skipped}\" time=\"{}\">",
         seconds(summary.virtual_time),
     );
-    if let Some((case, why)) = nothing {
+    for claim in &open {
+        let (case, why) = (escaped(&claim.name), escaped(&claim.why));
         let _ = writeln!(
             out,
             "    <testcase classname=\"{name}\" name=\"{case}\" time=\"{share}\"><skipped>{why}\
@@ -261,14 +267,19 @@ fn suite(
         match expectation.met {
             Some(false) => {
                 let measured = escaped(&format!("not met: {}", what_was_measured(expectation)));
+                let witness = summary
+                    .failures()
+                    .find(|one| one.property == expectation.text && !one.replay.is_empty());
+                let replay = witness
+                    .map_or(String::new(), |one| escaped(&format!("\nReplay it:  {}", one.replay)));
                 let _ = writeln!(
                     out,
-                    "><failure message=\"{measured}\">{what}: {measured}</failure></testcase>"
+                    "><failure message=\"{measured}\">{what}: {measured}{replay}</failure></testcase>"
                 );
             }
             Some(true) => out.push_str("/>\n"),
             None => {
-                let why = search.map_or("too few runs".into(), |_| escaped(&expectation.measured));
+                let why = escaped(why_open(expectation));
                 let _ = writeln!(out, "><skipped>not judged: {why}</skipped></testcase>");
             }
         }
@@ -289,13 +300,8 @@ fn expectation_name(expectation: &Expectation) -> String {
     format!("expected {} {}", expectation.scope, expectation.text)
 }
 
-fn verdict(summary: &Summary, tally: &PropertyTally) -> Verdict {
-    match (tally.broken, tally.unknown) {
-        (0, 0) if Runs::of(summary, tally).is_open() || tally.unpromised > 0 => Verdict::NotJudged,
-        (0, 0) => Verdict::Holds,
-        (0, _) => Verdict::Unknown,
-        _ => Verdict::Broken,
-    }
+fn why_open(expectation: &Expectation) -> &str {
+    if expectation.needs.is_some() { "too few runs" } else { &expectation.measured }
 }
 
 /// A time in seconds, as JUnit reports write it.
@@ -306,7 +312,7 @@ fn seconds(span: Span) -> String {
 fn case(
     out: &mut String,
     summary: &Summary,
-    tally: &PropertyTally,
+    (tally, state): (&PropertyTally, State),
     stories: &[(&SeedViolation, String)],
     time: &str,
 ) {
@@ -320,9 +326,9 @@ fn case(
         out.extend(rule.line.map(|line| format!(" line=\"{line}\"")));
     }
     let runs = Runs::of(summary, tally);
-    match verdict(summary, tally) {
-        Verdict::Holds => out.push_str("/>\n"),
-        Verdict::NotJudged => {
+    match state {
+        State::Met => out.push_str("/>\n"),
+        State::Open | State::Pending | State::Excused => {
             let why = match runs.unpromised {
                 0 => escaped(&format!("not judged: {}", tally.why_not)),
                 some => format!(
@@ -332,7 +338,7 @@ fn case(
             };
             let _ = writeln!(out, "><skipped message=\"{why}\"/></testcase>");
         }
-        Verdict::Unknown => {
+        State::Undecided => {
             let first = summary.undecided.iter().find(|one| one.property == tally.property);
             let why = first
                 .map_or(String::new(), |one| format!(", first in seed {}: {}", one.seed, one.why));
@@ -340,7 +346,7 @@ fn case(
                 escaped(&format!("undecided in {}{why}", of_runs(runs.unknown, runs.all)));
             let _ = writeln!(out, ">{}</testcase>", error(&message));
         }
-        Verdict::Broken => {
+        _ => {
             let ours = stories.iter().filter(|(breach, _)| breach.property == tally.property);
             let ours: Vec<_> = ours.collect();
             let why = ours.first().map_or("", |(breach, _)| breach.why.as_str());
@@ -348,7 +354,10 @@ fn case(
                 none if none.is_empty() => String::new(),
                 bugs => format!(", with the planted bug {}", join(&bugs)),
             };
-            let failed = of_runs(runs.broken, summary.seeds.run);
+            let failed = of_runs(
+                if runs.broken > 0 { runs.broken } else { runs.unpromised },
+                summary.seeds.run,
+            );
             let message = escaped(&format!("failed in {failed}{planted}: {why}"));
             let _ = write!(
                 out,

@@ -28,6 +28,7 @@ use crate::senders::Senders;
 use crate::small::tables::{self, Table};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use results::judge::{Judgement, Source, State};
 use results::outcome::{Finding, Outcome, Verdict};
 use results::trace::{Trace, Wording};
 use results::{CompactSort, NodeId, Time};
@@ -76,6 +77,18 @@ pub struct About<'a> {
 /// Returns the page. If a run is too long, the texts of steps are left out first, and then whole steps: those furthest
 /// from the violation, or from the start of the run if nothing failed.
 pub fn page(about: &About<'_>, outcome: &Outcome, trace: &Trace) -> String {
+    judged(about, outcome, trace, &outcome.judgement())
+}
+
+/// The same with the judgement of its scenario.
+#[doc(hidden)]
+pub fn judged(
+    about: &About<'_>,
+    outcome: &Outcome,
+    trace: &Trace,
+    judgement: &Judgement,
+) -> String {
+    let outcome = &with_failed_claims(outcome, judgement);
     let around = around(outcome, trace);
     let senders = Senders::of(trace, trace.steps.len());
     let lanes = Lanes::new(outcome.nodes, about.clients, trace);
@@ -86,7 +99,7 @@ pub fn page(about: &About<'_>, outcome: &Outcome, trace: &Trace) -> String {
     let requests = requests::grid(&outcome.notes);
     let packed = |steps: usize, words: usize| {
         let part = Part::around(around, trace.steps.len(), steps, words);
-        let run = Run::of(about, outcome, &senders, &part);
+        let run = Run::of(about, (outcome, judgement), &senders, &part);
         let json = serde_json::to_vec(&Report {
             run,
             moments: &moments,
@@ -243,7 +256,12 @@ struct Blame<'a> {
 }
 
 impl<'a> Run<'a> {
-    fn of(about: &About<'a>, outcome: &'a Outcome, senders: &Senders<'a>, part: &Part) -> Self {
+    fn of(
+        about: &About<'a>,
+        (outcome, judgement): (&'a Outcome, &Judgement),
+        senders: &Senders<'a>,
+        part: &Part,
+    ) -> Self {
         let trace = senders.trace();
         let lanes = Lanes::new(outcome.nodes, about.clients, trace);
         let end = outcome.lasted.0;
@@ -265,8 +283,8 @@ impl<'a> Run<'a> {
                 planted: about.planted,
                 engine: env!("CARGO_PKG_VERSION"),
                 digest: crate::words::digest(outcome.digest),
-                verdict: crate::verdict::of_run(outcome),
-                caveats: crate::verdict::caveats(outcome),
+                verdict: judgement.verdict,
+                caveats: crate::verdict::caveats_under(outcome, judgement),
                 heal: about.heal.0,
                 end,
                 steps: outcome.steps,
@@ -288,6 +306,31 @@ impl<'a> Run<'a> {
             blame,
         }
     }
+}
+
+/// The page lists findings, and puts the promised ones first. So each failed requirement becomes one of these.
+fn with_failed_claims(outcome: &Outcome, judgement: &Judgement) -> Outcome {
+    let mut outcome = outcome.clone();
+    for claim in judgement
+        .with(State::Failed)
+        .filter(|it| matches!(it.source, Source::Expectation | Source::Strict))
+    {
+        let is_it =
+            |one: &&mut Finding| one.property == claim.name && one.verdict == Verdict::Broken;
+        match outcome.findings.iter_mut().find(is_it) {
+            Some(finding) => finding.promised = true,
+            None => outcome.findings.push(Finding {
+                property: format!("expected {}", claim.name),
+                verdict: Verdict::Broken,
+                promised: true,
+                why: format!("required, but not met: {} ({})", claim.name, claim.why),
+                at: None,
+                step: None,
+                beyond: Vec::new(),
+            }),
+        }
+    }
+    outcome
 }
 
 /// The job of each node, if any has one.

@@ -107,7 +107,7 @@ pub fn between(
 ) -> String {
     let layout = layout.into();
     let mut out = headline::between(scenario, contenders, expectations, layout);
-    if expectations.iter().all(|one| one.met.is_none()) {
+    if expectations.iter().all(|one| one.needs.is_some()) {
         return out;
     }
     let rows: Vec<Row> = expectations.iter().map(|one| checked::expected(one, 0)).collect();
@@ -127,13 +127,18 @@ pub fn untried_crash_points(summary: &Summary) -> Option<String> {
     }
 }
 
-/// The warnings about settings. `all` includes those that `--strict` accepts.
+/// The warnings about settings. `all` includes those about defaults and drawn values.
 pub fn warnings(summary: &Summary, all: bool) -> Vec<String> {
     let text = |one: &WarningSummary| match one.seeds == summary.seeds.run {
         true => one.to_string(),
         false => format!("{one} ({})", of_runs(one.seeds, summary.seeds.run)),
     };
-    summary.warnings.iter().filter(|one| all || one.strict).map(text).collect()
+    summary
+        .warnings
+        .iter()
+        .filter(|one| all || one.strict || one.written.is_some())
+        .map(text)
+        .collect()
 }
 
 /// The settings, planted bugs and written faults of one run that did not act as they are written.

@@ -1,4 +1,4 @@
-//! The verdict in words. The terminal, the pages, JSON and JUnit all take it from here.
+//! The judgement in words. The terminal, the pages, JSON and JUnit all take it from here.
 
 use crate::breaches::is_meant;
 use crate::text::{Runs, in_runs, is_general, of_runs};
@@ -6,6 +6,7 @@ use crate::trees::tree;
 use crate::words::{counted, join};
 use results::CompactSort;
 use results::json::compared::{Standing, State};
+use results::judge::{self, Claim, Judgement, Source};
 use results::outcome::{Finding, Outcome, RuleKind, Verdict};
 use results::summary::{Expectation, PropertyTally, Summary};
 use std::cmp::Reverse;
@@ -14,64 +15,18 @@ use std::collections::BTreeSet;
 /// The most properties that a headline names in one list. It names all that failed unexpectedly.
 const NAMED: usize = 3;
 
-/// The properties that say nothing about what a protocol is for.
-const BASIC: [&str; 2] = ["no-panic", DETERMINISTIC];
+/// The most characters of a headline, so that it fits on two lines with the verdict and a short name.
+const LONGEST: usize = 120;
+
+/// The same, together with the name of the scenario.
+const LONGEST_WITH_NAME: usize = 165;
+
 const DETERMINISTIC: &str = "deterministic";
-
-/// The verdict that reports show. Runs without any promise are not judged if they have no requirement, or are too few
-/// to show the failure that the scenario is about.
-pub(crate) fn of(summary: &Summary) -> Verdict {
-    let is_empty = nothing_promised(summary).is_some()
-        && summary.properties.iter().all(|one| !one.promised)
-        && (summary.expectations.iter().all(|one| one.scope == "strict")
-            || meant(summary).is_empty() && !awaited(summary).is_empty());
-    match summary.verdict() {
-        Verdict::Holds if is_empty || untested(summary).is_some() => Verdict::NotJudged,
-        other => other,
-    }
-}
-
-/// Why no run could judge anything, if that is so: with clients, or in a test that may have hung.
-fn untested(summary: &Summary) -> Option<&str> {
-    let own = || summary.properties.iter().filter(|one| !BASIC.contains(&one.property.as_str()));
-    let with_clients =
-        own().next().filter(|_| summary.operations > 0 || own().any(|one| one.rule.is_some()));
-    let is_untested = own().all(|one| one.not_judged == summary.seeds.run);
-    with_clients
-        .or(own().find(|one| one.property == "finishes"))
-        .filter(|_| is_untested)
-        .map(|one| one.why_not.as_str())
-}
-
-/// The verdict on one run.
-pub(crate) fn of_run(outcome: &Outcome) -> Verdict {
-    let is_empty = !outcome.findings.is_empty() && outcome.findings.iter().all(|one| !one.promised);
-    if is_empty { Verdict::NotJudged } else { outcome.verdict() }
-}
 
 /// That the protocol promises nothing of its own in these runs, and why. None if it promises something.
 #[doc(hidden)]
 pub fn nothing_promised(summary: &Summary) -> Option<String> {
-    let (promised, others): (Vec<_>, Vec<_>) =
-        summary.properties.iter().partition(|one| one.promised);
-    // That one leader remains in the end says nothing about the time of the faults.
-    let is_final = |name: &str| name == "leader-again";
-    let says_more = |name: &str| !BASIC.contains(&name) && !is_final(name);
-    if others.is_empty() || promised.iter().any(|one| says_more(&one.property)) {
-        return None;
-    }
-    let why = others.iter().find(|one| one.not_judged == 0 && !one.why_not.is_empty());
-    let why = why.map_or(String::new(), |one| format!(", because {}", one.why_not));
-    Some(format!(
-        "nothing {}is promised{why}",
-        if promised.is_empty() {
-            ""
-        } else if promised.iter().any(|one| is_final(&one.property)) {
-            "but leader-again and no-panic "
-        } else {
-            "but no-panic "
-        }
-    ))
+    summary.nothing_promised()
 }
 
 /// The number of runs in which clients waited in vain after the faults.
@@ -90,76 +45,123 @@ pub(crate) fn has_not_started(summary: &Summary) -> bool {
 
 const NEVER_SERVED: &str = "the cluster never served again";
 
-/// What happened in the runs of a summary. What limits the worth of a HOLDS comes first.
+/// What happened in the runs of a summary, and below it what limits the worth of the verdict.
+pub(crate) struct Headline {
+    pub verdict: Verdict,
+    pub text: String,
+    pub caveats: Vec<String>,
+}
+
+impl Headline {
+    pub fn of(summary: &Summary) -> Headline {
+        let judgement = summary.judgement();
+        let verdict = judgement.verdict;
+        let mut text = crate::words::cut(&result(summary, &judgement), LONGEST);
+        let mut caveats = Vec::new();
+        if verdict == Verdict::Unknown && has_not_started(summary) || summary.seeds.run == 0 {
+            return Headline { verdict, text, caveats };
+        }
+        let has_passed = verdict != Verdict::Unknown
+            && judgement.with(judge::State::Failed).all(|one| one.source == Source::Strict);
+        let planted =
+            if meant(summary).is_empty() { summary.bugs() } else { summary.planted.clone() };
+        let bugs = bugs(summary, &planted);
+        let room = LONGEST.min(LONGEST_WITH_NAME.saturating_sub(summary.scenario.len()));
+        // Without the planted bug, the headline would blame the protocol.
+        for (part, reserved) in
+            [(requests(summary), bugs.len()), (faults(summary), bugs.len()), (bugs, 0)]
+        {
+            if text.len() + part.len() + reserved <= room {
+                text += &part;
+            } else {
+                caveats.push(part.trim_start_matches([',', ';', ' ']).to_owned());
+            }
+        }
+        if summary.seeds.broken == 0 {
+            let missed =
+                Vec::from_iter(judgement.with(judge::State::Failed).map(|one| named(&one.name)));
+            caveats.extend((!missed.is_empty()).then(|| format!("not met: {}", listed(&missed))));
+        }
+        if meant(summary).is_empty() && summary.seeds.broken == 0 {
+            caveats.extend(summary.nothing_promised());
+        }
+        let required = with(summary, |one| one.unpromised > 0 && is_required(summary, one));
+        if !required.is_empty() {
+            caveats.push(format!("{} failed (required)", join(&required)));
+        }
+        caveats.append(&mut Caveats::of(summary).phrases());
+        if has_passed {
+            caveats.extend([unanswered(summary), never_ended(summary)]);
+            let awaited = awaited(summary);
+            if !awaited.is_empty() {
+                caveats.push(format!("more runs are needed to see {} fail", listed(&awaited)));
+            }
+            caveats.extend(crate::text::untried_crash_points(summary));
+            caveats.append(&mut withheld(&judgement));
+            caveats.extend(open_promises(summary, &judgement, false));
+            caveats.extend(open_requirements(&[summary]));
+        }
+        caveats.retain(|line| !line.is_empty());
+        Headline { verdict, text, caveats }
+    }
+}
+
+/// The headline with its caveats, as one text.
 pub(crate) fn headline(summary: &Summary) -> String {
+    let Headline { text, caveats, .. } = Headline::of(summary);
+    [vec![text], caveats].concat().join("; ")
+}
+
+fn result(summary: &Summary, judgement: &Judgement) -> String {
     let (seeds, meant) = (summary.seeds, meant(summary));
     let runs = |some| in_runs(some, seeds.run);
-    let mut parts = Caveats::of(summary).phrases();
-    let unpromised = nothing_promised(summary).filter(|_| meant.is_empty() && seeds.broken == 0);
-    match summary.verdict() {
-        _ if seeds.run == 0 => parts.push("no run was completed".to_owned()),
-        Verdict::Broken if seeds.broken == 0 => parts.insert(0, missed(summary)),
-        Verdict::Broken => {
-            let harm = harm(summary);
-            // The failed properties say where the cluster should have served. In other runs, too few nodes may be left.
-            parts.retain(|part| !part.starts_with(NEVER_SERVED));
-            let required = with(summary, |one| one.unpromised > 0 && is_required(summary, one));
-            // Otherwise the headline would name only the failures that do not count.
-            if !required.is_empty() && !parts.is_empty() {
-                parts.insert(0, format!("{} failed (required)", join(&required)));
-            }
-            parts.insert(0, format!("{} failed{harm}", runs(seeds.broken)))
+    match judgement.verdict {
+        _ if seeds.run == 0 => "no run was completed".to_owned(),
+        _ if summary.broken.iter().any(|one| one.property == DETERMINISTIC) => {
+            format!("not deterministic: two runs of a seed differ; {} failed", runs(seeds.broken))
         }
+        Verdict::Broken if seeds.broken == 0 => missed(summary),
+        Verdict::Broken => format!("{} failed{}", runs(seeds.broken), harm(summary)),
         Verdict::Unknown if has_not_started(summary) => {
-            return format!("in {}, a server, command or client did not work", runs(seeds.unknown));
+            format!("in {}, a server, command or client did not work", runs(seeds.unknown))
         }
         Verdict::Unknown if summary.undecided.iter().all(|one| one.property != "no-panic") => {
-            parts.insert(0, format!("in {}, a checker reached its limit", runs(seeds.unknown)))
+            format!("in {}, a checker reached its limit", runs(seeds.unknown))
         }
-        Verdict::Unknown => {
-            parts.insert(0, format!("in {}, messages flooded the cluster", runs(seeds.unknown)))
-        }
+        Verdict::Unknown => format!("in {}, messages flooded the cluster", runs(seeds.unknown)),
         _ if !meant.is_empty() => {
             let names: Vec<String> = meant.iter().map(|one| named(&one.text)).collect();
-            parts.insert(0, format!("as expected, {} failed", listed(&names)));
+            format!("as expected, {} failed", listed(&names))
         }
-        _ if untested(summary).is_some() => {
-            return untested(summary).unwrap_or_default().to_owned();
+        Verdict::NotJudged => format!("{} gave too little evidence", counted(seeds.run, "run")),
+        _ if summary.nothing_promised().is_some() => {
+            format!("{} kept the little that is promised", runs(seeds.held))
         }
-        _ if unpromised.is_some() => parts.push(counted(seeds.run, "run")),
         _ => {
             let is_open = summary.properties.iter().any(|one| {
                 // One run is enough for these.
                 let is_met =
                     one.held > 0 && one.rule.as_ref().is_some_and(|it| it.kind > RuleKind::Always);
-                one.promised && one.not_judged > 0 && !is_met
+                one.promised && one.not_judged > 0 && !is_met && summary.applies(one)
             });
             let judged = if is_open { " that was judged" } else { "" };
-            parts.push(format!("{} kept every promise{judged}", runs(seeds.held)));
+            format!("{} kept every promise{judged}", runs(seeds.held))
         }
     }
-    if summary.broken.iter().any(|one| one.property == DETERMINISTIC) {
-        parts.insert(0, "not deterministic: two runs of a seed differ".to_owned());
+}
+
+/// A line for each open claim that keeps the verdict from HOLDS.
+#[doc(hidden)]
+pub fn withheld(judgement: &Judgement) -> Vec<String> {
+    const MOST: usize = 5;
+    let open = judgement.claims.iter().filter(|one| one.withholds() && one.name != Claim::PROMISES);
+    let mut lines =
+        Vec::from_iter(open.map(|one| format!("not judged: {} ({})", named(&one.name), one.why)));
+    if lines.len() > MOST {
+        let more = format!("not judged: {} others", lines.len() + 1 - MOST);
+        lines.splice(MOST - 1.., [more]);
     }
-    let planted = if meant.is_empty() { summary.bugs() } else { summary.planted.clone() };
-    let mut text =
-        parts.join("; ") + &requests(summary) + &faults(summary) + &bugs(summary, &planted);
-    if let Some(unpromised) = unpromised {
-        text = format!("{unpromised}; {text}");
-    }
-    if summary.verdict() == Verdict::Holds {
-        text += &unanswered(summary);
-        text += &never_ended(summary);
-        text += given_up(summary);
-        let awaited = awaited(summary);
-        if !awaited.is_empty() {
-            text += &format!("; more runs are needed to see {} fail", listed(&awaited));
-        }
-        text.extend(crate::text::untried_crash_points(summary).map(|left| format!("; {left}")));
-        text.extend(not_judged(summary).map(|open| format!("; {open}")));
-        text.extend(open_requirements(&[summary]).map(|open| format!("; {open}")));
-    }
-    text
+    lines
 }
 
 /// The name of a property inside a sentence. That of an application's rule is a sentence itself.
@@ -210,7 +212,7 @@ fn harm(summary: &Summary) -> String {
 fn unanswered(summary: &Summary) -> String {
     let has_faults = summary.fired.iter().any(|fired| fired.times > 0);
     match summary.measure("unanswered").filter(|one| one.total > 0 && !has_faults) {
-        Some(one) => format!("; {} got no answer", counted(one.total, "operation")),
+        Some(one) => format!("{} got no answer", counted(one.total, "operation")),
         None => String::new(),
     }
 }
@@ -219,7 +221,7 @@ fn unanswered(summary: &Summary) -> String {
 pub(crate) fn open_requirements(summaries: &[&Summary]) -> Option<String> {
     let mut open = Vec::<&Expectation>::new();
     for one in summaries.iter().flat_map(|summary| &summary.expectations) {
-        if one.scope == "all" && one.met.is_none() && open.iter().all(|it| it.text != one.text) {
+        if one.scope == "all" && one.needs.is_some() && open.iter().all(|it| it.text != one.text) {
             open.push(one);
         }
     }
@@ -229,16 +231,6 @@ pub(crate) fn open_requirements(summaries: &[&Summary]) -> Option<String> {
         _ => format!("{} requirements are", open.len()),
     };
     Some(format!("{what} not judged in fewer than {runs}"))
-}
-
-/// That a limit on the latency says nothing about the longest waits.
-fn given_up(summary: &Summary) -> &'static str {
-    let has_limit = summary.expectations.iter().any(|one| one.text.starts_with("latency.max"));
-    if has_limit && summary.measure("unknown").is_some_and(|one| one.total > 0) {
-        "; `latency` leaves out the requests without an answer, so also limit `unavailable`"
-    } else {
-        ""
-    }
 }
 
 /// The properties that are meant to fail, and have not failed in fewer runs than the scenario asks for.
@@ -252,33 +244,49 @@ fn never_ended(summary: &Summary) -> String {
     let own = summary.own_measures.iter().filter_map(|one| summary.measure(one.measure.name));
     let open = own.filter(|one| one.never_ended.is_some_and(|waits| 2 * waits.count > one.samples));
     let names: Vec<String> = open.map(|one| one.name.clone()).collect();
-    if names.is_empty() { String::new() } else { format!("; {} never ended", listed(&names)) }
+    if names.is_empty() { String::new() } else { format!("{} never ended", listed(&names)) }
 }
 
-/// The promises that no run judged. The most important one is first, with the reason.
+/// The claims that no run judged. The most important one is first, with the reason.
 pub(crate) fn not_judged(summary: &Summary) -> Option<String> {
-    let open = never_judged(summary);
-    let mut names: Vec<String> = open.iter().map(|one| named(&one.property)).collect();
-    *names.first_mut()? += &format!(" ({})", open.first()?.why_not);
+    open_promises(summary, &summary.judgement(), true)
+}
+
+fn open_promises(summary: &Summary, judgement: &Judgement, with_others: bool) -> Option<String> {
+    let mut open = never_judged(summary, judgement);
+    open.retain(|one| with_others || !one.withholds());
+    let mut names: Vec<String> = open.iter().map(|one| named(&one.name)).collect();
+    *names.first_mut()? += &format!(" ({})", open.first()?.why);
     Some(format!("not judged: {}", listed(&names)))
 }
 
-fn never_judged(summary: &Summary) -> Vec<&PropertyTally> {
-    let open =
-        summary.properties.iter().filter(|one| one.promised && Runs::of(summary, one).is_open());
-    let mut open: Vec<&PropertyTally> = open.collect();
+fn never_judged<'a>(summary: &Summary, judgement: &'a Judgement) -> Vec<&'a Claim> {
+    let mut open = Vec::from_iter(judgement.with(judge::State::Open));
+    open.retain(|one| {
+        summary.seeds.run > 0 && (one.source, &*one.name) != (Source::Runs, Claim::PROMISES)
+    });
     open.compact_sort_by_key(|one| {
-        (one.property != "mutual-exclusion", !is_general(&one.property), one.is_internal)
+        let is_internal =
+            summary.properties.iter().any(|it| it.is_internal && it.property == one.name);
+        (!one.withholds(), one.name != "mutual-exclusion", !is_general(&one.name), is_internal)
     });
     open
 }
 
 /// What limits the worth of one run that kept its promises. Empty if nothing does.
 pub fn caveats(outcome: &Outcome) -> String {
+    caveats_under(outcome, &outcome.judgement())
+}
+
+/// The same for a run whose scenario has this judgement.
+#[doc(hidden)]
+pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
     let with = |is_it: fn(&&Finding) -> bool| -> Vec<String> {
         outcome.findings.iter().filter(is_it).map(|one| named(&one.property)).collect()
     };
-    let unpromised = with(|one| one.verdict == Verdict::Broken && !one.promised);
+    let mut unpromised = with(|one| one.verdict == Verdict::Broken && !one.promised);
+    unpromised
+        .retain(|name| judgement.with(judge::State::Failed).all(|one| named(&one.name) != *name));
     let unserved = (outcome.open_waits.contains_key("recovery")
         && outcome.small.as_ref().is_none_or(|run| run.operations.is_empty()))
     .into();
@@ -290,23 +298,18 @@ pub fn caveats(outcome: &Outcome) -> String {
         is_real_time: outcome.is_real_time,
     }
     .phrases();
-    if of_run(outcome) == Verdict::NotJudged {
+    if !outcome.findings.is_empty() && outcome.findings.iter().all(|one| !one.promised) {
         let kinds: BTreeSet<_> = tree(outcome.findings.iter().flat_map(|one| &one.beyond).copied());
         let kinds: Vec<String> = kinds.iter().map(|kind| format!("`{kind}`")).collect();
         parts.insert(0, format!("nothing is promised under {}", join(&kinds)));
     }
-    let open = with(|one| one.verdict == Verdict::NotJudged && one.promised);
+    parts.append(&mut withheld(judgement));
+    let mut open = with(|one| one.verdict == Verdict::NotJudged && one.promised);
+    open.retain(|name| {
+        judgement.claims.iter().any(|one| named(&one.name) == *name && !one.withholds())
+    });
     parts.extend((!open.is_empty()).then(|| format!("not judged: {}", listed(&open))));
     parts.join("; ")
-}
-
-/// The verdict on the expectations that compare protocols or variants.
-pub(crate) fn between(expectations: &[Expectation]) -> Verdict {
-    match expectations.iter().filter_map(|one| one.met).min() {
-        Some(false) => Verdict::Broken,
-        Some(true) => Verdict::Holds,
-        None => Verdict::NotJudged,
-    }
 }
 
 /// The result of a protocol in a comparison: the worst thing that happened to it, promised or not.
@@ -314,14 +317,15 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
     let (seeds, unserved) = (summary.seeds, unserved(summary));
     let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
     let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
-    let open: Vec<String> = never_judged(summary).iter().map(|one| one.property.clone()).collect();
+    let judgement = summary.judgement();
+    let open = Vec::from_iter(never_judged(summary, &judgement).iter().map(|one| one.name.clone()));
     let (state, seeds, properties) = match () {
         () if seeds.broken > 0 => (
             State::Broken,
             seeds.broken,
             with(summary, |one| one.broken > 0 || one.unpromised > 0 && is_required(summary, one)),
         ),
-        () if summary.verdict() == Verdict::Broken => {
+        () if judgement.verdict == Verdict::Broken => {
             let missed = summary.expectations.iter().filter(|one| one.met == Some(false));
             (State::Missed, seeds.run, missed.map(|one| one.text.clone()).collect())
         }
@@ -333,7 +337,7 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
             (State::Unknown, seeds.unknown, with(summary, |one| one.unknown > 0))
         }
         () if seeds.run == 0 || !open.is_empty() => (State::NotJudged, seeds.run, open),
-        () if of(summary) == Verdict::NotJudged => (State::NotJudged, seeds.run, Vec::new()),
+        () if judgement.verdict == Verdict::NotJudged => (State::NotJudged, seeds.run, Vec::new()),
         () => (State::Passed, 0, Vec::new()),
     };
     Standing { state, seeds, properties, headline: headline(summary) }
@@ -360,7 +364,8 @@ impl Caveats {
         });
         Caveats {
             runs: summary.seeds.run,
-            unserved: unserved(summary),
+            // The failed properties say where the cluster should have served. In other runs, too few nodes may be left.
+            unserved: if summary.seeds.broken > 0 { 0 } else { unserved(summary) },
             why: if summary.verdict() == Verdict::Broken {
                 String::new()
             } else {
@@ -390,7 +395,7 @@ impl Caveats {
 }
 
 fn is_required(summary: &Summary, tally: &PropertyTally) -> bool {
-    summary.expectations.iter().any(|one| one.scope == "holds" && one.text == tally.property)
+    summary.expects("holds", &tally.property)
 }
 
 /// The names of such properties. Those that failed most often are first.

@@ -1,5 +1,6 @@
 //! The result of `explore`.
 
+use crate::judge::{Claim, Source, State, judge};
 use crate::outcome::Verdict;
 use crate::summary::Summary;
 use schemars::JsonSchema;
@@ -178,14 +179,19 @@ impl Exploration {
         let all = &self.summary.expectations;
         self.requirements =
             all.iter().map(|one| (format!("{} {}", one.scope, one.text), one.met)).collect();
-        let is_open = all.iter().any(|one| one.scope == "holds" && one.met.is_none());
-        self.verdict = match self.summary.verdict() {
-            Verdict::Holds if self.stopped.is_some() => Verdict::Unknown,
-            Verdict::Holds if is_open || !self.fails_beyond.is_empty() || self.is_empty() => {
-                Verdict::NotJudged
-            }
-            verdict => verdict,
-        };
+        let mut claims = self.summary.judgement().claims;
+        // A search measures nothing.
+        claims.retain(|one| {
+            !self.summary.expects("each", &one.name) && !self.summary.expects("all", &one.name)
+        });
+        let mut search = Claim::open(Source::Runs, "search", "");
+        if self.stopped.is_some() {
+            search.state = State::Undecided;
+        } else if self.fails_beyond.is_empty() && !self.is_empty() {
+            search.state = State::Met;
+        }
+        claims.push(search);
+        self.verdict = judge(claims).verdict;
     }
 }
 

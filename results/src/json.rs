@@ -63,6 +63,14 @@ pub struct Run {
     #[serde(default)]
     #[schemars(!default)]
     pub headline: String,
+    /// The lines below the headline: what limits the worth of the verdict.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub caveats: Vec<String>,
+    /// The claims on which the verdict rests.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub claims: Vec<crate::judge::Claim>,
     /// How many seeds ran, and their results.
     pub seeds: Tally,
     /// The first seed.

@@ -33,6 +33,8 @@ pub mod fault;
 pub mod id;
 pub mod json;
 #[doc(hidden)]
+pub mod judge;
+#[doc(hidden)]
 pub mod logs;
 pub mod matrix;
 pub mod measure;

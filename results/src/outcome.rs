@@ -197,6 +197,22 @@ pub struct Outcome {
     #[serde(skip)]
     #[doc(hidden)]
     pub files: Vec<(String, String)>,
+    /// What the run has left untested, besides properties.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub open_claims: Vec<crate::judge::Claim>,
+    /// By property: why its failure does not count, or why it was not judged.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub excuses: Vec<(String, crate::judge::Excuse)>,
+    /// How long each request had waited that its client gave up without an answer.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub abandoned: Vec<u64>,
+    /// Whether its caller stopped it after a violation. The rest of the run is missing.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub is_cut_short: bool,
     /// Measures with one number, by name.
     pub counts: BTreeMap<String, u64>,
     /// Those of them that depend on the length of a run, with their values at the end of `duration`.

@@ -28,6 +28,18 @@ pub struct Summary {
     #[serde(skip)]
     #[doc(hidden)]
     pub within_duration: std::collections::BTreeMap<&'static str, u64>,
+    /// By measure and statistic: the largest possible value, if waits never ended or were given up.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub upper_bounds: Vec<(String, &'static str, u64)>,
+    /// What the runs have left untested, besides properties.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[doc(hidden)]
+    pub open_claims: Vec<crate::judge::Claim>,
+    /// By property: why it did not count in some runs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[doc(hidden)]
+    pub excuses: Vec<(String, crate::judge::Excuse)>,
     /// The only measures that a report should show. Empty if the report chooses.
     #[serde(skip)]
     #[doc(hidden)]
@@ -167,17 +179,9 @@ impl Summary {
         self.clients.last().copied().unwrap_or_default()
     }
 
-    /// The result of the whole scenario. It is broken if a promise or an expectation failed.
+    /// The result of the whole scenario, as reports show it. It is broken if a promise or an expectation failed.
     pub fn verdict(&self) -> Verdict {
-        let missed = self.expectations.iter().any(|expectation| expectation.met == Some(false));
-        if missed || self.seeds.broken > 0 {
-            return Verdict::Broken;
-        }
-        match self.seeds {
-            Tally { unknown: 1.., .. } => Verdict::Unknown,
-            Tally { run: 0, .. } => Verdict::NotJudged,
-            _ => Verdict::Holds,
-        }
+        self.judgement().verdict
     }
 
     /// The measure with this name, if the runs have it.
@@ -336,13 +340,13 @@ pub struct Expectation {
     pub text: String,
     /// The measured value: `612ms`, or `2 to 5`.
     pub measured: String,
-    /// Whether it was met; none if there are too few seeds to decide.
+    /// Whether it was met; none if the runs do not decide this.
     pub met: Option<bool>,
     /// The number of seeds that met it, if it applies to each seed.
     pub seeds: u64,
     /// The first seed that did not meet it.
     pub missed_by: Option<u64>,
-    /// How many seeds are needed to decide, if there were too few.
+    /// How many seeds are needed to decide, if there were too few and they do not speak against it.
     #[serde(default)]
     pub needs: Option<u64>,
 }

@@ -1,7 +1,8 @@
 //! Judges `[expect.between]`: comparisons between the protocols or variants of a scenario.
 
-use crate::format::{Comparison, Statistic};
-use crate::tally::{mark_open, show, unit};
+use crate::format::{Comparison, Scenario, Statistic};
+use crate::judge::limits::Reading;
+use crate::tally::{mark_open, show, too_few, unit};
 use sim_core::measure::Unit;
 use sim_core::summary::{Expectation, Summary};
 
@@ -25,6 +26,15 @@ impl Side<'_> {
             _ => (name.split_once('@') == Some((protocol, variant))).then_some(""),
         }
     }
+}
+
+/// The results of a scenario's comparisons. There are none if the user has chosen only some of its members.
+#[doc(hidden)]
+pub fn of_scenario(scenario: &Scenario, sides: &[Side<'_>]) -> Vec<Expectation> {
+    if scenario.variant.is_some() || sides.len() < scenario.members().count() {
+        return Vec::new();
+    }
+    judge(&scenario.expect.between, sides, scenario.seeds)
 }
 
 /// Judges comparisons, once every seed of the scenario has run. If there are several protocols and several variants,
@@ -59,8 +69,12 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
             if !rest.is_empty() && lefts.len() > 1 {
                 judged.text = format!("{} ({rest})", judged.text);
             }
-            judged.met = judged.met.filter(|_| enough);
-            judged.needs = (!enough).then_some(seeds);
+            if !enough {
+                match judged.met.take() {
+                    Some(true) => judged.needs = Some(seeds),
+                    _ => judged.measured += &too_few(left.seeds.run.min(right.seeds.run), seeds),
+                }
+            }
             judged
         };
         pairs.into_iter().map(one).collect::<Vec<_>>()
@@ -70,12 +84,24 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
 
 fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expectation {
     let unit = unit(&comparison.measure, &left.own_measures);
-    let of = |summary| value(summary, &comparison.measure, comparison.statistic);
+    let runs = left.seeds.run.min(right.seeds.run);
     let open = [left, right].map(|side| side.measure(&comparison.measure)?.never_ended);
-    let (left, right) = (of(left), of(right));
-    let met = left.zip(right).is_some_and(|(left, right)| {
-        comparison.op.holds(left as f64, comparison.factor * right as f64)
+    // Without values, a comparison is open. It fails if a side lacks the measure, or if it needs their mean.
+    let is_absent = [left, right].iter().any(|side| side.measure(&comparison.measure).is_none())
+        || comparison.statistic == Some(Statistic::Mean);
+    let (left, right) = (reading(left, comparison, runs), reading(right, comparison, runs));
+    let met = left.zip(right).map_or(is_absent.then_some(false), |(left, right)| {
+        let beside = |right: u64| {
+            left.passes(|left| comparison.op.holds(left as f64, comparison.factor * right as f64))
+        };
+        beside(right.value).filter(|met| !met || beside(right.at_most) == Some(true))
     });
+    let doubt = if met.is_none() && left.and(right).is_some() {
+        "; some waits have no known end"
+    } else {
+        ""
+    };
+    let (left, right) = (left.map(|it| it.value), right.map(|it| it.value));
     let show = |value: Option<u64>, open| match value {
         Some(value) => {
             mark_open(show(unit, comparison.statistic, value), value, comparison.statistic, open)
@@ -85,30 +111,40 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
     Expectation {
         scope: "between".into(),
         text: comparison.to_string(),
-        measured: format!("{} and {}", show(left, open[0]), show(right, open[1])),
-        met: Some(met),
+        measured: format!("{} and {}{doubt}", show(left, open[0]), show(right, open[1])),
+        met,
         ..Expectation::default()
     }
 }
 
-/// The measured value over all seeds: the sum, or the mean for ratios.
-fn value(summary: &Summary, measure: &str, statistic: Option<Statistic>) -> Option<u64> {
+/// The statistic, the mean of a ratio, or the sum of `runs` runs. A search with a time limit may have run more.
+fn reading(summary: &Summary, comparison: &Comparison, runs: u64) -> Option<Reading> {
+    let Comparison { measure, statistic, .. } = comparison;
     let values = summary.measure(measure)?;
     // Runs end at different times after `duration`.
-    let total = summary.within_duration.get(measure).copied().unwrap_or(values.total);
-    let mean = || total.checked_div(values.samples);
-    match statistic {
-        Some(Statistic::Min) => Some(values.min),
-        Some(Statistic::P50) => Some(values.p50),
-        Some(Statistic::P90) => Some(values.p90),
-        Some(Statistic::P99) => Some(values.p99),
-        Some(Statistic::P999) => Some(values.p999),
-        Some(Statistic::Max) => Some(values.max),
-        Some(Statistic::Count) => Some(values.samples),
-        Some(Statistic::Mean) => mean(),
-        None if unit(measure, &summary.own_measures) == Unit::Ratio => mean(),
-        None => Some(total),
-    }
+    let within = summary.within_duration.get(measure.as_str()).copied();
+    let total = within.unwrap_or(values.total);
+    let value = match statistic {
+        Some(Statistic::Count) => values.samples * runs / summary.seeds.run.max(1),
+        // If nothing has waited for a lock or a decision, the longest wait is zero. A missing failover has no length.
+        Some(Statistic::Max) if ["lock-wait", "in-doubt"].contains(&measure.as_str()) => values.max,
+        _ if values.samples == 0 => return None,
+        Some(Statistic::Min) => values.min,
+        Some(Statistic::P50) => values.p50,
+        Some(Statistic::P90) => values.p90,
+        Some(Statistic::P99) => values.p99,
+        Some(Statistic::P999) => values.p999,
+        Some(Statistic::Max) => values.max,
+        Some(Statistic::Mean) => total / values.samples,
+        None if unit(measure, &summary.own_measures) == Unit::Ratio => total / values.samples,
+        None => {
+            (u128::from(total) * u128::from(runs) / u128::from(summary.seeds.run.max(1))) as u64
+        }
+    };
+    let name = statistic.unwrap_or(Statistic::Mean).name();
+    let bound = summary.upper_bounds.iter().find(|one| one.0 == *measure && one.1 == name);
+    let is_exact = within.is_some() || *statistic == Some(Statistic::Count);
+    Some(Reading { value, at_most: bound.filter(|_| !is_exact).map_or(value, |one| one.2) })
 }
 
 #[cfg(test)]

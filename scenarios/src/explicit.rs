@@ -21,7 +21,7 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
         options = (runner.entry().adapter().under_swarm)(&options);
     }
     scenario.subjects = vec![Subject { protocol, options, load }];
-    scenario.clients.load = runner.load().map(str::to_owned);
+    scenario.clients.load = runner.load().map(str::to_owned).or(scenario.clients.load.take());
     (scenario.variant, scenario.variants) = (None, Vec::new());
     scenario.nodes = Count::N(case.nodes);
     scenario.duration = Span(case.plan.heal.0);

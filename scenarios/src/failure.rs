@@ -25,6 +25,12 @@ pub const LARGEST: usize = 64 << 20;
 /// How the name of a file starts in `depends-on`.
 const FILE: &str = "the file ";
 
+/// Only the engine `native` has this name in `depends-on`.
+const PROCESSOR: &str = "the processor";
+
+/// The digest of a run that was stopped after its violation. Only its waypoints identify it.
+const CUT_SHORT: u64 = 0;
+
 /// A run that violated a property.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
@@ -156,7 +162,7 @@ impl Failure {
                 step: finding.step,
                 fingerprint: crate::fingerprint::fingerprint(&finding.property, &finding.why),
             },
-            digest: hex(outcome.digest),
+            digest: hex(if outcome.is_cut_short { CUT_SHORT } else { outcome.digest }),
             steps: outcome.steps,
             waypoints: outcome.waypoints.iter().map(|(step, d)| (*step, hex(*d))).collect(),
             asked: None,
@@ -244,7 +250,17 @@ impl Failure {
             .collect();
         let last = recorded.last().map_or(0, |(step, _)| *step);
         let end = Departure { after: last, by: self.steps.max(outcome.steps) };
-        Replayed::Departs(departure(&recorded, &outcome.waypoints, outcome.steps).unwrap_or(end))
+        match departure(&recorded, &outcome.waypoints, outcome.steps) {
+            None if from_hex(&self.digest) == Some(CUT_SHORT) => Replayed::Same,
+            found => Replayed::Departs(found.unwrap_or(end)),
+        }
+    }
+
+    /// Whether it was found with the engine `native`, and now runs with a weaker one. A pass then shows nothing.
+    #[doc(hidden)]
+    pub fn needs_native_engine(&self, runner: &Runner<'_>) -> bool {
+        self.depends_on.contains_key(PROCESSOR)
+            && runner.versions().iter().all(|(name, _)| name != PROCESSOR)
     }
 
     /// Whether another version recorded it, in which the same seed can lead to another run.

@@ -6,6 +6,7 @@
 //! | [`plan`] | the faults of one seed, with all their times |
 //! | [`nemesis`] | random faults |
 //! | [`run`] | runs a scenario over many seeds |
+//! | `judge` | which failures of a run count, its limits, and the control runs that test its excuses |
 //! | [`measured`] | the measures of one run as single numbers |
 //! | [`mod@compare`] | compares protocols or scenarios on the same seeds |
 //! | [`campaign`] | searches many seeds for failures, uniformly or guided, on one machine or several |
@@ -26,6 +27,7 @@ pub mod explore;
 pub mod failure;
 pub mod fingerprint;
 pub mod format;
+mod judge;
 pub mod library;
 pub mod measured;
 pub mod mutants;

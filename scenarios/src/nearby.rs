@@ -81,6 +81,19 @@ pub fn property_of(scenario: &Scenario) -> Option<&str> {
     property.filter(|_| seed.is_some() && expect.breaks.is_empty())
 }
 
+impl Runner<'_> {
+    /// [`property_of`] its scenario. A title such as "Leader fails" names no property.
+    #[doc(hidden)]
+    pub fn regression(&self) -> Option<&str> {
+        let Scenario { title, keys, .. } = self.scenario;
+        property_of(self.scenario).filter(|name| {
+            keys.regression.property.is_some()
+                || title.strip_suffix(" fails") != Some(name)
+                || self.entry().properties().contains(name)
+        })
+    }
+}
+
 impl<'a> Search<'a> {
     /// `scenario` is that of the runner, or one of its runs. `steps` is the length of that run.
     pub fn new(
@@ -170,13 +183,8 @@ impl<'a> Search<'a> {
         };
         let case = runner.case(scenario.own_seeds().start);
         let outcome = runner.run_unless(&case, Extras::default(), self.is_stopped)?.outcome;
-        let counted = || {
-            outcome
-                .findings
-                .iter()
-                .filter(|one| one.promised || scenario.expect.holds.contains(&one.property))
-        };
-        let broken = counted().filter(|one| one.verdict == Verdict::Broken);
+        let failures = runner.failures(&outcome);
+        let broken = failures.iter().filter(|one| one.verdict == Verdict::Broken);
         if let Some(finding) = broken.min_by_key(|one| one.property != self.property) {
             return Some(Run::Fails(Failure::of(&runner, &case, &text, &outcome, finding).into()));
         }
@@ -193,7 +201,8 @@ impl<'a> Search<'a> {
             return Some(Run::MissesPoint(idle, reached));
         }
         // A program may state a rule only where it is violated.
-        let verdict = outcome.finding(&self.property).map_or(outcome.verdict(), |one| one.verdict);
+        let verdict =
+            runner.finding(&outcome, &self.property).map_or(outcome.verdict(), |one| one.verdict);
         Some(if verdict == Verdict::Holds { Run::Passes } else { Run::NotJudged })
     }
 }

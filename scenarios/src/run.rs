@@ -12,10 +12,13 @@ mod start;
 
 use crate::campaign::corpus::Input;
 use crate::format::{self, Bound, Choices, Clients, Expect, Scenario, Subject, Wanted};
+use crate::judge::control;
 use crate::nemesis::{self, ClusterInfo};
+use crate::tally::counts;
 use crate::{plan, small};
 use common::{Catalogue, Entry, External, Job, Options, RunOutput};
 use sim_core::fault::{FaultKind, Plan};
+use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::{ClientSettings, ScriptedOperation, Settings, Time};
 use std::borrow::Cow;
 use std::cell::Cell;
@@ -444,7 +447,13 @@ impl<'a> Runner<'a> {
 
     /// Runs a case: the inputs that a seed drew, or replacements for them.
     pub fn run_case(&self, case: &Case<'_>, extras: Extras) -> RunOutput {
-        let mut output = self.entry.run(&case.job(extras));
+        self.complete(case, self.entry.run(&case.job(extras)))
+    }
+
+    /// Adds what the scenario knows to the output of a case's job. Control runs may follow.
+    #[doc(hidden)]
+    pub fn complete(&self, case: &Case<'_>, mut output: RunOutput) -> RunOutput {
+        control::test_excuses(self, case, &mut output.outcome, &|| true);
         assumptions::add_notes(self, case, &mut output.outcome);
         if let Some(trace) = &mut output.trace {
             trace.details.breaks.clone_from(&case.scenario.expect.breaks);
@@ -474,27 +483,60 @@ impl<'a> Runner<'a> {
         extras: Extras,
         is_stopped: &dyn Fn() -> bool,
     ) -> Option<RunOutput> {
-        self.run_until(case, extras, &|_| is_stopped())
+        let output = self.run_until(case, extras, &|_| is_stopped(), &|_| ());
+        output.filter(|output| !output.outcome.is_cut_short)
     }
 
-    fn run_until(
+    /// The same, but a run that has shown a violation is never given up: it is cut short. If a second run must confirm
+    /// the result, `unconfirmed` gets it before.
+    pub(crate) fn run_until(
         &self,
         case: &Case<'_>,
         extras: Extras,
         is_stopped: &dyn Fn(Time) -> bool,
+        unconfirmed: &dyn Fn(&Outcome),
     ) -> Option<RunOutput> {
-        let was_stopped = Cell::new(false);
+        let (was_stopped, has_ended) = (Cell::new(false), Cell::new(false));
         let go_on = |at| {
             was_stopped.set(was_stopped.get() || is_stopped(at));
             !was_stopped.get()
         };
-        let mut output = self.entry.run_while(&case.job(extras), &go_on);
+        if !go_on(Time::ZERO) {
+            return None;
+        }
+        let mut output = self.entry.run_watched(&case.job(extras), &go_on, &|outcome| {
+            has_ended.set(true);
+            unconfirmed(outcome);
+        });
+        if was_stopped.get() && !has_ended.get() {
+            cut_short(&mut output.outcome);
+        }
+        let end = Time::ZERO + output.outcome.lasted;
+        control::test_excuses(self, case, &mut output.outcome, &|| go_on(end));
         assumptions::add_notes(self, case, &mut output.outcome);
         // Only a run that has turned out to be small is recorded, so that the others pay nothing.
         if !was_stopped.get() && small::is_small(self, case, &output.outcome) {
             let again = self.entry.run_while(&case.job(Extras { trace: true, ..extras }), &go_on);
-            small::add(case, &mut output.outcome, &mut again.trace.unwrap_or_default());
+            if !was_stopped.get() {
+                small::add(case, &mut output.outcome, &mut again.trace.unwrap_or_default());
+            }
         }
-        (!was_stopped.get()).then_some(output)
+        let fails =
+            |one: &Finding| one.verdict == Verdict::Broken && counts(one, &self.scenario.expect);
+        (!was_stopped.get() || output.outcome.findings.iter().any(fails)).then_some(output)
     }
+}
+
+/// Keeps of a stopped run only the violations that no later event could undo.
+fn cut_short(outcome: &mut Outcome) {
+    let Outcome { findings, rules, is_real_time, .. } = outcome;
+    findings.retain(|one| {
+        let is_final = one.step.is_some() || rules.iter().any(|(name, _)| *name == one.property);
+        // A signal may also have ended the programs.
+        one.verdict == Verdict::Broken && is_final && one.property != "no-panic" && !*is_real_time
+    });
+    outcome.is_cut_short = true;
+    outcome.open_claims.clear();
+    outcome.excuses.clear();
+    outcome.notes.add("a run was stopped after its violation; its replay goes on to the end", None);
 }

@@ -39,8 +39,8 @@ mod work;
 
 pub use bench::Breaks;
 
-use crate::explicit::as_it_ran;
 use crate::format::{Count, LineLasts, Scenario, What};
+use crate::judge::{control, limits};
 use crate::run::{Case, Extras, Runner};
 use bench::{Bench, Code};
 use common::{Catalogue, Job};
@@ -200,19 +200,29 @@ pub fn shrink_within(
 ) -> Result<Shrunk, String> {
     let Task { course: runner, case, property, .. } = *task;
     let runs_servers = Code::of(runner) == Code::Servers;
+    let is_limit = limits::named(&runner.expect(case.nodes), property).is_some();
     let find = |brief| {
         bench::EFFORTS.into_iter().find_map(|effort| {
             let job = case.job(Extras { write_out: true, brief, ..Extras::default() });
-            let ran = runner.entry().run(&Job { budget: effort, ..job });
+            let mut ran = runner.entry().run(&Job { budget: effort, ..job });
+            runner.add_missed_limits(&mut ran.outcome);
             Some((effort, Breaks::of(&ran.outcome, property)?, ran.written))
         })
     };
-    let found = runs_servers.then(|| find(true)).flatten().or_else(|| find(false));
+    let found = (runs_servers && !is_limit).then(|| find(true)).flatten().or_else(|| find(false));
+    if found.as_ref().is_none_or(|(_, breaks, _)| !breaks.promised) {
+        // If a control run has refuted the excuse, that run shows the bug alone.
+        let outcome = runner.entry().run(&case.job(Extras::default())).outcome;
+        let all = control::refutations(runner, case, &outcome, &|| true);
+        if let Some(one) = all.iter().find(|one| one.finding.property == property) {
+            return shrink_within(&Task { case: &one.case, ..*task }, steps, stop, seen);
+        }
+    }
     let (effort, wanted, written) = found.ok_or_else(|| {
         format!("seed {} of {} does not violate {property}", case.seed, runner.name)
     })?;
     let written = written.unwrap_or_default();
-    let first = first_of(runner, case);
+    let first = first_of(runner, case, property);
     let before = Size {
         operations: written.operations.len(),
         messages: case.plan.messages.len().max(written.messages.len()),
@@ -222,13 +232,14 @@ pub fn shrink_within(
     };
     let mut shrunk = shrink_one(task, steps, first, (&wanted, effort), (stop, seen))?;
     let is_worth_it = shrunk.after.elements() > MANY && shrunk.runs + ALIKE < task.budget;
-    if is_worth_it && steps.is_none() && !runs_servers && !stop.load(Ordering::Relaxed) {
+    if is_worth_it && !is_limit && steps.is_none() && !runs_servers && !stop.load(Ordering::Relaxed)
+    {
         let alike = others(task, (&wanted, effort), stop);
         shrunk.runs += ALIKE;
         for seed in alike {
             let runs = shrunk.runs;
             let left = Task { budget: task.budget.saturating_sub(runs), ..*task };
-            let first = first_of(runner, &runner.case(seed));
+            let first = first_of(runner, &runner.case(seed), property);
             let seen = |scenario: &Scenario, more: u64| seen(scenario, runs + more);
             let other = shrink_one(&left, None, first, (&wanted, effort), (stop, &seen));
             shrunk.runs = runs + other.as_ref().map_or(0, |other| other.runs);
@@ -245,8 +256,8 @@ pub fn shrink_within(
 }
 
 /// The scenario to start from.
-fn first_of(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
-    let mut first = as_it_ran(runner, case);
+fn first_of(runner: &Runner<'_>, case: &Case<'_>, property: &str) -> Scenario {
+    let mut first = runner.scenario_of(case, property);
     // A repetition may be drawn after the end, when no fault can occur any more.
     first.end_at(first.duration);
     first
@@ -331,6 +342,9 @@ fn shrink_one(
 impl Bench<'_> {
     /// Removes as much as possible, round after round.
     fn rounds(&mut self) -> End {
+        if !self.best.expect.each.is_empty() {
+            return self.rounds_for_limit();
+        }
         match self.rig.code {
             Code::Model => {}
             Code::Program => self.fewer_faults_and_less_time(),
@@ -375,6 +389,26 @@ impl Bench<'_> {
             }
         }
         End::Rounds
+    }
+
+    /// A limit is written for its cluster, its options and its load. With others, it could stay missed after any fix.
+    fn rounds_for_limit(&mut self) -> End {
+        let is_exceeded = limits::is_exceeded(&self.outcome, &self.best.expect.each[0]);
+        // A missing fault is itself a reason for a value that is too small, such as the number of elections.
+        let mut size = if is_exceeded { self.best.faults.len() } else { 0 };
+        while size > 0 {
+            for start in (0..self.best.faults.len()).step_by(size).rev() {
+                self.keep_with(|it| {
+                    drop(it.faults.drain(start..it.faults.len().min(start + size)))
+                });
+            }
+            size /= 2;
+        }
+        match self.is_spent() {
+            true if self.is_stopped() => End::Stopped,
+            true => End::Spent,
+            false => End::Minimal,
+        }
     }
 
     /// Ends the scenario soon after the violation.
@@ -427,6 +461,9 @@ impl Bench<'_> {
     /// removed, and the function returns this instead of the results.
     fn without_each(&mut self) -> (Vec<(FaultId, Without)>, bool) {
         let mut told = Vec::new();
+        if self.best.expect.each.iter().any(|limit| !limits::is_exceeded(&self.outcome, limit)) {
+            return (told, false);
+        }
         for place in 0..self.best.faults.len().min(TOLD) {
             if self.is_stopped() || self.work.is_some() && self.is_spent() {
                 break;
@@ -450,6 +487,7 @@ impl Bench<'_> {
         let own = outcome.finding(&self.rig.wanted.property);
         match (outcome.verdict(), own.map(|finding| finding.verdict)) {
             (Verdict::Holds, Some(Verdict::Holds | Verdict::NotJudged)) => Without::Holds,
+            (Verdict::Holds, None) if !self.best.expect.each.is_empty() => Without::Holds,
             (Verdict::Unknown, _) | (_, Some(Verdict::Unknown)) => Without::Unknown,
             _ => Without::Otherwise,
         }

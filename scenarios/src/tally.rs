@@ -3,19 +3,22 @@
 mod expected;
 mod no_effect;
 mod unpromised;
-mod values;
+pub(crate) mod values;
+mod violations;
 mod warnings;
 
-pub(crate) use expected::{mark_open, show, unit};
+pub(crate) use expected::{mark_open, show, too_few, unit};
+pub use violations::breach;
 
-use crate::fingerprint::fingerprint;
 use crate::format::Expect;
 use crate::nemesis::crash_points::CrashPoints;
 use crate::run::Runner;
 use no_effect::Reasons;
 use serde::{Deserialize, Serialize};
+use sim_core::Span;
 use sim_core::drive::replay::stable_hash;
 use sim_core::fault::FaultKind;
+use sim_core::judge::{self, Claim, Excuse, Source};
 use sim_core::measure::with_own;
 use sim_core::outcome::{Evidence, Finding, Notes, Outcome, Rule, Samples, Verdict};
 use sim_core::reach::event_name;
@@ -23,11 +26,10 @@ use sim_core::summary::{
     FiredSummary, Hunt, OpenWaits, PropertyTally, SeedViolation, Summary, Tally,
 };
 use sim_core::words::count;
-use sim_core::{Span, Time};
 use std::borrow::Cow;
-use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
-use values::{Values, summary_of};
+use values::{Unended, Values, summary_of};
+use violations::{in_order, trim};
 use warnings::Warnings;
 
 /// Among the reasons of properties: why a cluster never served again.
@@ -55,6 +57,16 @@ pub struct Collector {
     /// By measure.
     #[serde(default)]
     never_ended: BTreeMap<String, OpenWaits>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    unended: BTreeMap<String, Unended>,
+    /// The limits that single runs have missed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    missed: Vec<SeedViolation>,
+    /// By name: the number of runs that left a claim open, and that claim of the lowest seed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    open_claims: BTreeMap<String, (u64, Claim)>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    excuses: BTreeSet<(String, Excuse)>,
     each: Vec<Kept>,
     held: BTreeMap<String, Kept>,
     measures: BTreeMap<String, Values>,
@@ -144,6 +156,11 @@ impl Collector {
             *fired = (fired.0 + times, fired.1 + 1);
         }
         self.add_findings(&outcome, expect);
+        self.excuses.extend(outcome.excuses.iter().cloned());
+        for mut claim in outcome.open_claims.iter().cloned() {
+            claim.seed = Some(seed);
+            self.add_open_claim(1, claim);
+        }
         self.small.add(&outcome, expect);
         if let Some(why) = outcome.why_unserved() {
             self.keep_reason(UNSERVED, seed, &why);
@@ -196,11 +213,39 @@ impl Collector {
                 _ => {}
             }
         }
+        // The result of `explore` has no measures.
+        if worst == Verdict::Holds && outcome.steps > 0 {
+            let missed = crate::judge::limits::missed(outcome, expect);
+            self.keep_missed(missed.iter().map(|finding| breach(outcome, finding)).collect());
+        }
         match worst {
             Verdict::Holds | Verdict::NotJudged => self.tally.held += 1,
             Verdict::Unknown => self.tally.unknown += 1,
             Verdict::Broken => self.tally.broken += 1,
         }
+    }
+
+    fn keep_missed(&mut self, mut more: Vec<SeedViolation>) {
+        if !more.is_empty() {
+            self.missed.append(&mut more);
+            trim(&mut self.missed);
+        }
+    }
+
+    fn add_open_claim(&mut self, runs: u64, claim: Claim) {
+        let (all, first) = self.open_claims.entry(claim.name.clone()).or_insert((0, claim.clone()));
+        *all += runs;
+        if claim.seed < first.seed {
+            *first = claim;
+        }
+    }
+
+    /// One run that sends a written operation is enough.
+    fn open_claims(&self) -> Vec<Claim> {
+        let is_open = |(runs, claim): &&(u64, Claim)| {
+            claim.source != Source::Operation || *runs >= self.tally.run
+        };
+        self.open_claims.values().filter(is_open).map(|(_, claim)| claim.clone()).collect()
     }
 
     fn add_totals(&mut self, totals: impl IntoIterator<Item = (impl Into<String>, u64)>) {
@@ -307,6 +352,14 @@ impl Collector {
         }
         self.keep_undecided(other.undecided);
         self.beyond.extend(other.beyond);
+        self.excuses.extend(other.excuses);
+        self.keep_missed(other.missed);
+        for (runs, claim) in other.open_claims.into_values() {
+            self.add_open_claim(runs, claim);
+        }
+        for (measure, theirs) in other.unended {
+            self.unended.entry(measure).or_default().merge(&theirs);
+        }
         self.small.merge(other.small);
         self.warnings.merge(&other.warnings);
         self.notes.merge(&other.notes);
@@ -374,6 +427,7 @@ impl Collector {
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         let mut broken = self.broken.clone();
         trim(&mut broken);
+        broken.extend(self.missed.iter().cloned());
         let is_promised = |property: &str| {
             runner.entry().promises(runner.options()).iter().any(|one| one.property == property)
         };
@@ -418,13 +472,12 @@ impl Collector {
                 active.filter_map(|bug| warnings::harmless_bug(runner, &bug, (&fired, run))),
             );
         }
-        let has_failed = |one: &&SeedViolation| {
-            (one.promised || expect.holds.contains(&one.property))
-                && !expect.breaks.contains(&one.property)
-        };
-        Summary {
+        let mut summary = Summary {
             reduced: None,
-            small: self.small.choose(runner, broken.iter().find(has_failed).map(|one| one.seed)),
+            small: None,
+            upper_bounds: self.upper_bounds(),
+            open_claims: self.open_claims(),
+            excuses: self.excuses.iter().cloned().collect(),
             why_unserved: self
                 .reasons
                 .get(UNSERVED)
@@ -479,7 +532,10 @@ impl Collector {
             digest: if run == 1 { self.one } else { self.digest },
             hunt: None,
             own_measures,
-        }
+        };
+        let failed = summary.failures().next().map(|one| one.seed);
+        summary.small = self.small.choose(runner, failed);
+        summary
     }
 
     /// What a search covered: the kinds of fault that were possible, and the states that were reached.
@@ -501,61 +557,9 @@ impl Collector {
 
 /// Whether the verdict depends on this finding.
 pub(crate) fn counts(finding: &Finding, expect: &Expect) -> bool {
-    (finding.promised || expect.holds.contains(&finding.property))
-        && !expect.breaks.contains(&finding.property)
+    let Finding { promised, property, .. } = finding;
+    judge::counts(*promised, expect.holds.contains(property), expect.breaks.contains(property))
 }
 
 /// The maximum number of undecided checks that are listed.
 const MOST_UNDECIDED: usize = 100;
-
-/// The maximum number of different violations that are always reported.
-const SHAPES: usize = 200;
-
-/// The order in which violations are reported: by seed, and within a run by time, because the first violation is the
-/// most likely cause of the others.
-fn in_order(a: &SeedViolation, b: &SeedViolation) -> Ordering {
-    let key = |one: &SeedViolation| {
-        (one.seed, one.at.unwrap_or(Time::NEVER), one.step.unwrap_or(u64::MAX))
-    };
-    key(a).cmp(&key(b)).then_with(|| a.property.cmp(&b.property))
-}
-
-/// Keeps the violation with the lowest seed for each fingerprint. Of the rest it keeps those with the lowest seeds,
-/// violated promises first. The result does not depend on the order of merging.
-fn trim(breaches: &mut Vec<SeedViolation>) {
-    breaches.sort_by(in_order);
-    if breaches.len() <= Summary::MAX_BREACHES {
-        return;
-    }
-    let mut shapes = BTreeSet::new();
-    let (mut first, mut rest): (Vec<SeedViolation>, Vec<SeedViolation>) =
-        std::mem::take(breaches).into_iter().partition(|breach| {
-            let shape = (breach.promised, breach.property.clone(), breach.fingerprint.clone());
-            shapes.insert(shape)
-        });
-    first.sort_by_key(|breach| (!breach.promised, breach.seed));
-    rest.extend(first.drain(first.len().min(SHAPES)..));
-    rest.sort_by(|a, b| {
-        (!a.promised, a.seed, &a.property).cmp(&(!b.promised, b.seed, &b.property))
-    });
-    rest.truncate(Summary::MAX_BREACHES - first.len());
-    breaches.append(&mut first);
-    breaches.append(&mut rest);
-    breaches.sort_by(in_order);
-}
-
-/// A violation for the summary, without the command that replays it.
-pub fn breach(outcome: &Outcome, finding: &Finding) -> SeedViolation {
-    SeedViolation {
-        seed: outcome.seed,
-        property: finding.property.clone(),
-        why: finding.why.clone(),
-        at: finding.at,
-        step: finding.step,
-        promised: finding.promised,
-        beyond: finding.beyond.clone(),
-        digest: outcome.digest,
-        fingerprint: fingerprint(&finding.property, &finding.why),
-        replay: String::new(),
-    }
-}

@@ -248,6 +248,15 @@ impl<P: Process> Hash for Effect<P> {
     }
 }
 
+// A cell inside `Context` would keep it from being `Sync`.
+thread_local!(static WALL_WAS_READ: std::cell::Cell<bool> = const { std::cell::Cell::new(false) });
+
+/// Whether a node on this thread has read its wall clock since the last call.
+#[doc(hidden)]
+pub fn take_wall_was_read() -> bool {
+    WALL_WAS_READ.take()
+}
+
 /// What a process can read from the world, and the effects that it can request.
 #[derive(Clone, Debug)]
 pub struct Context<P: Process> {
@@ -312,6 +321,7 @@ impl<P: Process> Context<P> {
     /// [`now`](Context::now) for leases: a jump would extend them.
     #[inline]
     pub fn wall(&self) -> Time {
+        WALL_WAS_READ.set(true);
         self.wall
     }
     /// The node's own random numbers.

@@ -36,6 +36,8 @@ pub struct Environment {
     pub(crate) disk_streams: Vec<Rng>,
     pub(crate) clients: Vec<ClientMachine>,
     pub(crate) client_drift: u64,
+    /// When a fault raised the worst drift, and its value until then.
+    pub(crate) earlier_drifts: Vec<(Time, u64)>,
     pub(crate) panicked: Option<(NodeId, String)>,
 }
 
@@ -103,6 +105,7 @@ impl Environment {
             disk_streams: streams(Stream::Disk, settings.nodes),
             clients: vec![ClientMachine::default(); settings.clients as usize],
             client_drift: 0,
+            earlier_drifts: Vec::new(),
             fired: Fired::default(),
             liars: Liars::default(),
             drift: 0,
@@ -191,6 +194,12 @@ impl Environment {
     /// the two can drift in opposite directions.
     pub fn worst_drift(&self) -> u64 {
         self.drift + self.client_drift
+    }
+    /// The same until this time.
+    #[doc(hidden)]
+    pub fn worst_drift_by(&self, at: Time) -> u64 {
+        let next = self.earlier_drifts.iter().find(|(raised, _)| *raised > at);
+        next.map_or(self.worst_drift(), |(_, before)| *before)
     }
     /// What happened to single messages, in the order of sending, if this was recorded.
     pub fn disturbances(&self) -> &[Disturbance] {

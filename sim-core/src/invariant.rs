@@ -30,6 +30,18 @@ pub trait Invariant<P: Process>: Default {
     /// Checks what a step changed. The work for one step must not grow with the length of the run.
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation>;
 
+    /// After a check has failed: a further violation in the same step, until there is none.
+    #[doc(hidden)]
+    fn next_violation(&mut self) -> Option<Violation> {
+        None
+    }
+
+    /// Why a property without a violation is not judged, although there is evidence.
+    #[doc(hidden)]
+    fn doubt(&self, _property: &str) -> Option<&'static str> {
+        None
+    }
+
     /// Called when a fault starts or heals. A crashed process, for example, has lost its memory.
     fn fault(&mut self, _nodes: &Nodes<P>, _step: &FaultStep<'_>) {}
 
@@ -76,6 +88,11 @@ pub trait Safety<P: Process>: Default {
     fn evidence(&self, _property: &str) -> Option<Evidence> {
         None
     }
+    /// The doubt of the first invariant that has one about this property.
+    #[doc(hidden)]
+    fn doubt(&self, _property: &str) -> Option<&'static str> {
+        None
+    }
     /// Whether each invariant accepts this kind of fault as the cause of a violation.
     fn excuses(&self, _property: &str, _kind: FaultKind) -> bool {
         true
@@ -112,6 +129,9 @@ macro_rules! check_together {
                     && let Err(violation) = self.$place.check(nodes, step)
                 {
                     report(violation);
+                    while let Some(violation) = self.$place.next_violation() {
+                        report(violation);
+                    }
                 })+
             }
             fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
@@ -131,6 +151,9 @@ macro_rules! check_together {
                     return Some(evidence);
                 })+
                 None
+            }
+            fn doubt(&self, property: &str) -> Option<&'static str> {
+                None$(.or(self.$place.doubt(property)))+
             }
             fn excuses(&self, property: &str, kind: FaultKind) -> bool {
                 $(self.$place.excuses(property, kind))&&+

@@ -66,11 +66,11 @@ pub use process::{
 };
 pub use property::Property;
 pub use random::Rng;
-#[doc(hidden)]
-pub use results::logs;
 pub use results::outcome::{Evidence, SettingWarning};
 pub use results::trace::{Highlight, Purpose, Status, Wording};
 pub use results::{CompactSort, own_measure};
+#[doc(hidden)]
+pub use results::{judge, logs};
 pub use seal::{Authentication, Liar, Seal};
 #[doc(hidden)]
 pub use service::Written;

@@ -167,6 +167,12 @@ impl Measures {
         self.counts.campaigns_after_heal
     }
 
+    /// How many faults of this kind have hit only disks that no node used.
+    #[doc(hidden)]
+    pub fn unfelt(&self, kind: crate::fault::FaultKind) -> u64 {
+        self.disks.count(kind)
+    }
+
     /// How often clients have sent a request again.
     pub fn retries(&self) -> u64 {
         self.clients.retries
@@ -402,6 +408,7 @@ impl Measures {
             numbers.into_iter().chain(self.totals(end)).map(|(name, n)| (name.to_owned(), n)),
         );
         outcome.samples.insert("latency".to_owned(), Samples(self.clients.latency));
+        outcome.abandoned = self.clients.abandoned;
         outcome.add_overdue_waits("latency", &unanswered);
         self.write_outages.add_for_writes(&self.outages, end, &self.faults, outcome);
         self.leaders.finish((end, &self.outages), self.catch_up.decided > 0, outcome);
@@ -508,6 +515,11 @@ impl<P: Process> Observer<P> for Measures {
                         Ending::Fail => Ending::Fail,
                         Ending::Unknown => Ending::Unknown,
                     };
+                    // A read that is given up has had no effect, so it ends as a failure.
+                    let is_silent = step.answered.is_none() && !is_foreign::<P>();
+                    if ending == Ending::Unknown || ending == Ending::Fail && is_silent {
+                        self.clients.abandons(*id, step.at);
+                    }
                     self.returns(*id, step.at, ending, is_useless);
                 }
                 ClientEffect::Claim(fact) => {

@@ -2,7 +2,7 @@
 
 use crate::cli::app::{App, Exit};
 use crate::cli::args::Views;
-use crate::cli::commands::run;
+use crate::cli::between;
 use crate::cli::error::Error;
 use crate::cli::external;
 use crate::cli::files::write_whole;
@@ -10,8 +10,9 @@ use crate::cli::names;
 use crate::cli::settings;
 use crate::cli::smallest::{self, Shrinking, Smallest};
 use crate::cli::sources::{self, Source};
-use crate::cli::{program, report, strict, summary};
+use crate::cli::{program, report, summary};
 use crate::failures::{FailureStore, shape_of};
+use crate::strict;
 use scenarios::campaign::share::{Hunted, Share};
 use scenarios::campaign::{RANGE, Search};
 use scenarios::library;
@@ -186,25 +187,29 @@ pub fn tell(
 }
 
 /// Judges and prints what each scenario expects between its targets.
-pub fn between(app: &App, stores: &[FailureStore<'_>], told: &[Told]) -> Exit {
+pub fn between(app: &App, stores: &[FailureStore<'_>], told: &mut [Told], is_strict: bool) -> Exit {
     let file = |store: &FailureStore<'_>| match store.runner.name.rsplit_once('@') {
         Some((file, _)) if store.runner.scenario.variant.is_some() => file.to_owned(),
         _ => store.runner.name.clone(),
     };
-    let all = Vec::from_iter(stores.iter().zip(told));
+    let mut all = Vec::from_iter(stores.iter().zip(told));
     let mut exit = Exit::Held;
-    for targets in all.chunk_by(|one, next| file(one.0) == file(next.0)) {
+    for targets in all.chunk_by_mut(|one, next| file(one.0) == file(next.0)) {
         let first = targets[0].0;
         let Ok(source) = sources::read(app.catalogue, &file(first), first.text.as_bytes()) else {
             continue;
         };
         let mut sides = Vec::new();
-        for (store, told) in targets {
+        for (store, told) in &*targets {
             sides.push((store.runner.scenario.variant.clone(), told.summary.clone()));
         }
-        let expectations = run::judged(&source, &sides);
-        exit = exit.and(run::between(app, &source, &expectations));
+        let expectations = between::results(&source, &sides, is_strict);
+        exit = exit.and(between::print(app, &source, &expectations));
         app.junit.add(|report| report.add_between(&source.name, &expectations));
+        // The page shows one of them.
+        for (_, told) in targets {
+            told.summary.expectations.extend_from_slice(&expectations);
+        }
     }
     exit
 }
@@ -235,18 +240,19 @@ pub fn suite_name(summary: &Summary) -> String {
 pub fn add_suite(app: &App, summary: &Summary, store: &FailureStore<'_>, reduced: &[Smallest]) {
     app.junit.add(|report| {
         let all = store.all();
-        let stories = summary.broken.iter().filter_map(|breach| {
-            let find = all.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)?;
-            let Some(small) = smallest::of(reduced, breach) else {
-                return Some((breach, store.story_of(breach, find)));
-            };
-            let (story, replay) =
-                (small.story(reports::Colour::Never.into()), &small.breach.replay);
-            Some((
-                breach,
-                format!("{story}\nThe reduced run:  {replay}\nReplay it:  {}\n", breach.replay),
-            ))
-        });
+        let stories =
+            summary.failures().filter(|one| !summary.is_limit(one)).filter_map(|breach| {
+                let find = all.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)?;
+                let Some(small) = smallest::of(reduced, breach) else {
+                    return Some((breach, store.story_of(breach, find)));
+                };
+                let (story, replay) =
+                    (small.story(reports::Colour::Never.into()), &small.breach.replay);
+                Some((
+                    breach,
+                    format!("{story}\nThe reduced run:  {replay}\nReplay it:  {}\n", breach.replay),
+                ))
+            });
         report.add_summary(summary, &Vec::from_iter(stories));
     });
     app.junit.done(&suite_name(summary));
@@ -264,7 +270,8 @@ pub fn write_views(
     }
     let ran =
         told.iter().map(|told| &told.summary).zip(stores).filter(|(one, _)| one.seeds.run > 0);
-    let worst = ran.min_by_key(|(one, _)| (one.broken.is_empty(), one.undecided.is_empty()));
+    let worst =
+        ran.min_by_key(|(one, _)| (std::cmp::Reverse(one.verdict()), one.broken.is_empty()));
     let Some((summary, store)) = worst.filter(|_| !app.is_stopped()) else {
         app.warn("the search ended early, so --report, --export and --trace write nothing");
         return Ok(());
@@ -280,7 +287,7 @@ pub fn write_views(
     let (case, reproduce) =
         failure.unwrap_or_else(|| (runner.case(seed), report::by_seed(runner, seed)));
     report::warn_if_huge(app, &case);
-    views.run_and_write(app, runner, &case, &summary.notes, &reproduce, &Path::to_path_buf)
+    views.run_and_write(app, runner, &case, Some(summary), &reproduce, &Path::to_path_buf)
 }
 
 /// Writes the complete result, as input for `merge`.

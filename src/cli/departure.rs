@@ -7,6 +7,8 @@ use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::{Outcome, Verdict};
 use std::path::Path;
 
+pub const WEAKER: &str = "it was found with the engine `native`, which cannot run here";
+
 /// The most files that are named.
 const NAMED: usize = 5;
 
@@ -44,6 +46,7 @@ pub fn departs(
         true
     };
     let why = match changes(failure, runner.versions(), outcome) {
+        _ if failure.needs_native_engine(runner) => WEAKER.into(),
         Some(changes) => changes,
         None if runner.is_real_time() => "the program runs in real time".into(),
         None if !failure.is_as_written() => return stop(&failure.why_it_departs()),
@@ -64,8 +67,9 @@ pub fn departs(
         None => return stop("two executions here differ too, so its runs are not deterministic"),
     };
     let property = &failure.verdict.property;
-    let result = match outcome.finding(property).map(|finding| finding.verdict) {
+    let result = match runner.finding(outcome, property).map(|finding| finding.verdict) {
         Some(Verdict::Broken) => "still violate",
+        _ if failure.needs_native_engine(runner) => "cannot test",
         Some(Verdict::Holds) if runner.is_real_time() => "did not violate, this time,",
         Some(Verdict::Holds) => "no longer violate",
         _ => "no longer lead to a verdict on",

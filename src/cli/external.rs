@@ -82,12 +82,6 @@ pub fn as_recorded(failure: &Failure, scenario: &mut Scenario) {
     scenario.variants.iter_mut().for_each(|variant| as_recorded(failure, variant));
 }
 
-/// Whether this is the property that the replies of a program have the right form.
-#[cfg(feature = "programs")]
-pub fn is_form_of_replies(property: &str) -> bool {
-    property == programs::WELL_FORMED
-}
-
 /// Whether these are the options of real servers.
 #[cfg(feature = "programs")]
 pub fn has_packets(options: &protocols::Options) -> bool {
@@ -120,9 +114,6 @@ mod without_programs {
     pub fn as_recorded(_: &super::Failure, _: &mut super::Scenario) {}
     pub fn protocols() -> Vec<super::Catalogue> {
         Vec::new()
-    }
-    pub fn is_form_of_replies(_: &str) -> bool {
-        false
     }
     pub fn is_stuck() -> bool {
         false

@@ -62,9 +62,10 @@ impl Look {
     /// The first execution.
     pub fn survey(&mut self, runner: &Runner<'_>, case: &Case<'_>, extras: Extras) -> RunOutput {
         let mut output = None;
-        let mut run = || output = Some(runner.run_case(case, Extras { record: true, ..extras }));
+        let mut run =
+            || output = Some(runner.entry().run(&case.job(Extras { record: true, ..extras })));
         self.history = Some(inspect::survey(self.request.dump.as_deref(), &mut run));
-        output.expect("it has run")
+        runner.complete(case, output.expect("it has run"))
     }
 
     /// The second one. `property` is that of the failure file.

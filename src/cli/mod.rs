@@ -3,6 +3,7 @@
 
 pub mod app;
 pub mod args;
+mod between;
 pub mod campaign;
 pub mod commands;
 pub mod corpus;
@@ -36,7 +37,6 @@ pub mod sites;
 mod smallest;
 pub mod sources;
 pub mod starts;
-mod strict;
 pub mod summary;
 pub mod terminal;
 pub mod twice;

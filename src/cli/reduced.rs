@@ -40,6 +40,7 @@ impl Reduced {
         let show = story::shows_states(&runner, shrunk.outcome.steps);
         let mut ran = runner
             .run(scenario.own_seeds().start, Extras { trace: true, show, ..Extras::default() });
+        runner.add_missed_limits(&mut ran.outcome);
         if Breaks::of(&ran.outcome, property).as_ref() != Some(&shrunk.breaks) {
             return Err(format!(
                 "the reduced scenario no longer violates {property}; please report this"
@@ -103,6 +104,11 @@ pub fn taken_away(shrunk: &Shrunk) -> String {
 
 /// Which faults are needed, and what happens without each of them.
 pub fn it_takes(shrunk: &Shrunk) -> String {
+    if !shrunk.scenario.expect.each.is_empty()
+        && shrunk.without.len() < shrunk.scenario.faults.len()
+    {
+        return "the faults stay, because the limit may depend on them".into();
+    }
     let ids: Vec<FaultId> = shrunk
         .scenario
         .faults

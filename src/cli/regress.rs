@@ -14,10 +14,10 @@ use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;
 use scenarios::fingerprint::is_known;
 use scenarios::format::Scenario;
-use scenarios::nearby::property_of;
 use scenarios::run::{Extras, Runner};
+use sim_core::judge::Source as ClaimSource;
 use sim_core::outcome::Verdict;
-use sim_core::summary::{SeedViolation, Summary};
+use sim_core::summary::Summary;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -94,8 +94,7 @@ impl Regressions<'_> {
             let mut known = of_scenario(scenario, &summary);
             if plants_others(&runner, self.bugs) {
                 excuse(&mut known);
-            } else if let Some(property) =
-                property_of(scenario).filter(|_| known.fate == Fate::Holds)
+            } else if let Some(property) = runner.regression().filter(|_| known.fate == Fate::Holds)
             {
                 self.nearby.check(
                     app,
@@ -161,21 +160,22 @@ fn excuse(known: &mut Known) {
 
 /// The result of a regression scenario.
 fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
-    let expect = &scenario.expect;
-    let counts = |breach: &&SeedViolation| {
-        (breach.promised || expect.holds.contains(&breach.property))
-            && !expect.breaks.contains(&breach.property)
-    };
+    // What these runs could not test, they cannot call fixed.
+    let untested = summary.open_claims.iter().find(|one| one.source == ClaimSource::Runs);
     let missed = summary.expectations.iter().find(|one| one.met == Some(false));
-    let broken = summary.broken.iter().find(counts);
+    let broken = summary.failures().find(|one| !summary.is_limit(one));
     let (property, why) = match (broken, missed) {
         (Some(breach), _) => (Some(breach.property.clone()), breach.why.clone()),
         (None, Some(one)) => {
             (Some(format!("expected {} {}", one.scope, one.text)), one.measured.clone())
         }
-        (None, None) => (None, String::new()),
+        (None, None) => (
+            None,
+            untested.map_or(String::new(), |one| format!("not judged: {} ({})", one.name, one.why)),
+        ),
     };
     let fate = match summary.verdict() {
+        Verdict::NotJudged if untested.is_some() => Fate::Unknown,
         Verdict::Holds | Verdict::NotJudged => Fate::Holds,
         Verdict::Unknown => Fate::Unknown,
         Verdict::Broken => Fate::Broken,
@@ -216,7 +216,7 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, Error> {
     let runner = kept.runner(app)?;
     let outcome = runner.run_case(&kept.case(&runner)?, Extras::default()).outcome;
     let (failure, verdict) = (&kept.failure, &kept.failure.verdict);
-    let broken = outcome.finding(&verdict.property);
+    let broken = runner.finding(&outcome, &verdict.property);
     let broken = broken.filter(|finding| finding.verdict >= Verdict::Unknown);
     let (fate, why) = match (broken, failure.compare(&outcome)) {
         (Some(finding), _) if finding.verdict == Verdict::Unknown => {
@@ -226,6 +226,9 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, Error> {
             let is_same = is_known(&verdict.fingerprint, &finding.property, &finding.why);
             let how = if is_same { "" } else { "fails in another way: " };
             (Fate::Broken, format!("{how}{}", finding.why))
+        }
+        (None, _) if failure.needs_native_engine(&runner) => {
+            (Fate::Unknown, departure::WEAKER.to_owned())
         }
         (None, Replayed::Same) => (Fate::Holds, "the same run now passes this check".to_owned()),
         (None, Replayed::Departs(place)) => {

@@ -7,13 +7,14 @@ use crate::cli::outputs::is_stream;
 use crate::cli::{external, program, settings, terminal};
 use crate::failures::story::{about_property, is_huge};
 use reports::export::{self, Shown};
-use reports::page::{About, page};
+use reports::page::{self, About};
 use reports::{Colour, Layout, story};
 use scenarios::format;
 use scenarios::run::{Case, Extras, Runner};
 use scenarios::tally;
-use sim_core::outcome::{Notes, Outcome, Verdict};
-use sim_core::summary::SeedViolation;
+use sim_core::judge::Judgement;
+use sim_core::outcome::{Outcome, Verdict};
+use sim_core::summary::{SeedViolation, Summary};
 use sim_core::trace::Trace;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -81,13 +82,13 @@ impl Views {
         Ok(())
     }
 
-    /// Runs a case again, and writes its files. `notes` has what the other runs of the command have tried.
+    /// Runs a case again, and writes its files. `summary` is that of all runs of the command.
     pub fn run_and_write(
         &self,
         app: &App,
         runner: &Runner<'_>,
         case: &Case<'_>,
-        notes: &Notes,
+        summary: Option<&Summary>,
         reproduce: &str,
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
@@ -97,9 +98,14 @@ impl Views {
         // The states of the nodes take much room, so a trace alone does not ask for them.
         let show = self.report.path.is_some() || !self.export.is_empty();
         let mut ran = runner.run_case(case, Extras { show, ..self.extras() });
-        ran.outcome.notes.merge(notes);
+        let summary = summary.cloned().unwrap_or_else(|| runner.sum_up_one(case, &ran.outcome));
+        ran.outcome.notes.merge(&summary.notes);
         let (outcome, trace) = (&ran.outcome, &ran.trace.unwrap_or_default());
-        self.write(app, &One { runner, case, outcome, trace, reproduce }, name)
+        self.write(
+            app,
+            &One { runner, case, outcome, trace, reproduce, judgement: &summary.judgement() },
+            name,
+        )
     }
 
     /// Writes only the file of `--trace`.
@@ -124,7 +130,7 @@ impl Views {
         one: &One<'_>,
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
-        let One { runner, case, outcome, trace, reproduce } = *one;
+        let One { runner, case, outcome, trace, reproduce, .. } = *one;
         self.write_trace(trace, name)?;
         let breach = what_broke(outcome, reproduce);
         if let Some(path) = &self.report.path {
@@ -142,10 +148,10 @@ impl Views {
             let bytes = match export::form(form) {
                 Some(form) => (form.write)(&shown).into_bytes(),
                 // A trace has only the first bytes of each packet, so the seed runs again.
-                None => {
-                    external::capture_packets(&|| drop(runner.run_case(case, Extras::default())))
-                        .map_err(|why| format!("cannot export the packets: {why}"))?
-                }
+                None => external::capture_packets(&|| {
+                    drop(runner.entry().run(&case.job(Extras::default())))
+                })
+                .map_err(|why| format!("cannot export the packets: {why}"))?,
             };
             write_whole(&name(path), &bytes)?;
         }
@@ -162,6 +168,8 @@ pub struct One<'a> {
     pub case: &'a Case<'a>,
     /// The result.
     pub outcome: &'a Outcome,
+    /// That of the command which shows it.
+    pub judgement: &'a Judgement,
     /// All steps.
     pub trace: &'a Trace,
     /// The command that repeats the run.
@@ -173,7 +181,7 @@ impl One<'_> {
         let settings = format::write(&self.case.scenario, &app.catalogue, &[]);
         let settings: Vec<String> =
             settings.unwrap_or_else(|why| why).lines().map(str::to_owned).collect();
-        let One { runner, case, outcome, trace, reproduce } = *self;
+        let One { runner, case, outcome, trace, reproduce, judgement } = *self;
         let story = breach.map_or_else(String::new, |breach| {
             let about = about_property(runner, &breach.property);
             story::story(breach, about, trace, Colour::Never)
@@ -190,17 +198,14 @@ impl One<'_> {
             story: &story,
             property: &|property| about_property(runner, property).to_owned(),
         };
-        page(&about, &as_required(runner, outcome), trace)
+        let mut outcome = outcome.clone();
+        runner.add_missed_limits(&mut outcome);
+        outcome.findings.retain(|one| {
+            self.outcome.findings.contains(one)
+                || judgement.claims.iter().any(|it| it.name == one.property)
+        });
+        page::judged(&about, &outcome, trace, judgement)
     }
-}
-
-/// The outcome in which the properties that the scenario requires count like promises, as they do in `run`.
-pub fn as_required(runner: &Runner<'_>, outcome: &Outcome) -> Outcome {
-    let mut outcome = outcome.clone();
-    for finding in &mut outcome.findings {
-        finding.promised |= runner.scenario.expect.holds.contains(&finding.property);
-    }
-    outcome
 }
 
 /// The first violation; of a promise, if there is one. None when nothing failed.

@@ -98,7 +98,8 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
         let replay = report::by_seed(runner, small.seed);
         return reports::small::story(&ran.outcome, &ran.trace?, &replay, layout(app));
     }
-    let seed = store.typical_seed()?;
+    let missed = summary.failures().next().map(|one| one.seed);
+    let seed = missed.or_else(|| store.typical_seed())?;
     let case = runner.case(seed);
     if is_huge(&case) {
         return None;
@@ -114,7 +115,12 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     }
     let (trace, replay) = (ran.trace.unwrap_or_default(), report::by_seed(runner, seed));
     let text = if is_brief(app, summary) { typical::brief } else { typical::text };
-    Some(text(&ran.outcome, &trace, (summary.seeds.run, &replay), layout(app)))
+    Some(text(
+        &ran.outcome,
+        &trace,
+        (missed.map_or(summary.seeds.run, |_| 1), &replay),
+        layout(app),
+    ))
 }
 
 fn stories(
@@ -124,7 +130,8 @@ fn stories(
     reduced: &[Smallest],
 ) -> Vec<String> {
     let (failures, mut stories) = (store.all(), Vec::new());
-    for breach in &summary.broken {
+    // No single step causes a missed limit. The report describes its run instead.
+    for breach in summary.failures().filter(|one| !summary.is_limit(one) && store.may_run()) {
         let Some(find) = failures.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)
         else {
             continue;

@@ -1,6 +1,5 @@
 //! `--twice`: a seed whose two runs differ is a failure, like any other.
 
-use crate::cli::report;
 use protocols::run::DETERMINISTIC;
 use scenarios::fingerprint::fingerprint;
 use scenarios::run::Runner;
@@ -10,9 +9,9 @@ use std::collections::BTreeMap;
 
 /// The verdict with which a summary counts this run.
 pub fn counted_as(runner: &Runner<'_>, outcome: &Outcome) -> Verdict {
-    let mut outcome = report::as_required(runner, outcome);
-    outcome.findings.retain(|one| !runner.scenario.expect.breaks.contains(&one.property));
-    outcome.verdict()
+    let failures = runner.failures(outcome);
+    let of_properties = failures.iter().filter(|one| outcome.findings.contains(one));
+    of_properties.map(|one| one.verdict).max().unwrap_or_default()
 }
 
 /// Adds the seeds whose runs differed to a summary, so that every format has the final verdict. `seeds` has the verdict

@@ -256,7 +256,10 @@ fn runs_without_a_promise_say_so_and_why() {
         ));
         let text = flat(&room.run("run s.toml --junit all.xml").ended(0).out);
         let why = format!("(network.delay), but {protocol}.{option} allows only");
-        assert!(text.starts_with("NOT JUDGED s.toml: nothing is promised, because"), "{text}");
+        assert!(
+            text.starts_with("NOT JUDGED") && text.contains("- nothing is promised, because"),
+            "{text}"
+        );
         assert!(text.contains(&why) && !text.contains("kept every promise"), "{text}");
         assert!(room.read("all.xml").contains("<skipped>nothing is promised"));
         assert!(

@@ -34,3 +34,20 @@ fn each_unit_test_runs_once() {
         }
     }
 }
+
+#[test]
+fn the_manual_lists_each_excuse() {
+    let mut table = "| Excuse | It applies if | The control runs |\n|---|---|---|\n".to_owned();
+    for excuse in results::judge::Excuse::ALL {
+        let name = serde_json::json!(excuse).to_string().replace('"', "`");
+        table += &format!("| {name} | {} | {} |\n", excuse.condition(), excuse.control());
+    }
+    let path = root().join("docs/reference/verdicts.md");
+    let old = read(&path);
+    let (before, rest) = old.split_once("| Excuse |").expect("the table");
+    let new = format!("{before}{table}\n{}", rest.split_once("\n\n").expect("its end").1);
+    if new != old && std::env::var_os("SPLITBRAIN_UPDATE").is_some() {
+        fs::write(&path, &new).expect("the page can be written");
+    }
+    assert!(read(&path) == new, "`.ci/update` writes {}", path.display());
+}

@@ -146,7 +146,10 @@ fn a_scenario_sets_the_other_sections() {
     assert!(hasty("[[faults]]\nat = '1s'\ncrash = 'n1'\nfor = '100ms'").find().is_some());
     assert!(panic_of(|| hasty("[clocks]\nskwe = '1s'")).contains("--> scenario:7:1"));
     assert!(panic_of(|| hasty("[sweep]\nduration = ['1s', '2s']")).contains("one scenario"));
-    assert!(panic_of(|| hasty("[expect.each]\nmessages = '< 1'")).contains("only `holds`"));
+    assert!(hasty("[expect.each]\nok = '< 1'").find().is_some_and(|it| it.contains("ok < 1")));
+    assert!(
+        panic_of(|| hasty("[expect.all]\nlatency.p50 = '> 1h'").find()).contains("latency.p50")
+    );
     let is_down =
         "[[faults]]\nat = '0s'\ncrash = 'n1'\nfor = 'forever'\n[expect]\nholds = ['live-again']";
     assert!(panic_of(|| hasty(is_down).find()).contains("no run could judge it"));

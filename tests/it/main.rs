@@ -37,6 +37,7 @@
 //! | [`bad_input`] | invalid files and wrong command lines |
 //! | [`slips`] | obvious slips, which are accepted or corrected |
 //! | [`checkout`] | the stored schema; each unit test runs once |
+//! | [`judge`] | the laws of verdicts, on generated scenarios; each excuse; what is unknown |
 //! | [`released`] | files that released versions wrote |
 //! | [`in_tests`] | a search inside `cargo test` |
 //! | [`library_example`] | a small program with its own protocol |
@@ -61,6 +62,7 @@ mod fuzz;
 mod guarantees;
 mod in_tests;
 mod interrupts;
+mod judge;
 mod junit;
 mod keeper;
 mod laws;

@@ -122,7 +122,7 @@ fn a_search_of_nothing_is_refused_and_what_is_left_out_is_named() {
     let room = with_swarm();
     let said = room.run("fuzz swarm.toml --protocol pbft").refused();
     assert!(said.err.contains("swarm.toml does not run pbft"), "{}", said.err);
-    room.write("swarm.toml", format!("{SWARM}[expect.all]\nlatency.p99 = \"< 1us\"\n"));
+    room.write("swarm.toml", format!("{SWARM}[expect.all]\nlatency.p99 = \"< 1h\"\n"));
     let said = room.run("fuzz swarm.toml --seeds 2 --regressions typo --junit report.xml").ended(0);
     assert!(said.err.contains("typo does not exist"), "{}", said.err);
     assert!(room.read("report.xml").contains("<skipped>not judged: too few runs<"));

@@ -184,5 +184,5 @@ fn rivals_for_the_first_election_are_no_failover() {
 fn a_limit_on_latency_names_the_requests_that_were_given_up() {
     let scenario = "protocol = 'raft'\nfaults = [{ at = '1s', crash = 'all', for = '1s' }]\n\
                     clients.patience = '300ms'\nexpect.each.latency.max = '< 1s'";
-    says(scenario, 0, &["`latency` leaves out the requests without an answer"]);
+    says(scenario, 0, &["NOT JUDGED", "requests without an answer"]);
 }

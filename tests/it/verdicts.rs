@@ -52,7 +52,7 @@ fn not_judged(scenario: &str, names: &[&str]) -> Value {
 fn a_dead_cluster_is_not_live_in_any_format() {
     const DEAD: &str = "the cluster never served again";
     let summary = not_judged("dead-cluster-is-live", &["live-again", "catch-up"]);
-    assert!(summary["headline"].as_str().is_some_and(|text| text.contains(DEAD)));
+    assert!(summary["caveats"][0].as_str().is_some_and(|text| text.contains(DEAD)));
     for measure in ["unavailable", "recovery", "failover", "election-time"] {
         assert_eq!(summary["measures"][measure]["never-ended"]["count"], 3, "{measure}");
     }
@@ -67,7 +67,7 @@ fn a_dead_cluster_is_not_live_in_any_format() {
 #[test]
 fn a_failure_without_a_promise_is_in_the_headline_and_in_junit() {
     let scenario = "protocol = 'unreplicated'";
-    says(scenario, 0, &["HOLDS s.toml: linearizable failed (not promised);"]);
+    says(scenario, 0, &["HOLDS", "- linearizable failed (not promised)"]);
     assert!(
         run(scenario, "fuzz s.toml --junit -", 0)
             .out
@@ -227,7 +227,7 @@ fn a_store_that_only_reads_or_only_writes_is_not_live() {
              faults = [{{ at = '1s', crash = 'n3', for = 'forever' }}]"
         );
         not_judged(&scenario, &["live-again"]);
-        says(&scenario, 0, &["s.toml: the cluster never served again (only 2 of 3"]);
+        says(&scenario, 0, &["- the cluster never served again (only 2 of 3"]);
     }
     // The leader cannot write, but answers reads and keeps its followers from electing another one.
     let stuck = "protocol = 'raft'\nraft = { reads = 'local', heartbeats-wait-for-disk = false }
@@ -269,7 +269,7 @@ fn a_report_names_the_lost_service_and_counts_the_unfinished_sagas() {
 fn a_headline_names_every_failed_property() {
     let scenario = "protocol = 'dynamo'\ndynamo = { conflicts = 'last-write-wins', r = 1, w = 1 }";
     let summary = run(scenario, "run s.toml --format json", 0).json();
-    let headline = summary["headline"].as_str().expect("a sentence");
+    let headline = summary["caveats"][0].as_str().expect("a sentence");
     assert!(headline.contains("no-lost-write") && !headline.contains("others"), "{headline}");
 }
 
@@ -292,11 +292,11 @@ fn too_many_byzantine_nodes_are_the_reason_and_a_missing_failure_is_no_pass() {
 
 #[test]
 fn a_requirement_that_needs_more_runs_is_named_at_the_start() {
-    let scenario = "protocols = ['raft', 'multi-paxos']\nexpect.all.latency.p50 = '< 1ms'";
+    let scenario = "protocols = ['raft', 'multi-paxos']\nexpect.all.latency.p50 = '< 1s'";
     for command in ["run s.toml --seeds 1", "compare s.toml --seeds 1"] {
         let text = run(scenario, command, 0).out;
         let start = flat(text.split("\n\n").next().unwrap());
-        assert!(start.contains("`latency.p50 < 1ms` is not judged in fewer than 2 runs"), "{text}");
+        assert!(start.contains("`latency.p50 < 1s` is not judged in fewer than 2 runs"), "{text}");
     }
 }
 
@@ -316,7 +316,7 @@ fn a_limit_on_all_runs_fails_as_soon_as_more_runs_cannot_meet_it() {
     ] {
         let scenario = format!("protocol = 'raft'\nexpect.all.{limit}");
         let text = flat(&run(&scenario, "run s.toml --seeds 1", code).out);
-        assert_eq!(text.contains("not judged in fewer than 2 runs"), code == 0, "{text}");
+        assert_eq!(text.contains("not judged"), code == 0, "{text}");
     }
 }
 
@@ -408,5 +408,5 @@ fn a_comparison_counts_the_open_requirements_of_all_contenders() {
 fn the_headline_names_the_required_failure_before_those_that_do_not_count() {
     let scenario = "protocol = 'bully'\nfaults = [{ at = '1s', cut = 'n3 | rest', for = '1s' }]\n\
                     expect.holds = ['leaders-agree']";
-    says(scenario, 1, &["failed; leaders-agree failed (required); "]);
+    says(scenario, 1, &["failed - leaders-agree failed (required) - "]);
 }

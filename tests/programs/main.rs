@@ -26,6 +26,7 @@
 //! | [`capture`] | `--export pcap` |
 //! | [`python`] | the rules of the module for Python |
 //! | [`starts`] | tapes, copies of machines, and shared starts |
+//! | [`verdicts`] | the laws of verdicts with a tiny server; skipped tests and weaker engines |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
 
@@ -59,6 +60,7 @@ mod safety;
 mod servers;
 mod stacks;
 mod starts;
+mod verdicts;
 mod workloads;
 
 use libtest_mimic::{Arguments, Trial};
@@ -203,6 +205,7 @@ fn main() -> ExitCode {
         starts::all(),
         broken::all(),
         safety::all(),
+        verdicts::all(),
     ];
     libtest_mimic::run(&Arguments::from_args(), tests.into_iter().flatten().map(trial).collect())
         .exit_code()

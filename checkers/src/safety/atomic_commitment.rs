@@ -16,6 +16,8 @@ pub struct AtomicCommitment {
     /// By transaction and node: whether the node committed it. The first outcome of a node is kept.
     concluded: BTreeMap<(u64, NodeId), bool>,
     checked: u64,
+    /// The violations that have not been reported yet.
+    found: Vec<Violation>,
 }
 
 fn outcome(commits: bool) -> &'static str {
@@ -26,21 +28,27 @@ impl AtomicCommitment {
     /// A node commits or aborts a transaction. Returns a violation if this node or another one has decided the
     /// opposite, even before a restart.
     pub fn conclude(&mut self, node: NodeId, transaction: u64, commits: bool) -> Option<Violation> {
+        self.violations(node, transaction, commits).into_iter().next()
+    }
+
+    /// The same with a violation for each property that fails.
+    #[doc(hidden)]
+    pub fn violations(&mut self, node: NodeId, transaction: u64, commits: bool) -> Vec<Violation> {
         self.checked += 1;
         let all = (transaction, NodeId(0))..=(transaction, NodeId(u32::MAX));
-        let other = self.concluded.range(all).find(|(_, other)| **other != commits);
-        let found = other.map(|((_, other), _)| {
+        let mut found: Vec<Violation> = Vec::new();
+        for ((_, other), _) in self.concluded.range(all).filter(|(_, other)| **other != commits) {
             let (before, now) = (outcome(!commits), outcome(commits));
-            let number = Number(transaction);
-            if *other == node {
-                let why =
-                    format!("{node} {now} transaction {number}, but it had {before} it earlier");
-                OUTCOME_STANDS.violation(why)
+            let what = format!("{node} {now} transaction {}", Number(transaction));
+            let violation = if *other == node {
+                OUTCOME_STANDS.violation(format!("{what}, but it had {before} it earlier"))
             } else {
-                let why = format!("{node} {now} transaction {number}, but {other} had {before} it");
-                OUTCOMES_AGREE.violation(why)
+                OUTCOMES_AGREE.violation(format!("{what}, but {other} had {before} it"))
+            };
+            if found.iter().all(|known| known.property != violation.property) {
+                found.push(violation);
             }
-        });
+        }
         self.concluded.entry((transaction, node)).or_insert(commits);
         if self.concluded.len() > CONCLUSIONS {
             self.concluded.pop_first();
@@ -55,13 +63,17 @@ impl<P: Process> Invariant<P> for AtomicCommitment {
 
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        let mut found = None;
         for fact in step.facts() {
             if let Fact::Concludes { transaction, commits } = *fact {
-                found = found.or(self.conclude(step.node, transaction, commits));
+                let mut found = self.violations(step.node, transaction, commits);
+                self.found.append(&mut found);
             }
         }
-        found.map_or(Ok(()), Err)
+        Invariant::<P>::next_violation(self).map_or(Ok(()), Err)
+    }
+
+    fn next_violation(&mut self) -> Option<Violation> {
+        (!self.found.is_empty()).then(|| self.found.remove(0))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

@@ -1,18 +1,18 @@
 //! Which node each node takes for the leader. Three properties: all live nodes agree on the leader, the highest live
 //! node leads, and no node follows a lower one.
 //!
-//! Nodes may disagree while a leader is replaced. So the first two properties are checked only when the last fault,
-//! healing or restart was longer ago than the protocol needs for an election. This also checks that elections end.
-//! The beliefs are read from the processes themselves, with [`Elects`].
+//! Nodes may disagree while a leader is replaced. So the first two properties fail only if this takes longer than the
+//! protocol needs for an election. The beliefs are read from the processes themselves, with [`Elects`].
+
+mod stopwatch;
 
 use crate::model::election::{Belief, Election};
 use crate::properties::{HIGHEST_LEADS, LEADERS_AGREE, NO_LOWER_LEADER, TRUTHFUL_ANSWERS};
-use sim_core::fault::{Disturbs, FaultId, FaultKind};
-use sim_core::observe::FaultPhase;
 use sim_core::{
-    Answer, Cause, Claim, Effect, Evidence, Fact, FaultStep, Invariant, Machine, NodeId, Nodes,
-    Process, Span, Step, Time, VecSet, Violation,
+    Answer, Claim, Effect, Evidence, Fact, FaultStep, Invariant, NodeId, Nodes, Process, Span,
+    Step, VecSet, Violation,
 };
+use stopwatch::{Beliefs, Stopwatch};
 
 /// A process that knows which node leads.
 pub trait Elects: Process {
@@ -28,140 +28,24 @@ pub trait Elects: Process {
     }
 }
 
-/// The time of the last disturbance: a fault that started or healed, or a node that restarted.
-#[derive(Clone, Debug, Default)]
-struct Calm {
-    disturbed: Time,
-    steps: u64,
-    /// The faults that have not healed, and that can keep live nodes from hearing each other in time.
-    lasting: Vec<(FaultId, FaultKind, Time)>,
-    rivals: Option<Rivals>,
-}
-
-/// Two machines that have led at the same time during lasting faults.
-#[derive(Clone, Copy, Debug)]
-struct Rivals {
-    pair: [Machine; 2],
-    /// How long both have led. An election on one side interrupts this time, but does not end the split.
-    together: Span,
-    /// The time of the last step, if both led after it.
-    seen: Option<Time>,
-    restarts: u32,
-}
-
-fn keeps_apart(kind: FaultKind) -> bool {
-    !kind.is_crash() && !matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
-}
-
-impl Calm {
-    fn on_fault(&mut self, step: &FaultStep<'_>) {
-        match step.phase {
-            FaultPhase::Idle => return,
-            FaultPhase::Heals => self.lasting.retain(|(id, ..)| *id != step.id),
-            FaultPhase::Strikes if step.kind.lasts() && keeps_apart(step.kind) => {
-                self.lasting.push((step.id, step.kind, step.at));
-            }
-            FaultPhase::Strikes => {}
-        }
-        self.disturbed = step.at;
-    }
-
-    /// The end of the sentence of a violation.
-    fn circumstances(&self, now: Time) -> String {
-        match self.lasting.last() {
-            Some((id, kind, since)) => {
-                format!("while fault {id} ({kind}) has lasted for {}", (now - *since).short())
-            }
-            None => "long after the last fault or restart".to_owned(),
-        }
-    }
-
-    fn watch_rivals<P: Elects>(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
-        if self.lasting.is_empty() {
-            self.rivals = None;
-            return;
-        }
-        let leads = |at| nodes.process(at).and_then(P::leader) == Some(nodes.identity(at));
-        if let Some(rivals) = &mut self.rivals {
-            if matches!(step.cause, Cause::Boot) && rivals.pair.contains(&step.machine) {
-                rivals.seen = None;
-                rivals.restarts += 1;
-                // Each restart may cause a short overlap. But it does not end a split by a cut.
-                if self.lasting.iter().all(|(_, kind, _)| kind.disturbs() != Disturbs::Links) {
-                    rivals.together = Span::ZERO;
-                }
-            }
-            let before = rivals.seen.take().unwrap_or(step.at);
-            if rivals.pair.into_iter().all(leads) {
-                rivals.together += step.at.since(before);
-                rivals.seen = Some(step.at);
-                return;
-            }
-        }
-        let mut leaders = nodes.live().map(|(at, _)| at).filter(|at| leads(*at));
-        if let (Some(one), Some(other)) = (leaders.next(), leaders.next()) {
-            self.rivals = Some(Rivals {
-                pair: [one, other],
-                together: Span::ZERO,
-                seen: Some(step.at),
-                restarts: 0,
-            });
-        }
-    }
-
-    /// The rivals, if both lead now.
-    fn split(&self) -> Option<Rivals> {
-        self.rivals.filter(|rivals| rivals.seen.is_some())
-    }
-
-    /// Whether the election is over: the last disturbance was long enough ago, or two leaders have not noticed each
-    /// other in time. So other faults cannot hide a split.
-    fn lasts<P: Elects>(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> bool {
-        if let Cause::Boot = step.cause {
-            self.disturbed = step.at;
-        }
-        let quiet = step.at.since(self.disturbed);
-        self.watch_rivals(nodes, step);
-        let lasts = nodes.process(step.machine).is_some_and(|process| {
-            quiet > process.settling()
-                || self.split().is_some_and(|rivals| rivals.together > process.noticing())
-        });
-        self.steps += u64::from(lasts);
-        lasts
-    }
-
-    fn evidence(&self) -> Evidence {
-        Evidence::new(self.steps, "steps long after the last fault")
-    }
-}
-
 /// Long after the last disturbance, all live nodes name the same leader, and that leader is alive.
 #[derive(Clone, Debug, Default)]
-pub struct LeadersAgree(Calm);
+pub struct LeadersAgree(Stopwatch);
 
 impl<P: Elects> Invariant<P> for LeadersAgree {
     const PROPERTIES: &'static [&'static str] = &[LEADERS_AGREE.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        if !self.0.lasts(nodes, step) {
+        if !self.0.is_overdue(nodes, step, disagree) {
             return Ok(());
         }
-        let named = |(machine, process): (Machine, &P)| (nodes.identity(machine), process.leader());
-        let mut beliefs = nodes.live().map(named);
-        let Some((first, leader)) = beliefs.next() else { return Ok(()) };
-        let why = match beliefs.find(|(_, other)| *other != leader) {
-            Some((second, other)) => {
-                let (one, two) = (belief(first, leader), belief(second, other));
-                format!("{one}, but {two}, {}", self.0.circumstances(step.at))
-            }
-            None if leader.is_none_or(|leader| nodes.process(leader.0).is_none()) => {
-                let down = if leader.is_some() { ", which is down" } else { "" };
-                format!("{}{down}, {}", belief(first, leader), self.0.circumstances(step.at))
-            }
-            None => return Ok(()),
-        };
-        Err(LEADERS_AGREE.violation(why))
+        let what = disagreement(&self.0.beliefs);
+        Err(LEADERS_AGREE.violation(format!("{what}, {}", self.0.circumstances(step.at))))
+    }
+
+    fn doubt(&self, property: &str) -> Option<&'static str> {
+        self.0.doubt().filter(|_| property == LEADERS_AGREE.name)
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
@@ -171,6 +55,29 @@ impl<P: Elects> Invariant<P> for LeadersAgree {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         (property == LEADERS_AGREE.name).then(|| self.0.evidence())
     }
+}
+
+fn disagree(beliefs: &Beliefs) -> bool {
+    let Some((_, leader)) = beliefs.first() else { return false };
+    beliefs.iter().any(|(_, other)| other != leader)
+        || beliefs.iter().all(|(node, _)| Some(*node) != *leader)
+}
+
+fn disagreement(beliefs: &Beliefs) -> String {
+    let (first, leader) = beliefs[0];
+    let one = belief(first, leader);
+    match beliefs.iter().find(|(_, other)| *other != leader) {
+        Some(&(second, other)) => format!("{one}, but {}", belief(second, other)),
+        None if leader.is_some() => format!("{one}, which is down"),
+        None => one,
+    }
+}
+
+/// A node that leads although it is not the highest, and the highest.
+fn lower_leader(beliefs: &Beliefs) -> Option<(NodeId, NodeId)> {
+    let highest = beliefs.iter().map(|(node, _)| *node).max()?;
+    let lower = beliefs.iter().find(|(node, leader)| *leader == Some(*node) && *node < highest)?;
+    Some((lower.0, highest))
 }
 
 fn belief(node: NodeId, leader: Option<NodeId>) -> String {
@@ -183,38 +90,30 @@ fn belief(node: NodeId, leader: Option<NodeId>) -> String {
 
 /// Long after the last disturbance, no node leads while a higher node is up.
 #[derive(Clone, Debug, Default)]
-pub struct HighestLeads(Calm);
+pub struct HighestLeads(Stopwatch);
 
 impl<P: Elects> Invariant<P> for HighestLeads {
     const PROPERTIES: &'static [&'static str] = &[HIGHEST_LEADS.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        if !self.0.lasts(nodes, step) {
+        if !self.0.is_overdue(nodes, step, |beliefs| lower_leader(beliefs).is_some()) {
             return Ok(());
         }
         // During a split, other nodes may have just restarted.
-        let settled =
-            nodes.live().filter(|(at, _)| self.0.split().is_none_or(|it| it.pair.contains(at)));
-        let Some(highest) = settled.map(|(machine, _)| nodes.identity(machine)).max() else {
-            return Ok(());
-        };
-        let leads = |(machine, process): (Machine, &P)| {
-            let node = nodes.identity(machine);
-            (process.leader() == Some(node) && node < highest).then_some(node)
-        };
-        match nodes.live().find_map(leads) {
-            Some(lower) => {
-                let has_restarted = self.0.split().is_some_and(|rivals| rivals.restarts > 0);
-                let state = if has_restarted { "leads too" } else { "has been up for long" };
-                let mut why = format!("{lower} leads, although the higher node {highest} {state}");
-                if !self.0.lasting.is_empty() {
-                    why = format!("{why}, {}", self.0.circumstances(step.at));
-                }
-                Err(HIGHEST_LEADS.violation(why))
-            }
-            None => Ok(()),
+        let mut settled = self.0.beliefs.clone();
+        settled.retain(|(node, leader)| !self.0.is_split() || *leader == Some(*node));
+        let Some((lower, highest)) = lower_leader(&settled) else { return Ok(()) };
+        let state = if self.0.has_new_rival() { "leads too" } else { "has been up for long" };
+        let mut why = format!("{lower} leads, although the higher node {highest} {state}");
+        if self.0.has_lasting_fault() {
+            why = format!("{why}, {}", self.0.circumstances(step.at));
         }
+        Err(HIGHEST_LEADS.violation(why))
+    }
+
+    fn doubt(&self, property: &str) -> Option<&'static str> {
+        self.0.doubt().filter(|_| property == HIGHEST_LEADS.name)
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {

@@ -18,6 +18,7 @@ use sim_core::trace::Trace;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The maximum number of kinds of failure that are kept for one scenario and protocol.
 const MOST_SHAPES: usize = 50;
@@ -50,6 +51,7 @@ pub struct FailureStore<'a> {
     pub corpus: Option<&'a Path>,
     /// Whether the seed alone determines a run.
     pub by_seed: bool,
+    stop: Option<&'a AtomicBool>,
     kept: Mutex<Kept>,
     /// The runs from which the typical one is chosen, by seed, with their numbers of steps and of written faults
     /// without an effect.
@@ -100,6 +102,7 @@ impl<'a> FailureStore<'a> {
             program: "splitbrain",
             corpus: None,
             by_seed: true,
+            stop: None,
             kept: Mutex::default(),
             candidates: Mutex::default(),
         }
@@ -137,15 +140,36 @@ impl<'a> FailureStore<'a> {
     }
 
     fn keep_all(&self, case: &Case<'_>, outcome: &Outcome, verdict: Verdict) {
-        let expect = &self.runner.scenario.expect;
-        for finding in &outcome.findings {
-            let counts = finding.promised || expect.holds.contains(&finding.property);
-            let expected = expect.breaks.contains(&finding.property);
-            if finding.verdict == verdict && counts && !expected {
-                let failure = Failure::of(self.runner, case, self.text, outcome, finding);
-                self.keep(Find { seed: outcome.seed, failure });
+        for finding in self.runner.failures(outcome).iter().filter(|one| one.verdict == verdict) {
+            let failure = Failure::of(self.runner, case, self.text, outcome, finding);
+            self.keep(Find { seed: outcome.seed, failure });
+        }
+    }
+
+    /// Writes the failures of a run that is about to be repeated, in case the process is killed. It starts no run.
+    pub fn save_unconfirmed(&self, case: &Case<'_>, outcome: &Outcome) {
+        for finding in
+            self.runner.failures(outcome).iter().filter(|one| one.verdict == Verdict::Broken)
+        {
+            let mut failure = Failure::of(self.runner, case, self.text, outcome, finding);
+            let path = self.folder.join(failure.file_stem() + ".json");
+            let Ok(mut kept) = self.kept.lock() else { return };
+            if !path.exists() && kept.failures.len() < MOST_SHAPES {
+                kept.earlier.insert(path, None);
+                // `keep` writes it again, and reports an error.
+                let _ = write_alone(&mut failure, self.folder, self.program);
             }
         }
+    }
+
+    /// Lets this flag say that the user has interrupted the command.
+    pub fn stopped_by(self, stop: &'a AtomicBool) -> FailureStore<'a> {
+        FailureStore { stop: Some(stop), ..self }
+    }
+
+    /// After a signal, no program starts again.
+    pub fn may_run(&self) -> bool {
+        self.runner.external().is_none() || !self.stop.is_some_and(|it| it.load(Ordering::Relaxed))
     }
 
     /// Keeps a failure, unless there is one of the same kind with a lower seed.
@@ -196,6 +220,7 @@ impl<'a> FailureStore<'a> {
         let text = std::fs::read(path).ok().filter(|_| length <= LARGEST as u64)?;
         let failure = Failure::read(&text).ok().filter(|failure| {
             failure.scenario == self.text
+                && self.may_run()
                 && !self.runner.is_real_time()
                 && failure.overrides.bugs == self.runner.planted
                 && (failure.duration() == self.runner.scenario.duration
@@ -254,7 +279,12 @@ impl<'a> FailureStore<'a> {
 
     /// The story of a failure, for files and for other formats.
     pub fn story_of(&self, breach: &SeedViolation, find: &Find) -> String {
-        story::for_file(self.runner, breach, &story::trace(self.runner, &find.failure))
+        let trace = if self.may_run() {
+            story::trace(self.runner, &find.failure)
+        } else {
+            Trace::default()
+        };
+        story::for_file(self.runner, breach, &trace)
     }
 
     /// Writes the story of a failure beside its file. The file of an earlier campaign has a story already.

@@ -21,7 +21,7 @@
 
 use super::places::Places;
 use super::seeds::Seeds;
-use super::watching::Watching;
+use super::watching::{Watching, objection};
 use crate::failures::file::write_whole;
 use crate::failures::{FailureStore, Find, breach_of};
 use protocols::catalogue::Named;
@@ -29,7 +29,7 @@ use protocols::run::DETERMINISTIC;
 use protocols::{Catalogue, Entry, Options, Protocol};
 use scenarios::campaign::{self, Portion, Search, Target};
 use scenarios::failure::Failure;
-use scenarios::format::{self, Count, Expect, LineLasts, Nemesis, Scenario, Subject};
+use scenarios::format::{self, Count, LineLasts, Nemesis, Scenario, Subject};
 use scenarios::nemesis::{ClusterInfo, default_duration};
 use scenarios::run::Runner;
 use scenarios::shrink::{Task, shrink};
@@ -156,11 +156,11 @@ where
     /// method here, such as `[clocks]`, `[[faults]]` and `[swarm]`. Later calls change this scenario.
     ///
     /// Its `protocol` is the name of the type, such as `my-protocol` for `MyProtocol`, or else the name that
-    /// [`listed_in`](Self::listed_in) got. The search stops at a violation of a promise, or of `holds` in `[expect]`.
+    /// [`listed_in`](Self::listed_in) got. The search judges `[expect]` as the command `fuzz` does.
     ///
     /// # Panics
     ///
-    /// If the text has errors, variants, or other keys in `[expect]`, or if an earlier call has set options.
+    /// If the text has errors or variants, or if an earlier call has set options.
     #[track_caller]
     pub fn scenario(mut self, toml: &str) -> Self {
         self.refuse_earlier_options("scenario");
@@ -169,11 +169,6 @@ where
             Ok(_) => panic!("a search runs one scenario; remove [variants] and [sweep]"),
             Err(problems) => panic!("\n{problems}"),
         };
-        let Expect { breaks, each, all, between, .. } = &self.scenario.expect;
-        assert!(
-            breaks.is_empty() && each.is_empty() && all.is_empty() && between.is_empty(),
-            "a search checks only `holds` in [expect]; remove the other keys, or use the command `run`"
-        );
         (self.seeds, self.has_duration) = (self.scenario.own_seeds(), true);
         self
     }
@@ -253,7 +248,8 @@ where
     ///
     /// # Panics
     ///
-    /// If a promise of the protocol was violated. The message shows how it happened and how to replay it.
+    /// If a promise or an expectation failed, or a check was undecided. The message shows how a failure happened and
+    /// how to replay it.
     #[track_caller]
     pub fn check(self) {
         if let Err(story) = self.hunt() {
@@ -301,11 +297,15 @@ where
             [Target { course: runner, portion: Portion::whole(seeds), known: Vec::new() }];
         let runner = &targets[0].course;
         let store = FailureStore::new(runner, &text, &places.failures);
-        let watch = Watching { store: &store, seen: Mutex::default() };
-        campaign::run(&targets, self.search, &watch, &mut |_, _| ());
+        let watch = Watching { store: &store, felt: Mutex::default() };
+        let results = campaign::run(&targets, self.search, &watch, &mut |_, _| ());
         let Some(find) = first_run(&store).into_iter().next() else {
-            let seen = watch.seen.into_inner().unwrap_or_default();
-            seen.require(&places.test, &scenario.expect.holds, &self.faults);
+            let summary = results[0].collected.sum_up(runner, targets[0].portion.seeds.start);
+            // `find` must not take this for the failure that its caller expects.
+            if let Some(why) = objection(&places.test, &summary) {
+                panic!("{why}");
+            }
+            watch.require_effect(&summary, &self.faults);
             return Ok(());
         };
         Err(self.story(&places, runner, &store, &find))

@@ -3,6 +3,7 @@
 
 use super::fuzz::{Fuzz, stories};
 use super::places::Places;
+use super::watching::objection;
 use crate::failures::{FailureStore, plants_others, story, write_alone};
 use protocols::Protocol;
 use protocols::run::DETERMINISTIC;
@@ -10,8 +11,10 @@ use scenarios::failure::{Failure, Replayed};
 use scenarios::format;
 use scenarios::nearby;
 use scenarios::run::{Extras, Runner};
+use sim_core::outcome::Verdict;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
 
 /// The value of a variable of the environment.
 pub(super) fn number<T: std::str::FromStr>(name: &str) -> Result<Option<T>, String> {
@@ -55,16 +58,16 @@ where
 
     fn play_one(&self, runner: &Runner<'_>, text: &str, places: &Places) -> Result<(), String> {
         let store = FailureStore::new(runner, text, &places.failures);
-        let mut steps = 0;
-        for seed in runner.scenario.own_seeds() {
-            let case = runner.case(seed);
-            let outcome = runner.run_case(&case, Extras::default()).outcome;
-            store.see(&case, &outcome);
-            steps = outcome.steps;
-        }
+        let seeds = runner.scenario.own_seeds();
+        let summary =
+            runner.run_all(seeds.clone(), &AtomicBool::new(false), &|case, it| store.see(case, it));
+        let steps = store.steps_of(seeds.start).unwrap_or_default();
         let what = format!("the regression {}", runner.name);
-        match (stories(&store), nearby::property_of(runner.scenario)) {
+        match (stories(&store), runner.regression()) {
             (Some(story), _) => Err(format!("{what} fails again\n\n{story}")),
+            _ if summary.verdict() >= Verdict::Unknown => {
+                Err(format!("{what}: {}", objection(&places.test, &summary).unwrap_or_default()))
+            }
             (None, Some(property)) => self.try_nearby(&what, runner, property, steps, places),
             (None, None) => Ok(()),
         }

@@ -1,9 +1,10 @@
-//! Follows the search of a test: it ends the search after a failure, and knows what no run has tried.
+//! Follows the search of a test, ends it after a failure, and turns its judgement into the result of the test.
 
 use crate::failures::FailureStore;
 use scenarios::campaign::{Run, Watch};
-use sim_core::outcome::Verdict;
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::judge::State;
+use sim_core::summary::Summary;
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::sync::Mutex;
 
@@ -13,75 +14,64 @@ const SOON: u64 = 20;
 
 pub(super) struct Watching<'a> {
     pub store: &'a FailureStore<'a>,
-    pub seen: Mutex<Seen>,
-}
-
-#[derive(Default)]
-pub(super) struct Seen {
-    has_failure: bool,
-    /// The properties that have held in a run.
-    held: BTreeSet<String>,
-    /// Why promises were not judged, and why faults had no effect: each with the lowest seed.
-    open: BTreeMap<String, (u64, String)>,
-    idle: BTreeMap<u32, (u64, String)>,
     /// The faults that have had an effect.
-    felt: BTreeSet<u32>,
-}
-
-fn keep_lowest<K: Ord>(all: &mut BTreeMap<K, (u64, String)>, key: K, seed: u64, why: &str) {
-    if all.get(&key).is_none_or(|(lowest, _)| seed < *lowest) {
-        all.insert(key, (seed, why.to_owned()));
-    }
+    pub felt: Mutex<BTreeSet<u32>>,
 }
 
 impl Watch for Watching<'_> {
     fn seen(&self, run: &Run<'_>) {
-        let Run { case, outcome, .. } = *run;
-        self.store.see(case, outcome);
-        let Ok(mut seen) = self.seen.lock() else { return };
-        seen.has_failure |= outcome.verdict() == Verdict::Broken;
-        for one in &outcome.findings {
-            if one.verdict == Verdict::Holds {
-                seen.held.insert(one.property.clone());
-            } else if one.promised {
-                keep_lowest(&mut seen.open, one.property.clone(), outcome.seed, &one.why);
-            }
-        }
-        for id in case.plan.strikes.iter().map(|planned| planned.id) {
-            match outcome.no_effect.iter().find(|idle| idle.id == id) {
-                Some(idle) => keep_lowest(&mut seen.idle, id.fault, outcome.seed, &idle.why),
-                None => _ = seen.felt.insert(id.fault),
+        self.store.see(run.case, run.outcome);
+        let Ok(mut felt) = self.felt.lock() else { return };
+        for planned in &run.case.plan.strikes {
+            if run.outcome.no_effect.iter().all(|idle| idle.id != planned.id) {
+                felt.insert(planned.id.fault);
             }
         }
     }
+    fn unconfirmed(&self, run: &Run<'_>) {
+        self.store.save_unconfirmed(run.case, run.outcome);
+    }
     fn goes_on(&self) -> bool {
-        self.seen.lock().is_ok_and(|seen| !seen.has_failure)
+        self.store.all().is_empty()
     }
     fn batch(&self) -> u64 {
         SOON
     }
 }
 
-impl Seen {
-    /// After a search without a failure: panics unless these properties were judged and these faults had an effect,
-    /// and warns of other promises that were not judged.
-    pub fn require(&self, test: &str, holds: &[String], faults: &[String]) {
-        if let Some(name) = holds.iter().find(|name| !self.held.contains(*name)) {
-            panic!(
-                "[expect] says that `{name}` holds, but no run could judge it; the command `run` shows why"
-            );
-        }
-        for (number, fault) in (1..).zip(faults).filter(|(number, _)| !self.felt.contains(number)) {
-            if let Some((_, why)) = self.idle.get(&number) {
-                panic!("the fault `{fault}` had no effect in any run: {why}");
+impl Watching<'_> {
+    /// Panics unless each of these faults had an effect.
+    pub fn require_effect(self, summary: &Summary, faults: &[String]) {
+        let felt = self.felt.into_inner().unwrap_or_default();
+        for (number, fault) in (1..).zip(faults).filter(|(number, _)| !felt.contains(number)) {
+            if let Some(idle) = summary.no_effect.iter().find(|one| one.fault == Some(number)) {
+                panic!("the fault `{fault}` had no effect in any run: {}", idle.why);
             }
         }
-        for (name, (_, why)) in self.open.iter().filter(|(name, _)| !self.held.contains(*name)) {
+    }
+}
+
+/// After runs without a failure file: why the test fails anyway. It warns of the claims that are open.
+pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
+    for claim in summary.judgement().claims {
+        let (name, why) = (&claim.name, &claim.why);
+        match claim.state {
+            State::Failed | State::Open if summary.expects("holds", name) => {
+                return Some(format!(
+                    "[expect] says that `{name}` holds, but no run could judge it: {why}"
+                ));
+            }
+            State::Failed => return Some(format!("required, but not met: {name} ({why})")),
+            State::Undecided => return Some(format!("`{name}` is undecided: {why}")),
             // Not `eprintln!`: a test that passes would hide the text.
-            let _ = writeln!(
-                std::io::stderr(),
-                "warning: no run of `{test}` has judged `{name}`: {why}"
-            );
+            State::Open => {
+                _ = writeln!(
+                    std::io::stderr(),
+                    "warning: no run of `{test}` has judged `{name}`: {why}"
+                )
+            }
+            _ => {}
         }
     }
+    None
 }

@@ -214,6 +214,16 @@ pub trait Entry: Send + Sync {
     fn load_schema(&self, generator: &mut SchemaGenerator) -> Schema;
     /// Runs the protocol with one seed and checks the run.
     fn run(&self, job: &Job<'_>) -> RunOutput;
+    /// Like `run_while`. If a second run must confirm the result, `first` gets it before that run starts.
+    #[doc(hidden)]
+    fn run_watched(
+        &self,
+        job: &Job<'_>,
+        go_on: &dyn Fn(Time) -> bool,
+        _first: &dyn Fn(&sim_core::outcome::Outcome),
+    ) -> RunOutput {
+        self.run_while(job, go_on)
+    }
     /// The same, but the run stops as soon as `go_on` returns false; see [`run_while`](crate::run::run_while).
     fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
         let _ = go_on;
@@ -328,7 +338,7 @@ macro_rules! family {
                     trace: Option<sim_core::trace::Trace>,
                     go_on: &dyn Fn(sim_core::Time) -> bool,
                 ) -> $crate::RunOutput {
-                    $crate::run::run_into::<$protocol>(job, trace, go_on)
+                    $crate::run::execute::<$protocol>(job, trace, go_on)
                 }
                 simulate
             })$(.$explored({

@@ -35,6 +35,7 @@ mod simulation;
 mod warnings;
 
 pub use again::Simulate;
+pub(crate) use again::confirmed;
 #[doc(hidden)]
 pub use panics::{does_panic, place_of_panic, text_of_panic};
 
@@ -256,11 +257,20 @@ pub fn run_into<P: Protocol>(
     go_on: &dyn Fn(Time) -> bool,
 ) -> RunOutput {
     if const { is_foreign::<P>() } {
-        let once: Simulate =
-            |job, trace, go_on| (fixed::<P>().adapter.around_run)(job, trace, go_on, run_once::<P>);
-        let adapter = &fixed::<P>().adapter;
-        let twice = (adapter.runs_twice)(job);
-        return again::confirmed(once, (job, trace), go_on, twice, adapter);
+        return confirmed(execute::<P>, (job, trace), go_on, &|_| (), &fixed::<P>().adapter);
+    }
+    execute::<P>(job, trace, go_on)
+}
+
+/// The same without the second run that confirms a failure of foreign code.
+#[doc(hidden)]
+pub fn execute<P: Protocol>(
+    job: &Job<'_>,
+    trace: Option<Trace>,
+    go_on: &dyn Fn(Time) -> bool,
+) -> RunOutput {
+    if const { is_foreign::<P>() } {
+        return (fixed::<P>().adapter.around_run)(job, trace, go_on, run_once::<P>);
     }
     run_once::<P>(job, trace, go_on)
 }
@@ -300,6 +310,7 @@ pub fn handling_time(costs: &Costs) -> Span {
 
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
     let rules = &sim.rules();
+    sim_core::context::take_wall_was_read();
     let mut settle = job.settle.unwrap_or_else(|| {
         sim.recovery_time() + clients::search(job, rules.fixed.nodes_to_tolerate)
     });
@@ -320,8 +331,11 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     });
     ended.panicked = panicked.is_some();
     let (is_ordered, was_stopped) = (order.is_some(), ended.panicked || ended.at_limit);
+    let starved = ended
+        .lacking
+        .map(|kind| final_check::Starved { kind, measures: sim.observers().measures.clone() });
     sim.conclude(ended.lacking.is_some());
-    let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
+    let mut findings = Findings::new(job, rules, sim);
     findings.safety();
     findings.panic(panicked);
     if ended.at_limit && flood::is_flooded(sim, job, rules) {
@@ -367,7 +381,13 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         lasted: env.now() - Time::ZERO,
         findings: findings.list,
         evidence: findings.evidence,
-        warnings: warnings::with_common(sim.warnings(), job, env),
+        excuses: findings.excuses,
+        open_claims: if is_ordered || was_stopped {
+            Vec::new()
+        } else {
+            clients::unsent(sim, job, rules)
+        },
+        warnings: warnings::with_common(sim.warnings(), job, env, rules),
         fired: env.fired().clone(),
         idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
         no_effect,
@@ -413,7 +433,8 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         trace.blame = judged.blame;
     }
     if !is_ordered
-        && let Some(blame) = final_check::add(sim, (job, rules), was_stopped, &mut outcome)
+        && let Some(blame) =
+            final_check::add(sim, (job, rules), (was_stopped, starved), &mut outcome)
         && let Some(trace) = trace.as_mut().filter(|trace| !trace.is_outline())
     {
         trace.operations = sim.show_history();

@@ -77,7 +77,7 @@ fn contender(one: &Contender) -> output::Contender {
         protocol: summary.protocol.clone(),
         variant: one.variant.clone(),
         laid: one.laid.clone(),
-        verdict: crate::verdict::of(summary),
+        verdict: summary.verdict(),
         standing: crate::verdict::standing(summary),
         warnings: crate::text::warnings(summary, false)
             .into_iter()

@@ -71,7 +71,7 @@ impl Report {
         for Contender { summary, .. } in
             compared.contenders.iter().filter(|one| one.summary.seeds.broken > 0)
         {
-            let first = summary.broken.iter().find(|one| one.promised).or(summary.broken.first());
+            let first = summary.failures().next().or(summary.broken.first());
             self.out.extend(first.map(|first| format!("  Replay it:  {}\n", first.replay)));
         }
     }

@@ -5,7 +5,7 @@ use results::json::outcome::{Finding, NoEffect, Outcome};
 use results::outcome;
 
 /// The result of one run in the form of the output.
-pub(super) fn run(outcome: &outcome::Outcome) -> Outcome {
+pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgement) -> Outcome {
     let findings = outcome.findings.iter().map(|finding| Finding {
         property: finding.property.clone(),
         verdict: finding.verdict,
@@ -27,7 +27,8 @@ pub(super) fn run(outcome: &outcome::Outcome) -> Outcome {
         schema: "splitbrain.outcome/1".into(),
         seed: outcome.seed,
         nodes: outcome.nodes,
-        verdict: crate::verdict::of_run(outcome),
+        verdict: judgement.verdict,
+        claims: judgement.claims.clone(),
         digest: hex(outcome.digest),
         steps: outcome.steps,
         lasted: outcome.lasted,

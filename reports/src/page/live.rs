@@ -74,7 +74,7 @@ pub fn run(
 ) -> Vec<u8> {
     let (all, senders) = (trace.steps.len(), Senders::of(trace, trace.steps.len()));
     let part = Part { steps: 0..all, words: 0..all };
-    let run = Run::of(about, outcome, &senders, &part);
+    let run = Run::of(about, (outcome, &outcome.judgement()), &senders, &part);
     let answer = Answer {
         beside,
         epoch: trace.details.wording.epoch.unwrap_or("epoch"),

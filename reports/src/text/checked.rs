@@ -38,7 +38,10 @@ const PARTS: [(&str, &str); 4] = [
 
 /// All sections that have something to say.
 pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section> {
-    let tallies = summary.properties.iter().filter(|tally| !is_meant(summary, &tally.property));
+    let tallies = summary
+        .properties
+        .iter()
+        .filter(|tally| !is_meant(summary, &tally.property) && summary.applies(tally));
     let (own, tallies): (Vec<_>, Vec<_>) =
         tallies.partition(|tally| tally.promised && tally.rule.is_some());
     let (promised, mut others): (Vec<_>, Vec<_>) =
@@ -298,9 +301,10 @@ pub(super) fn expected(one: &Expectation, run: u64) -> Row {
             },
             format!("{}{not}", of_runs(one.seeds.min(run), run)),
         ),
+        (_, None) if one.needs.is_none() => (measured, "not judged".to_owned()),
         (_, None) => (measured, more),
         ("each" | "all", Some(met)) if measured.ends_with("never ended") => {
-            (measured, if met { "yes, until then".to_owned() } else { format!("no{not}") })
+            (measured, if met { "yes".to_owned() } else { format!("no{not}") })
         }
         ("each", _) => (
             if measured.ends_with(" runs") { measured } else { format!("{measured} in each run") },

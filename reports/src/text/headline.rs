@@ -3,9 +3,10 @@
 use crate::colour::{BAD, GOOD, NAME, WARN};
 use crate::layout::Layout;
 use crate::trees::tree;
-use crate::verdict::{headline, meant};
+use crate::verdict::{Headline, meant};
 use crate::words::{counted, cut, join, whole, width, wrap};
 use anstyle::Style;
+use results::judge::Judgement;
 use results::outcome::Verdict;
 use results::summary::{Expectation, Summary};
 use std::collections::BTreeSet;
@@ -16,8 +17,13 @@ const INDENT: usize = 7;
 /// The verdict, the title, and what a reader must know to understand them. `planted` are bugs of the scenario itself.
 pub(super) fn text(summary: &Summary, planted: &[String], layout: Layout) -> String {
     let meant = meant(summary);
-    let mut out =
-        verdict(word(crate::verdict::of(summary)), &summary.scenario, &headline(summary), layout);
+    let headline = Headline::of(summary);
+    let mut out = verdict(word(headline.verdict), &summary.scenario, &headline.text, layout);
+    for caveat in &headline.caveats {
+        for (place, line) in wrap(caveat, layout.width - INDENT - 2).iter().enumerate() {
+            out += &format!("{:INDENT$}{} {line}\n", "", if place == 0 { '-' } else { ' ' });
+        }
+    }
     for text in [summary.title.clone(), lesson(summary, &meant, planted)] {
         if !text.is_empty() {
             lines(&mut out, &text, layout);
@@ -33,14 +39,19 @@ pub(super) fn between(
     expectations: &[Expectation],
     layout: Layout,
 ) -> String {
-    let (names, found) = (join(contenders), crate::verdict::between(expectations));
+    let (names, found) = (join(contenders), Judgement::between(expectations).verdict);
     let result = match (found, expectations.iter().find_map(|one| one.needs)) {
+        (Verdict::Broken, _)
+            if expectations.iter().all(|one| one.met != Some(false) || one.scope == "strict") =>
+        {
+            "a requirement of --strict was not met".to_owned()
+        }
         (Verdict::Broken, _) => format!("{names} do not compare as the scenario requires"),
         (Verdict::Holds, _) => format!("{names} compare as the scenario requires"),
         (_, Some(needs)) => {
             format!("the comparisons that the scenario requires need {}", counted(needs, "run"))
         }
-        (_, None) => "the comparisons that the scenario requires need more runs".to_owned(),
+        (_, None) => "the runs do not show the comparisons that the scenario requires".to_owned(),
     };
     verdict(word(found), scenario, &result, layout)
 }

@@ -22,6 +22,10 @@ pub struct Outcome {
     pub lasted: Span,
     pub lasted_ns: u64,
     pub findings: Vec<Finding>,
+    /// The claims on which the verdict rests.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub claims: Vec<crate::judge::Claim>,
     /// How often each kind of fault occurred.
     pub fired: BTreeMap<String, u64>,
     /// Faults without an effect, by id.

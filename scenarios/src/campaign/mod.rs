@@ -142,6 +142,9 @@ pub struct Run<'a> {
 pub trait Watch: Sync {
     /// Called after each run, from any thread and in any order.
     fn seen(&self, run: &Run<'_>);
+    /// Called before [`seen`](Watch::seen) if a second run must confirm the result, before that run starts.
+    #[doc(hidden)]
+    fn unconfirmed(&self, _run: &Run<'_>) {}
     /// Whether the campaign continues; called between batches.
     fn goes_on(&self) -> bool {
         true
@@ -328,8 +331,11 @@ impl Hunt<'_> {
             Search::Guided => self.corpus.next(self.runner, number),
         };
         let extras = Extras { reach: true, ..Extras::default() };
+        let save = |outcome: &Outcome| {
+            self.watch.unconfirmed(&Run { target: self.place, number, case: &case, outcome })
+        };
         let mut outcome =
-            self.runner.run_unless(&case, extras, &|| self.watch.is_stopped())?.outcome;
+            self.runner.run_until(&case, extras, &|_| self.watch.is_stopped(), &save)?.outcome;
         outcome.seed = number;
         if outcome.has_unfit_test {
             self.last.fetch_min(number, Ordering::Relaxed);

@@ -130,7 +130,7 @@ fn in_turns(
         let to = from.saturating_add(count).min(seeds.end);
         for ((_, runner), (collected, each)) in runners.iter().zip(&mut all) {
             let each = &*each;
-            let more = runner.collect(from..to, stop, &|_, outcome| {
+            let more = runner.collect(from..to, stop, &|_, _| (), &|_, outcome| {
                 seen(outcome);
                 let (rhythm, predictions) = (outcome.rhythm.clone(), outcome.predictions.clone());
                 let mut kept = Kept { measured: of_one(outcome, wanted), rhythm, predictions };

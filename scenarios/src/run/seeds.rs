@@ -34,8 +34,21 @@ impl Runner<'_> {
         seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
         first_at: &dyn Fn(Time),
     ) -> Summary {
+        self.run_all_saving(seeds, stop, seen, first_at, &|_, _| ())
+    }
+
+    /// The same. If a second run must confirm a result, `save` gets it before.
+    #[doc(hidden)]
+    pub fn run_all_saving(
+        &self,
+        seeds: Range<u64>,
+        stop: &AtomicBool,
+        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
+        first_at: &dyn Fn(Time),
+        save: &(dyn Fn(&Case<'_>, &Outcome) + Sync),
+    ) -> Summary {
         if self.external.is_none() || seeds.is_empty() {
-            return self.collect(seeds.clone(), stop, seen).sum_up(self, seeds.start);
+            return self.collect(seeds.clone(), stop, save, seen).sum_up(self, seeds.start);
         }
         // A program often does not work at all. Its first seed shows this before the others run.
         let (mut first, mut has_unfit_test) = (Collector::default(), false);
@@ -45,7 +58,7 @@ impl Runner<'_> {
         };
         let case = self.case_while(seeds.start, &|at| !is_stopped(at));
         if let Some(RunOutput { outcome, .. }) =
-            self.run_until(&case, Extras::default(), &is_stopped)
+            self.run_until(&case, Extras::default(), &is_stopped, &|it| save(&case, it))
         {
             has_unfit_test = outcome.has_unfit_test;
             seen(&case, &outcome);
@@ -76,7 +89,9 @@ impl Runner<'_> {
             }
             return summary;
         }
-        first.merge(self.collect(seeds.start + 1..seeds.end, stop, seen)).sum_up(self, seeds.start)
+        first
+            .merge(self.collect(seeds.start + 1..seeds.end, stop, save, seen))
+            .sum_up(self, seeds.start)
     }
 
     /// Runs every seed of a range on all cores. More seeds can be added to the result.
@@ -84,6 +99,7 @@ impl Runner<'_> {
         &self,
         seeds: Range<u64>,
         stop: &AtomicBool,
+        save: &(dyn Fn(&Case<'_>, &Outcome) + Sync),
         seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
     ) -> Collector {
         let is_stopped = || stop.load(Ordering::Relaxed);
@@ -93,7 +109,9 @@ impl Runner<'_> {
             .fold(Collector::default, |mut collector, seed| {
                 let case = self.case(seed);
                 if let Some(RunOutput { outcome, .. }) =
-                    self.run_unless(&case, Extras::default(), &is_stopped)
+                    self.run_until(&case, Extras::default(), &|_| is_stopped(), &|it| {
+                        save(&case, it)
+                    })
                 {
                     seen(&case, &outcome);
                     let idle_bugs = self.idle_bugs((&case, &outcome), &is_stopped);

@@ -134,8 +134,12 @@ impl Rig {
         let runner = Runner::new(self.catalogue, "", scenario, subject, &[]).ok()?;
         let seed = scenario.own_seeds().start;
         let case = runner.case(seed);
-        let job = case.job(extras);
-        Some(runner.entry().run(&Job { digest: false, limit: self.limit, budget, ..job }))
+        // A measure depends on the whole run.
+        let job =
+            case.job(Extras { brief: extras.brief && scenario.expect.each.is_empty(), ..extras });
+        let mut ran = runner.entry().run(&Job { digest: false, limit: self.limit, budget, ..job });
+        runner.add_missed_limits(&mut ran.outcome);
+        Some(ran)
     }
 
     /// Whether a run has the violation.

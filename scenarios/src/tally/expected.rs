@@ -1,19 +1,20 @@
 //! What a scenario expects, and whether many runs met it.
 
-use super::values::Values;
 use super::{Collector, Kept};
 use crate::format::{Expect, Quantity, Statistic, Wanted};
+use crate::judge::limits::{self, Reading, is_met, quantity};
 use common::Entry;
 use sim_core::Span;
 use sim_core::measure::{Measure, OwnMeasure, Unit};
-use sim_core::outcome::{Outcome, Samples, Verdict};
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{Expectation, OpenWaits};
 use sim_core::words::count;
+use std::collections::BTreeSet;
 
 impl Kept {
-    fn add(&mut self, seed: u64, met: bool, measured: Option<u64>) {
-        self.seeds += u64::from(met);
-        if !met {
+    fn add(&mut self, seed: u64, met: Option<bool>, measured: Option<u64>) {
+        self.seeds += u64::from(met == Some(true));
+        if met == Some(false) {
             self.missed_by = Some(self.missed_by.map_or(seed, |other| other.min(seed)));
         }
         self.least = [self.least, measured].into_iter().flatten().min();
@@ -34,23 +35,61 @@ impl Collector {
             let kept = self.held.entry(property.clone()).or_default();
             match outcome.finding(property).map(|finding| finding.verdict) {
                 Some(Verdict::NotJudged) | None => kept.not_judged += 1,
-                verdict => kept.add(outcome.seed, verdict == Some(Verdict::Holds), None),
+                verdict => kept.add(outcome.seed, Some(verdict == Some(Verdict::Holds)), None),
             }
         }
         self.each.resize(expect.each.len(), Kept::default());
         for (kept, wanted) in self.each.iter_mut().zip(&expect.each) {
             let unit = unit(&wanted.measure, &outcome.own_measures);
-            let measured = match outcome.samples.get(&wanted.measure) {
-                Some(Samples(samples)) => {
-                    let mut values = Values::default();
-                    samples.iter().for_each(|sample| values.add(*sample));
-                    values.statistic(wanted.statistic.unwrap_or(Statistic::Max))
-                }
-                None => outcome.counts.get(&wanted.measure).copied(),
-            };
-            let met = measured.is_some_and(|value| is_met(wanted, unit, value));
-            kept.not_judged += u64::from(measured.is_none());
-            kept.add(outcome.seed, met, measured);
+            let reading = Reading::of_run(outcome, wanted);
+            let met = limits::meets(wanted, unit, reading).filter(|_| !outcome.is_cut_short);
+            kept.not_judged += u64::from(reading.is_none());
+            kept.add(outcome.seed, met, reading.map(|it| it.value));
+        }
+        let limited = expect.each.iter().chain(&expect.all).map(|one| &one.measure);
+        for measure in
+            BTreeSet::from_iter(limited.chain(expect.between.iter().map(|one| &one.measure)))
+        {
+            if let Some(more) = limits::unended(outcome, measure) {
+                self.unended.entry(measure.to_owned()).or_default().merge(&more);
+            }
+        }
+    }
+
+    /// The value of a limit on all runs: the statistic, the sum, or the mean of a ratio.
+    fn reading(&self, wanted: &Wanted, unit: Unit) -> Option<Reading> {
+        let (values, unended) =
+            (self.measures.get(&wanted.measure)?, self.unended.get(&wanted.measure));
+        match wanted.statistic {
+            Some(statistic) => values.reading(statistic, unended),
+            None if unit == Unit::Ratio => values.reading(Statistic::Mean, unended),
+            None => Some(Reading {
+                value: values.total,
+                at_most: unended.map_or(values.total, |_| Reading::ENDLESS),
+            }),
+        }
+    }
+
+    pub(super) fn upper_bounds(&self) -> Vec<(String, &'static str, u64)> {
+        let mut all = Vec::new();
+        for (measure, unended) in &self.unended {
+            for statistic in Statistic::ALL {
+                let reading =
+                    self.measures.get(measure).and_then(|it| it.reading(statistic, Some(unended)));
+                all.extend(reading.map(|it| (measure.clone(), statistic.name(), it.at_most)));
+            }
+        }
+        all
+    }
+
+    /// Why a value that is within its limit does not meet it.
+    fn doubt(&self, wanted: &Wanted) -> String {
+        match self.unended.get(&wanted.measure) {
+            Some(it) if wanted.measure == "latency" => {
+                format!("; requests without an answer: {}", count(it.count()))
+            }
+            Some(it) => format!("; waits without an end: {}", count(it.count())),
+            None => String::new(),
         }
     }
 
@@ -118,71 +157,72 @@ impl Collector {
                 measured +=
                     &format!("; nothing in {} of {} runs", count(kept.not_judged), count(run));
             }
+            let met = if kept.missed_by.is_some() {
+                Some(false)
+            } else {
+                (run > 0 && kept.seeds == run).then_some(true)
+            };
+            if met.is_none() {
+                measured += &self.doubt(wanted);
+            }
             list.push(Expectation {
                 scope: "each".into(),
                 text: wanted.to_string(),
                 measured,
-                met: (run > 0).then_some(kept.seeds == run),
+                met,
                 seeds: kept.seeds,
                 missed_by: kept.missed_by,
                 needs: None,
             });
         }
         for wanted in &expect.all {
-            let unit = unit(&wanted.measure, own);
-            let values = self.measures.get(&wanted.measure);
-            let measured = values.and_then(|values| match wanted.statistic {
-                Some(statistic) => values.statistic(statistic),
-                // Ratios cannot be added over seeds.
-                None if unit == Unit::Ratio => values.statistic(Statistic::Mean),
-                None => Some(values.total),
-            });
-            let met = measured.is_some_and(|value| is_met(wanted, unit, value));
-            let is_lost = measured.is_some_and(|value| stays_missed(wanted, unit, value));
-            list.push(Expectation {
-                scope: "all".into(),
-                text: wanted.to_string(),
-                measured: span_of(wanted, unit, open(wanted), measured, measured),
-                met: (enough || is_lost).then_some(met),
-                seeds: run,
-                missed_by: None,
-                needs: needs.filter(|_| !is_lost),
-            });
+            list.push(self.of_all_runs(wanted, unit(&wanted.measure, own), needs));
         }
         list
     }
+
+    /// `needs` is the number of runs of the scenario, if there are fewer.
+    fn of_all_runs(&self, wanted: &Wanted, unit: Unit, mut needs: Option<u64>) -> Expectation {
+        let reading = self.reading(wanted, unit);
+        let value = reading.map(|it| it.value);
+        let mut measured =
+            span_of(wanted, unit, self.never_ended.get(&wanted.measure).copied(), value, value);
+        let mut met = limits::meets(wanted, unit, reading);
+        if met.is_none() {
+            measured += &self.doubt(wanted);
+            needs = None;
+        } else if value.is_some_and(|value| limits::stays_missed(wanted, unit, value)) {
+            needs = None;
+        } else if let Some(all) = needs {
+            if met == Some(false) && value.is_some() && limits::is_estimated(wanted, unit) {
+                measured += &too_few(self.tally.run, all);
+                needs = None;
+            }
+            met = None;
+        }
+        let text = wanted.to_string();
+        let missed_by =
+            self.missed.iter().filter(|one| one.property == text).map(|one| one.seed).min();
+        Expectation {
+            scope: "all".into(),
+            text,
+            measured,
+            met,
+            seeds: self.tally.run,
+            missed_by: missed_by.filter(|_| met == Some(false)),
+            needs,
+        }
+    }
 }
 
-fn quantity(unit: Unit, statistic: Option<Statistic>, value: u64) -> Quantity {
-    if statistic == Some(Statistic::Count) {
-        return Quantity::Number(value as f64);
-    }
-    match unit {
-        Unit::Time => Quantity::Time(Span(value)),
-        Unit::Ratio => Quantity::Number(value as f64 / 1_000.0),
-        _ => Quantity::Number(value as f64),
-    }
+/// Follows a value that misses its limit so far.
+pub(crate) fn too_few(runs: u64, needs: u64) -> String {
+    format!(" after {} of {} runs", count(runs), count(needs))
 }
 
 /// The unit of a measure, for a protocol that declares these.
 pub(crate) fn unit(measure: &str, own: &[OwnMeasure]) -> Unit {
     Measure::find(measure, own).map_or(Unit::Count, |measure| measure.unit)
-}
-
-fn is_met(wanted: &Wanted, unit: Unit, value: u64) -> bool {
-    let quantity = quantity(unit, wanted.statistic, value);
-    wanted.bound.holds(quantity).unwrap_or(false)
-}
-
-/// Whether a limit on all runs fails whatever further runs measure.
-fn stays_missed(wanted: &Wanted, unit: Unit, value: u64) -> bool {
-    let quantity = quantity(unit, wanted.statistic, value);
-    match wanted.statistic {
-        None if unit == Unit::Ratio => false,
-        None | Some(Statistic::Max | Statistic::Count) => wanted.bound.is_too_large(quantity),
-        Some(Statistic::Min) => wanted.bound.is_too_small(quantity),
-        Some(_) => false,
-    }
 }
 
 /// A measured value as text: `612ms`.

@@ -1,18 +1,44 @@
 //! The values of a measure over many runs.
 
 use crate::format::Statistic;
+use crate::judge::limits::Reading;
 use serde::{Deserialize, Serialize};
 use sim_core::measure::{Histogram, Measure};
 use sim_core::summary::{MeasureSummary, OpenWaits, QUANTILES};
+use std::collections::BTreeMap;
 
 /// The values of one measure: a histogram with three digits, and the numbers that must be exact.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(from = "Written", into = "Written")]
-pub(super) struct Values {
+pub(crate) struct Values {
     histogram: Histogram,
     pub(super) total: u64,
     min: u64,
     max: u64,
+}
+
+/// The waits of a measure that have no known end.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Unended {
+    /// Those that are among its values, with their lengths so far.
+    pub sampled: Values,
+    /// Those that are not.
+    pub others: Values,
+}
+
+impl Unended {
+    pub fn of(sampled: &[u64], others: &[u64]) -> Unended {
+        Unended { sampled: Values::of(sampled), others: Values::of(others) }
+    }
+
+    pub fn merge(&mut self, other: &Unended) {
+        self.sampled.merge(&other.sampled);
+        self.others.merge(&other.others);
+    }
+
+    pub fn count(&self) -> u64 {
+        self.sampled.histogram.count() + self.others.histogram.count()
+    }
 }
 
 /// The written form: each value of the histogram with its count.
@@ -50,6 +76,13 @@ impl Default for Values {
 }
 
 impl Values {
+    pub(crate) fn of(samples: &[u64]) -> Values {
+        let mut values = Values::default();
+        for sample in samples {
+            values.add(*sample);
+        }
+        values
+    }
     pub(super) fn add(&mut self, value: u64) {
         self.histogram.record(value, 1);
         self.total = self.total.saturating_add(value);
@@ -67,6 +100,39 @@ impl Values {
     fn quantiles<const N: usize>(&self, parts: [f64; N]) -> [u64; N] {
         let mut values = self.histogram.quantiles(&parts).into_iter();
         parts.map(|_| values.next().unwrap_or(0).max(self.min).min(self.max))
+    }
+    /// A statistic, and the same if the waits without an end are longer than all others.
+    pub(crate) fn reading(
+        &self,
+        statistic: Statistic,
+        unended: Option<&Unended>,
+    ) -> Option<Reading> {
+        let value = self.statistic(statistic)?;
+        let Some(unended) = unended.filter(|_| statistic != Statistic::Count) else {
+            return Some(Reading { value, at_most: value });
+        };
+        // A wait that was given up has taken at least its time so far.
+        let mut all = self.clone();
+        all.merge(&unended.others);
+        let value = value.max(all.statistic(statistic)?);
+        let thousandths = match statistic {
+            Statistic::Min => 0,
+            Statistic::P50 => 500,
+            Statistic::P90 => 900,
+            Statistic::P99 => 990,
+            Statistic::P999 => 999,
+            _ => return Some(Reading { value, at_most: Reading::ENDLESS }),
+        };
+        let rank = (all.histogram.count() * thousandths).div_ceil(1_000).max(1);
+        let open = BTreeMap::from_iter(unended.sampled.histogram.recorded());
+        let mut ended = 0;
+        for (length, times) in self.histogram.recorded() {
+            ended += times.saturating_sub(open.get(&length).copied().unwrap_or(0));
+            if ended >= rank {
+                return Some(Reading { value, at_most: length.min(self.max).max(value) });
+            }
+        }
+        Some(Reading { value, at_most: Reading::ENDLESS })
     }
     pub(super) fn statistic(&self, statistic: Statistic) -> Option<u64> {
         let count = self.histogram.count();

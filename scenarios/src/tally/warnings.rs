@@ -73,6 +73,20 @@ impl Warnings {
             let pattern = full_key(&warning.key, runner);
             written().filter(|key| means(&pattern, key)).for_each(|key| add(key, *seeds, warning));
         }
+        if keys.forever.is_some()
+            && !has_draws
+            && scenario.nemesis.as_ref().is_some_and(|it| !it.swarm)
+        {
+            let key = "nemesis.forever".to_owned();
+            add(&key, runs, &SettingWarning::ignored(&key, "only a swarm crashes a node for ever"));
+        }
+        // That wrong clocks do no harm is a result too. The shipped scenarios are meant to show it.
+        if let Some(skew) = all.get_mut("clocks.skew") {
+            skew.strict = false;
+            if crate::library::named(runner.name.split('@').next().unwrap_or_default()).is_some() {
+                all.remove("clocks.skew");
+            }
+        }
         all.into_values().collect()
     }
 }

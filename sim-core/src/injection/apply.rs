@@ -331,9 +331,13 @@ impl dyn Cluster + '_ {
             let before = clock.clone();
             clock.set_rate(now, before.rate() + ppm);
             let after = clock.clone();
-            let Environment { drift, client_drift, .. } = self.env();
+            let until_now = self.env().worst_drift();
+            let Environment { drift, client_drift, earlier_drifts, .. } = self.env();
             let worst = if node.is_client() { client_drift } else { drift };
-            *worst = after.rate().unsigned_abs().max(*worst);
+            if after.rate().unsigned_abs() > *worst {
+                *worst = after.rate().unsigned_abs();
+                earlier_drifts.push((now, until_now));
+            }
             self.move_timers(*node, &|end| now + after.true_span(before.local_span(end - now)));
         }
     }

@@ -27,6 +27,12 @@ impl Environment {
         all.map(|(id, kind, why)| NoEffect { id, kind, why: why.to_owned() }).collect()
     }
 
+    /// Whether a fault is over, and has had no effect.
+    #[doc(hidden)]
+    pub fn has_missed(&self, id: crate::fault::FaultId) -> bool {
+        self.faults.idle.contains(&id)
+    }
+
     /// Whether a fault that concerns single messages has not affected any.
     pub(super) fn is_unfelt(&self, number: u64) -> bool {
         self.network.is_unfelt(number) || self.liars.is_unfelt(number)

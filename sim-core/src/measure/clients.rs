@@ -27,6 +27,7 @@ pub(super) struct ClientSide {
     pub reads: u64,
     pub failed: u64,
     pub unknown: u64,
+    pub abandoned: Vec<u64>,
     pub retries: u64,
     pub refused: u64,
     /// Since when clients have waited without a pause: the last success, or the first call after that.
@@ -68,6 +69,11 @@ impl ClientSide {
                 _ => {}
             }
         }
+    }
+
+    pub fn abandons(&mut self, id: RequestId, at: Time) {
+        let waiting = self.open.get(&id).filter(|_| !self.paused.contains(&id.client));
+        self.abandoned.extend(waiting.map(|(since, ..)| (at - *since).0));
     }
 
     pub fn asks(&mut self, id: RequestId) {

@@ -1,6 +1,6 @@
 //! Faults of disks that no node used while they lasted.
 
-use crate::fault::FaultKind::{FullDisk, LyingSync, SlowDisk};
+use crate::fault::FaultKind::{self, FullDisk, LyingSync, SlowDisk};
 use crate::observe::{FaultPhase, FaultStep};
 use crate::outcome::{NoEffect, Outcome};
 use crate::process::NodeId;
@@ -31,6 +31,11 @@ impl UnusedDisks {
     #[inline]
     pub fn has_any(&self) -> bool {
         !self.active.is_empty()
+    }
+
+    pub fn count(&self, kind: FaultKind) -> u64 {
+        let all = self.healed.iter().chain(self.active.iter().map(|(it, _)| it));
+        all.filter(|it| it.kind == kind).count() as u64
     }
 
     pub fn uses(&mut self, node: NodeId) {

@@ -4,9 +4,10 @@ mod guarantees;
 mod setup;
 
 use super::matrix;
-use super::run::{between, judged, never_occurred};
+use super::run::never_occurred;
 use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Compare;
+use crate::cli::between;
 use crate::cli::error::Error;
 use crate::cli::files::{is_standard, write_whole};
 use crate::cli::members::{self, Member};
@@ -14,7 +15,8 @@ use crate::cli::names::{self, bugs_of};
 use crate::cli::program;
 use crate::cli::progress::Progress;
 use crate::cli::sources::{self, Source};
-use crate::cli::{campaign, report, strict};
+use crate::cli::{campaign, report};
+use crate::strict;
 use reports::{compared, measures};
 use scenarios::compare::compare_showing;
 use scenarios::library::{self, LIBRARY};
@@ -68,11 +70,12 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     }
     // After an interruption, the contenders have run different seeds.
     let judged = sources.iter().filter(|_| !app.is_stopped());
-    let expected: Vec<Vec<Expectation>> =
-        judged.map(|source| expected(source, &runners, &compared.contenders)).collect();
+    let expected: Vec<Vec<Expectation>> = judged
+        .map(|source| expected(source, &runners, &compared.contenders, args.strict.is_on))
+        .collect();
     compared.expected = expected.concat();
     add_suites(app, &compared);
-    let mut exit = compared.contenders.iter().map(|one| one.summary.verdict().into()).max();
+    let mut exit = compared.contenders.iter().map(|one| Exit::of(&one.summary)).max();
     if app.is_json() {
         app.say(&compared::json(&compared));
     } else if !app.manner.quiet || exit > Some(Exit::Held) {
@@ -92,7 +95,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
         write_whole(path, compared::page(&compared).as_bytes())?;
     }
     for (source, expected) in sources.iter().zip(&expected) {
-        exit = exit.max(Some(between(app, source, expected)));
+        exit = exit.max(Some(between::print(app, source, expected)));
     }
     let exit = exit.unwrap_or_default().and(app.judge_ignored(args.strict.is_on));
     Ok(if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit })
@@ -196,12 +199,13 @@ fn expected(
     source: &Source,
     runners: &[(String, Runner<'_>)],
     contenders: &[Contender],
+    is_strict: bool,
 ) -> Vec<Expectation> {
     let own = runners.iter().zip(contenders).filter(|((_, runner), _)| is_of(runner, source));
     let side = |((_, runner), one): (&(String, Runner<'_>), &Contender)| {
         (runner.scenario.variant.clone(), one.summary.clone())
     };
-    judged(source, &own.map(side).collect::<Vec<_>>())
+    between::results(source, &own.map(side).collect::<Vec<_>>(), is_strict)
 }
 
 /// Whether a runner runs this scenario, or a variant of it.

@@ -7,11 +7,12 @@ use crate::cli::members::{self, Member};
 use crate::cli::progress::Counter;
 use crate::cli::report::{self, One, layout};
 use crate::cli::sources::{self, Source};
-use crate::cli::{failure_file, names, program, settings, strict, terminal};
+use crate::cli::{failure_file, names, program, settings, terminal};
 use crate::failures::file::replay_command;
 use crate::failures::story::about_property;
 use crate::failures::{breach_of, write_alone};
 use crate::recorded::limits::Limits;
+use crate::strict;
 use reports::words::count;
 use scenarios::explore::{
     Exploration, Setup, Shows, Stage, Witness, smallest_cluster, with_witnesses,
@@ -152,7 +153,14 @@ fn stories(
         if place == 0 {
             wanted.write(
                 app,
-                &One { runner, case: &case, outcome, trace, reproduce: &breach.replay },
+                &One {
+                    judgement: &outcome.judgement(),
+                    runner,
+                    case: &case,
+                    outcome,
+                    trace,
+                    reproduce: &breach.replay,
+                },
                 &Path::to_path_buf,
             )?;
         }

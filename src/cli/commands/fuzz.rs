@@ -19,7 +19,6 @@ use scenarios::campaign::share::{Hunted, Share};
 use scenarios::campaign::{Portion, Run, Search, SearchResult, Target, Watch};
 use scenarios::run::Runner;
 use sim_core::Span;
-use sim_core::outcome::Verdict;
 use std::ops::Range;
 use std::path::PathBuf;
 
@@ -40,7 +39,8 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
         .zip(&texts)
         .map(|(target, text)| {
             let mut store = FailureStore::new(&target.course, text, &args.failures.folder)
-                .replayed_by(program::stored());
+                .replayed_by(program::stored())
+                .stopped_by(&app.stop);
             store.corpus = args.corpus.as_deref();
             store.by_seed = args.search == Searches::Uniform;
             store
@@ -88,7 +88,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
         let known = known.iter().cloned().map(Into::into).collect();
         campaign::write_share(path, Share { interrupted, known, ..Share::new(all) })
     });
-    let exit = exit.and(campaign::between(app, &store, &told));
+    let exit = exit.and(campaign::between(app, &store, &mut told, args.strict.is_on));
     let exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
     let exit = campaign::complain(
         app,
@@ -205,9 +205,12 @@ struct Watching<'a> {
 
 impl Watch for Watching<'_> {
     fn seen(&self, run: &Run<'_>) {
-        self.progress.step(run.outcome.verdict() != Verdict::Holds);
+        self.progress.step(!self.store[run.target].runner.failures(run.outcome).is_empty());
         self.store[run.target].see(run.case, run.outcome);
         self.store[run.target].see_undecided(run.case, run.outcome);
+    }
+    fn unconfirmed(&self, run: &Run<'_>) {
+        self.store[run.target].save_unconfirmed(run.case, run.outcome);
     }
     fn is_stopped(&self) -> bool {
         self.app.is_stopped() || self.most.is_some_and(|most| self.progress.elapsed() >= most)

@@ -68,7 +68,7 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
         store.push(found);
     }
     exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
-    exit = exit.and(campaign::between(app, &store, &told));
+    exit = exit.and(campaign::between(app, &store, &mut told, args.strict.is_on));
     let views = campaign::write_views(app, &args.views, &told, &store);
     let problems: Vec<String> = store.iter().filter_map(FailureStore::problem).collect();
     if whole.interrupted {

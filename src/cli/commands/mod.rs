@@ -12,7 +12,7 @@ mod mutants;
 mod new;
 mod play;
 mod replay;
-pub mod run;
+mod run;
 mod schema;
 mod shell;
 mod shrink;

@@ -20,10 +20,9 @@ use protocols::RunOutput;
 use reports::junit;
 use reports::known::Kind;
 use reports::{Colour, Layout, json, steps, story};
-use scenarios::explicit::as_it_ran;
-use scenarios::nearby::property_of;
 use scenarios::run::{Case, Runner};
 use scenarios::tally;
+use sim_core::judge::{Claim, Judgement, Source, State};
 use sim_core::outcome::Verdict;
 use sim_core::summary::{SeedViolation, Summary};
 use sim_core::trace::Trace;
@@ -150,29 +149,25 @@ fn show(
         return Ok(Exit::Unsteady);
     }
     let reproduce = &kept.map_or_else(|| report::by_seed(runner, case.seed), Kept::replay_line);
-    let one = One { runner, case, outcome: &outcome, trace: &trace, reproduce };
+    let summary = runner.sum_up_one(case, &outcome);
+    let judgement = &judgement(runner, &summary, kept);
+    let one = One { runner, case, outcome: &outcome, trace: &trace, reproduce, judgement };
     wanted.write(app, &one, &path)?;
     if let Some((from, until)) = window(args, &trace)? {
         app.say(&steps::list(&trace, from, until, app.manner.verbose, report::layout(app)));
     }
-    let summary = runner.sum_up_one(case, &outcome);
     let unused = reports::text::without_effect(&summary);
-    // A failure file is about its property. Its faults may be fewer than those that the limits were written for.
-    let missed = if kept.is_none() { missed(&summary) } else { Vec::new() };
-    let required = report::as_required(runner, &outcome);
-    let verdict = if missed.is_empty() { required.verdict() } else { Verdict::Broken };
+    let (verdict, missed) = (judgement.verdict, beside_properties(judgement));
     if app.is_json() {
         unused.iter().chain(&missed).for_each(|text| app.warn(text));
-        app.say(&json::outcome_with_verdict(&outcome, verdict));
+        app.say(&json::judged(&outcome, judgement));
     } else if args.inside.exec.is_none() && args.inside.gdb.is_none() {
         let hints = if look.is_none() { look::hints(&one) } else { "\n".into() };
         app.say(&(findings(&one, kept, &unused, &missed, report::layout(app)) + &hints));
     }
     if args.junit.path.is_some() {
-        let worst = required.findings.iter().find(|one| one.promised && one.verdict == verdict);
-        let why = worst
-            .map(|one| format!("{}: {}\n", one.property, one.why))
-            .unwrap_or_else(|| missed.first().map(|text| format!("{text}\n")).unwrap_or_default());
+        let worst = judgement.with(State::Failed).chain(judgement.with(State::Undecided)).next();
+        let why = worst.map_or(String::new(), |one| format!("{}: {}\n", one.name, one.why));
         let text = why + &findings(&one, kept, &unused, &missed, Colour::Never.into());
         let result = match verdict {
             Verdict::Holds => junit::Case::Passed,
@@ -190,28 +185,44 @@ fn show(
     Ok(then.and(verdict.into()))
 }
 
-/// A sentence for each limit in `[expect.each]` that the run has missed.
-fn missed(summary: &Summary) -> Vec<String> {
-    let all =
-        summary.expectations.iter().filter(|one| one.scope == "each" && one.met == Some(false));
-    all.map(|one| format!("required, but not met: {} ({})", one.text, one.measured)).collect()
+fn judgement(runner: &Runner<'_>, summary: &Summary, kept: Option<&Kept>) -> Judgement {
+    match kept {
+        Some(kept) => kept.failure.judge_replay(runner, summary.judgement()),
+        None => summary.judgement(),
+    }
+}
+
+/// A sentence for each failed or undecided claim that has no story.
+fn beside_properties(judgement: &Judgement) -> Vec<String> {
+    let sentence = |Claim { name, why, source, state, .. }: &Claim| match (source, state) {
+        (Source::Expectation, State::Failed) if why.is_empty() => {
+            Some(format!("required, but not met: {name}"))
+        }
+        (Source::Expectation, State::Failed) => {
+            Some(format!("required, but not met: {name} ({why})"))
+        }
+        (Source::Runs, State::Undecided) => Some(format!("undecided whether {name}: {why}")),
+        _ => None,
+    };
+    judgement.claims.iter().filter_map(sentence).collect()
 }
 
 /// After a run that has passed: tries the nearby runs, if it was a failure once.
 fn check_fix(app: &App, args: &Replay, one: &One<'_>, kept: Option<&Kept>) -> Result<Exit, String> {
     let One { runner, case, outcome, .. } = *one;
     let nearby = Nearby { runs: args.nearby.runs, jobs: None, failures: &args.failures.folder };
-    let (kind, scenario, property) =
-        match (kept.map(|kept| &kept.failure), property_of(runner.scenario)) {
-            (None, Some(property)) if args.seed.number.is_none() => {
-                (Kind::Regression, runner.scenario, property)
-            }
-            // With another version, the code need not have changed at all.
-            (Some(failure), _) if failure.order.is_none() && !failure.is_from_another_version() => {
-                (Kind::Failure, &as_it_ran(runner, case), &*failure.verdict.property)
-            }
-            _ => return Ok(Exit::Held),
-        };
+    let (kind, scenario, property) = match (kept.map(|kept| &kept.failure), runner.regression()) {
+        (None, Some(property)) if args.seed.number.is_none() => {
+            (Kind::Regression, runner.scenario, property)
+        }
+        // With another version, the code need not have changed at all.
+        (Some(failure), _) if failure.order.is_none() && !failure.is_from_another_version() => (
+            Kind::Failure,
+            &runner.scenario_of(case, &failure.verdict.property),
+            &*failure.verdict.property,
+        ),
+        _ => return Ok(Exit::Held),
+    };
     let fix = regress::check_fix(app, runner, (kind, scenario), (property, outcome.steps), nearby)?;
     Ok(regress::tell(app, fix.as_slice()))
 }
@@ -233,9 +244,12 @@ fn show_step(
     if kept.is_some_and(|kept| kept.failure.digest != scenarios::failure::hex(outcome.digest)) {
         app.warn("this is not the recorded run; `replay` without --step says why");
     }
-    let verdict = report::as_required(runner, &outcome).verdict();
-    app.say(&if app.is_json() { json::outcome_with_verdict(&outcome, verdict) } else { nodes });
-    Ok(verdict.into())
+    let outcome = runner
+        .complete(case, RunOutput { outcome, trace: None, recording: None, written: None })
+        .outcome;
+    let judgement = &judgement(runner, &runner.sum_up_one(case, &outcome), kept);
+    app.say(&if app.is_json() { json::judged(&outcome, judgement) } else { nodes });
+    Ok(judgement.verdict.into())
 }
 
 /// Everything that failed or was not decided. The property of the failure file comes first.
@@ -265,7 +279,7 @@ fn findings(
         scenarios::failure::hex(outcome.digest)
     );
     text += &profile(runner, one.case, false);
-    let caveats = reports::verdict::caveats(outcome);
+    let caveats = reports::verdict::caveats_under(outcome, one.judgement);
     if !caveats.is_empty() {
         let _ = writeln!(text, "{caveats}");
     }
@@ -288,7 +302,10 @@ fn findings(
             "all{other} checks passed: {passed} properties, {operations} operations in the checked history"
         );
     }
-    for finding in open.iter().filter(|finding| finding.promised) {
+    for finding in open
+        .iter()
+        .filter(|finding| one.judgement.with(State::Open).any(|it| it.name == finding.property))
+    {
         let _ = writeln!(text, "{} was not judged: {}", finding.property, finding.why);
     }
     text += &reports::small::whole(outcome, trace, layout);

@@ -11,21 +11,18 @@ use crate::cli::names;
 use crate::cli::nearby::Nearby;
 use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
-use crate::cli::report::{self, layout};
 use crate::cli::sources::{self, Source};
 use crate::cli::warnings;
-use crate::cli::{program, strict, summary, terminal, twice};
+use crate::cli::{between, report};
+use crate::cli::{program, summary, terminal, twice};
 use crate::failures::FailureStore;
+use crate::strict;
 use reports::known::{Fate, Kind, Known};
-use reports::{json, text};
-use scenarios::between::Side;
-use scenarios::format::Variant;
-use scenarios::nearby::property_of;
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
-use sim_core::outcome::{Outcome, Verdict};
-use sim_core::summary::{Expectation, Summary};
+use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::summary::Summary;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::Path;
@@ -115,36 +112,6 @@ fn regressions(app: &App, args: &Runs, subjects: &Subjects, members: &[Member<'_
     regressions.play(app).map_or_else(|why| app.complain(why), |known| regress::tell(app, &known))
 }
 
-/// The results of the expectations that compare the protocols or variants of a scenario. Empty when there are no such
-/// expectations, or when not all protocols and variants ran.
-pub fn judged(source: &Source, sides: &[(Option<Variant>, Summary)]) -> Vec<Expectation> {
-    let scenario = &source.scenario;
-    if scenario.variant.is_some() || sides.len() < scenario.members().count() {
-        return Vec::new();
-    }
-    let sides = sides.iter().map(|(variant, summary)| Side {
-        variant: variant.as_ref().map(|variant| variant.name.as_str()),
-        summary,
-    });
-    let sides: Vec<Side<'_>> = sides.collect();
-    scenarios::between::judge(&scenario.expect.between, &sides, scenario.seeds)
-}
-
-/// Prints these results, if there are any.
-pub fn between(app: &App, source: &Source, expectations: &[Expectation]) -> Exit {
-    if expectations.is_empty() {
-        return Exit::Held;
-    }
-    let names = source.scenario.names();
-    let is_missed = expectations.iter().any(|expectation| expectation.met == Some(false));
-    if app.is_json() {
-        app.say(&json::between(&source.name, &names, expectations));
-    } else if is_missed || !app.manner.quiet {
-        app.say(&text::between(&source.name, &names, expectations, layout(app)));
-    }
-    if is_missed { Exit::Broken } else { Exit::Held }
-}
-
 /// The runs of one command line.
 struct Batch<'a> {
     app: &'a App,
@@ -178,13 +145,17 @@ impl Batch<'_> {
                     }
                     let store =
                         FailureStore::new(&runner, &source.text, &self.args.failures.folder)
-                            .replayed_by(program::stored());
+                            .replayed_by(program::stored())
+                            .stopped_by(&app.stop);
                     let mut summary = self.run_seeds(member, &store, seeds)?;
                     after(&runner, &summary);
                     sides.push((scenario.variant.clone(), summary.clone()));
-                    let expectations =
-                        if app.is_stopped() { Vec::new() } else { judged(source, &sides) };
-                    let exit = between(app, source, &expectations);
+                    let expectations = if app.is_stopped() {
+                        Vec::new()
+                    } else {
+                        between::results(source, &sides, self.args.strict.is_on)
+                    };
+                    let exit = between::print(app, source, &expectations);
                     // The report has no suite for a whole scenario, so its last one takes these cases.
                     summary.expectations.extend(expectations);
                     campaign::add_suite(app, &summary, &store, &[]);
@@ -203,7 +174,7 @@ impl Batch<'_> {
         summary: &Summary,
     ) -> Result<Option<Known>, String> {
         let (Batch { app, args, .. }, scenario) = (self, store.runner.scenario);
-        match property_of(scenario).zip(store.steps_of(summary.first_seed)) {
+        match store.runner.regression().zip(store.steps_of(summary.first_seed)) {
             Some(passed) if Exit::of(summary) == Exit::Held && args.seeds.range().is_none() => {
                 regress::check_fix(
                     app,
@@ -247,14 +218,15 @@ impl Batch<'_> {
         let progress = Progress::new(&member.source.name, count, app.manner.quiet || app.is_json());
         let unsteady = Mutex::new(BTreeMap::new());
         let seen = |case: &Case<'_>, outcome: &Outcome| {
-            let failed = outcome.verdict() != Verdict::Holds;
-            progress.step(failed);
+            let failures = runner.failures(outcome);
+            progress.step(!failures.is_empty());
             if runner.external().is_some() && case.seed == seeds.start && count > 1 {
-                progress.note(&first_verdict(outcome));
+                progress.note(&first_verdict(outcome.seed, &failures));
             }
             store.see(case, outcome);
             store.see_undecided(case, outcome);
             if args.twice
+                && !outcome.is_cut_short
                 && let Some(again) = runner.run_unless(
                     case,
                     Extras { record: runner.external().is_some(), ..Extras::default() },
@@ -274,7 +246,13 @@ impl Batch<'_> {
         let (mut summary, jobs, is_stopped) =
             self.deadline.share(self.left).watch(app, |stop| {
                 on_cores(args.jobs.count, |jobs| {
-                    let summary = runner.run_all_watched(seeds.clone(), stop, &seen, &first_at);
+                    let summary = runner.run_all_saving(
+                        seeds.clone(),
+                        stop,
+                        &seen,
+                        &first_at,
+                        &|case, it| store.save_unconfirmed(case, it),
+                    );
                     (summary, jobs, stop.load(Ordering::Relaxed))
                 })
             })?;
@@ -338,7 +316,7 @@ impl Batch<'_> {
         if views.is_empty() || self.app.is_stopped() || summary.seeds.run == 0 {
             return Ok(());
         }
-        let failed = summary.broken.iter().chain(&summary.undecided).next();
+        let failed = summary.failures().chain(&summary.undecided).chain(&summary.broken).next();
         let passed = summary.small.as_ref().map(|run| run.seed).or(store.first_seed());
         let seed = failed.map(|breach| breach.seed).or(passed).unwrap_or(summary.first_seed);
         let name = |path: &Path| match views.trace.as_deref() == Some(path) {
@@ -350,7 +328,7 @@ impl Batch<'_> {
             self.app,
             runner,
             &runner.case(seed),
-            &summary.notes,
+            Some(summary),
             &report::by_seed(runner, seed),
             &name,
         )
@@ -358,15 +336,11 @@ impl Batch<'_> {
 }
 
 /// The result of a program's first seed, which is known long before that of all seeds.
-fn first_verdict(outcome: &Outcome) -> String {
-    let verdict = outcome.verdict();
-    let found = outcome.findings.iter().find(|one| one.verdict == verdict && one.promised);
-    match (verdict, found) {
-        (Verdict::Broken, Some(one)) => format!("Seed {} violates {}", outcome.seed, one.property),
-        (Verdict::Unknown, Some(one)) => {
-            format!("Seed {} leaves {} undecided", outcome.seed, one.property)
-        }
-        _ => format!("Seed {} passed", outcome.seed),
+fn first_verdict(seed: u64, failures: &[Finding]) -> String {
+    match (failures.iter().find(|one| one.verdict == Verdict::Broken), failures.first()) {
+        (Some(one), _) => format!("Seed {seed} violates {}", one.property),
+        (None, Some(one)) => format!("Seed {seed} leaves {} undecided", one.property),
+        (None, None) => format!("Seed {seed} passed"),
     }
 }
 

@@ -67,8 +67,12 @@ fn failure(app: &App, args: &Shrink) -> Result<Kept, Error> {
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let case = runner.case(seed);
         let outcome = runner.run_case(&case, Extras::default()).outcome;
-        let findings = report::as_required(&runner, &outcome).findings;
-        let broken = findings.iter().filter(|one| one.verdict == Verdict::Broken && one.promised);
+        let mut findings = runner.failures(&outcome);
+        if findings.is_empty() {
+            // A violation that the scenario expects can be reduced too.
+            findings.extend(outcome.findings.iter().filter(|one| one.promised).cloned());
+        }
+        let broken = findings.iter().filter(|one| one.verdict == Verdict::Broken);
         if let Some(finding) = broken.min_by_key(|one| one.step.unwrap_or(u64::MAX)) {
             let failure = Failure::of(&runner, &case, &source.text, &outcome, finding);
             return Kept::of(app, args.what.clone().into(), failure);
@@ -242,14 +246,7 @@ fn write_views(
     let runner = Runner::new(app.catalogue, &name, scenario, &scenario.subjects[0], &[])?;
     let replay = file.map(|path| replay_command(program::typed(), path)).unwrap_or_default();
     let case = runner.case(scenario.own_seeds().start);
-    Ok(args.views.run_and_write(
-        app,
-        &runner,
-        &case,
-        &Default::default(),
-        &replay,
-        &Path::to_path_buf,
-    )?)
+    Ok(args.views.run_and_write(app, &runner, &case, None, &replay, &Path::to_path_buf)?)
 }
 
 /// The file to write. In a directory, it gets the name of the failure.
@@ -293,6 +290,9 @@ fn story_of(
         ran.outcome.finding(&breaks.property).ok_or("the scenario does not check the property")?;
     let replay = format!("{} replay {}", program::typed(), program::quoted(&name));
     let breach = SeedViolation { replay, ..tally::breach(&ran.outcome, finding) };
+    if !scenario.expect.each.is_empty() {
+        return Ok(format!("required, but not met: {}\n  {}\n", finding.property, finding.why));
+    }
     let about = about_property(&runner, &breaks.property);
     Ok(story::story(&breach, about, &ran.trace.unwrap_or_default(), report::layout(app)))
 }

@@ -35,6 +35,8 @@ use wasi_host::Module;
 /// The maximum size of a WASI module, in bytes.
 const LARGEST_MODULE: u64 = 256 << 20;
 
+const NEEDS_LINUX: &str = "the engine `native` needs Linux on x86-64";
+
 static LOADED: Mutex<VecMap<(Options, Engine), Arc<Program>>> = Mutex::new(VecMap::new());
 
 /// A program that is ready to start.
@@ -85,6 +87,11 @@ pub fn note(bin: &str) -> Option<&'static str> {
 /// Whether this system can run executables in virtual time.
 pub fn runs_natively() -> bool {
     native::availability().is_ok()
+}
+
+/// Why this system has no native engine.
+pub fn why_not_native() -> Option<&'static str> {
+    native::availability().err().map(|why| why.unwrap_or(NEEDS_LINUX))
 }
 
 /// The engine that gives the program at this path a simulated disk, if the usual one does not.
@@ -167,8 +174,7 @@ fn choose(
         Some(Engine::Wasi) => "as WebAssembly",
         Some(_) => "in lock step, with real files",
     };
-    let why =
-        why.or((wanted == Engine::Native).then_some("the engine `native` needs Linux on x86-64"));
+    let why = why.or((wanted == Engine::Native).then_some(NEEDS_LINUX));
     Ok((other, why.map(|why| format!("the program ran {instead}, because {why}"))))
 }
 
@@ -180,6 +186,11 @@ impl Program {
             permission::check(options)?;
         }
         let (engine, fallback) = choose(&kind, options, wanted)?;
+        if cfg!(not(unix)) && engine != Some(Engine::Wasi) {
+            return Err(format!(
+                "cannot run {bin}: on this operating system, only Go packages and WASI modules can run"
+            ));
+        }
         let path = std::path::absolute(bin).map_err(|why| format!("cannot find {bin}: {why}"))?;
         let unbuilt = |why| format!("cannot build {bin}: {why}");
         let path = match kind {

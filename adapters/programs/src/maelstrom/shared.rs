@@ -3,6 +3,7 @@
 use super::journal::Journal;
 use super::local::Local;
 use super::services::Services;
+use crate::launch::options::Engine;
 use crate::launch::options::{Machine, Options};
 use crate::launch::stage::Stage;
 use crate::workload::{Cluster, Requests, run};
@@ -12,6 +13,7 @@ use common::{Job, RunOutput};
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind;
 use sim_core::history::Operation;
+use sim_core::judge::{Claim, Source};
 use sim_core::outcome::Verdict;
 use sim_core::{NodeId, RequestId};
 use std::cell::RefCell;
@@ -66,6 +68,16 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
     stage.fallback().into_iter().for_each(|note| outcome.notes.add(&note, None));
     if stage.has_real_files() && outcome.fired.of(FaultKind::Crash) > 0 {
         outcome.notes.add(REAL_FILES, None);
+        let (options, machine) = options(job);
+        if !options.real_time && machine.engine != Engine::LockStep {
+            let why = crate::launch::program::why_not_native()
+                .unwrap_or("no engine can simulate this program's disk");
+            outcome.open_claims.push(Claim::open(
+                Source::Runs,
+                "a crash loses unsynced writes",
+                why,
+            ));
+        }
     }
     stage.close(outcome.verdict() == Verdict::Broken);
     output

@@ -191,7 +191,16 @@ impl Facts {
                 for one in stated["participants"].as_array().into_iter().flatten() {
                     all.push(node_named(one, nodes)?);
                 }
-                self.transactions.concludes(node, &transaction, stated["commits"] == true, &all)
+                let (claim, found) = self.transactions.concludes(
+                    node,
+                    &transaction,
+                    stated["commits"] == true,
+                    &all,
+                );
+                for violation in found {
+                    self.report(Some(violation));
+                }
+                (claim, None)
             }
         };
         self.report(found);

@@ -45,6 +45,11 @@ impl<S: Model> Protocol for Pbft<S> {
             .promise(&under, &[EXECUTION_ORDER, STABLE_CHECKPOINTS, EXACTLY_ONCE, VALIDITY])
             .promise(&under, &[WATER_MARKS, ONE_VOTE, CERTIFICATES, LINEARIZABLE, LIVE_AGAIN])
             .promise(&under, &[CATCH_UP])
+            // A replica that has left its view alone waits until a request makes the others leave it too.
+            .awaits_requests(|nodes| {
+                let has = |active| nodes.live().any(|(_, replica)| replica.active == active);
+                has(true) && has(false)
+            })
             .duties::<super::invariants::duties::Duties>()
             .durable("its view", |a, b| {
                 (a.view, a.active, &a.change) == (b.view, b.active, &b.change)

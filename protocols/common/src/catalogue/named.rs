@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use sim_core::fault::{FaultKind, Target};
 use sim_core::foreign::is_foreign;
 use sim_core::measure::OwnMeasure;
+use sim_core::outcome::Outcome;
 use sim_core::trace::Trace;
 use sim_core::{
     Added, Client, ClientContext, ClientEffect, ClientSettings, CompactSort, Fact, NodeId, Process,
@@ -38,7 +39,7 @@ pub struct Named<P: Process, const SHIPPED: bool = false> {
     of: PhantomData<fn() -> P>,
 }
 
-/// [`run::run_into`] for one protocol.
+/// [`run::execute`] for one protocol.
 type Simulation = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
 
 /// The differences between a form and its protocol.
@@ -105,16 +106,18 @@ where
         job: &Job<'_>,
         trace: Option<Trace>,
         go_on: &dyn Fn(Time) -> bool,
+        first: &dyn Fn(&Outcome),
     ) -> RunOutput {
         if let Some(explorable) = self.for_explore().filter(|_| order_of(job.options).is_some()) {
             return (explorable.follow)(job, trace);
         }
         // The compiler generates no code for the branch that a constant excludes.
-        if SHIPPED {
-            self.simulation.expect("set by `shipped`")(job, trace, go_on)
-        } else {
-            run::run_into::<P>(job, trace, go_on)
+        let execute: Simulation =
+            if SHIPPED { self.simulation.expect("set by `shipped`") } else { run::execute::<P> };
+        if const { is_foreign::<P>() } {
+            return run::confirmed(execute, (job, trace), go_on, first, &fixed::<P>().adapter);
         }
+        execute(job, trace, go_on)
     }
 
     fn for_explore(&self) -> Option<Explorable> {
@@ -453,10 +456,18 @@ where
         self.run_while(job, &|_| true)
     }
     fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
-        self.run_into(job, job.empty_trace(), go_on)
+        self.run_watched(job, go_on, &|_| ())
+    }
+    fn run_watched(
+        &self,
+        job: &Job<'_>,
+        go_on: &dyn Fn(Time) -> bool,
+        first: &dyn Fn(&Outcome),
+    ) -> RunOutput {
+        self.run_into(job, job.empty_trace(), go_on, first)
     }
     fn run_outlined(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
-        self.run_into(job, Some(Trace::outline()), go_on)
+        self.run_into(job, Some(Trace::outline()), go_on, &|_| ())
     }
     fn script(&self, script: &str) -> Result<String, String> {
         sim_core::drive::scripted::run_with::<P>(script, &|options| {

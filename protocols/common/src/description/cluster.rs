@@ -65,6 +65,13 @@ impl<'a, P: Protocol> Description<'a, P> {
         self
     }
 
+    /// Whether the nodes are in a state in which only a further request lets all of them catch up.
+    #[doc(hidden)]
+    pub fn awaits_requests(mut self, awaits: fn(&Nodes<P>) -> bool) -> Self {
+        self.awaits_requests = Some(awaits);
+        self
+    }
+
     /// A node can decide a slot before it has decided all earlier ones.
     pub fn decides_in_any_order(mut self) -> Self {
         self.fixed.decides_in_order = false;

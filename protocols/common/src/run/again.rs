@@ -11,14 +11,16 @@ use std::cell::Cell;
 /// One run of a job.
 pub type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
 
-/// Runs a job. If it must repeat, or `always`, it runs again, and `deterministic` fails if that run differs.
-pub(super) fn confirmed(
+/// Runs a job. If it must repeat, it runs again, and `deterministic` fails if that run differs. Before this, `first`
+/// gets the result of the first run.
+pub(crate) fn confirmed(
     simulate: Simulate,
     (job, trace): (&Job<'_>, Option<Trace>),
     go_on: &dyn Fn(Time) -> bool,
-    always: bool,
-    Adapter { must_repeat, usual_causes: causes, .. }: &Adapter,
+    first: &dyn Fn(&Outcome),
+    Adapter { runs_twice, must_repeat, usual_causes: causes, .. }: &Adapter,
 ) -> RunOutput {
+    let always = runs_twice(job);
     let was_stopped = Cell::new(false);
     let go_on = |at| {
         was_stopped.set(was_stopped.get() || !go_on(at));
@@ -32,6 +34,10 @@ pub(super) fn confirmed(
         || was_stopped.get()
         || !(must_repeat(job, &output.outcome) || always)
     {
+        return output;
+    }
+    first(&output.outcome);
+    if !go_on(Time::ZERO) {
         return output;
     }
     // The story of the failure comes from a run with a trace, so that is the run which must agree.

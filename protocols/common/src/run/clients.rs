@@ -1,11 +1,14 @@
 //! The clients of a run, and what they ask.
 
 use super::Job;
+use super::simulation::{Rules, Simulation};
 use crate::catalogue::additions;
 use crate::description::with_default;
 use crate::protocol::Protocol;
 use checkers::client::{AnyKey, Backoff};
 use checkers::model::ClientsOf;
+use sim_core::CompactSort;
+use sim_core::judge::{Claim, Source};
 use sim_core::{Added, Client, ClientSettings, Matching, Service, SettingWarning, Span};
 
 /// The settings of the clients, with the planted bugs. None if there are no clients.
@@ -75,4 +78,25 @@ pub(super) fn search(job: &Job<'_>, tolerating: fn(u32) -> u32) -> Span {
     let down = (0..nodes).rev().find(|down| tolerating(*down) <= nodes).unwrap_or(0);
     let pause = job.added().get::<Backoff>().backoff.map_or(Span::ZERO, |range| range.to);
     (clients.timeout + pause) * u64::from(down) + pause * 4
+}
+
+/// For each client, the first written operation that it never called.
+pub(super) fn unsent(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> Vec<Claim> {
+    let written = job.clients.as_ref().and_then(|clients| clients.written.as_deref());
+    let mut all = Vec::from_iter(written.unwrap_or_default());
+    all.retain(|one| one.client < job.settings.clients && (rules.is_op)(&one.op));
+    all.compact_sort_by_key(|one| (one.client, one.at));
+    let (end, mut open) = (sim.environment().now(), Vec::new());
+    for own in all.chunk_by(|one, next| one.client == next.client) {
+        // Some clients also call operations that are not written, such as the renewals of a lease.
+        let sent = sim.calls_of(own[0].client).min(own.partition_point(|one| one.at <= end));
+        let Some(first) = own.get(sent) else { continue };
+        let why = match first.at > job.plan.heal {
+            true => "the run ended before it; raise `duration`",
+            false => "its client was stopped or still waiting when the run ended",
+        };
+        let name = format!("{} at {}", first.op, first.at.short());
+        open.push(Claim::open(Source::Operation, &name, why));
+    }
+    open
 }

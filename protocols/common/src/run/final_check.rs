@@ -2,27 +2,55 @@
 
 use super::findings::Findings;
 use super::simulation::{Rules, Simulation};
-use super::{Job, panics};
+use super::{Job, liveness, panics};
 use checkers::final_check::{Exam, FinalVerdict};
-use checkers::properties::{LIVE_AGAIN, NO_PANIC};
-use sim_core::fault::{Disturbs, FaultKind, Lasts};
-use sim_core::outcome::{Outcome, Verdict};
+use checkers::properties::{LEADER_AGAIN, LEADERS_AGREE, LIVE_AGAIN, NO_PANIC};
+use sim_core::fault::{Disturbs, FaultKind};
+use sim_core::judge::Excuse;
+use sim_core::measure::Measures;
+use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::trace::TraceBlame;
 use sim_core::{Chance, Time};
 
 /// One client alone has fewer chances than all together, so each question gets this many recovery times.
 const RECOVERY_TIMES: u64 = 2;
 
+/// Under load, clients got answers to only one kind of operation after the faults.
+pub(super) struct Starved {
+    /// The other kind: `read` or `write`.
+    pub kind: &'static str,
+    /// The measures, in which these answers count as a recovery.
+    pub measures: Measures,
+}
+
 /// The world goes on, so all else must have been taken from it. Returns the operation that explains a violation.
 pub(super) fn add(
     sim: &mut dyn Simulation,
     (job, rules): (&Job<'_>, &Rules),
-    was_stopped: bool,
+    (was_stopped, starved): (bool, Option<Starved>),
     outcome: &mut Outcome,
 ) -> Option<TraceBlame> {
-    let properties = rules.final_check.filter(|_| job.has_clients())?;
+    let properties = rules.final_check?;
+    // A watched election that has kept its promise needs no final question.
+    let has_leader =
+        outcome.finding(LEADERS_AGREE.name).is_some_and(|it| it.verdict == Verdict::Holds);
+    if !job.has_clients() {
+        let is_promised = rules.promises.iter().any(|one| one.property == LEADER_AGAIN.name);
+        if is_promised && !has_leader && !rules.is_foreign && !was_stopped {
+            outcome.excuses.push((LEADER_AGAIN.name.to_owned(), Excuse::NoRequests));
+        }
+        return None;
+    }
+    let (end, mut blame) = (sim.environment().now(), None);
+    if let Some(starved) = starved.filter(|_| !was_stopped) {
+        probe(sim, job, starved, outcome);
+    }
     let mut exam = circumstances(sim, job, was_stopped, outcome);
-    let (end, mut blame) = (exam.now, None);
+    let excuse = match exam.obstacle {
+        _ if was_stopped => None,
+        Some(_) => Some(liveness::hindrance(sim)),
+        None => exam.is_lossy.then_some(Excuse::LossyNetwork),
+    };
     if let Some(panic) = panics::catch(&mut || sim.final_check(&mut exam)) {
         exam.skip(properties, "a request after the run caused a panic");
         if !exam.is_new_question {
@@ -30,9 +58,14 @@ pub(super) fn add(
             exam.verdicts.push(FinalVerdict::new(NO_PANIC, Verdict::Broken, &why));
         }
     }
-    let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
+    let mut findings = Findings::new(job, rules, sim);
     for FinalVerdict { property, verdict, why, evidence, suspect, .. } in exam.verdicts {
         if sim.applies(property) {
+            let is_suspect =
+                property == LEADER_AGAIN.name && verdict == Verdict::NotJudged && !has_leader;
+            if let Some(excuse) = excuse.filter(|_| is_suspect) {
+                findings.excuse(property, excuse);
+            }
             findings.add(property, verdict, why, (verdict == Verdict::Broken).then_some(end), None);
         }
         let Some(new) = findings.list.pop() else { continue };
@@ -54,7 +87,40 @@ pub(super) fn add(
             }
         }
     }
+    outcome.excuses.append(&mut findings.excuses);
     blame
+}
+
+/// An operation that succeeds once the load has stopped has lost to other operations. That is no outage.
+fn probe(sim: &mut dyn Simulation, job: &Job<'_>, starved: Starved, outcome: &mut Outcome) {
+    let mut exam = circumstances(sim, job, false, outcome);
+    let is_late =
+        |one: &&mut Finding| one.property == LIVE_AGAIN.name && one.verdict == Verdict::Broken;
+    // A single client competes with nobody.
+    let Some(finding) = outcome.findings.iter_mut().find(is_late).filter(|_| exam.clients > 1)
+    else {
+        return;
+    };
+    exam.obstacle = None;
+    exam.time = outcome.settle;
+    let (end, mut succeeds) = (exam.now, false);
+    panics::catch(&mut || succeeds = sim.succeeds_alone(&mut exam, starved.kind == "read"));
+    if !succeeds {
+        return;
+    }
+    (finding.verdict, finding.why, finding.at) = (Verdict::Holds, String::new(), None);
+    outcome.excuses.retain(|(property, _)| property != LIVE_AGAIN.name);
+    let note = format!(
+        "in a run, no {} succeeded under load after `duration`, but one did once the load had stopped. The likely \
+         cause is contention, such as lock conflicts",
+        starved.kind
+    );
+    outcome.notes.add(&note, None);
+    let mut served = Outcome::default();
+    starved.measures.finish(end, &mut served);
+    outcome.open_waits.remove("recovery");
+    outcome.samples.extend(served.samples.remove_entry("recovery"));
+    outcome.waits_ended.extend(served.waits_ended.remove_entry("recovery"));
 }
 
 fn circumstances(
@@ -65,7 +131,7 @@ fn circumstances(
 ) -> Exam {
     let (env, live, network) = (sim.environment(), sim.live(false), &job.settings.network);
     let stays = |is_it: fn(FaultKind) -> bool| {
-        job.plan.strikes.iter().any(|one| one.lasts == Lasts::Forever && is_it(one.fault.kind()))
+        liveness::endless(sim, job).any(|one| is_it(one.fault.kind()))
     };
     let mut exam = Exam::default();
     (exam.healed, exam.now, exam.clients) = (job.plan.heal, env.now(), job.settings.clients);
@@ -78,7 +144,8 @@ fn circumstances(
         (!live.can_make_progress).then_some("too few nodes were up at the end")
     };
     exam.is_whole = live.all.len() == job.settings.nodes as usize && !stays(FaultKind::is_crash);
-    exam.is_lossy = [network.loss, network.corrupt] != [Chance::NEVER; 2];
+    exam.is_lossy = [network.loss, network.corrupt] != [Chance::NEVER; 2]
+        && env.fired().of(FaultKind::Loss) + env.fired().of(FaultKind::Corrupt) > 0;
     // Where messages are always lost, a single request may never get its answer.
     exam.tries_keys = exam.obstacle.is_none()
         && exam.is_whole

@@ -6,6 +6,7 @@ use super::simulation::{Rules, Simulation};
 use checkers::model::TimedViolation;
 use sim_core::Time;
 use sim_core::fault::FaultKind;
+use sim_core::judge::Excuse;
 use sim_core::outcome::{Evidence, Finding, Verdict};
 
 /// The verdicts of a run.
@@ -15,9 +16,24 @@ pub(super) struct Findings<'a> {
     pub sim: &'a dyn Simulation,
     pub list: Vec<Finding>,
     pub evidence: Vec<(String, Evidence)>,
+    pub excuses: Vec<(String, Excuse)>,
 }
 
-impl Findings<'_> {
+impl<'a> Findings<'a> {
+    pub fn new(job: &'a Job<'a>, rules: &'a Rules, sim: &'a dyn Simulation) -> Self {
+        Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new(), excuses: Vec::new() }
+    }
+
+    /// Records why a promise does not count. A control run will test this.
+    pub fn excuse(&mut self, property: &str, excuse: Excuse) {
+        let is_promise = property == "no-panic"
+            || self.rules.promises.iter().any(|one| one.property == property);
+        let new = (property.to_owned(), excuse);
+        if is_promise && !self.excuses.contains(&new) {
+            self.excuses.push(new);
+        }
+    }
+
     pub fn add(
         &mut self,
         property: &str,
@@ -34,6 +50,12 @@ impl Findings<'_> {
         {
             (verdict, why) = (Verdict::NotJudged, doubt);
         }
+        let mut is_suspect =
+            verdict == Verdict::Broken || self.excuses.iter().any(|one| one.0 == property);
+        if let Some(doubt) = self.sim.doubt(property).filter(|_| verdict == Verdict::Holds) {
+            (verdict, why) = (Verdict::NotJudged, doubt.to_owned());
+            is_suspect = true;
+        }
         if let Some(evidence) = self.evidence_of(property) {
             if evidence.count == 0 && verdict == Verdict::Holds {
                 (verdict, why) = (Verdict::NotJudged, format!("there were no {}", evidence.of));
@@ -46,7 +68,7 @@ impl Findings<'_> {
         // With more Byzantine nodes than the protocol tolerates, their messages may cause a panic.
         let always = property == "no-panic" && !liars;
         let bound = self.sim.drift_bound(property).map(u64::from);
-        let drifts = bound.is_some_and(|bound| env.worst_drift() > bound);
+        let drifts = bound.is_some_and(|bound| env.worst_drift_by(by) > bound);
         let network = &self.job.settings.network;
         let minds_delays = promise.is_some_and(|one| !one.under.contains(&FaultKind::Delay));
         let is_slow = match rules.delay_bound {
@@ -66,6 +88,7 @@ impl Findings<'_> {
                     && !(liars && (rules.makes_liars)(*kind))
         };
         let mut beyond: Vec<FaultKind> = env.fired().by(by).filter(|kind| !under(kind)).collect();
+        beyond.retain(|kind| env.fired().of(*kind) > self.sim.observers().measures.unfelt(*kind));
         // The checks ignore a node from the moment when it becomes Byzantine, even before it sends a wrong message.
         for kind in env.became_liars(by).filter(|_| liars) {
             if !beyond.contains(&kind) {
@@ -80,6 +103,16 @@ impl Findings<'_> {
             beyond.push(FaultKind::Delay);
         }
         beyond.retain(|kind| self.sim.excuses(property, *kind));
+        // The checks ignore Byzantine nodes, so too many of them can also hide a violation.
+        for kind in beyond.iter().filter(|_| is_suspect || liars) {
+            let excuse = match kind {
+                FaultKind::ClockDrift if drifts => Excuse::TooMuchDrift,
+                FaultKind::Delay if is_slow => Excuse::SlowNetwork,
+                _ if liars && (rules.makes_liars)(*kind) => Excuse::TooManyByzantine,
+                _ => Excuse::UncoveredFault,
+            };
+            self.excuse(property, excuse);
+        }
         self.list.push(Finding {
             property: property.to_owned(),
             verdict,

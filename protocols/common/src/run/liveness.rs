@@ -5,13 +5,17 @@ use super::findings::Findings;
 use super::observers::General;
 use super::simulation::{LiveNodes, Simulation};
 use super::{ALL_END, CHANGE_OVER, Job, causes, highlights};
-use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts};
+use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts, PlannedFault};
+use sim_core::judge::Excuse;
 use sim_core::outcome::Verdict;
 use sim_core::words::join;
 use sim_core::{Chance, NodeId, Span, Time};
 
 pub(super) const NO_CLIENTS: &str = "there were no clients";
 const AFFECTED: &str = "a fault that never heals affects some nodes";
+
+/// With this share of lost messages, most round trips fail. No recovery time allows for that.
+const HEAVY_LOSS: u64 = Chance::ALWAYS.0 as u64 * 3 / 10;
 
 /// Which part of the cluster must recover.
 enum Due {
@@ -37,8 +41,7 @@ impl Due {
             let hinders = kind.lasts() && !kind.is_crash() && kind.disturbs() != Disturbs::Clock;
             hinders && !(tolerates_liars && kind.is_lie())
         };
-        let mut forever = job.plan.strikes.iter().filter(|one| one.lasts == Lasts::Forever);
-        let Some(planned) = forever.find(|planned| lasting(planned.fault.kind())) else {
+        let Some(planned) = endless(*sim, job).find(|planned| lasting(planned.fault.kind())) else {
             return Due::All;
         };
         let well = sim.live(true);
@@ -51,6 +54,23 @@ impl Due {
             planned.id
         ))
     }
+}
+
+/// The faults that never heal, unless they have had no effect or only duplicate messages.
+pub(super) fn endless<'a>(
+    sim: &'a dyn Simulation,
+    job: &'a Job<'_>,
+) -> impl Iterator<Item = &'a PlannedFault> {
+    job.plan.strikes.iter().filter(move |one| {
+        one.lasts == Lasts::Forever
+            && one.fault.kind() != FaultKind::Duplicate
+            && !sim.environment().has_missed(one.id)
+    })
+}
+
+/// Why a cluster need not recover as a whole.
+pub(super) fn hindrance(sim: &dyn Simulation) -> Excuse {
+    if sim.live(false).can_make_progress { Excuse::EndlessFault } else { Excuse::TooFewNodes }
 }
 
 /// Whether a fault of these kinds never heals, and keeps a node that is up from the others.
@@ -81,6 +101,11 @@ impl Findings<'_> {
             ("live-again", served(sim.observers(), self.job.has_clients(), settle, ended.lacking)),
             ("catch-up", caught_up(sim, due, ended.recovered)),
         ];
+        let is_idle = sim.observers().measures.wanting(sim.environment().now()) * 2 < settle;
+        if matches!(checks[1].1, Recovery::Late(_)) && is_idle && sim.awaits_requests() {
+            checks[1].1 = Recovery::Open("a node needs a further request to catch up".to_owned());
+            self.excuse("catch-up", Excuse::NoRequests);
+        }
         checks.retain(|(property, _)| *property != "live-again" || self.rules.can_have_clients);
         let is_dead = sim.live(false).all.is_empty();
         let ends = |late: Option<String>| late.map_or(Recovery::Held, Recovery::Late);
@@ -119,6 +144,7 @@ impl Findings<'_> {
             let settle = if is_of_clients { settle + self.rules.extra_time } else { settle };
             let due =
                 if is_of_clients && self.only_clients_stay_paused(due) { &Due::All } else { due };
+            let is_late = matches!(found, Recovery::Late(_)) && !ended.panicked;
             let (verdict, mut why) = match (found, due) {
                 _ if ended.panicked => (Verdict::NotJudged, "a panic ended the run".to_owned()),
                 (Recovery::Held, Due::None(why)) if is_dead => (Verdict::NotJudged, why.clone()),
@@ -159,7 +185,29 @@ impl Findings<'_> {
             if !causes.is_empty() {
                 why = format!("{why}{}{}", sim_core::outcome::LIKELY_CAUSE, causes.join("; "));
             }
+            if is_late && verdict == Verdict::NotJudged {
+                self.excuse(property, hindrance(sim));
+            }
             self.add(property, verdict, why, at, None);
+            if verdict == Verdict::Broken {
+                self.allow_for_heavy_loss(property);
+            }
+        }
+    }
+
+    /// For the last finding, which is a failure.
+    fn allow_for_heavy_loss(&mut self, property: &str) {
+        let network = &self.job.settings.network;
+        if u64::from(network.loss.0) + u64::from(network.corrupt.0) >= HEAVY_LOSS
+            && let Some(finding) = self.list.last_mut().filter(|one| one.promised)
+        {
+            finding.promised = false;
+            finding.beyond.push(if network.loss.0 > 0 {
+                FaultKind::Loss
+            } else {
+                FaultKind::Corrupt
+            });
+            self.excuse(property, Excuse::LossyNetwork);
         }
     }
 

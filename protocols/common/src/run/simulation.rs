@@ -14,7 +14,7 @@ use sim_core::drive::order::Order;
 use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
-use sim_core::foreign::describes_later;
+use sim_core::foreign::{describes_later, is_foreign};
 use sim_core::history::{History, Operation};
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Samples};
@@ -38,6 +38,7 @@ pub(super) struct Rules {
     /// The properties of the service's final check, if it has one.
     pub final_check: Option<&'static [Property]>,
     pub can_have_clients: bool,
+    pub is_foreign: bool,
     pub measures: Vec<OwnMeasure>,
     pub liars: u32,
     pub delay_bound: Option<(Span, &'static str)>,
@@ -95,6 +96,10 @@ pub(super) trait Simulation {
     fn applies(&self, property: &str) -> bool;
     fn evidence(&self, property: &str) -> Option<Evidence>;
     fn excuses(&self, property: &str, kind: FaultKind) -> bool;
+    fn doubt(&self, property: &str) -> Option<&'static str>;
+    fn awaits_requests(&self) -> bool;
+    /// The number of operations that this client has called.
+    fn calls_of(&self, client: u32) -> usize;
     fn highlights(&self) -> Vec<Highlight>;
     fn warnings(&self) -> Vec<SettingWarning>;
     fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> HistoryVerdict;
@@ -104,6 +109,8 @@ pub(super) trait Simulation {
     /// Adds the measures to the outcome, and gives access to the records of the run.
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General;
     fn final_check(&mut self, exam: &mut Exam);
+    /// See [`Exam::succeeds_alone`].
+    fn succeeds_alone(&mut self, exam: &mut Exam, reads: bool) -> bool;
 }
 
 /// [`World::follow`] and [`World::ask_again`]. Only protocols that can be explored get their code.
@@ -188,6 +195,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             unchecked: super::unchecked(&self.description),
             measures: super::measures::<P>(),
             fixed: fixed::<P>(),
+            is_foreign: is_foreign::<P>(),
             can_have_clients: !<P::Service as Service>::Client::loads().is_empty(),
             client_endings: P::Service::ENDINGS,
             final_check: P::Service::FINAL_CHECK.map(|check| check.properties),
@@ -289,6 +297,16 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         safety.excuses(property, kind)
             && client_check.as_ref().is_none_or(|check| check.excuses(property, kind))
     }
+    fn doubt(&self, property: &str) -> Option<&'static str> {
+        self.observers.safety.doubt(property)
+    }
+    fn awaits_requests(&self) -> bool {
+        self.description.awaits_requests.is_some_and(|awaits| awaits(self.world.nodes()))
+    }
+    fn calls_of(&self, client: u32) -> usize {
+        let all = self.observers.history.operations.iter();
+        all.filter(|one| one.id.client == NodeId::client(client)).count()
+    }
     fn highlights(&self) -> Vec<Highlight> {
         let mut all = self.observers.safety.highlights();
         if let Some(check) = &self.observers.client_check {
@@ -334,6 +352,15 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         general.finish(self.world.now(), outcome);
         self.add_own_measures(outcome);
         &mut self.observers.general
+    }
+    fn succeeds_alone(&mut self, exam: &mut Exam, reads: bool) -> bool {
+        if const { P::Service::FINAL_CHECK.is_some() && !is_foreign::<P>() } {
+            let limit = self.world.environment().steps() + FINAL_STEPS;
+            let history = &mut self.observers.history;
+            return exam
+                .succeeds_alone(&mut Ended { world: &mut self.world, history, limit }, reads);
+        }
+        false
     }
     fn final_check(&mut self, exam: &mut Exam) {
         if const { P::Service::FINAL_CHECK.is_some() }

@@ -11,6 +11,7 @@ pub(super) fn with_common(
     mut all: Vec<SettingWarning>,
     job: &Job<'_>,
     env: &Environment,
+    rules: &super::simulation::Rules,
 ) -> Vec<SettingWarning> {
     let (network, clients) = (&job.settings.network, job.clients.as_ref());
     let has_rate = clients.is_some_and(|clients| clients.interval.is_some())
@@ -33,6 +34,12 @@ pub(super) fn with_common(
             "a stream delivers each message once and in order",
         ),
     ]));
+    if job.settings.clocks.skew.0 > 0
+        && !rules.is_foreign
+        && !sim_core::context::take_wall_was_read()
+    {
+        all.push(SettingWarning::ignored("clocks.skew", "no node read its wall clock"));
+    }
     for kind in env.unused_delays() {
         let why = "no node sent a message of this kind to another";
         all.push(SettingWarning::ignored(&format!("network.delay-of.{kind}"), why));

@@ -88,20 +88,43 @@ impl Log {
         self.last.is_empty()
     }
 
-    /// Whether it ends with the summary of Node.js, pytest or unittest for a run without any executed case.
+    /// Whether it has summaries of Node.js, Jest, Mocha, Go, pytest or unittest, and none of them has an executed case.
     pub fn has_passed_no_test(&self) -> bool {
-        self.last.iter().rev().take(LAST_LINES).any(|(_, line)| {
-            let words = Vec::from_iter(
-                line.trim_matches(['=', ' ']).split([' ', ',']).filter(|it| !it.is_empty()),
-            );
-            matches!(
-                words[..],
-                ["#" | "ℹ", "pass", "0"]
-                    | ["Ran", "0", "tests", ..]
-                    | [_, "skipped", "in", _]
-                    | [_, "skipped", _, _, "in", _]
-            )
-        })
+        let (mut is_empty, mut ran) = (false, None);
+        for (_, line) in &self.last {
+            let words =
+                Vec::from_iter(line.split([' ', ',', '=', '(', ')']).filter(|it| !it.is_empty()));
+            let has_none = match words[..] {
+                ["Ran", count, "test" | "tests", ..] if count != "0" => {
+                    ran = count.parse::<u64>().ok();
+                    continue;
+                }
+                // unittest also counts the classes and subtests that it skips. Its line of marks has a dot for a pass.
+                ["OK", "skipped", count] => count.parse().ok() >= ran,
+                ["OK"] if ran.is_some() => false,
+                [marks]
+                    if marks.contains('s')
+                        && marks.contains('.')
+                        && marks.chars().all(|it| "s.".contains(it)) =>
+                {
+                    false
+                }
+                ["Tests:", count, "skipped", all, "total"] => count == all,
+                ["#" | "ℹ", "pass", count]
+                | [count, "passing", ..]
+                | [count, "passed", .., "in", _] => count == "0",
+                ["Ran", "0", "tests", ..]
+                | ["testing:", "warning:", "no", "tests", "to", "run"]
+                | [_, "skipped", "in", _]
+                | [_, "skipped", _, _, "in", _] => true,
+                _ => continue,
+            };
+            if !has_none {
+                return false;
+            }
+            is_empty = true;
+        }
+        is_empty
     }
 
     /// The words with which it last said that it could not reach a service.

@@ -155,6 +155,7 @@ impl Server {
                             debts.push(Debt::new(NODES_RECOVER.name, why));
                             suspects.push(suspect);
                         }
+                        debts.extend(supervisor.may_fail_again(progress).then(Debt::default));
                         owed = owed.or_else(|| supervisor.owed(progress));
                     }
                     Software::Tests(tester) => {

@@ -122,6 +122,8 @@ pub struct Progress {
 /// What is known of a node across its crashes.
 #[derive(Default)]
 pub(super) struct Past {
+    /// Whether its server has failed twice in a row, last near the end, and has not lived long since.
+    pub keeps_failing: bool,
     state: State,
     pub is_set_up: bool,
     pub starts: u32,

@@ -235,19 +235,15 @@ impl Rules {
                 None if is_met => (Verdict::Holds, None, String::new()),
                 None => (Verdict::NotJudged, None, doubt.into()),
             };
-            // No application can keep what a disk has lost after a sync.
-            let beyond = Vec::from_iter(
-                outcome.fired.by(at.unwrap_or(Time::NEVER)).filter(|kind| kind.hurts_disks()),
-            );
             outcome.rules.push((property.clone(), rule));
             outcome.findings.push(Finding {
                 property,
                 verdict,
-                promised: beyond.is_empty(),
+                promised: true,
                 why,
                 at,
                 step: None,
-                beyond,
+                beyond: Vec::new(),
             });
         }
     }

@@ -39,6 +39,8 @@ pub struct Tester {
     lengths: VecMap<usize, Span>,
     /// How often each driver has failed before it first passed.
     failures: VecMap<usize, u32>,
+    /// For each command of this stage that has passed: whether it ever executed a case.
+    has_cases: VecMap<usize, bool>,
     /// The rounds of all drivers that are left after the faults: one for each node of the largest service.
     rounds: usize,
     /// Whether the time was too short for one of them.
@@ -119,6 +121,7 @@ impl Tester {
         let mut tester = Tester {
             steps,
             stage: None,
+            has_cases: VecMap::new(),
             pending: VecSet::new(),
             running: VecMap::new(),
             free: Vec::new(),
@@ -268,8 +271,20 @@ impl Tester {
         let now = ctx.true_now();
         let hurried = "`settle` is too short to run each driver again. It must be at least three times as long as \
                        the drivers took under faults";
+        let mut is_skipped = false;
+        for (command, _) in std::mem::take(&mut self.has_cases).iter().filter(|one| !one.1) {
+            let name = self.name(*command);
+            ctx.run.notes.add(
+                &format!("{name} passed, but seems to have skipped all its cases, or found none"),
+                None,
+            );
+            is_skipped = true;
+        }
         match stage {
             Stage::First => ctx.progress.see_preparation(now),
+            _ if is_skipped => {
+                ctx.progress.rules.doubt(stage.name(), "a test seems to have executed no case")
+            }
             Stage::Drivers if self.is_hurried => ctx.progress.rules.doubt(stage.name(), hurried),
             Stage::Drivers | Stage::Finally if self.has_killed && !self.has_last_check() => {
                 ctx.progress.rules.doubt(stage.name(), long_drivers::UNCHECKED);
@@ -328,12 +343,8 @@ impl Tester {
         // A service that is not ready refuses at once, and has let no driver pass.
         let may_hang = (code || running.seems_unanswered())
             && (!self.lengths.is_empty() || now - start >= CALM);
-        if *end == End::Exited(0) && running.log.has_passed_no_test() && stage != Stage::First {
-            let note = format!(
-                "{} passed, but seems to have skipped all its cases, or found none",
-                self.name(command)
-            );
-            ctx.run.notes.add(&note, None);
+        if *end == End::Exited(0) && stage != Stage::First {
+            *self.has_cases.entry(command).or_default() |= !running.log.has_passed_no_test();
         }
         if stage == Stage::Drivers && Status::of(end) == Status::Failure {
             let failures = self.failures.entry(command).or_default();

@@ -90,8 +90,8 @@ impl Policy {
         self.kind == Kind::Job
     }
 
-    /// Whether it must stay healthy after the faults. Other servers only have to become ready once more.
-    pub fn is_watched(&self) -> bool {
+    /// Whether Docker's rules decide when it is ready.
+    pub fn has_health(&self) -> bool {
         !self.is_job() && (self.readiness == Readiness::HealthCheck || self.is_container)
     }
 

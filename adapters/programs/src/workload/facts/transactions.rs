@@ -79,7 +79,7 @@ impl Transactions {
         name: &str,
         commits: bool,
         participants: &[NodeId],
-    ) -> (Option<Fact>, Option<Violation>) {
+    ) -> (Option<Fact>, Vec<Violation>) {
         self.outcomes += 1;
         let transaction = self.number(name);
         let it = &mut self.all[transaction as usize - 1];
@@ -89,13 +89,14 @@ impl Transactions {
         self.doubts.retain(|doubt| *doubt != (node, transaction));
         // Diagrams have only the number.
         let shown = quoted(&format!("{name} (number {transaction})"));
-        let conflict = self.checker.conclude(node, transaction, commits).map(|found| {
-            let why = found.why.replace(&format!(" {transaction},"), &format!(" {shown},"));
-            Violation { why, ..found }
-        });
+        let conflicts =
+            self.checker.violations(node, transaction, commits).into_iter().map(|found| {
+                let why = found.why.replace(&format!(" {transaction},"), &format!(" {shown},"));
+                Violation { why, ..found }
+            });
         (
             is_new.then_some(Fact::Concludes { transaction, commits }),
-            conflict.or(it.lacks_yes(name, participants)),
+            conflicts.chain(it.lacks_yes(name, participants)).collect(),
         )
     }
 

@@ -2,11 +2,12 @@
 
 use super::{Past, Progress};
 use crate::server::runtime::lost_files;
-use crate::server::spec::policy::Readiness;
+use crate::server::spec::policy::{Readiness, Then};
 use crate::server::spec::roles::Roles;
 use crate::workload::{NODES_RECOVER, facts};
 use common::RunOutput;
 use sim_core::fault::FaultKind;
+use sim_core::judge::{Claim, Excuse, Source};
 use sim_core::outcome::{Finding, LIKELY_CAUSE, NoEffect, Outcome, Verdict};
 use sim_core::{Highlight, NodeId};
 
@@ -105,6 +106,7 @@ impl Progress {
         if let Some(kind) = self.fatal_damage {
             for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {
                 (finding.promised, finding.beyond) = (false, vec![kind]);
+                outcome.excuses.push((finding.property.clone(), Excuse::UncoveredFault));
             }
         }
         if self.has_faults && !self.is_tested && self.has_served {
@@ -118,6 +120,7 @@ impl Progress {
             }
         }
         self.doubt_recovery(outcome);
+        self.doubt_exits(outcome);
         let has_started = self.has_served
             || self.roles.clients.is_empty()
                 && self.nodes.iter().all(|it| it.was_ready || it.starts > 1);
@@ -160,6 +163,30 @@ impl Progress {
             && self.refusals.iter().any(|(refused, what)| {
                 *refused == node && !OPTIONAL.iter().any(|name| what.contains(name))
             })
+    }
+
+    /// A server that the scenario allows to exit has not shown that it stays up.
+    fn doubt_exits(&self, outcome: &mut Outcome) {
+        let holds = |one: &&mut Finding| {
+            one.property == NODES_RECOVER.name && one.verdict == Verdict::Holds
+        };
+        let Some(finding) = outcome.findings.iter_mut().find(holds) else { return };
+        let servers = || (0..).map(NodeId).zip(self.roles.nodes.iter().zip(&self.nodes));
+        let failing = servers().find(|(_, (_, past))| past.keeps_failing);
+        let down = servers().find(|(_, (role, past))| {
+            past.has_ended() && role.policy.after_failure == Then::StayDown
+        });
+        finding.why = match (failing, down) {
+            (Some((node, _)), _) => {
+                format!("{node} failed again long after the faults; raise `settle`")
+            }
+            (None, Some((node, _))) => format!("{node} exited, and stayed down"),
+            (None, None) => return,
+        };
+        finding.verdict = Verdict::NotJudged;
+        if failing.is_some() || servers().all(|(_, (_, past))| past.has_ended()) {
+            outcome.open_claims.push(Claim::open(Source::Runs, NODES_RECOVER.name, &finding.why));
+        }
     }
 
     fn doubt_recovery(&self, outcome: &mut Outcome) {

@@ -1,4 +1,4 @@
-//! When a server with a health check or an image counts as ready.
+//! Whether a server stays up, and when one with a health check or an image counts as ready.
 
 use super::task::{Failure, Task};
 use super::{START, Supervisor};
@@ -39,6 +39,8 @@ pub struct Health {
     /// How often its server has failed since the faults without a long life in between, and its last lifetime.
     failures: u32,
     life: Span,
+    /// The same number, with the failures during the faults.
+    streak: u32,
 }
 
 impl Supervisor {
@@ -59,13 +61,18 @@ impl Supervisor {
     ) -> Result<Time, Stop> {
         let (role, now) = (self.role.clone(), ctx.now());
         let state = self.past(ctx.progress).state();
-        if !matches!(state, State::Starting | State::Ready) || !role.policy.is_watched() {
+        if !matches!(state, State::Starting | State::Ready) {
             return Ok(Time::NEVER);
         }
-        self.health.seen = ctx.true_now();
-        if now > self.service.start + self.health.life * 2 + START {
-            self.health.failures = 0;
+        let stable = self.service.start + self.health.life * 2 + START;
+        if now >= stable {
+            (self.health.failures, self.health.streak) = (0, 0);
+            self.past_mut(ctx.progress).keeps_failing = false;
         }
+        if !role.policy.has_health() {
+            return Ok(if self.health.streak > 0 { stable } else { Time::NEVER });
+        }
+        self.health.seen = ctx.true_now();
         // A shared start must not depend on the duration.
         let later = match ctx.progress.start.phase {
             Phase::Own => {
@@ -128,6 +135,16 @@ impl Supervisor {
         None
     }
 
+    /// Whether the run must go on to show that its server stays up.
+    pub fn may_fail_again(&self, progress: &Progress) -> bool {
+        let has_failed = self.health.failures > 0 || self.health.streak > 1;
+        has_failed && self.is_up(progress) && !self.role.policy.is_job()
+    }
+
+    pub(super) fn is_in_crash_loop(&self) -> bool {
+        self.health.failures >= LOOP && !self.role.policy.is_job()
+    }
+
     /// Before its server starts again by itself.
     pub(super) fn see_exit(&mut self, life: Span, status: Status, ctx: &mut Ctx<'_>) {
         let (Deadlines { healed, half_time, share, end, .. }, now) =
@@ -137,7 +154,10 @@ impl Supervisor {
         let has_failed = status != Status::Success || is_brief;
         self.health.is_recycling = !has_failed && now + share > end && self.health.passed.is_some();
         self.health.failures += u32::from(now > healed && has_failed);
-        if self.role.policy.is_watched()
+        self.health.streak += u32::from(has_failed);
+        self.past_mut(ctx.progress).keeps_failing =
+            now > half_time && has_failed && self.health.streak > 1 && !self.role.policy.is_job();
+        if !self.role.policy.is_job()
             && now > half_time
             && has_failed
             && self.health.failures < LOOP
@@ -146,7 +166,7 @@ impl Supervisor {
             ctx.run.notes.add(note, [self.id.to_string()]);
         }
         self.health.life = life;
-        self.has_recovered &= !self.role.policy.is_watched() || now > half_time;
+        self.has_recovered &= now > half_time;
     }
 
     pub(super) fn check_ended(&mut self, end: &End, ctx: &mut Ctx<'_>) -> Step {
@@ -202,7 +222,7 @@ None => "exited with code 0 just after it had opened a port. It must stay in the
 
     /// What it has not done since the faults.
     pub(super) fn unhealthy(&self, progress: &Progress) -> Option<(String, Suspect)> {
-        let is_in_crash_loop = self.health.failures >= LOOP;
+        let is_in_crash_loop = self.is_in_crash_loop();
         let (has_passed, what) = match self.role.health {
             _ if is_in_crash_loop => (false, "stay up"),
             Some(_) => {

@@ -20,7 +20,7 @@ impl Supervisor {
                 format!("the job of {id} started again, but did not end")
             }
             _ if !past.was_ready => return None,
-            _ if policy.is_watched() => return self.unhealthy(progress),
+            _ if policy.has_health() || self.is_in_crash_loop() => return self.unhealthy(progress),
             State::Ready => return None,
             state if self.has_recovered || has_served && state != State::Stopping => return None,
             _ => format!("{id} did not become ready again"),

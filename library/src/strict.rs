@@ -1,9 +1,9 @@
 //! `--strict`: what must have been tried and judged before a result counts as passed.
 
-use crate::cli::external;
 use scenarios::explore::Exploration;
 use scenarios::run::Runner;
 use sim_core::fault::FaultKind;
+use sim_core::judge::{Claim, Judgement, Source, State};
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
 use std::collections::BTreeMap;
@@ -15,23 +15,31 @@ pub fn require(summary: &mut Summary, runner: &Runner<'_>) {
     let is_sample = has_servers && runner.scenario.nemesis.as_ref().is_some_and(|it| it.swarm);
     let never =
         if is_sample && !summary.fired.is_empty() { Vec::new() } else { summary.never.clone() };
+    let open = open_requirements(&summary.judgement()).filter(|_| has_started(summary));
     require_with(summary, &never);
+    summary.expectations.extend(open);
+}
+
+/// Runs that never started are undecided. What they lack would only hide that.
+fn has_started(summary: &Summary) -> bool {
+    let unstarted = summary.undecided.iter().any(|one| one.property == "started");
+    summary.seeds.run > 0 && !(unstarted && summary.seeds.unknown == summary.seeds.run)
 }
 
 /// `never` has the kinds of random fault that should have occurred, even if the scenario does not name them.
 fn require_with(summary: &mut Summary, never: &[FaultKind]) {
-    // Runs that never started are undecided. What they lack would only hide that.
-    let unstarted = summary.undecided.iter().any(|one| one.property == "started");
-    if summary.seeds.run == 0 || unstarted && summary.seeds.unknown == summary.seeds.run {
+    if !has_started(summary) {
         return;
     }
     let found = [
         ("every fault has an effect", idle(summary, never)),
         ("every promise is judged", open(summary)),
     ];
-    let warnings = reports::text::warnings(summary, false).join("; ");
+    let warnings =
+        Vec::from_iter(summary.warnings.iter().filter(|one| one.strict).map(ToString::to_string))
+            .join("; ");
     let settings = (!warnings.is_empty()).then_some(("every setting is used", warnings));
-    let form = summary.properties.iter().find(|one| external::is_form_of_replies(&one.property));
+    let form = summary.properties.iter().find(|one| one.property == "well-formed");
     let form = form.filter(|one| one.unpromised > 0).map(|one| {
         (
             "every reply is well-formed",
@@ -41,13 +49,36 @@ fn require_with(summary: &mut Summary, never: &[FaultKind]) {
     let points = reports::text::untried_crash_points(summary)
         .map(|left| ("every crash point is tried", left));
     let all = found.into_iter().chain(settings).chain(form).chain(points);
-    summary.expectations.extend(all.map(|(text, missing)| Expectation {
+    summary.expectations.extend(all.map(requirement));
+}
+
+/// It is met if nothing is missing.
+fn requirement((text, missing): (&str, String)) -> Expectation {
+    Expectation {
         scope: "strict".into(),
         text: text.into(),
         met: Some(missing.is_empty()),
         measured: missing,
         ..Expectation::default()
-    }));
+    }
+}
+
+/// Adds the same to the expectations that compare protocols or variants.
+pub fn require_between(expectations: &mut Vec<Expectation>) {
+    expectations.extend(open_requirements(&Judgement::between(expectations)));
+}
+
+fn open_requirements(judgement: &Judgement) -> Option<Expectation> {
+    let open = judgement
+        .claims
+        .iter()
+        .filter(|one| one.withholds() && one.source != Source::Test && one.name != Claim::PROMISES);
+    Some(requirement(("every requirement is judged", reasons(open))))
+        .filter(|one| one.met == Some(false))
+}
+
+fn reasons<'a>(claims: impl Iterator<Item = &'a Claim>) -> String {
+    Vec::from_iter(claims.map(|one| format!("{}: {}", one.name, one.why))).join("; ")
 }
 
 /// The same for `explore`, and that each bound has an effect. A search that has ended early cannot show this.
@@ -59,13 +90,10 @@ pub fn require_of_search(result: &mut Exploration) {
             ("every bound has an effect", &result.idle_bounds),
             ("nothing fails beyond the bounds", &result.fails_beyond),
         ];
-        result.summary.expectations.extend(own.map(|(text, names)| Expectation {
-            scope: "strict".into(),
-            text: text.into(),
-            met: Some(names.is_empty()),
-            measured: join(names),
-            ..Expectation::default()
-        }));
+        result
+            .summary
+            .expectations
+            .extend(own.map(|(text, names)| requirement((text, join(names)))));
         result.conclude();
     }
 }
@@ -103,22 +131,9 @@ fn open(summary: &Summary) -> String {
     if let Some(why) = reports::verdict::nothing_promised(summary).filter(|_| !is_replaced) {
         return why;
     }
-    let is_open = |held: u64, not: u64| held == 0 && not > 0;
-    let promised = summary.properties.iter().filter(|tally| tally.promised);
-    let open = promised.filter(|one| is_open(one.held + one.broken + one.unknown, one.not_judged));
-    let is_absent = |one: &&Expectation| {
-        let is_promised =
-            summary.properties.iter().any(|it| it.promised && it.property == one.text);
-        one.scope == "holds" && one.met.is_none() && !is_promised
+    let is_promise = |one: &&Claim| match one.source {
+        Source::Promise | Source::Test | Source::Coverage => true,
+        _ => summary.expects("holds", &one.name),
     };
-    let required = summary
-        .expectations
-        .iter()
-        .filter(is_absent)
-        .map(|one| format!("{}: {}", one.text, one.measured));
-    let open: Vec<String> = open
-        .map(|tally| format!("{}: {}", tally.property, tally.why_not))
-        .chain(required)
-        .collect();
-    open.join("; ")
+    reasons(summary.judgement().with(State::Open).filter(is_promise))
 }

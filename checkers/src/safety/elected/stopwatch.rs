@@ -1,0 +1,180 @@
+//! Times a bad state of an election, such as "not exactly one agreed leader".
+//!
+//! Any fault may start an election. Only a change of the live nodes or of their links gives it more time.
+
+use super::Elects;
+use sim_core::fault::{Disturbs, FaultId, FaultKind};
+use sim_core::observe::FaultPhase;
+use sim_core::{Cause, Evidence, FaultStep, NodeId, Nodes, Span, Step, Time};
+
+/// Each live node, with the node that it takes for the leader.
+pub(super) type Beliefs = [(NodeId, Option<NodeId>)];
+
+/// A bad state that lasts this many times `settling` leaves its property open, however many faults it met.
+const DOUBTFUL: u64 = 2;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Stopwatch {
+    pub beliefs: Vec<(NodeId, Option<NodeId>)>,
+    /// Whether no fault has occurred since they were read.
+    is_current: bool,
+    bad_since: Option<Time>,
+    /// The last fault or restart, and the last one that gave the election more time.
+    disturbed: Time,
+    granted: Time,
+    /// The faults that have not healed, and that can keep live nodes from hearing each other in time.
+    lasting: Vec<(FaultId, FaultKind, Time)>,
+    split: Split,
+    /// Whether the last fault or restart was longer ago than `settling`.
+    is_calm: bool,
+    is_doubtful: bool,
+    steps: u64,
+}
+
+/// The time with two leaders during lasting faults. An election on one side interrupts it, but does not end the split.
+#[derive(Clone, Debug, Default)]
+struct Split {
+    earlier: Span,
+    since: Option<Time>,
+    /// The last two leaders.
+    rivals: Vec<NodeId>,
+    has_new_rival: bool,
+}
+
+fn keeps_apart(kind: FaultKind) -> bool {
+    !kind.is_crash() && !matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
+}
+
+fn grants_time(step: &FaultStep<'_>) -> bool {
+    let hits_only_clients = !step.hit.is_empty() && step.hit.iter().all(|node| node.is_client());
+    let is_harmless = step.kind == FaultKind::Duplicate || step.kind.disturbs() == Disturbs::Clock;
+    (step.kind.is_crash() || keeps_apart(step.kind)) && !is_harmless && !hits_only_clients
+}
+
+impl Stopwatch {
+    pub fn on_fault(&mut self, step: &FaultStep<'_>) {
+        match step.phase {
+            FaultPhase::Idle => return,
+            FaultPhase::Heals => self.lasting.retain(|(id, ..)| *id != step.id),
+            FaultPhase::Strikes if step.kind.lasts() && keeps_apart(step.kind) => {
+                self.lasting.push((step.id, step.kind, step.at));
+            }
+            FaultPhase::Strikes => {}
+        }
+        self.disturbed = step.at;
+        if grants_time(step) {
+            self.granted = step.at;
+        }
+        self.is_current = false;
+        self.split.stop(step.at);
+        if step.phase == FaultPhase::Heals
+            && step.kind.disturbs() == Disturbs::Links
+            && !self.has_cut()
+        {
+            self.split = Split::default();
+        }
+    }
+
+    /// Whether the state is bad, and has had its time.
+    pub fn is_overdue<P: Elects>(
+        &mut self,
+        nodes: &Nodes<P>,
+        step: &Step<'_, P>,
+        is_bad: fn(&Beliefs) -> bool,
+    ) -> bool {
+        let Some(process) = nodes.process(step.machine) else { return false };
+        let booted = matches!(step.cause, Cause::Boot).then_some(step.node);
+        let is_known = self.beliefs.binary_search(&(step.node, process.leader())).is_ok();
+        if !self.is_current || !is_known || booted.is_some() {
+            self.beliefs.clear();
+            self.beliefs.extend(nodes.live().map(|(at, one)| (nodes.identity(at), one.leader())));
+            self.see_change(step.at, booted, is_bad(&self.beliefs));
+        }
+        let settling = process.settling();
+        self.is_calm = step.at.since(self.disturbed) > settling;
+        let mut is_due = self.is_calm;
+        if let Some(since) = self.bad_since {
+            is_due |= step.at.since(since.max(self.granted)) > settling;
+            self.is_doubtful |= step.at.since(since) > settling * DOUBTFUL;
+        }
+        if let Some(since) = self.split.since {
+            is_due |= self.split.earlier + step.at.since(since) > process.noticing();
+        }
+        self.steps += u64::from(is_due);
+        is_due && self.bad_since.is_some()
+    }
+
+    fn see_change(&mut self, now: Time, booted: Option<NodeId>, is_bad: bool) {
+        self.is_current = true;
+        if booted.is_some() {
+            self.disturbed = now;
+            self.granted = now;
+        }
+        // While no node was up, there was nothing to elect.
+        let is_first = booted.is_some() && self.beliefs.len() == 1;
+        self.bad_since = is_bad.then(|| self.bad_since.filter(|_| !is_first).unwrap_or(now));
+        if self.lasting.is_empty() {
+            self.split = Split::default();
+            return;
+        }
+        self.split.stop(now);
+        let leaders = self.beliefs.iter().filter(|(node, leader)| *leader == Some(*node));
+        let leaders = Vec::from_iter(leaders.map(|(node, _)| *node));
+        let mut is_new = booted.is_some_and(|node| self.split.rivals.contains(&node));
+        if leaders.len() > 1 {
+            self.split.since = Some(now);
+            let has_changed = self.split.rivals.iter().any(|node| !leaders.contains(node));
+            if has_changed || self.split.rivals.is_empty() {
+                self.split.rivals = leaders[..2].to_vec();
+            }
+            is_new |= has_changed;
+        }
+        self.split.has_new_rival |= is_new;
+        // Each new leader may cause a short overlap. But it does not end a split by a cut.
+        if is_new && !self.has_cut() {
+            self.split.earlier = Span::ZERO;
+        }
+    }
+
+    fn has_cut(&self) -> bool {
+        self.lasting.iter().any(|(_, kind, _)| kind.disturbs() == Disturbs::Links)
+    }
+
+    pub fn has_lasting_fault(&self) -> bool {
+        !self.lasting.is_empty()
+    }
+
+    pub fn is_split(&self) -> bool {
+        self.split.since.is_some()
+    }
+
+    pub fn has_new_rival(&self) -> bool {
+        self.is_split() && self.split.has_new_rival
+    }
+
+    /// The end of the sentence of a violation.
+    pub fn circumstances(&self, now: Time) -> String {
+        match self.lasting.last() {
+            Some((id, kind, since)) => {
+                format!("while fault {id} ({kind}) has lasted for {}", (now - *since).short())
+            }
+            None if !self.is_calm => "long after the last change of nodes or links".to_owned(),
+            None => "long after the last fault or restart".to_owned(),
+        }
+    }
+
+    pub fn evidence(&self) -> Evidence {
+        Evidence::new(self.steps, "steps long after the last fault")
+    }
+
+    pub fn doubt(&self) -> Option<&'static str> {
+        self.is_doubtful
+            .then_some("an election took far too long, but new faults kept disturbing it")
+    }
+}
+
+impl Split {
+    fn stop(&mut self, now: Time) {
+        self.earlier += now.since(self.since.take().unwrap_or(now));
+    }
+}

@@ -1,0 +1,113 @@
+//! The claims of a result, and the one function that turns them into a verdict.
+//!
+//! A claim starts open, and only evidence meets it. Reports and exit codes only show the [`Judgement`].
+
+mod claims;
+mod excuse;
+
+pub use claims::counts;
+pub use excuse::Excuse;
+
+use crate::outcome::Verdict;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Where a claim comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Source {
+    /// A promise of the protocol.
+    Promise,
+    /// A test of an application, or a rule that must always hold.
+    Test,
+    /// A rule that something happens in at least one run.
+    Coverage,
+    /// The section `expect` of the scenario.
+    Expectation,
+    /// A written operation.
+    Operation,
+    /// What the runs themselves must do to test the scenario.
+    Runs,
+    /// The option `--strict`.
+    Strict,
+}
+
+/// What the runs have shown about a claim.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum State {
+    /// There is no evidence for it.
+    Open,
+    /// It needs more runs, and those at hand do not speak against it.
+    Pending,
+    /// There is evidence for it, and none against it.
+    Met,
+    /// It failed, but only where it is not promised.
+    Excused,
+    /// A checker reached its limit.
+    Undecided,
+    /// It failed.
+    Failed,
+}
+
+/// Something that the runs must show.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Claim {
+    /// The property, or the expectation as in the file.
+    pub name: String,
+    /// Where it comes from.
+    pub source: Source,
+    /// What the runs have shown.
+    pub state: State,
+    /// The reason for this state, or the measured value, for people.
+    pub why: String,
+    /// The first seed that shows why it is not met, if one seed suffices.
+    pub seed: Option<u64>,
+    /// Why it did not count in some runs.
+    pub excuses: Vec<Excuse>,
+}
+
+impl Claim {
+    pub fn open(source: Source, name: &str, why: &str) -> Claim {
+        let (name, why) = (name.to_owned(), why.to_owned());
+        Claim { name, source, state: State::Open, why, seed: None, excuses: Vec::new() }
+    }
+
+    /// A scenario need not test every promise or reach every place. It must test all else that its user has written.
+    pub fn withholds(&self) -> bool {
+        self.state == State::Open && !matches!(self.source, Source::Promise | Source::Coverage)
+    }
+}
+
+/// Claims, and the verdict on them. Only [`judge`] makes one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Judgement {
+    pub verdict: Verdict,
+    pub claims: Vec<Claim>,
+}
+
+impl Judgement {
+    pub fn with(&self, state: State) -> impl Iterator<Item = &Claim> {
+        self.claims.iter().filter(move |claim| claim.state == state)
+    }
+}
+
+/// The first condition that applies gives the verdict.
+pub fn judge(claims: Vec<Claim>) -> Judgement {
+    let has = |state| claims.iter().any(|claim| claim.state == state);
+    let is_evidence = |claim: &Claim| claim.state == State::Met && claim.source != Source::Strict;
+    let verdict = if has(State::Failed) {
+        Verdict::Broken
+    } else if has(State::Undecided) {
+        Verdict::Unknown
+    } else if claims.iter().any(Claim::withholds) || !claims.iter().any(is_evidence) {
+        Verdict::NotJudged
+    } else {
+        Verdict::Holds
+    };
+    Judgement { verdict, claims }
+}

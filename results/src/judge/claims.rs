@@ -1,0 +1,207 @@
+//! Lists the claims of many runs, of one run, and of a comparison.
+
+use super::{Claim, Judgement, Source, State, judge};
+use crate::outcome::{Outcome, RuleKind, Verdict};
+use crate::summary::{Expectation, PropertyTally, SeedViolation, Summary};
+
+/// The properties that say nothing about what a protocol is for.
+const BASIC: [&str; 2] = ["no-panic", "deterministic"];
+
+/// Whether the verdict depends on a property: `holds` requires it, and `breaks` expects its failure.
+pub fn counts(is_promised: bool, is_in_holds: bool, is_in_breaks: bool) -> bool {
+    (is_promised || is_in_holds) && !is_in_breaks
+}
+
+impl Claim {
+    /// The name of the claim that the runs have tested any promise.
+    pub const PROMISES: &str = "promises";
+}
+
+impl Expectation {
+    #[doc(hidden)]
+    pub fn claim(&self) -> Claim {
+        let source = if self.scope == "strict" { Source::Strict } else { Source::Expectation };
+        let state = match (self.met, self.needs) {
+            (Some(true), _) => State::Met,
+            (Some(false), _) => State::Failed,
+            (None, Some(_)) => State::Pending,
+            (None, None) => State::Open,
+        };
+        Claim { state, seed: self.missed_by, ..Claim::open(source, &self.text, &self.measured) }
+    }
+}
+
+impl Judgement {
+    /// That of the expectations which compare protocols or variants.
+    pub fn between(expectations: &[Expectation]) -> Judgement {
+        judge(expectations.iter().map(Expectation::claim).collect())
+    }
+}
+
+impl Outcome {
+    /// That of the promises alone, for a run without a scenario.
+    #[doc(hidden)]
+    pub fn judgement(&self) -> Judgement {
+        let mut claims = self.open_claims.clone();
+        for finding in self.findings.iter().filter(|finding| finding.promised) {
+            let mut claim = Claim::open(Source::Promise, &finding.property, &finding.why);
+            claim.state = match finding.verdict {
+                Verdict::Holds => State::Met,
+                Verdict::NotJudged => State::Open,
+                Verdict::Unknown => State::Undecided,
+                Verdict::Broken => State::Failed,
+            };
+            claims.push(claim);
+        }
+        judge(claims)
+    }
+}
+
+impl Summary {
+    #[doc(hidden)]
+    pub fn judgement(&self) -> Judgement {
+        let mut claims = Vec::from_iter(self.properties.iter().filter_map(|one| self.claim(one)));
+        for open in &self.open_claims {
+            claims.retain(|one| {
+                one.name != open.name || !matches!(one.state, State::Met | State::Open)
+            });
+            claims.push(open.clone());
+        }
+        claims.extend(self.expectations.iter().map(Expectation::claim));
+        // A program may build a summary that has only the numbers of its runs.
+        let state = match self.seeds {
+            seeds if seeds.broken > 0 => State::Failed,
+            seeds if seeds.unknown > 0 => State::Undecided,
+            _ => State::Met,
+        };
+        let is_listed = state == State::Met && !self.properties.is_empty()
+            || claims.iter().any(|claim| claim.state == state);
+        if self.seeds.run == 0 {
+            claims.push(Claim::open(Source::Runs, "runs", "no run was completed"));
+        } else if !is_listed {
+            claims.push(Claim { state, ..Claim::open(Source::Runs, "runs", "") });
+        } else if let Some(why) = self.nothing_tested() {
+            claims.push(Claim::open(Source::Runs, Claim::PROMISES, &why));
+        }
+        judge(claims)
+    }
+
+    /// None if nothing claims the property, or if only an expectation does.
+    #[doc(hidden)]
+    pub fn claim(&self, tally: &PropertyTally) -> Option<Claim> {
+        let name = &tally.property;
+        if self.expects("breaks", name) || !self.applies(tally) {
+            return None;
+        }
+        let source = match tally.rule.as_ref().map(|rule| rule.kind) {
+            None => Source::Promise,
+            Some(RuleKind::Sometimes | RuleKind::Reachable) => Source::Coverage,
+            Some(_) => Source::Test,
+        };
+        let mut claim = Claim::open(source, name, "");
+        let is_own = |one: &&SeedViolation| one.property == *name;
+        let mut witness = None;
+        if tally.broken > 0 || tally.unpromised > 0 && self.expects("holds", name) {
+            claim.state = State::Failed;
+            witness = self.failures().find(is_own);
+        } else if tally.promised && tally.unknown > 0 && self.seeds.unknown + self.seeds.broken > 0
+        {
+            claim.state = State::Undecided;
+            witness = self.undecided.iter().find(is_own);
+        } else if tally.unpromised > 0 {
+            claim.state = State::Excused;
+            witness = self.broken.iter().find(is_own);
+        } else if !tally.promised {
+            return None;
+        } else if tally.held > 0 {
+            claim.state = State::Met;
+        } else {
+            claim.why.clone_from(&tally.why_not);
+        }
+        if let Some(witness) = witness {
+            claim.why.clone_from(&witness.why);
+            claim.seed = Some(witness.seed);
+        }
+        claim.excuses.extend(self.excuses.iter().filter(|one| one.0 == *name).map(|one| one.1));
+        Some(claim)
+    }
+
+    /// Recovery needs a fault, and serving again needs clients that keep asking.
+    #[doc(hidden)]
+    pub fn applies(&self, tally: &PropertyTally) -> bool {
+        let is_judged = tally.held + tally.broken + tally.unpromised + tally.unknown > 0;
+        if is_judged || self.excuses.iter().any(|one| one.0 == tally.property) {
+            return true;
+        }
+        let has_faults = !self.fired.is_empty();
+        match tally.property.as_str() {
+            "live-again" => has_faults && self.most_clients() > 0 && self.listed.is_none(),
+            "catch-up" => has_faults,
+            _ => true,
+        }
+    }
+
+    /// Whether an expectation of this scope has this text.
+    #[doc(hidden)]
+    pub fn expects(&self, scope: &str, text: &str) -> bool {
+        self.expectations.iter().any(|one| one.scope == scope && one.text == text)
+    }
+
+    /// Whether a violation is a missed limit, and not one of a property.
+    #[doc(hidden)]
+    pub fn is_limit(&self, violation: &SeedViolation) -> bool {
+        violation.at.is_none()
+            && self.expectations.iter().any(|one| ["each", "all"].contains(&one.scope.as_str()))
+            && self.properties.iter().all(|one| one.property != violation.property)
+    }
+
+    /// The violations on which the verdict depends.
+    #[doc(hidden)]
+    pub fn failures(&self) -> impl Iterator<Item = &SeedViolation> {
+        self.broken.iter().filter(|SeedViolation { promised, property, .. }| {
+            counts(*promised, self.expects("holds", property), self.expects("breaks", property))
+        })
+    }
+
+    /// Why the runs say nothing about the protocol, although they may not have panicked.
+    fn nothing_tested(&self) -> Option<String> {
+        let has = |scope: &str, met| {
+            self.expectations.iter().any(|one| one.scope == scope && one.met == met)
+        };
+        let has_own = self.expectations.iter().any(|one| one.scope != "strict");
+        let awaits_failure = has("breaks", None) && !has("breaks", Some(true));
+        if self.properties.iter().all(|one| !one.promised) && (!has_own || awaits_failure) {
+            return self.nothing_promised();
+        }
+        let own = || self.properties.iter().filter(|one| !BASIC.contains(&one.property.as_str()));
+        let has_work = self.operations > 0
+            || own().any(|one| one.rule.is_some() || one.property == "finishes");
+        if (has_work || !has_own) && own().all(|one| one.not_judged == self.seeds.run) {
+            let first = own().find(|one| one.property == "finishes").or(own().next())?;
+            let is_claimed = has_work || own().any(|one| one.promised);
+            return is_claimed.then(|| first.why_not.clone());
+        }
+        None
+    }
+
+    /// That the protocol promises nothing of its own in these runs, and why. None if it promises something.
+    #[doc(hidden)]
+    pub fn nothing_promised(&self) -> Option<String> {
+        let mut except = "";
+        for tally in self.properties.iter().filter(|one| one.promised) {
+            // That one leader remains in the end says nothing about the time of the faults.
+            if tally.property == "leader-again" {
+                except = "but leader-again and no-panic ";
+            } else if !BASIC.contains(&tally.property.as_str()) {
+                return None;
+            } else if except.is_empty() {
+                except = "but no-panic ";
+            }
+        }
+        let others = || self.properties.iter().filter(|one| !one.promised);
+        others().next()?;
+        let why = others().find(|one| one.not_judged == 0 && !one.why_not.is_empty());
+        let why = why.map_or(String::new(), |one| format!(", because {}", one.why_not));
+        Some(format!("nothing {except}is promised{why}"))
+    }
+}

@@ -1,0 +1,76 @@
+//! What one run shows about its scenario. `results::judge` gives the verdict on all runs.
+//!
+//! | module | content |
+//! |---|---|
+//! | `control` | the runs that test an excuse |
+//! | `limits` | whether a measured value meets a limit |
+
+pub(crate) mod control;
+pub(crate) mod limits;
+
+use crate::format::{Expect, Scenario};
+use crate::run::{Case, Runner};
+use crate::tally::counts;
+use sim_core::judge::{Claim, Judgement, Source, State, judge};
+use sim_core::outcome::{Finding, Outcome, Verdict};
+
+/// The findings of a run that count and have failed or are undecided. If no property has failed, each limit that the
+/// run has missed is one of them.
+pub(crate) fn failures(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
+    let is_failure = |one: &&Finding| one.verdict >= Verdict::Unknown && counts(one, expect);
+    let mut all = Vec::from_iter(outcome.findings.iter().filter(is_failure).cloned());
+    if all.is_empty() {
+        all = limits::missed(outcome, expect);
+    }
+    all
+}
+
+impl Runner<'_> {
+    /// What to save, replay and shrink of a run: its failures, its missed limits and its undecided checks.
+    #[doc(hidden)]
+    pub fn failures(&self, outcome: &Outcome) -> Vec<Finding> {
+        failures(outcome, &self.expect(outcome.nodes))
+    }
+
+    /// Gives each limit that a run has missed a finding, so that it can be treated like a property.
+    #[doc(hidden)]
+    pub fn add_missed_limits(&self, outcome: &mut Outcome) {
+        let mut missed = limits::missed(outcome, &self.expect(outcome.nodes));
+        outcome.findings.append(&mut missed);
+    }
+
+    /// The same for the limit with this name, whether it is met or not.
+    #[doc(hidden)]
+    pub fn finding(&self, outcome: &Outcome, name: &str) -> Option<Finding> {
+        let limit = || {
+            limits::named(&self.expect(outcome.nodes), name).map(|it| limits::finding(outcome, it))
+        };
+        outcome.finding(name).cloned().or_else(limit)
+    }
+
+    /// The run of a failure as a scenario. If the failure is a missed limit, the scenario keeps this limit.
+    #[doc(hidden)]
+    pub fn scenario_of(&self, case: &Case<'_>, name: &str) -> Scenario {
+        let mut scenario = crate::explicit::as_it_ran(self, case);
+        scenario.expect.each.extend(limits::named(&self.expect(case.nodes), name).cloned());
+        scenario
+    }
+}
+
+impl crate::failure::Failure {
+    /// The judgement on its replay, from that on the same run as a seed of the scenario. The other expectations were
+    /// written for all seeds, and for faults that a search may have changed.
+    #[doc(hidden)]
+    pub fn judge_replay(&self, runner: &Runner<'_>, of_seed: Judgement) -> Judgement {
+        let (mut claims, name) = (of_seed.claims, &self.verdict.property);
+        let is_limit = !runner.scenario.expect.holds.contains(name);
+        claims.retain(|one| one.source != Source::Expectation || one.name == *name && is_limit);
+        if self.needs_native_engine(runner) {
+            let why = "the failure was found with the engine `native`, which cannot run here";
+            let mut claim = Claim::open(Source::Runs, "the failure is fixed", why);
+            claim.state = State::Undecided;
+            claims.push(claim);
+        }
+        judge(claims)
+    }
+}

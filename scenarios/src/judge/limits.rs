@@ -1,0 +1,147 @@
+//! Whether a measured value meets a limit. A wait that never ended, or that was given up, may have any length.
+
+use crate::format::{Expect, Quantity, Statistic, Wanted};
+use crate::tally::values::{Unended, Values};
+use crate::tally::{show, unit};
+use sim_core::Span;
+use sim_core::measure::Unit;
+use sim_core::outcome::{Finding, Outcome, Samples, Verdict};
+
+/// The measures whose waits start all the time, so that every run ends during some of them.
+const OF_REQUESTS: [&str; 3] = ["latency", "in-doubt", "lock-wait"];
+
+/// Measures with one number, each with the wait during which it keeps growing.
+const GROWING: [(&str, &str); 2] =
+    [("leaderless", "election-time"), ("longest-idle", "unavailable")];
+
+/// A measured value, and the largest value that it may have if all waits are followed to their end.
+#[derive(Clone, Copy)]
+pub(crate) struct Reading {
+    pub value: u64,
+    pub at_most: u64,
+}
+
+impl Reading {
+    pub const ENDLESS: u64 = u64::MAX;
+
+    /// Whether it passes a test. None if that depends on waits without an end.
+    pub fn passes(self, test: impl Fn(u64) -> bool) -> Option<bool> {
+        match (test(self.value), test(self.at_most)) {
+            (true, false) => None,
+            (passes, _) => Some(passes),
+        }
+    }
+
+    /// None if the run has no value.
+    pub fn of_run(outcome: &Outcome, wanted: &Wanted) -> Option<Reading> {
+        let unended = unended(outcome, &wanted.measure);
+        let Some(Samples(samples)) = outcome.samples.get(&wanted.measure) else {
+            let value = *outcome.counts.get(&wanted.measure)?;
+            return Some(Reading {
+                value,
+                at_most: if unended.is_some() { Reading::ENDLESS } else { value },
+            });
+        };
+        Values::of(samples).reading(wanted.statistic.unwrap_or(Statistic::Max), unended.as_ref())
+    }
+}
+
+/// The waits of a measure that have no end. Those that were merely under way when the run ended are left out.
+pub(crate) fn unended(outcome: &Outcome, measure: &str) -> Option<Unended> {
+    if let Some((_, wait)) = GROWING.iter().find(|(name, _)| *name == measure) {
+        return unended(outcome, wait).map(|_| Unended::of(&[], &[0]));
+    }
+    let mut sampled = outcome.open_waits.get(measure).map_or(Vec::new(), |open| open.0.clone());
+    let mut usual = 0;
+    if !sampled.is_empty() && OF_REQUESTS.contains(&measure) {
+        let all = outcome.samples.get(measure).into_iter().flat_map(|all| &all.0);
+        usual = all.filter(|wait| !sampled.contains(wait)).max().map_or(0, |longest| 2 * longest);
+    }
+    let after_faults = outcome.lasted.0.saturating_sub(outcome.rhythm.heal.0);
+    sampled.retain(|wait| *wait >= after_faults.max(usual).min(outcome.settle.0 / 2));
+    let others = if measure == "latency" { &outcome.abandoned[..] } else { &[] };
+    (!others.is_empty() || !sampled.is_empty()).then(|| Unended::of(&sampled, others))
+}
+
+pub(crate) fn quantity(unit: Unit, statistic: Option<Statistic>, value: u64) -> Quantity {
+    match unit {
+        _ if statistic == Some(Statistic::Count) => Quantity::Number(value as f64),
+        Unit::Time => Quantity::Time(Span(value)),
+        Unit::Ratio => Quantity::Number(value as f64 / 1_000.0),
+        _ => Quantity::Number(value as f64),
+    }
+}
+
+pub(crate) fn is_met(wanted: &Wanted, unit: Unit, value: u64) -> bool {
+    wanted.bound.holds(quantity(unit, wanted.statistic, value)).unwrap_or(false)
+}
+
+/// Whether a limit is met. Without a value, it is missed.
+pub(crate) fn meets(wanted: &Wanted, unit: Unit, reading: Option<Reading>) -> Option<bool> {
+    reading.map_or(Some(false), |reading| reading.passes(|value| is_met(wanted, unit, value)))
+}
+
+/// Whether a limit on all runs is about a percentile or a mean, which a few runs already estimate.
+pub(crate) fn is_estimated(wanted: &Wanted, unit: Unit) -> bool {
+    match wanted.statistic {
+        None => unit == Unit::Ratio,
+        Some(Statistic::Min | Statistic::Max | Statistic::Count) => false,
+        Some(_) => true,
+    }
+}
+
+/// Whether a limit on all runs fails whatever further runs measure.
+pub(crate) fn stays_missed(wanted: &Wanted, unit: Unit, value: u64) -> bool {
+    let quantity = quantity(unit, wanted.statistic, value);
+    match wanted.statistic {
+        _ if is_estimated(wanted, unit) => false,
+        Some(Statistic::Min) => wanted.bound.is_too_small(quantity),
+        _ => wanted.bound.is_too_large(quantity),
+    }
+}
+
+/// The limit that a failure has as its property.
+pub(crate) fn named<'a>(expect: &'a Expect, name: &str) -> Option<&'a Wanted> {
+    expect.each.iter().chain(&expect.all).find(|wanted| wanted.to_string() == name)
+}
+
+/// Whether the value of a run is above the limit. Otherwise, a run that does less may miss the limit too.
+pub(crate) fn is_exceeded(outcome: &Outcome, wanted: &Wanted) -> bool {
+    let unit = unit(&wanted.measure, &outcome.own_measures);
+    Reading::of_run(outcome, wanted)
+        .is_some_and(|it| wanted.bound.is_too_large(quantity(unit, wanted.statistic, it.value)))
+}
+
+/// The result of a limit in one run. The words give each way to miss it its own fingerprint.
+pub(crate) fn finding(outcome: &Outcome, wanted: &Wanted) -> Finding {
+    let unit = unit(&wanted.measure, &outcome.own_measures);
+    let reading = Reading::of_run(outcome, wanted);
+    let (verdict, why) = match (meets(wanted, unit, reading), reading) {
+        (Some(true), _) => (Verdict::Holds, String::new()),
+        (None, _) => (Verdict::NotJudged, "a wait has no known end".to_owned()),
+        (_, None) => (Verdict::Broken, "the run has no such value".to_owned()),
+        (_, Some(Reading { value, at_most })) => {
+            let least = if at_most == Reading::ENDLESS { "at least " } else { "" };
+            let side = if is_exceeded(outcome, wanted) { "is above" } else { "misses" };
+            let value = show(unit, wanted.statistic, value);
+            (Verdict::Broken, format!("the run measured {least}`{value}`, which {side} the limit"))
+        }
+    };
+    let property = wanted.to_string();
+    Finding { property, verdict, promised: true, why, at: None, step: None, beyond: Vec::new() }
+}
+
+/// The limits that fail because of this run alone.
+pub(crate) fn missed(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
+    let is_lost = |wanted: &&Wanted| {
+        let unit = unit(&wanted.measure, &outcome.own_measures);
+        !is_estimated(wanted, unit)
+            && !expect.each.contains(wanted)
+            && Reading::of_run(outcome, wanted)
+                .is_some_and(|it| stays_missed(wanted, unit, it.value))
+    };
+    let all = expect.each.iter().chain(expect.all.iter().filter(is_lost));
+    all.map(|wanted| finding(outcome, wanted))
+        .filter(|one| one.verdict == Verdict::Broken)
+        .collect()
+}

@@ -1,0 +1,60 @@
+//! The violations that a summary lists, and their order.
+
+use crate::fingerprint::fingerprint;
+use sim_core::Time;
+use sim_core::outcome::{Finding, Outcome};
+use sim_core::summary::{SeedViolation, Summary};
+use std::cmp::Ordering;
+use std::collections::BTreeSet;
+
+/// The maximum number of different violations that are always reported.
+const SHAPES: usize = 200;
+
+/// The order in which violations are reported: by seed, and within a run by time, because the first violation is the
+/// most likely cause of the others.
+pub(super) fn in_order(a: &SeedViolation, b: &SeedViolation) -> Ordering {
+    let key = |one: &SeedViolation| {
+        (one.seed, one.at.unwrap_or(Time::NEVER), one.step.unwrap_or(u64::MAX))
+    };
+    key(a).cmp(&key(b)).then_with(|| a.property.cmp(&b.property))
+}
+
+/// Keeps the violation with the lowest seed for each fingerprint. Of the rest it keeps those with the lowest seeds,
+/// violated promises first. The result does not depend on the order of merging.
+pub(super) fn trim(breaches: &mut Vec<SeedViolation>) {
+    breaches.sort_by(in_order);
+    if breaches.len() <= Summary::MAX_BREACHES {
+        return;
+    }
+    let mut shapes = BTreeSet::new();
+    let (mut first, mut rest): (Vec<SeedViolation>, Vec<SeedViolation>) =
+        std::mem::take(breaches).into_iter().partition(|breach| {
+            let shape = (breach.promised, breach.property.clone(), breach.fingerprint.clone());
+            shapes.insert(shape)
+        });
+    first.sort_by_key(|breach| (!breach.promised, breach.seed));
+    rest.extend(first.drain(first.len().min(SHAPES)..));
+    rest.sort_by(|a, b| {
+        (!a.promised, a.seed, &a.property).cmp(&(!b.promised, b.seed, &b.property))
+    });
+    rest.truncate(Summary::MAX_BREACHES - first.len());
+    breaches.append(&mut first);
+    breaches.append(&mut rest);
+    breaches.sort_by(in_order);
+}
+
+/// A violation for the summary, without the command that replays it.
+pub fn breach(outcome: &Outcome, finding: &Finding) -> SeedViolation {
+    SeedViolation {
+        seed: outcome.seed,
+        property: finding.property.clone(),
+        why: finding.why.clone(),
+        at: finding.at,
+        step: finding.step,
+        promised: finding.promised,
+        beyond: finding.beyond.clone(),
+        digest: outcome.digest,
+        fingerprint: fingerprint(&finding.property, &finding.why),
+        replay: String::new(),
+    }
+}

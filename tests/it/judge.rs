@@ -1,0 +1,75 @@
+//! The laws of verdicts. `SPLITBRAIN_LAWS=FIRST..END` chooses the numbers of the generated scenarios.
+//!
+//! | module | content |
+//! |---|---|
+//! | `generate` | random small scenarios |
+//! | `laws` | what must be true of each of them, within this process |
+//! | `oracles` | naive checks of a trace |
+//! | `commands` | all commands and formats agree |
+//! | `cases` | each excuse, and each way in which a claim stays open |
+
+mod cases;
+mod commands;
+mod generate;
+mod laws;
+mod oracles;
+
+use rayon::prelude::*;
+use serde_json::Value;
+use splitbrain::scenarios::format::{self, Scenario};
+use splitbrain::scenarios::run::Runner;
+use splitbrain::sim_core::Rng;
+use splitbrain::sim_core::summary::Summary;
+use std::sync::atomic::AtomicBool;
+
+/// Whether the law applied to a scenario, or how it was violated.
+type Tried = Result<bool, String>;
+
+/// Tries a law on generated scenarios. The full tests take ten times `quick`.
+fn for_all(stream: u64, quick: u64, law: fn(&mut Rng) -> Tried) {
+    let mut numbers = 0..support::sized(quick, 10 * quick);
+    if let Some(chosen) = std::env::var_os("SPLITBRAIN_LAWS") {
+        let (first, end) = chosen.to_str().and_then(|it| it.split_once("..")).expect("FIRST..END");
+        numbers = first.parse().expect("a number")..end.parse().expect("a number");
+    }
+    let one = |number| {
+        law(&mut Rng::named(stream, number)).map_err(|why| format!("number {number}: {why}"))
+    };
+    let results: Vec<Tried> = numbers.into_par_iter().map(one).collect();
+    let applied = results.iter().filter(|it| **it != Ok(false)).count();
+    let violations = Vec::from_iter(results.iter().cloned().filter_map(Result::err));
+    println!(
+        "{} of {applied} scenarios violate the law; {} were generated",
+        violations.len(),
+        results.len()
+    );
+    assert!(violations.is_empty(), "{}", violations.join("\n"));
+    assert!(applied > 0, "the law never applied");
+}
+
+fn demand(holds: bool, law: &str, made: &Value) -> Result<(), String> {
+    if holds { Ok(()) } else { Err(format!("{law}\n{}", generate::toml(made))) }
+}
+
+/// None if the generated keys do not fit together.
+fn read(made: &Value) -> Option<Scenario> {
+    format::read(generate::toml(made).as_bytes(), "s.toml", &splitbrain::all()).ok()
+}
+
+fn runners(scenario: &Scenario) -> Vec<Runner<'_>> {
+    let new = |(member, subject)| Runner::new(splitbrain::all(), "s.toml", member, subject, &[]);
+    scenario.members().map(|member| new(member).expect("a runner")).collect()
+}
+
+fn run_all(runner: &Runner<'_>) -> Summary {
+    runner.run_all(runner.scenario.own_seeds(), &AtomicBool::new(false), &|_, _| ())
+}
+
+/// The result of the first member.
+fn run(made: &Value) -> Option<Summary> {
+    Some(run_all(&runners(&read(made)?)[0]))
+}
+
+fn json(summary: &Summary) -> Value {
+    serde_json::from_str(&splitbrain::reports::json::run(summary)).expect("JSON")
+}

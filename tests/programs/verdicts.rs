@@ -1,0 +1,127 @@
+//! The laws of verdicts for real programs.
+
+use crate::room::{Room, SPLITBRAIN};
+use crate::{Test, tests};
+use serde_json::Value;
+use splitbrain::sim_core::Rng;
+use std::path::Path;
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Native sized_only_the_server_and_its_test_decide_the_verdict,
+        Native a_server_that_does_not_stay_up_does_not_hold,
+        Collection long_a_weaker_engine_says_what_it_did_not_test,
+    ]
+}
+
+const STAYS: &str = "sleep 999";
+
+/// A server that exits after this many seconds, from its second start on.
+fn exits_after(seconds: u64) -> String {
+    format!("test -e started && sleep {seconds} && exit 1; touch started; sync; sleep 999")
+}
+
+fn verdict([server, on_exit]: [&str; 2], test: &str, keys: &str, command: &str) -> Value {
+    let room = Room::new();
+    let text = format!(
+        "title = 't'\nprotocol = 'server'\nnodes = 1\nduration = '3s'\nsettle = '30s'\nseeds = 1\n{keys}\n[server]\n\
+         bin = 'sh'\nargs = ['-c', '{server}']\nready = 'at-once'\non-exit = '{on_exit}'\ntest.finally = '{test}'"
+    );
+    room.write("s.toml", text);
+    let said = room.run(&format!("--allow sh {command} --format json"));
+    let verdict = serde_json::from_str::<Value>(&said.out).expect(&said.err)["verdict"].clone();
+    said.ended((verdict == "broken").into());
+    verdict
+}
+
+fn sized_only_the_server_and_its_test_decide_the_verdict() {
+    let skips = r#"echo Ran 2 tests in 0s; echo "OK (skipped=2)""#;
+    let faults = [
+        "lying-sync = 'n1', for = '1ms'",
+        "pause = 'n1', for = '100ms'",
+        "clock-jump = { nodes = 'n1', by = '1ms' }, every = '200ms'",
+        "slow-disk = { nodes = 'n1', factor = 2 }, for = 'forever'",
+        "clock-drift = { nodes = 'n1', ppm = 20000 }, for = '10ms'",
+    ];
+    for number in 0..support::sized(5, 25) {
+        let rng = &mut Rng::named(1, number as u64);
+        let (server, test, expected) = match number % 5 {
+            0 => (STAYS.into(), "false".into(), "broken"),
+            1 => (STAYS.into(), "true".into(), "holds"),
+            2 => (
+                STAYS.into(),
+                format!("{}; seq {number}", skips.replace("=2", ["=2", "=3"][number % 2])),
+                "not-judged",
+            ),
+            3 => (STAYS.into(), skips.replace("=2", "=1"), "holds"),
+            _ => (exits_after(1 + rng.below(4)), "true".into(), "broken"),
+        };
+        let (at, fault) = (1_600 + rng.below(1_000), faults[number / 5]);
+        let keys = format!(
+            "faults = [{{ at = '1s', kill = 'n1', for = '500ms' }}, {{ at = '{at}ms', {fault} }}]"
+        );
+        let command = ["run s.toml", "fuzz s.toml", "replay s.toml --seed 0"][rng.index(3)];
+        assert_eq!(
+            verdict([&server, "restart"], &test, &keys, command),
+            expected,
+            "{command}: {server}; {test}; {keys}"
+        );
+    }
+}
+
+fn a_server_that_does_not_stay_up_does_not_hold() {
+    let kill = "faults = [{ at = '1s', kill = 'n1', for = '500ms' }]";
+    for on_exit in ["restart", "stay-down"] {
+        assert_eq!(
+            verdict([&exits_after(12), on_exit], "true", kill, "run s.toml"),
+            "not-judged",
+            "{on_exit}"
+        );
+    }
+}
+
+/// Runs a command that cannot switch random addresses off, as in a plain container.
+const CONTAINER: &str = "
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int main(int count, char **words) {
+    struct sock_filter rules[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_personality, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+    };
+    struct sock_fprog filter = {4, rules};
+    if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter)) return 99;
+    return execv(words[1], words + 1);
+}";
+
+const WITHOUT_SYNC: &str = "import json, sys
+log = open('set', 'a')
+for line in sys.stdin:
+    m = json.loads(line)
+    if 'element' in m['body']: print(m['body']['element'], file=log, flush=True)
+    body = dict(type=m['body']['type'] + '_ok', in_reply_to=m['body']['msg_id'], value=list(map(int, open('set'))))
+    print(json.dumps(dict(src=m['dest'], dest=m['src'], body=body)), flush=True)
+";
+
+fn long_a_weaker_engine_says_what_it_did_not_test() {
+    let room = Room::new();
+    room.write("container.c", CONTAINER);
+    room.run_with(Path::new("cc"), &["container.c", "-o", "container"], &[]).ended(0);
+    room.write("node.py", WITHOUT_SYNC);
+    let inside = |words: &str| {
+        let words = Vec::from_iter([SPLITBRAIN].into_iter().chain(words.split(' ')));
+        room.run_with(&room.path("container"), &words, &[])
+    };
+    let test = "test -w g-set --bin node.py --nemesis kill --node-count 1 --time-limit 4 --seeds 1 --format json";
+    room.run(test).ended(1);
+    assert_eq!(inside(test).ended(0).json()["verdict"], "not-judged");
+    inside(&format!("{test} --strict")).ended(1);
+    assert_eq!(inside(&format!("{test} --engine lock-step")).ended(0).json()["verdict"], "holds");
+    inside("--allow node.py replay last --nearby 0").ended(3);
+}
