@@ -108,7 +108,8 @@ pub(super) fn under_other_names(new: &NewView, liar: &Liar<'_>) -> Option<NewVie
     let changes: Vec<_> = new.changes.iter().map(renamed).collect();
     let said: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
     let quorums = Quorums::of(liar.nodes());
-    let rules = Rules { quorums, log_size: u64::MAX, bugs: Bugs::default() };
+    let rules =
+        Rules { quorums, log_size: super::lies::guessed_log_size(new), bugs: Bugs::default() };
     let decision = rules.decide(&said)?;
     Some(NewView { view: new.view, changes, start: decision.start, chosen: decision.chosen })
 }

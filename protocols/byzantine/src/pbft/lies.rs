@@ -257,9 +257,14 @@ fn misread(new: &NewView, liar: &mut Liar<'_>) -> NewView {
     changes.compact_sort_by_key(|change| change.content.prepared.len());
     changes.truncate(quorums.quorum - usize::from(short));
     let said: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
-    let rules = Rules { quorums, log_size: u64::MAX, bugs };
+    let rules = Rules { quorums, log_size: guessed_log_size(&new), bugs };
     if let Some(decision) = rules.decide(&said) {
         (new.start, new.chosen, new.changes) = (decision.start, decision.chosen, changes);
     }
     new
+}
+
+/// A liar does not know L. Without any bound, it would list all numbers up to one that `seq-exhaust` has chosen.
+pub(super) fn guessed_log_size(new: &NewView) -> u64 {
+    new.start.0.saturating_add(new.chosen.len() as u64 + 4_096)
 }
