@@ -164,6 +164,14 @@ pub fn withheld(judgement: &Judgement) -> Vec<String> {
     lines
 }
 
+/// The open claims that keep any of these verdicts from HOLDS.
+pub(crate) fn withheld_in_any(summaries: &[&Summary]) -> Option<String> {
+    let claims = summaries.iter().flat_map(|one| one.judgement().claims);
+    let open = claims.filter(|one| one.withholds() && one.name != Claim::PROMISES);
+    let names = Vec::from_iter(BTreeSet::from_iter(open.map(|one| named(&one.name))));
+    (!names.is_empty()).then(|| format!("Not judged: {}", listed(&names)))
+}
+
 /// The name of a property inside a sentence. That of an application's rule is a sentence itself.
 pub(crate) fn named(property: &str) -> String {
     let is_word =

@@ -205,10 +205,10 @@ pub struct Outcome {
     #[serde(skip)]
     #[doc(hidden)]
     pub excuses: Vec<(String, crate::judge::Excuse)>,
-    /// How long each request had waited that its client gave up without an answer.
+    /// By measure: how long each wait had lasted that was given up, such as a request without an answer.
     #[serde(skip)]
     #[doc(hidden)]
-    pub abandoned: Vec<u64>,
+    pub abandoned: Vec<(&'static str, Vec<u64>)>,
     /// Whether its caller stopped it after a violation. The rest of the run is missing.
     #[serde(skip)]
     #[doc(hidden)]

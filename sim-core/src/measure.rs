@@ -408,7 +408,7 @@ impl Measures {
             numbers.into_iter().chain(self.totals(end)).map(|(name, n)| (name.to_owned(), n)),
         );
         outcome.samples.insert("latency".to_owned(), Samples(self.clients.latency));
-        outcome.abandoned = self.clients.abandoned;
+        outcome.abandoned.push(("latency", self.clients.abandoned));
         outcome.add_overdue_waits("latency", &unanswered);
         self.write_outages.add_for_writes(&self.outages, end, &self.faults, outcome);
         self.leaders.finish((end, &self.outages), self.catch_up.decided > 0, outcome);

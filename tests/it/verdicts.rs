@@ -52,7 +52,7 @@ fn not_judged(scenario: &str, names: &[&str]) -> Value {
 fn a_dead_cluster_is_not_live_in_any_format() {
     const DEAD: &str = "the cluster never served again";
     let summary = not_judged("dead-cluster-is-live", &["live-again", "catch-up"]);
-    assert!(summary["caveats"][0].as_str().is_some_and(|text| text.contains(DEAD)));
+    assert!(summary["caveats"].to_string().contains(DEAD));
     for measure in ["unavailable", "recovery", "failover", "election-time"] {
         assert_eq!(summary["measures"][measure]["never-ended"]["count"], 3, "{measure}");
     }

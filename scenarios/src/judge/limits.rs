@@ -59,7 +59,8 @@ pub(crate) fn unended(outcome: &Outcome, measure: &str) -> Option<Unended> {
     }
     let after_faults = outcome.lasted.0.saturating_sub(outcome.rhythm.heal.0);
     sampled.retain(|wait| *wait >= after_faults.max(usual).min(outcome.settle.0 / 2));
-    let others = if measure == "latency" { &outcome.abandoned[..] } else { &[] };
+    let others =
+        outcome.abandoned.iter().find(|one| one.0 == measure).map_or(&[][..], |one| &one.1);
     (!others.is_empty() || !sampled.is_empty()).then(|| Unended::of(&sampled, others))
 }
 

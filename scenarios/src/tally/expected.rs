@@ -82,6 +82,18 @@ impl Collector {
         all
     }
 
+    /// The waits that never ended, with the requests that were given up.
+    fn open_waits(&self, wanted: &Wanted) -> Option<OpenWaits> {
+        let unended = self.unended.get(&wanted.measure).filter(|_| wanted.measure == "latency");
+        let given_up = unended.and_then(|it| it.given_up());
+        self.never_ended
+            .get(&wanted.measure)
+            .copied()
+            .into_iter()
+            .chain(given_up)
+            .reduce(OpenWaits::and)
+    }
+
     /// Why a value that is within its limit does not meet it.
     fn doubt(&self, wanted: &Wanted) -> String {
         match self.unended.get(&wanted.measure) {
@@ -107,7 +119,6 @@ impl Collector {
         let (run, own) = (self.tally.run, &entry.own_measures());
         let enough = run >= needs;
         let needs = (!enough).then_some(needs);
-        let open = |wanted: &Wanted| self.never_ended.get(&wanted.measure).copied();
         let mut list = Vec::new();
         for property in &expect.holds {
             let kept = self.held.get(property).cloned().unwrap_or_default();
@@ -152,7 +163,8 @@ impl Collector {
         for (place, wanted) in expect.each.iter().enumerate() {
             let kept = self.each.get(place).unwrap_or(&nothing);
             let unit = unit(&wanted.measure, own);
-            let mut measured = span_of(wanted, unit, open(wanted), kept.least, kept.most);
+            let mut measured =
+                span_of(wanted, unit, self.open_waits(wanted), kept.least, kept.most);
             if kept.not_judged > 0 && kept.most.is_some() {
                 measured +=
                     &format!("; nothing in {} of {} runs", count(kept.not_judged), count(run));
@@ -185,8 +197,7 @@ impl Collector {
     fn of_all_runs(&self, wanted: &Wanted, unit: Unit, mut needs: Option<u64>) -> Expectation {
         let reading = self.reading(wanted, unit);
         let value = reading.map(|it| it.value);
-        let mut measured =
-            span_of(wanted, unit, self.never_ended.get(&wanted.measure).copied(), value, value);
+        let mut measured = span_of(wanted, unit, self.open_waits(wanted), value, value);
         let mut met = limits::meets(wanted, unit, reading);
         if met.is_none() {
             measured += &self.doubt(wanted);

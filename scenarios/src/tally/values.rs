@@ -36,6 +36,11 @@ impl Unended {
         self.others.merge(&other.others);
     }
 
+    pub fn given_up(&self) -> Option<OpenWaits> {
+        let count = self.others.histogram.count();
+        (count > 0).then_some(OpenWaits { count, min: self.others.min, max: self.others.max })
+    }
+
     pub fn count(&self) -> u64 {
         self.sampled.histogram.count() + self.others.histogram.count()
     }

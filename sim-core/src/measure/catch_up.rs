@@ -91,7 +91,7 @@ impl CatchUp {
     }
 
     pub fn keep_only(&mut self, nodes: &[NodeId]) {
-        self.returned.retain(|node, _| nodes.contains(node));
+        self.returned.retain(|node, lag| nodes.contains(node) || lag.since.is_none());
     }
 
     pub fn finish(self, end: Time, outcome: &mut Outcome) {
@@ -99,5 +99,7 @@ impl CatchUp {
         for lag in self.returned.values().filter(|lag| lag.since.is_some()) {
             outcome.add_open_wait("catch-up", lag.read(end));
         }
+        let away = self.returned.values().filter(|lag| lag.since.is_none());
+        outcome.abandoned.push(("catch-up", away.map(|lag| lag.spent.0).collect()));
     }
 }

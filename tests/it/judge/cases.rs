@@ -202,6 +202,12 @@ fn what_is_unknown_is_not_met() {
         (
             written,
             "operations = [{ at = '2100ms', do = 'put x 1' }, { at = '5s', do = 'get x' }]",
+            "holds",
+            0,
+        ),
+        (
+            written,
+            "operations = [{ at = '1s', do = 'put x 1' }, { at = '1900ms', do = 'get x' }]; faults = [{ at = '1500ms', crash = 'c1', for = 'forever' }]",
             "not-judged",
             1,
         ),
@@ -218,6 +224,24 @@ fn what_is_unknown_is_not_met() {
             room.run("run s.toml --seeds 2 --format json").ended((verdict == "broken").into());
         assert_eq!(said.json_lines().pop().expect("a line")["verdict"], verdict, "{keys}");
         room.run("fuzz s.toml --seeds 2 --strict --no-shrink").ended(strict);
+        if verdict == "not-judged" && !keys.contains("between") {
+            assert!(room.run("compare s.toml s.toml --seeds 2").out.contains("judged:"), "{keys}");
+        }
+    }
+}
+
+#[test]
+fn a_node_that_leaves_while_it_catches_up_meets_no_limit() {
+    for protocol in ["raft", "multi-paxos"] {
+        for away in ["cut = 'n1 | rest'", "crash = 'n1'", "pause = 'n1'"] {
+            for (lasts, verdict) in [("forever", Verdict::NotJudged), ("300ms", Verdict::Holds)] {
+                let scenario = format!(
+                    "{protocol} 5 4; expect.each.catch-up.max = '< 3s'; faults = [{{ at = '1s', crash = 'n1 n2', \
+                     for = '1s' }}, {{ at = '2001ms', {away}, for = '{lasts}' }}]"
+                );
+                assert_eq!(run(&scenario).verdict(), verdict, "{scenario}");
+            }
+        }
     }
 }
 

@@ -9,7 +9,7 @@ use checkers::client::{AnyKey, Backoff};
 use checkers::model::ClientsOf;
 use sim_core::CompactSort;
 use sim_core::judge::{Claim, Source};
-use sim_core::{Added, Client, ClientSettings, Matching, Service, SettingWarning, Span};
+use sim_core::{Added, Client, ClientSettings, Matching, Service, SettingWarning, Span, Time};
 
 /// The settings of the clients, with the planted bugs. None if there are no clients.
 pub(super) fn settings<P: Protocol>(
@@ -67,6 +67,12 @@ pub(super) fn asked(job: &Job<'_>, is_op: fn(&str) -> bool) -> Option<u64> {
     let written = job.clients.as_ref()?.written.as_ref()?;
     let own = written.iter().filter(|one| one.client < job.settings.clients && is_op(&one.op));
     Some(own.count() as u64)
+}
+
+/// The time of the last written operation that is due before `end`.
+pub(super) fn last_due(job: &Job<'_>, end: Time) -> Option<Time> {
+    let written = job.clients.as_ref()?.written.as_ref()?;
+    written.iter().map(|one| Time(one.at.0)).filter(|at| *at < end).max()
 }
 
 /// How long a client may need to find a live node if the maximum number of tolerated nodes is down forever. The

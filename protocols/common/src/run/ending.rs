@@ -105,6 +105,13 @@ pub(super) fn until_recovered(
             break;
         }
     }
+    // An early recovery must not cut off a written operation.
+    if let Some(last) = clients::last_due(job, end).filter(|last| *last >= at) {
+        while goes_on && at < end && (at <= last || !sim.observers().measures.all_over(0)) {
+            at = (at + every).min(end);
+            goes_on = advance(sim, at);
+        }
+    }
     // A deadline can become unmet again after the recovery. It has failed only when its time is over.
     while goes_on && at < end && !sim.unfinished(job.plan.heal).is_empty() {
         at = (at + every).min(end);

@@ -110,6 +110,9 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     if let Some(open) = crate::verdict::open_requirements(&summaries) {
         all.push(Sentence::new(compared).text(&open));
     }
+    if let Some(open) = crate::verdict::withheld_in_any(&summaries) {
+        all.push(Sentence::new(compared).text(&open));
+    }
     guarantees::add_timeouts(compared, &mut all);
     // The measures that the user has asked for come first.
     let failed = if super::chosen(compared).is_empty() { failed } else { all.len() };
