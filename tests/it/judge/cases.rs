@@ -207,7 +207,8 @@ fn what_is_unknown_is_not_met() {
         ),
         (
             written,
-            "operations = [{ at = '1s', do = 'put x 1' }, { at = '1900ms', do = 'get x' }]; faults = [{ at = '1500ms', crash = 'c1', for = 'forever' }]",
+            "operations = [{ at = '1s', do = 'put x 1' }, { at = '1900ms', do = 'get x' }]; \
+             faults = [{ at = '1500ms', crash = 'c1', for = 'forever' }]",
             "not-judged",
             1,
         ),
