@@ -237,7 +237,9 @@ fn long_each_service_has_its_own_policy_for_exits() {
         ("exit 1", 1, "db exited"),
         ("sleep 99", 3, "has not ended"),
     ] {
-        let service = format!("sleep 2; if [ $1 = db ]; then {job}; fi; exit 1");
+        let service = format!(
+            "sleep 2; if [ $1 = db ]; then {job}; fi; [ -e seen ] || {{ : > seen; exit 1; }}"
+        );
         has(&run(&room, &service, &policies).ended(code).out, &[text]);
     }
 }
