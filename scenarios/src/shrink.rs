@@ -260,6 +260,10 @@ fn first_of(runner: &Runner<'_>, case: &Case<'_>, property: &str) -> Scenario {
     let mut first = runner.scenario_of(case, property);
     // A repetition may be drawn after the end, when no fault can occur any more.
     first.end_at(first.duration);
+    // A nemesis may draw a faulty client where there is none, but a file may not name it.
+    if first.clients.count == 0 {
+        first.faults.retain(|line| !matches!(line.what, What::Fixed(Fault::BigMac { .. })));
+    }
     first
 }
 

@@ -51,7 +51,7 @@ pub(super) fn between(
         (_, Some(needs)) => {
             format!("the comparisons that the scenario requires need {}", counted(needs, "run"))
         }
-        (_, None) => "the runs do not show the comparisons that the scenario requires".to_owned(),
+        (_, None) => "the runs leave a comparison open that the scenario requires".to_owned(),
     };
     verdict(word(found), scenario, &result, layout)
 }

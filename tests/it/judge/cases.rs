@@ -266,6 +266,15 @@ fn a_missed_limit_is_saved_replayed_and_shrunk() {
 }
 
 #[test]
+fn a_reduced_scenario_names_no_client_if_there_is_none() {
+    let room = Room::new();
+    let keys = "nemesis = { every = '300ms', kinds = ['big-mac'] }; expect.each.ok = '> 0'";
+    room.write("s.toml", text(&format!("pbft 4 2; clients.count = 0; {keys}")));
+    room.run("shrink s.toml --seed 0 --nearby 0 -o small.toml").ended(0);
+    room.run("run small.toml").ended(1);
+}
+
+#[test]
 fn a_title_changes_no_verdict() {
     let room = Room::new();
     let scenario = text(
