@@ -96,7 +96,7 @@ fn probe(sim: &mut dyn Simulation, job: &Job<'_>, starved: Starved, outcome: &mu
     let mut exam = circumstances(sim, job, false, outcome);
     let is_late =
         |one: &&mut Finding| one.property == LIVE_AGAIN.name && one.verdict == Verdict::Broken;
-    // A single client competes with nobody.
+    // Contention needs at least two clients.
     let Some(finding) = outcome.findings.iter_mut().find(is_late).filter(|_| exam.clients > 1)
     else {
         return;
