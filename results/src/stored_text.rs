@@ -1,7 +1,7 @@
-//! Reads the text that splitbrain has written about a violation. No other module may do that.
+//! Reads the text that splitbrain has written. No other module may do that.
 //!
-//! Failure files, shares and old regressions store only this text. So does the released `Violation` of an invariant.
-//! Code that has a [`Reason`](crate::reason::Reason) reads that instead.
+//! Failure files, shares and old regressions store only this text. So do the released `Violation` of an invariant, and
+//! the errors of `serde` and `FromStr`. Code that has a [`Reason`](crate::reason::Reason) reads that instead.
 
 use crate::logs::{Weight, weight};
 use crate::reason::{NO_OUTPUT, OUTPUT};
@@ -59,6 +59,59 @@ pub fn replayed_file(command: &str) -> Option<(&str, &str)> {
     command
         .split_once(" replay ")
         .filter(|_| command.trim_end_matches(['\'', '"']).ends_with(".json"))
+}
+
+/// What is wrong with a value, and what to write instead.
+pub fn error_and_help(error: &str) -> Option<(&str, &str)> {
+    error.split_once("; ")
+}
+
+/// The values in a help such as `write "5s" or "5ms"`.
+pub fn suggested_values(help: &str) -> Option<Vec<&str>> {
+    let values = Vec::from_iter(help.split_once("write ")?.1.split(" or "));
+    let is_quoted = |value: &&str| {
+        value.starts_with('"') && value.ends_with('"') && value.matches('"').count() == 2
+    };
+    values.iter().all(is_quoted).then_some(values)
+}
+
+/// Whether a crash point lies in the start or the stop of its server.
+pub fn is_at_start_or_stop(point: &str) -> bool {
+    point.contains(" while it ")
+}
+
+/// The fault whose end a step of a trace describes.
+pub fn healed_fault(text: &str) -> Option<&str> {
+    text.strip_prefix("healed: ")
+}
+
+/// The paths in the description of a change that a crash has lost.
+pub fn paths_of_change(change: &str) -> impl Iterator<Item = &str> {
+    change.rsplit_once(" (").map_or(change, |(what, _)| what).split('`').skip(1).step_by(2)
+}
+
+/// What the field `measured` of an expectation contains.
+#[derive(Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+#[allow(missing_docs)]
+pub enum Measured {
+    Nothing,
+    OpenWait,
+    Runs,
+    Value,
+}
+
+/// Reads that field.
+pub fn measured(text: &str) -> Measured {
+    if text.is_empty() || text.starts_with("nothing") {
+        Measured::Nothing
+    } else if text.ends_with("never ended") {
+        Measured::OpenWait
+    } else if text.ends_with(" runs") {
+        Measured::Runs
+    } else {
+        Measured::Value
+    }
 }
 
 /// A violation in one line, without the output of a program.

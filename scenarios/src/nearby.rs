@@ -296,7 +296,10 @@ fn aim_at_other_points(scenario: &mut Scenario, faults: &[u32], reached: &[Strin
         };
         let mut names = reached.to_vec();
         names.sort_by_key(|name| {
-            (name.contains(" while it ") != gone.contains(" while it "), Reverse(common(name)))
+            (
+                stored_text::is_at_start_or_stop(name) != stored_text::is_at_start_or_stop(&gone),
+                Reverse(common(name)),
+            )
         });
         if let Some(on) = &mut line.on {
             on.event = format!("{CRASH_POINT} {}", names[usize::from(number) % names.len()]);

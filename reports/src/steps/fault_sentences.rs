@@ -96,8 +96,8 @@ fn crashes(kind: &str, hit: &[NodeId], keeps_all: bool) -> String {
 
 /// What happens when a fault ends. `text` is the description in the trace, such as `healed: pause n1`.
 pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
-    let text =
-        text.strip_prefix("healed: ").map_or(text.to_owned(), |text| format!("no longer {text}"));
+    let text = results::stored_text::healed_fault(text)
+        .map_or(text.to_owned(), |text| format!("no longer {text}"));
     let Some(kind) = FaultKind::named(kind) else { return text };
     let who = nodes(hit);
     let (s, has) = if hit.len() == 1 { ("s", "has") } else { ("", "have") };

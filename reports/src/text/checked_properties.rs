@@ -9,7 +9,7 @@ use crate::words::{count, counted, join};
 use anstyle::Style;
 use results::CompactSort;
 use results::outcome::RuleKind;
-use results::stored_text;
+use results::stored_text::{self, Measured};
 use results::summary::{Expectation, PropertyTally, Summary};
 use std::collections::BTreeSet;
 
@@ -268,7 +268,7 @@ fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> S
 
 /// `measured 612ms`.
 pub(crate) fn measured(one: &Expectation) -> String {
-    match one.measured.is_empty() || one.measured.starts_with("nothing") || one.scope == "strict" {
+    match stored_text::measured(&one.measured) == Measured::Nothing || one.scope == "strict" {
         true => one.measured.clone(),
         false => format!("measured {}", one.measured),
     }
@@ -276,7 +276,7 @@ pub(crate) fn measured(one: &Expectation) -> String {
 
 /// A requirement, what was measured, and whether it was met. `run` is the number of runs.
 pub(super) fn expected(one: &Expectation, run: u64) -> Row {
-    let measured = measured(one);
+    let (measured, kind) = (measured(one), stored_text::measured(&one.measured));
     let not = one.missed_by.map(|seed| format!(" (fails in seed {seed})")).unwrap_or_default();
     let more = one.needs.map_or_else(
         || "needs more seeds".to_owned(),
@@ -304,11 +304,11 @@ pub(super) fn expected(one: &Expectation, run: u64) -> Row {
         ),
         (_, None) if one.needs.is_none() => (measured, "not judged".to_owned()),
         (_, None) => (measured, more),
-        ("each" | "all", Some(met)) if measured.ends_with("never ended") => {
+        ("each" | "all", Some(met)) if kind == Measured::OpenWait => {
             (measured, if met { "yes".to_owned() } else { format!("no{not}") })
         }
         ("each", _) => (
-            if measured.ends_with(" runs") { measured } else { format!("{measured} in each run") },
+            if kind == Measured::Runs { measured } else { format!("{measured} in each run") },
             format!("{}{not}", of_runs(one.seeds.min(run), run)),
         ),
         ("all", Some(true)) => (format!("{measured} in all runs together"), "yes".to_owned()),

@@ -124,6 +124,14 @@ impl Contenders<'_> {
     }
 }
 
+impl Comparison {
+    /// `pbft > 3 x raft`.
+    pub(super) fn relation(&self) -> String {
+        let factor = if self.factor == 1.0 { String::new() } else { format!("{} x ", self.factor) };
+        format!("{} {} {factor}{}", self.left, self.op.sign(), self.right)
+    }
+}
+
 impl fmt::Display for Comparison {
     /// `messages-per-op: pbft > 3 x raft`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -131,11 +139,7 @@ impl fmt::Display for Comparison {
         if let Some(statistic) = self.statistic {
             write!(f, ".{}", statistic.name())?;
         }
-        write!(f, ": {} {} ", self.left, self.op.sign())?;
-        if self.factor != 1.0 {
-            write!(f, "{} x ", self.factor)?;
-        }
-        f.write_str(&self.right)
+        write!(f, ": {}", self.relation())
     }
 }
 

@@ -41,7 +41,8 @@ pub(super) fn read(
         match delay.with_kind(kind.get_ref(), &own) {
             Ok(more) => *delay = more,
             Err(error) => {
-                let (wrong, help) = error.split_once("; ").unwrap_or((&error, ""));
+                let (wrong, help) =
+                    sim_core::stored_text::error_and_help(&error).unwrap_or((&error, ""));
                 return found.say(Draft::at(kind.span(), wrong).help(help));
             }
         }

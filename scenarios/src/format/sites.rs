@@ -44,7 +44,7 @@ type Site<'a, 't> = (&'a str, Range<usize>, Option<&'a Value<'t>>);
 
 /// `text` has what is wrong, and after a semicolon what to write.
 pub(super) fn wrong(at: Range<usize>, text: &str) -> Draft {
-    let (what, help) = text.rsplit_once("; ").unwrap_or((text, ""));
+    let (what, help) = sim_core::stored_text::error_and_help(text).unwrap_or((text, ""));
     Draft::at(at, what).help(help)
 }
 

@@ -4,6 +4,7 @@ use super::problem::{Diagnostics, Draft, clip};
 pub(super) use crate::near::plain;
 use crate::near::{corrections, question};
 use serde::Deserialize;
+use sim_core::stored_text;
 use std::ops::Range;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue, Error, ValueDeserializer};
@@ -162,14 +163,14 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
         return Draft::at(place, format!("{missing} is missing"));
     }
     // The messages of this project's types have the help after a semicolon.
-    match message.split_once("; ") {
+    match stored_text::error_and_help(message) {
         // A percentage above 100 has its sign already.
         Some((_, help)) if help.contains("%%") => {
             Draft::at(place, "a probability is at most 100%").fix("100%", "for all messages")
         }
         Some((message, help)) => {
             let draft = Draft::at(place, message);
-            match quoted_values(help) {
+            match stored_text::suggested_values(help) {
                 Some(values) => values.into_iter().fold(draft, |draft, one| draft.fix(one, "")),
                 None => draft.help(help),
             }
@@ -186,16 +187,6 @@ fn requoted(got: &str, wanted: &str) -> Option<String> {
     }
     let (_, value) = got.split_once('`')?;
     (wanted == "text in quotes").then(|| format!("\"{}\"", value.trim_end_matches('`')))
-}
-
-/// The values in a help such as `write "5s" or "5ms"`, which can be shown in the line itself.
-fn quoted_values(help: &str) -> Option<Vec<&str>> {
-    let (_, values) = help.split_once("write ")?;
-    let values: Vec<&str> = values.split(" or ").collect();
-    let quoted = |value: &&str| {
-        value.starts_with('"') && value.ends_with('"') && value.matches('"').count() == 2
-    };
-    values.iter().all(quoted).then_some(values)
 }
 
 /// An unknown key or value, with a suggestion.

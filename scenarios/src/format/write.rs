@@ -410,9 +410,7 @@ fn expect(expect: &Expect, out: &mut String) {
     }
     let mut block = Block::section("expect.between");
     for comparison in &expect.between {
-        let shown = comparison.to_string();
-        let compared = shown.split_once(": ").map_or("", |(_, compared)| compared);
-        block.text(&measure(&comparison.measure, comparison.statistic), compared);
+        block.text(&measure(&comparison.measure, comparison.statistic), &comparison.relation());
     }
     block.end(out);
 }

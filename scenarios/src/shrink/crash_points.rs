@@ -89,7 +89,11 @@ impl Bench<'_> {
         });
         // The point before a call is almost the one after the call before.
         names.sort_by_key(|name| {
-            (name.contains(" while it "), !name.contains(&own), !name.starts_with("after"))
+            (
+                sim_core::stored_text::is_at_start_or_stop(name),
+                !name.contains(&own),
+                !name.starts_with("after"),
+            )
         });
         names.truncate(POINTS);
         names

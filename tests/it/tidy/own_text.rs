@@ -7,7 +7,7 @@ fn searches_of_own_text(code: &str) -> Vec<String> {
     let methods = "contains find rfind split rsplit starts_with ends_with strip_ match trim_start_ trim_end_ \
                    replace lines().next lines().skip";
     let mut found = Vec::new();
-    for text in ["why", "sentence", "title", "replay"] {
+    for text in ["why", "sentence", "title", "replay", ".measured"] {
         let calls = methods.split_whitespace().map(|method| format!("{text}.{method}"));
         found.extend(calls.filter(|call| code.contains(call)));
     }

@@ -23,11 +23,10 @@ fn short(path: &str) -> &str {
 }
 
 fn names(line: &str, change: &str) -> bool {
-    let what = change.rsplit_once(" (").map_or(change, |(what, _)| what);
     let goes_on = |rest: &str| {
         rest.starts_with(|letter: char| letter.is_alphanumeric() || "/_-".contains(letter))
     };
-    let mut paths = what.split('`').skip(1).step_by(2).map(short);
+    let mut paths = sim_core::stored_text::paths_of_change(change).map(short);
     paths.any(|path| line.split(path).skip(1).any(|rest| !goes_on(rest)))
 }
 
