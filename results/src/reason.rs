@@ -20,6 +20,8 @@ pub struct Reason {
     pub likely_causes: Vec<String>,
     /// Where threads wait.
     pub threads: Vec<String>,
+    /// Whether they were seen only after the violation.
+    pub are_threads_later: bool,
     /// The ids that it is about, each with its key. A story follows them through the logs.
     pub values: Vec<(String, String)>,
 }
@@ -87,7 +89,11 @@ impl fmt::Display for Reason {
         if !self.likely_causes.is_empty() {
             write!(f, "{LIKELY_CAUSE}{}", self.likely_causes.join("; "))?;
         }
-        self.threads.iter().try_for_each(|thread| quote(f, "", thread))
+        self.threads.iter().try_for_each(|thread| quote(f, "", thread))?;
+        if self.are_threads_later {
+            f.write_str("\nThese threads are those of the services at their next crash, or at the end of the run")?;
+        }
+        Ok(())
     }
 }
 

@@ -73,3 +73,17 @@ fn a_search_fails_on_the_file_that_it_has_reduced() {
             && room.read(&format!("failures/{file}")).contains(&format!("seed     = {seed}\n"))
     );
 }
+
+#[test]
+fn the_text_the_page_and_the_last_failure_show_one_run() {
+    let room = Room::new();
+    let text = room.run(&format!("{SEARCH} --report page.html")).ended(1).out;
+    let replay = |what: &str| room.run(&format!("replay {what} --format json")).ended(1).json();
+    let file = format!("failures/{}", scenarios(&room)[0]);
+    let digest = replay(&file)["digest"].clone();
+    assert_ne!(digest, replay(&file.replace(".toml", ".json"))["digest"]);
+    assert_eq!(digest, replay("last")["digest"]);
+    assert!(
+        text.contains(&file) && room.read("page.html").contains(&digest.as_str().unwrap()[..12])
+    );
+}

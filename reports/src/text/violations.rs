@@ -47,7 +47,7 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
                 None => ("the same run".to_owned(), &seeds[1..]),
             };
             sentences.extend(followed(&groups, &run));
-            if !seeds.is_empty() && super::causes::of(summary, first).len() < 2 {
+            if !seeds.is_empty() && super::causes::of(summary, first).is_empty() {
                 let (seeds, print) = (words::seeds(seeds), &first.fingerprint);
                 sentences.push(format!("Same failure in {seeds} (fingerprint {print})."));
             }

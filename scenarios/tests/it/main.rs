@@ -13,6 +13,7 @@ mod reference;
 mod renamed;
 mod restarts;
 mod schema;
+mod senders;
 mod shipped;
 mod shrunk;
 mod slips;

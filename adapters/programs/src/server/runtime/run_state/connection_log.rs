@@ -323,3 +323,36 @@ impl Exchange {
         Some(format!("{caller} sends [{name}]{in_request} to {called}, {result}"))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_is_lost_only_if_its_data_does_not_arrive() {
+        let packet = |is_reply, body| {
+            let [from, to] = if is_reply { [2, 1] } else { [1, 2] };
+            Packet::Tcp(Segment { from, to, port: 80, is_reply, number: 1, ack: 0, body })
+        };
+        let data = |text: &str| Body::Data(sockets::Bytes(text.as_bytes().into()));
+        let sent = [
+            packet(false, Body::Connect { from_port: 1, route: Default::default() }),
+            packet(true, Body::Accept),
+            packet(false, data("GET a\n")),
+            packet(true, data("OK\n")),
+            packet(true, Body::Close),
+        ];
+        for arrivals in [&[3, 4][..], &[4, 3], &[4, 3, 3], &[3], &[4], &[]] {
+            let mut log = ConnectionLog::default();
+            log.keep_requests();
+            for one in &sent {
+                log.see_sent([NodeId(0), NodeId(1)], one, Time::ZERO);
+            }
+            for place in arrivals {
+                log.see_arrived(&sent[*place], Time::ZERO);
+            }
+            let has_arrived = log.exchange(1).unwrap().answer == Answer::Arrived;
+            assert_eq!(has_arrived, arrivals.contains(&3), "{arrivals:?}");
+        }
+    }
+}

@@ -287,7 +287,9 @@ impl RunState {
     }
 
     fn add_details(&self, property: &str, reason: &mut Reason) {
-        reason.threads.extend(self.threads_of_services(property));
+        let threads = self.threads_of_services(property);
+        reason.are_threads_later = !threads.is_empty();
+        reason.threads.extend(threads);
         let Some(suspect) = self.evidence.suspects.iter().find(|one| one.property == property)
         else {
             return;
