@@ -76,6 +76,7 @@ fn write(mut report: Report<'_>) -> String {
         report.undecided();
         return report.out;
     }
+    report.missing_evidence();
     for part in details.stories.iter().map(String::as_str).chain([details.typical]) {
         if !part.is_empty() {
             report.out.push('\n');
@@ -373,6 +374,17 @@ impl Report<'_> {
         if !table.is_empty() {
             self.out.push('\n');
             self.out.push_str(&table);
+        }
+    }
+
+    /// What no run of real servers has shown, and what they have shown instead.
+    fn missing_evidence(&mut self) {
+        for claim in self.summary.open_claims.iter().filter(|claim| !claim.seen.is_empty()) {
+            self.out.push('\n');
+            self.paragraph(&format!("Not judged: {} ({})", claim.name, claim.why), WARN);
+            for line in &claim.seen {
+                self.line(&format!("  {}", words::cut(line, 2 * self.layout.width)));
+            }
         }
     }
 

@@ -31,6 +31,8 @@ pub enum Source {
     Runs,
     /// The option `--strict`.
     Strict,
+    /// What at least one run of real servers must show, such as a line for each pattern.
+    Evidence,
 }
 
 /// What the runs have shown about a claim.
@@ -68,12 +70,23 @@ pub struct Claim {
     pub seed: Option<u64>,
     /// Why it did not count in some runs.
     pub excuses: Vec<Excuse>,
+    /// What that seed has shown instead, such as log lines, for people.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub seen: Vec<String>,
 }
 
 impl Claim {
     pub fn open(source: Source, name: &str, why: &str) -> Claim {
         let (name, why) = (name.to_owned(), why.to_owned());
-        Claim { name, source, state: State::Open, why, seed: None, excuses: Vec::new() }
+        Claim {
+            name,
+            source,
+            state: State::Open,
+            why,
+            seed: None,
+            excuses: Vec::new(),
+            seen: Vec::new(),
+        }
     }
 
     /// A scenario need not test every promise or reach every place. It must test all else that its user has written.

@@ -297,7 +297,7 @@ fn aim_at_other_points(scenario: &mut Scenario, faults: &[u32], reached: &[Strin
         let mut names = reached.to_vec();
         names.sort_by_key(|name| {
             (
-                stored_text::is_at_start_or_stop(name) != stored_text::is_at_start_or_stop(&gone),
+                stored_text::is_at_start_or_stop(name) != stored_text::is_at_start_or_stop(gone),
                 Reverse(common(name)),
             )
         });

@@ -258,10 +258,10 @@ impl Collector {
         }
     }
 
-    /// One run that sends a written operation is enough.
+    /// One run that sends a written operation, or that has the evidence, is enough.
     fn open_claims(&self) -> Vec<Claim> {
         let is_open = |(runs, claim): &&(u64, Claim)| {
-            claim.source != Source::Operation || *runs >= self.tally.run
+            !matches!(claim.source, Source::Operation | Source::Evidence) || *runs >= self.tally.run
         };
         self.open_claims.values().filter(is_open).map(|(_, claim)| claim.clone()).collect()
     }

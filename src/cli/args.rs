@@ -389,6 +389,9 @@ pub struct New {
     /// Write a scenario for the services of this compose file [default FILE: compose.toml]
     #[arg(long, value_name = "COMPOSE_FILE", conflicts_with = "protocol")]
     pub from: Option<String>,
+    /// Write a scenario for these commands, one for each node, as you would type them [default FILE: cluster.toml]
+    #[arg(long, value_name = "COMMAND", num_args = 1.., conflicts_with_all = ["protocol", "from", "server", "start"])]
+    pub terminals: Vec<String>,
     /// Write a folder with a ready scenario and its client for this real server, or for the example of a guide
     #[arg(long, value_name = "NAME", conflicts_with_all = ["protocol", "from"], ignore_case = true)]
     #[arg(value_parser = crate::cli::templates::servers::ALL.map(|it| it.name))]

@@ -13,6 +13,7 @@
 //! | [`servers`] | the protocol `server` |
 //! | [`released`] | what users stored with released versions |
 //! | [`phases`] | the start and the recovery of servers |
+//! | [`terminals`] | clusters that start as in a README |
 //! | [`causes`] | what a report on servers shows of the cause |
 //! | [`collection`] | servers with one typical mistake each, under the default swarm |
 //! | [`applications`] | services, and the tests and rules of an application |
@@ -60,6 +61,7 @@ mod safety;
 mod servers;
 mod stacks;
 mod starts;
+mod terminals;
 mod verdicts;
 mod workloads;
 
@@ -191,6 +193,7 @@ fn main() -> ExitCode {
         patterns::all(),
         phases::all(),
         causes::all(),
+        terminals::all(),
         collection::all(),
         applications::all(),
         operation::all(),

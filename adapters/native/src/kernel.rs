@@ -11,6 +11,7 @@
 //! | `socket` `network` | a socket; the way of its packets |
 //! | `paths` `pseudo_files` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
 //! | `lower` `overlay` | the files of the host or of an image; how guests change them |
+//! | `localhost` | the ports that several machines share |
 //! | `checkout` | the user's own files, which look the same on every computer |
 //! | `container` `user` | the start of a command in a container; the ids of a process |
 //! | `name_server` `aio` `rules` | host names; asynchronous requests; the device for the rules of programs |
@@ -39,6 +40,7 @@ mod identity;
 pub mod inotify;
 mod instructions;
 mod jobs;
+mod localhost;
 pub mod locks;
 pub mod log;
 pub mod lower;
@@ -160,6 +162,10 @@ pub struct Kernel {
     /// The texts of further pseudo-files, by name.
     pub provided: VecMap<&'static str, &'static str>,
     pub ends_turns_at_lines: bool,
+    /// The job that runs as in a terminal.
+    pub terminal: Option<Id>,
+    /// What is written to a file whose path ends like this is also output.
+    pub log_ending: Option<String>,
     pub crash_points: CrashPoints,
     /// What it may do, and whether it has done it.
     pub choices: VecMap<Choice, choices::Chosen>,
@@ -224,6 +230,8 @@ impl Kernel {
             probe: None,
             provided: VecMap::new(),
             ends_turns_at_lines: false,
+            terminal: None,
+            log_ending: None,
             crash_points: CrashPoints::default(),
             choices: VecMap::new(),
             seed,

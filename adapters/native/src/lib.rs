@@ -25,6 +25,7 @@ mod kernel;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "no_machine.rs")]
 mod machine;
 mod point;
+mod port;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[doc(hidden)]
 pub mod probe;
@@ -39,6 +40,8 @@ pub use choice::Choice;
 pub use container::{Container, Content, Exec, Image, ImageFile, Mount};
 #[doc(hidden)]
 pub use point::{Call, Point, Side, Transfer};
+#[doc(hidden)]
+pub use port::Port;
 #[doc(hidden)]
 pub use project::{HERE, Project};
 pub use sim_core::foreign::guest::{Clocks, End};
@@ -148,6 +151,11 @@ pub struct Turn {
     pub packets: Vec<(NodeId, Packet)>,
     /// Whether it has opened a port for other machines.
     pub has_listened: bool,
+    /// The ports that it has opened for the first time, and those that it has sought at localhost.
+    #[doc(hidden)]
+    pub opened_ports: Vec<Port>,
+    #[doc(hidden)]
+    pub sought_ports: Vec<Port>,
     /// Whether a call has failed because of a fault of the disk.
     pub found_disk_full: bool,
     /// How, if it has only written a part or could not sync. It continues a sentence about the machine.

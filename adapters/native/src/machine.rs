@@ -92,6 +92,31 @@ impl Machine {
         self.0.spawn_test(command, directory)
     }
 
+    /// Loads a program that starts in `directory`, like a test. It reads what is [fed](Machine::feed).
+    ///
+    /// # Errors
+    ///
+    /// As for [`start`](Machine::start).
+    #[doc(hidden)]
+    pub fn spawn_in_terminal(&mut self, command: &Command, directory: &str) -> Result<Job, String> {
+        self.0.spawn_in_terminal(command, directory)
+    }
+
+    /// Lets it share localhost with other machines, and adds these to their ports.
+    #[doc(hidden)]
+    pub fn share_localhost(&mut self, ports: &[(NodeId, crate::Port)]) {
+        // Programs also use their host name for each other.
+        self.0.name = "localhost".into();
+        self.0.network.localhost.is_shared = true;
+        self.0.network.localhost.others.extend_from_slice(ports);
+    }
+
+    /// Adds what a job writes to files with this ending to its output.
+    #[doc(hidden)]
+    pub fn follow_log(&mut self, ending: &str) {
+        self.0.log_ending = Some(ending.into());
+    }
+
     /// Before its first program: replaces the files of the host by those of a container.
     #[doc(hidden)]
     pub fn contain(&mut self, container: &Container) {

@@ -124,6 +124,14 @@ impl Machine {
     pub fn inherit(&mut self, _: Tcp) {}
     #[doc(hidden)]
     pub fn prefer_hosts(&mut self, _: &[NodeId]) {}
+    #[doc(hidden)]
+    pub fn spawn_in_terminal(&mut self, command: &Command, directory: &str) -> Result<Job, String> {
+        self.spawn_test(command, directory)
+    }
+    #[doc(hidden)]
+    pub fn share_localhost(&mut self, _: &[(NodeId, crate::Port)]) {}
+    #[doc(hidden)]
+    pub fn follow_log(&mut self, _: &str) {}
     pub fn receive(&mut self, _: NodeId, _: Packet) {}
     pub fn resets(&self) -> Vec<(NodeId, Packet)> {
         Vec::new()

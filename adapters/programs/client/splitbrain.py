@@ -78,6 +78,9 @@ _LONGEST_DETAILS = 65_536
 _reported: set[tuple[str, str, bool | None]] = set()
 _declared_files: set[str] = set()
 _event_loops: list[Any] = []
+_UNSUPPORTED = 10
+# With `put` and `get`: the number and the first port of each node.
+_places: dict[str, list[int]] = {}
 
 
 def always(condition: object, message: str, details: object = None) -> None:
@@ -313,6 +316,8 @@ class _Session:
         try:
             if self.client is None:
                 self.client = _awaited(self.connect(self.node))
+            if kind == "cas" and not hasattr(self.client, kind):
+                return _error(_UNSUPPORTED, "the client has no method `cas`"), True
             if not hasattr(self.client, kind):
                 raise _Mistake(f"the workload needs the method `{kind}`")
             result = getattr(self.client, kind)(*(request[name] for name in _ARGUMENTS if name in request))
@@ -362,6 +367,7 @@ def run(connect: Callable[[str], Any], definite: _Errors | type[BaseException] =
 
     session = None
     for request in map(json.loads, sys.stdin):
+        _places[request["node"]] = request.get("place", [])
         if not (session and session.is_free and session.node == request["node"]):
             if session:
                 session.requests.put(None)

@@ -36,7 +36,7 @@ pub use workload::operations::{Delivery, Load};
 pub use {
     launch::tape::free_copies,
     launch::watch::{Scene, Watcher, watch},
-    server::{scenario_for, take_costs, violated_rule, watch_unpacking},
+    server::{scenario_for, scenario_for_terminals, take_costs, violated_rule, watch_unpacking},
 };
 
 /// The name of the protocol in scenario files.

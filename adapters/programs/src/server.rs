@@ -17,6 +17,7 @@ pub use runtime::rules::violated_rule;
 pub use spec::first_scenario::scenario_for;
 pub use spec::images::watch_unpacking;
 pub use spec::installed::is_allowed;
+pub use spec::terminals::scenario_for_terminals;
 
 use crate::launch::dump::Dump;
 use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, run};

@@ -34,6 +34,12 @@ impl<T: Copy> Extra<T> {
     }
 }
 
+impl<T> Default for Extra<T> {
+    fn default() -> Self {
+        Extra(None)
+    }
+}
+
 impl<T: Hash> Hash for Extra<T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.0.iter().for_each(|value| value.hash(state));

@@ -220,7 +220,8 @@ fn suite(
     let missed = &summary.expectations;
     let mut open = summary.judgement().claims;
     open.retain(|one| {
-        one.state == State::Open && matches!(one.source, Source::Runs | Source::Operation)
+        one.state == State::Open
+            && matches!(one.source, Source::Runs | Source::Operation | Source::Evidence)
     });
     open.retain(|one| cases.iter().all(|(tally, _)| tally.property != one.name));
     if open.iter().all(|one| one.name != Claim::PROMISES) {

@@ -211,7 +211,7 @@ fn document<'t>(
     let (clients, loads) = clients::read(
         clients,
         &protocols,
-        services.has_client || !services.is_application(),
+        services.has_client || !services.is_application() && !services.has_terminals,
         found,
     );
     if let Some(nodes) = nodes.as_ref().filter(|_| has_names) {

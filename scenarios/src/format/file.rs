@@ -284,7 +284,14 @@ impl<'t> File<'t> {
                 Draft::at(place.clone(), format!("`start` has the states of {given} nodes"));
             found.say(wrong.help(format!("write nodes = {given}, or give each node a state")));
         }
-        if services.is_some_and(|it| it.is_application() && (least < it.nodes || least < most)) {
+        if services.is_some_and(|it| it.has_terminals && (least, most) != (it.nodes, it.nodes)) {
+            found.say(
+                Draft::at(place.clone(), "`terminals` has another number of commands")
+                    .help("remove `nodes`"),
+            );
+        } else if services
+            .is_some_and(|it| it.is_application() && (least < it.nodes || least < most))
+        {
             let wrong = Draft::at(
                 place.clone(),
                 "this number of nodes does not fit the services or their tests",

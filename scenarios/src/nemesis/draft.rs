@@ -42,7 +42,9 @@ impl<'a> Setup<'a> {
             partitions,
             crash_points: keys.and_then(|it| it.crash_points),
             spared: keys.map_or(&[], |it| &it.spared),
-            is_application: cluster.nodes > 1 && cluster.services().is_application(),
+            is_application: cluster.nodes > 1
+                && cluster.services().is_application()
+                && cluster.services().facts.is_empty(),
             message_types: None,
         }
     }

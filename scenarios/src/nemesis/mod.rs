@@ -21,6 +21,7 @@ mod arguments;
 mod bursts;
 pub(crate) mod crash_points;
 mod draft;
+mod facts;
 mod holds;
 mod liars;
 pub(crate) mod long;

@@ -5,7 +5,7 @@
 use super::crash_points::{self, CrashPoints};
 use super::draft::{Draft, Setup};
 use super::servers::{OUTAGES, TROUBLES};
-use super::{NAMED, UNBOUNDED, aimed, bursts, moments, requests};
+use super::{NAMED, UNBOUNDED, aimed, bursts, facts, moments, requests};
 use Seeds::{AllButOneIn, OfTen, OneIn};
 use sim_core::Rng;
 use sim_core::fault::FaultKind::{self, *};
@@ -330,6 +330,18 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |it, rng| {
             it.replace_timed(bursts::draw(&it.aimed_kinds(), &it.cluster, it.first, rng))
         },
+    },
+    Pattern {
+        name: "at-facts",
+        share: Added { seeds: OfTen(facts::SEEDS), to: ANY, stream: 43 },
+        about: "Instead of all those faults, a server fails as it logs a fact, such as a vote. This can last to the \
+                end of `duration`.",
+        applies: |it| {
+            is_free(it)
+                && !it.cluster.services().facts.is_empty()
+                && !it.allowed_of(&facts::KINDS).is_empty()
+        },
+        generate: |it, rng| it.at_facts(rng),
     },
 ];
 

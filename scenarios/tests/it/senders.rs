@@ -9,7 +9,8 @@ fn the_sender_of_a_message_has_sent_it() {
         let text = format!(
             "title = 'A'\nprotocol = '{protocol}'\nnodes = 5\nduration = '3s'\nnemesis.swarm = true"
         );
-        let scenario = scenarios::format::read(protocol, &text, crate::all()).expect(protocol);
+        let scenario =
+            scenarios::format::read(text.as_bytes(), protocol, &crate::all()).expect(protocol);
         let runner = Runner::new(crate::all(), protocol, &scenario, &scenario.subjects[0], &[])
             .expect(protocol);
         let mut messages = 0;

@@ -171,7 +171,17 @@ fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
     let is_protocol = |what: &String| {
         scenario_files::protocols(app.catalogue, what).is_some() && !is_scenario(what)
     };
-    if !all.iter().any(is_protocol) || all.iter().any(is_file) {
+    if let Some(file) = all.iter().find(|what| is_file(what)) {
+        let beside = |what: &String| {
+            if scenario_files::only_protocol(app.catalogue, what).is_some() {
+                format!("{file}+{what}")
+            } else {
+                what.clone()
+            }
+        };
+        return Ok(all.iter().map(beside).collect());
+    }
+    if !all.iter().any(is_protocol) {
         return Ok(all.clone());
     }
     match scenario_files::protocols(app.catalogue, &list) {

@@ -19,6 +19,11 @@ pub fn run(app: &App, args: &New) -> Exit {
         (Some(compose), _) => {
             write_for(app, compose, args.file.as_deref().unwrap_or("compose.toml".as_ref()))
         }
+        _ if !args.terminals.is_empty() => write_for_terminals(
+            app,
+            &args.terminals,
+            args.file.as_deref().unwrap_or("cluster.toml".as_ref()),
+        ),
         _ => match args.start {
             Some(start) => starter_projects::write(
                 app,
@@ -52,6 +57,28 @@ fn write_for(app: &App, compose: &str, file: &Path) -> Result<Exit, String> {
     app.say(&format!(
         "Wrote {path}, a scenario for the services of {compose}\nSave their images:  {save}\n\
          Run it:  {program} --allow {compose} run {path}"
+    ));
+    Ok(Exit::Held)
+}
+
+fn write_for_terminals(app: &App, commands: &[String], file: &Path) -> Result<Exit, String> {
+    let (text, programs) = user_programs::scenario_for_terminals(commands)?;
+    let program = invocation::typed();
+    let [path, free] = [file, &free_name(file)].map(|it| invocation::quoted(&it.to_string_lossy()));
+    if is_standard(file) {
+        app.say(&text);
+        return Ok(Exit::Held);
+    } else if file.exists() || file.is_symlink() {
+        return Err(format!(
+            "{path} exists already; to write another file: {program} new {free} --terminals …"
+        ));
+    }
+    write_whole(file, text.as_bytes())?;
+    let allowed = String::from_iter(
+        programs.iter().map(|name| format!(" --allow {}", invocation::quoted(name))),
+    );
+    app.say(&format!(
+        "Wrote {path}\nSee what its nodes print:  {program}{allowed} run {path} --seeds 1"
     ));
     Ok(Exit::Held)
 }

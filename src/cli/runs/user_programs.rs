@@ -90,7 +90,8 @@ pub fn has_packets(options: &protocols::Options) -> bool {
 
 #[cfg(feature = "programs")]
 pub use programs::{
-    capture_packets, free_copies, is_building, is_stuck, scenario_for, seal, take_costs,
+    capture_packets, free_copies, is_building, is_stuck, scenario_for, scenario_for_terminals,
+    seal, take_costs,
 };
 
 #[cfg(not(feature = "programs"))]
@@ -100,6 +101,9 @@ mod without_programs {
     pub fn show_unpacking(_: bool) {}
     pub fn scenario_for(_: &str) -> (String, Result<String, String>) {
         (String::new(), Err("this program was built without the feature `programs`".into()))
+    }
+    pub fn scenario_for_terminals(_: &[String]) -> Result<(String, Vec<String>), String> {
+        Err("this program was built without the feature `programs`".into())
     }
     pub fn free_copies() {}
     pub fn take_costs() -> Option<String> {

@@ -43,6 +43,15 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
         )
         .into());
     }
+    if let Some((file, model)) = what.rsplit_once('+')
+        && Path::new(file).is_file()
+    {
+        return super::model_of_file::source(
+            catalogue,
+            &read_file(catalogue, file)?,
+            protocol_names::protocol(catalogue, model)?,
+        );
+    }
     if let Some((file, variant)) = what.rsplit_once('@') {
         return variant_of(catalogue, file, variant);
     }

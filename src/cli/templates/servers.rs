@@ -23,7 +23,8 @@ macro_rules! examples {
     };
 }
 
-pub const ALL: [Example; 11] = examples! {
+pub const ALL: [Example; 12] = examples! {
+    "bully": "bully.toml" "node.py" allow "python3";
     "consul": "swarm.toml" "client.py" allow "consul client.py";
     "etcd": "swarm.toml" "client.py" allow "etcd client.py";
     "mongodb": "swarm.toml" "client.py" allow "mongod client.py sh";

@@ -19,12 +19,12 @@ mod unix;
 
 pub use messages::Header;
 
-use crate::Choice;
 use crate::abi::*;
 use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::pipe::Stream;
 use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
+use crate::{Choice, Port};
 use sim_core::{Rng, Time};
 use sockets::Binding;
 use sockets::ports::Usage;
@@ -77,8 +77,9 @@ impl Kernel {
                     && self.network.tcp.is_in_time_wait(&usage, Time(self.clock.now));
                 require(!(is_held && self.takes(Choice::TimeWait)), EADDRINUSE)?;
                 self.take_port(&open_file, address)?;
-                self.turn.has_listened |=
-                    socket.kind == SOCK_DGRAM && address.port() != 0 && socket.is_public();
+                if socket.kind == SOCK_DGRAM && address.port() != 0 {
+                    self.note_open_port(Port { is_udp: true, address }, socket.is_public());
+                }
             }
             SocketAddress::Unix(name) => self.bind_unix(&open_file, name)?,
             SocketAddress::Netlink(_) => {
@@ -96,7 +97,10 @@ impl Kernel {
         }
 
         let rng = &mut Rng::at(self.network.rng.bits());
-        let is_used = |binding| self.has_rival(socket, binding, address.port() != 0);
+        let is_used = |binding: Binding| {
+            address.port() == 0 && !self.network.may_choose(binding.port)
+                || self.has_rival(socket, binding, address.port() != 0)
+        };
         let binding = socket.binding_at(address).or_free(rng, &is_used).or(Err(EADDRINUSE))?;
         if socket.kind == SOCK_DGRAM {
             self.network.udp.bind_beside_others(binding);

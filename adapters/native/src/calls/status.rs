@@ -46,6 +46,7 @@ impl Kernel {
         let [accessed, modified] = it.times;
         let bytes = encode!(stat {
             st_dev: it.device,
+            st_rdev: it.special,
             st_ino: it.inode,
             st_nlink: it.links,
             st_mode: it.mode,

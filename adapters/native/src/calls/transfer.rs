@@ -342,6 +342,11 @@ impl Kernel {
         )?;
         parts.check_alignment(open_file, start)?;
         let mut bytes = parts.gather(0, parts.length())?;
+        // A full disk must not hide what the program has done.
+        if self.log_ending.as_ref().is_some_and(|ending| file.path.ends_with(ending)) {
+            let job = self.process().job;
+            self.write_output(Output::Log(job), &bytes)?;
+        }
         let count = self.write_file(id, start, &bytes)?;
         if count < bytes.len() {
             self.turn.disk_trouble =

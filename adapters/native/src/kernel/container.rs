@@ -1,9 +1,8 @@
 //! Starts and ends the commands of a container, as Docker does.
 
-use super::descriptor::{Object, Output};
+use super::descriptor::Output;
 use super::lower::Root;
 use super::paths::{Entry, SHARED_MEMORY};
-use super::pipe::Stream;
 use super::user::User;
 use super::{Id, Kernel, Result};
 use crate::abi::*;
@@ -105,12 +104,7 @@ impl Kernel {
             }
         }
         if command.keeps_input_open {
-            self.process().descriptors.remove(&Fd(0));
-            self.stdin.borrow_mut().is_closed = false;
-            let _ = self.open(
-                Object::Stream(Stream { reads: Some(self.stdin.clone()), writes: None }),
-                O_RDONLY,
-            );
+            self.keep_input_open();
         }
         let (user, home) = self.user_named(&command.user).map_err(|why| (126, why))?;
         (self.process().user, self.process().start) = (user, self.clock.now);

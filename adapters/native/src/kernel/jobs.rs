@@ -81,6 +81,26 @@ impl Kernel {
         Ok(job)
     }
 
+    pub fn spawn_in_terminal(&mut self, command: &Command, directory: &str) -> Result<Id, String> {
+        let directory = self.project.fixed(&self.overlay.add(directory)?);
+        let job = self.spawn(command, false)?;
+        self.process().directory = directory;
+        self.terminal = Some(job);
+        self.stdin.borrow_mut().bytes.clear();
+        self.keep_input_open();
+        Ok(job)
+    }
+
+    /// Gives the current process the input of the machine.
+    pub(super) fn keep_input_open(&mut self) {
+        self.process().descriptors.remove(&Fd(0));
+        self.stdin.borrow_mut().is_closed = false;
+        let _ = self.open(
+            Object::Stream(Stream { reads: Some(self.stdin.clone()), writes: None }),
+            O_RDONLY,
+        );
+    }
+
     /// The processes of a job that have not ended. Parents come before their children.
     fn processes_of(&self, job: Id) -> Vec<Id> {
         let own = self.processes.iter().filter(|(_, it)| it.job == job && it.status.is_none());

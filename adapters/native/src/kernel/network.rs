@@ -34,6 +34,7 @@ pub struct Network {
     pub aliases: Vec<(String, NodeId)>,
     /// The nodes that come first among those of one name.
     pub preferred: Vec<NodeId>,
+    pub localhost: super::localhost::Localhost,
     pub tcp: Tcp,
     pub udp: Udp,
     pub rng: Rng,
@@ -57,6 +58,7 @@ impl Network {
             host,
             aliases: Vec::new(),
             preferred: Vec::new(),
+            localhost: Default::default(),
             tcp: Tcp::with_buffers(&mut rng),
             udp,
             rng,

@@ -118,6 +118,7 @@ impl Kernel {
             overlay: self.overlay.clone(),
             project: self.project.clone(),
             probe: None,
+            log_ending: self.log_ending.clone(),
             provided: self.provided.clone(),
             crash_points: self.crash_points.clone(),
             loops: self.loops.clone(),

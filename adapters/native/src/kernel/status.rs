@@ -2,6 +2,7 @@
 
 use super::Kernel;
 use super::clock::{FOR_EVER, SECOND};
+use super::descriptor::Output;
 use super::descriptor::{Object, OpenFile, Source};
 use super::lower::LowerFile;
 use super::overlay::MIRROR;
@@ -19,12 +20,16 @@ pub const HOST: u64 = 1;
 const DISK: u64 = 2;
 /// MariaDB syncs no log that is on the same device as `/dev/shm`.
 const MEMORY: u64 = 3;
+/// A pseudo-terminal. glibc flushes each line to it, even though `isatty` is false and programs add no colours.
+const TERMINAL: u64 = 136 << 8;
 /// The first inode of lower files.
 const LOWER: u64 = 1 << 31;
 
 #[derive(Default)]
 pub struct Status {
     pub device: u64,
+    /// The device that it stands for.
+    pub special: u64,
     pub inode: u64,
     pub mode: u32,
     pub owner: [u32; 2],
@@ -70,6 +75,7 @@ impl Kernel {
         let links = if attributes.was_linked { self.files.links(id) as u64 } else { 1 };
         let device = if attributes.is_in_memory { MEMORY } else { DISK };
         Status {
+            special: 0,
             device,
             inode: inode_on_disk(id),
             mode,
@@ -93,6 +99,7 @@ impl Kernel {
         let size = if file.is(S_IFDIR) { BLOCK } else { data.size };
         let times = [data.modified.saturating_mul(SECOND).min(FOR_EVER); 2];
         Status {
+            special: 0,
             device,
             inode,
             mode: data.mode,
@@ -149,6 +156,9 @@ impl Kernel {
                 Source::Directory => self.status_of_entry(&file.path, &Entry::Directory),
             },
             Object::Socket(_) => own(S_IFSOCK | 0o777),
+            Object::Output(Output::Log(job)) if self.terminal == Some(*job) => {
+                Status { special: TERMINAL, ..own(S_IFCHR) }
+            }
             Object::Stream(_) | Object::Output(_) => own(S_IFIFO),
             _ => own(0),
         }

@@ -127,8 +127,9 @@ impl Check {
             None => (Some(format!("{id} got no answer in {took}")), blame),
         };
         let end = End { failure, is_answered, blame, took, at: act.at, step: act.number };
+        let is_offered = request["type"] != "cas" || !run.clients.drawn.lacks_cas;
         // A poll of no log asks for nothing.
-        if request["offsets"].as_object().is_none_or(|offsets| !offsets.is_empty()) {
+        if is_offered && request["offsets"].as_object().is_none_or(|offsets| !offsets.is_empty()) {
             self.served.add(request["type"].as_str().unwrap_or_default(), node, &end);
         }
         Some(end)

@@ -22,9 +22,8 @@ pub trait Cluster {
     fn must_recover(&self) -> bool {
         false
     }
-    /// Whether it has tests or named services.
-    fn is_application(&self) -> bool {
-        false
+    fn election(&self) -> super::facts::Election {
+        Default::default()
     }
     /// Whether a node that has served must not refuse after the faults.
     fn must_all_serve(&self) -> bool {

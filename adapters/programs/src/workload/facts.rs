@@ -5,7 +5,7 @@ mod decisions;
 mod leaders;
 mod transactions;
 
-pub use leaders::Source;
+pub use leaders::{Election, Source};
 
 use super::run::{self, Run};
 use crate::json::{self, quoted};
@@ -39,8 +39,8 @@ const FORMS: [(&str, &str); 6] = [
 #[derive(Default)]
 pub struct Facts {
     pub leaders: leaders::Leaders,
-    decisions: decisions::Decisions,
-    transactions: transactions::Transactions,
+    pub decisions: decisions::Decisions,
+    pub transactions: transactions::Transactions,
     /// The violations that the next step reports, at most one of each property.
     found: Vec<Violation>,
 }
@@ -205,6 +205,16 @@ impl Facts {
         };
         self.report(found);
         Ok(claim)
+    }
+
+    /// The number of lines with a decision or an outcome.
+    pub fn results(&self) -> u64 {
+        self.decisions.count + self.transactions.outcomes
+    }
+
+    /// The number of slots and transactions that have one.
+    pub fn finished(&self) -> usize {
+        self.decisions.first.len() + self.transactions.finished
     }
 
     /// Whether this many live nodes must serve. A majority usually must, but a commit needs each participant.

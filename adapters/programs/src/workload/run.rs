@@ -119,7 +119,7 @@ pub fn around(
         ..Run::default()
     };
     run.recovery.must_all_serve = cluster.must_all_serve();
-    run.facts.leaders.is_only_evidence = job.clients.is_none() && !cluster.is_application();
+    run.facts.leaders.election = cluster.election();
     RUN.set(run);
     let mut output = simulate();
     let mut run = RUN.take();
@@ -182,7 +182,8 @@ fn forget_open_doubts(outcome: &mut Outcome) {
 fn explain(outcome: &mut Outcome, run: &Run) {
     for finding in outcome.findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
         // A server may lead again after a restart without the line that `leads` matches.
-        finding.promised &= finding.property != LEADER_AGAIN.name || run.facts.leaders.has_facts;
+        finding.promised &=
+            finding.property != LEADER_AGAIN.name || run.facts.leaders.is_promised();
     }
     outcome.add_to_violations(&|property, reason| {
         let is_refused = property == super::NODES_RECOVER.name && !run.recovery.refusing.is_empty();

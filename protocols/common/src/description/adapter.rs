@@ -71,6 +71,10 @@ pub struct Services {
     pub has_tests: bool,
     /// Whether there is a program for clients.
     pub has_client: bool,
+    /// Whether each node has its own command.
+    pub has_terminals: bool,
+    /// The events at which a node states a fact.
+    pub facts: Vec<String>,
     /// The names that the faults `upgrade` and `command` can use.
     pub versions: Vec<String>,
     pub actions: Vec<String>,

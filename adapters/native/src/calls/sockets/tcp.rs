@@ -1,9 +1,9 @@
 //! tcp(7), on the connections of the crate `sockets`.
 
+use crate::Port;
 use crate::abi::*;
 use crate::calls::transfer::Parts;
 use crate::kernel::descriptor::OpenFile;
-use crate::kernel::network::ROUTE_V6;
 use crate::kernel::socket::{Role, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
 use sockets::Binding;
@@ -19,7 +19,7 @@ impl Kernel {
         let binding = socket.binding_at(socket.inet());
         require(!self.has_rival(socket, binding, true), EADDRINUSE)?;
         self.network.tcp.listen_beside_others(binding);
-        self.turn.has_listened |= socket.is_public();
+        self.note_open_port(Port { is_udp: false, address: socket.inet() }, socket.is_public());
         Ok(Role::TcpListener(binding))
     }
 
@@ -31,18 +31,22 @@ impl Kernel {
         let Poll::Ready(Ok(ends)) = self.network.tcp.poll_accept(binding, Waker::noop()) else {
             return None;
         };
-        let [local, peer] =
-            self.network.ends(ends.port, (ends.peer, ends.peer_port), ends.route.is_some());
+        let [local, peer] = match ends.route {
+            Some(route) => [(route.to, ends.port).into(), (route.from, ends.peer_port).into()],
+            None => self.network.ends(ends.port, (ends.peer, ends.peer_port), false),
+        };
         Some((Role::Tcp(ends.id), SocketAddress::Inet(local), SocketAddress::Inet(peer)))
     }
 
     pub(super) fn connect_tcp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddr) -> Result {
         let socket = open_file.socket()?;
         if let Role::Fresh = socket.role() {
-            let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
+            let (peer, route) = self
+                .destination(socket.inet(), Port { is_udp: false, address: to })
+                .ok_or_else(|| self.unreachable(to))?;
             self.take_port(open_file, socket.anywhere())?;
-            let [local, remote] = self.network.ends(socket.inet().port(), peer, to.is_ipv6());
-            let route = to.is_ipv6().then_some(ROUTE_V6);
+            let seen = self.network.route(to).unwrap_or(peer);
+            let [local, remote] = self.network.ends(socket.inet().port(), seen, to.is_ipv6());
             let ends =
                 self.on_wire(|network, wire| network.tcp.connect(local.port(), peer, route, wire));
             socket.role.replace(Role::Tcp(ends.id));

@@ -1,8 +1,9 @@
 //! udp(7), without broadcast and multicast.
 
+use crate::Port;
 use crate::abi::*;
 use crate::kernel::descriptor::OpenFile;
-use crate::kernel::network::{LOOPBACK, ROUTE_V6};
+use crate::kernel::network::LOOPBACK;
 use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
 use sockets::Endpoint;
@@ -49,12 +50,12 @@ impl Kernel {
         let socket = open_file.socket()?;
         require(to.port() != 0, EINVAL)?;
         self.take_port(open_file, socket.anywhere())?;
-        let (port, header) = (
-            socket.inet().port(),
-            to.is_ipv6().then_some(Header { route: ROUTE_V6, wants_refusal: false }),
-        );
+        let port = socket.inet().port();
+        let destination = self.destination(socket.inet(), Port { is_udp: true, address: to });
+        let header =
+            destination.and_then(|(_, route)| Some(Header { route: route?, wants_refusal: false }));
         let packet = sockets::udp::packet(port, to.port(), header, bytes).or(Err(EMSGSIZE))?;
-        let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
+        let (peer, _) = destination.ok_or_else(|| self.unreachable(to))?;
         self.take_error(socket).map_or(Ok(()), Err)?;
         let is_closed = to.is_ipv4()
             && self.network.is_own(peer.0)

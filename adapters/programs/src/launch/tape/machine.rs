@@ -62,6 +62,16 @@ impl Taped {
         }))
     }
 
+    pub fn spawn_in_terminal(&self, command: &Command, directory: &str) -> Result<Job, String> {
+        job(self.ask(("terminal", command, directory), |it| {
+            Some(Answer::Job(it.spawn_in_terminal(command, directory)))
+        }))
+    }
+
+    pub fn share_localhost(&self, ports: &[(NodeId, native::Port)]) {
+        self.tell(("ports", ports), |it| it.share_localhost(ports));
+    }
+
     pub fn exec(&self, command: &Exec) -> Result<Job, String> {
         job(self.ask(("exec", command), |it| Some(Answer::Job(it.exec(command)))))
     }

@@ -13,6 +13,9 @@ use sim_core::{NodeId, RequestId, Span};
 /// A client that needs no turn for this time has loaded its libraries.
 const REST: Span = Span::millis(5);
 
+/// Maelstrom's code for a request that is not supported.
+const UNSUPPORTED: u64 = 10;
+
 #[derive(Default)]
 pub struct Client {
     /// The world has no disk for a client. This one has no faults, and its syncs take no time.
@@ -25,6 +28,7 @@ pub struct Client {
 impl Client {
     fn start(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         let mut start = ctx.shared.settings.roles.clients[ctx.id().index()].clone();
+        ctx.run.clients.drawn.lacks_cas |= ctx.shared.settings.has_http_client;
         start.env.insert("SPLITBRAIN_LOAD".into(), ctx.run.workload.name().into());
         start.provide(&mut self.disk)?;
         computer.spawn(&start, true, ctx).map(drop)
@@ -33,6 +37,15 @@ impl Client {
     pub fn call(node: NodeId, mut request: Value, computer: &mut Computer, ctx: &mut Ctx<'_>) {
         ctx.shared.first_call.get_or_insert(ctx.now());
         request["node"] = node.to_string().into();
+        if ctx.shared.settings.has_http_client {
+            let port = ctx
+                .shared
+                .ports
+                .of(node)
+                .find(|port| !port.is_udp)
+                .map_or(0, |port| port.address.port());
+            request["place"] = vec![node.0 + 1, port.into()].into();
+        }
         computer.machine.feed(format!("{request}\n").as_bytes());
     }
 
@@ -77,6 +90,15 @@ impl Client {
             })?;
             if ctx.run.clients.asked(client).is_some_and(|asked| asked["msg_id"] == number) {
                 ctx.run.clients.exchanges.entry(client).or_default().see_reply(&reply);
+                if reply["code"] == UNSUPPORTED
+                    && ctx.run.clients.asked(client).is_some_and(|asked| asked["type"] == "cas")
+                {
+                    ctx.run.clients.drawn.lacks_cas = true;
+                    ctx.run.notes.add(
+                        "the client has no `cas`, so only reads and writes were checked",
+                        None,
+                    );
+                }
                 if reply["type"] != "error" {
                     ctx.shared.see_success(ctx.now());
                 }

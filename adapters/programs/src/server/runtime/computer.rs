@@ -32,6 +32,8 @@ pub struct Computer {
     cost: Cost,
     /// The number of loops that it interrupts.
     loops: usize,
+    /// The number of ports of the run that it knows.
+    ports: usize,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
     epoch: u64,
     /// When the timer of the process expires.
@@ -99,6 +101,15 @@ pub fn empty_machine(host: Host, seed: u64, shared: &RunState) -> Result<Machine
         Some(container) => machine.contain(&container),
         None => machine.show(shared.settings.installed.project.clone()),
     }
+    if shared.settings.has_terminals {
+        machine.share_localhost(&[]);
+    }
+    if shared.settings.has_http_client {
+        machine.provide("splitbrain_http.py", crate::server::spec::http_store::CLIENT);
+    }
+    if let Some(ending) = shared.settings.log_ending.as_ref().filter(|_| !host.id.is_client()) {
+        machine.follow_log(ending);
+    }
     machine.name_hosts(&hosts_of(host.id, shared));
     shared.settings.installed.hidden.iter().for_each(|path| machine.hide(path));
     Ok(machine)
@@ -124,7 +135,7 @@ pub fn spawn_on_copy(
     }
     let command =
         Command { env: installed.variables(&start), path: start.bin.into(), args: start.args };
-    if server.is_some() {
+    if server.is_some() && !shared.settings.has_terminals {
         copy.spawn(&command, false)
     } else {
         copy.spawn_test(&command, &installed.here)
@@ -178,6 +189,7 @@ impl Computer {
             phase,
             cost,
             loops: 0,
+            ports: 0,
             epoch,
             alarm: Time::NEVER,
             has_reported_setup: false,
@@ -215,6 +227,12 @@ impl Computer {
         let installed = &ctx.shared.settings.installed;
         Ok(match installed.exec(start, &self.host_name, is_main) {
             Some(command) => self.machine.exec(&command)?,
+            None if ctx.shared.settings.has_terminals && !self.id.is_client() => match is_main {
+                true => {
+                    self.machine.spawn_in_terminal(&installed.command(start), &installed.here)?
+                }
+                false => self.machine.spawn_test(&installed.command(start), &installed.here)?,
+            },
             None => {
                 self.machine.spawn(&installed.command(start), is_main && self.id.is_client())?
             }
@@ -297,6 +315,9 @@ impl Computer {
                 .insert(from, ctx.world.now());
         }
         ctx.shared.evidence.connections.see_arrived(packet, ctx.world.true_now());
+        if packet.message().is_some() {
+            ctx.shared.ports.links.insert([from, self.id]);
+        }
         self.machine.receive(from, packet);
     }
 
@@ -328,6 +349,13 @@ impl Computer {
         if let Some(loops) = loops::due(ctx.true_now().0, &mut self.loops) {
             self.machine.interrupt_loops(&loops);
         }
+        let ports = &ctx.shared.ports.opened[self.ports..];
+        if ctx.shared.settings.has_terminals && !ports.is_empty() {
+            self.ports += ports.len();
+            self.machine.share_localhost(&Vec::from_iter(
+                ports.iter().copied().filter(|(owner, _)| *owner != self.id),
+            ));
+        }
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
         let phase = ctx.shared.phase(ctx.true_now());
         let (mut turn, took) = self.cost.measure(phase, || {
@@ -349,6 +377,7 @@ impl Computer {
         }
         loops::see(&turn, ctx.true_now().0);
         opened::see(&turn);
+        ctx.shared.ports.see(self.id, &turn);
         for (_, crash) in &turn.crashes {
             highlight(
                 "crashes",

@@ -126,6 +126,11 @@ impl Server {
             };
             let step = computer.obstacle.take().map_or(step, |why| Err(why.into()));
             step.unwrap_or_else(|stop| stop.end_run(ctx));
+            ctx.shared.evidence.statements.see_facts(
+                &ctx.run.facts,
+                ctx.shared.has_faults,
+                ctx.world.true_now(),
+            );
             ctx.shared.see_step(ctx.true_now());
             if tape::has_missed() || ctx.shared.rehearsal.end.is_some() {
                 ctx.abort(String::new());
@@ -175,7 +180,7 @@ impl Server {
                 });
                 debts.push(debt);
             }
-            if owed.is_some() || shared.settings.runs_to_the_end {
+            if owed.is_some() || shared.settings.runs_to_the_end || shared.awaits_decision() {
                 debts.push(Debt::default());
             }
             (shared.evidence.owed, shared.evidence.suspects) = (owed, suspects);

@@ -4,8 +4,11 @@ mod connection_log;
 pub mod control_runs;
 mod crash_points;
 mod evidence;
+mod missing_evidence;
+pub mod ports;
 mod settings;
 mod signs;
+pub mod statements;
 mod verdict;
 
 pub(super) use verdict::{Complaint, STARTED, Suspect};
@@ -21,6 +24,8 @@ use super::rules::Rules;
 use super::shared_start::{Phase, SharedStart};
 use crate::launch::{capture, tape};
 use crate::server::spec::compose;
+use crate::server::spec::patterns::Statement;
+use crate::workload::facts::Election;
 use crate::workload::{Cluster, run};
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
@@ -57,6 +62,9 @@ pub struct RunState {
     /// From when random faults can occur.
     started_at: Option<Time>,
     pub(super) operator: Operator,
+    pub(super) ports: ports::Ports,
+    /// The number of lines that were typed.
+    pub(super) typed: u64,
     /// Whether the tests have passed their `first`.
     is_prepared: bool,
     /// The faults that can make a service unreachable, each with its end and in words.
@@ -81,6 +89,10 @@ pub(super) struct Past {
     state: State,
     pub is_set_up: bool,
     pub starts: u32,
+    /// When each of its lines was last typed.
+    pub typed: sim_core::sorted::VecMap<usize, Time>,
+    /// What it has called itself as a leader.
+    pub name: Option<String>,
     pub first_start: Option<Time>,
     /// The last of these starts after which its server has opened a port.
     pub listened_in: Option<u32>,
@@ -146,8 +158,19 @@ impl Cluster for Servers {
     fn has_libraries(&self) -> bool {
         true
     }
-    fn is_application(&self) -> bool {
-        with(|it| it.settings.is_application)
+    fn election(&self) -> Election {
+        with(|it| {
+            let Settings { roles, has_terminals, tester, .. } = &it.settings;
+            let any = |statement| roles.nodes.iter().any(|role| role.pattern(statement).is_some());
+            match (any(Statement::Follows), *has_terminals) {
+                (_, false) if tester.is_some() || !roles.clients.is_empty() => Election::Beside,
+                (false, false) if it.settings.is_application => Election::Beside,
+                (false, false) => Election::Watched,
+                (false, true) => Election::OnlyLeaders,
+                (true, _) if any(Statement::Leads) => Election::Complete,
+                (true, _) => Election::OnlyFollowers,
+            }
+        })
     }
     fn must_all_serve(&self) -> bool {
         with(|it| it.settings.must_all_serve)
@@ -293,7 +316,11 @@ impl RunState {
     /// Our own lines stand in brackets.
     pub(super) fn is_awaited(&self, fault: u32, line: &str) -> bool {
         !(line.starts_with('(') && line.ends_with(')'))
-            && self.settings.awaited.get(&fault).is_some_and(|it| it.is_match(line))
+            && self
+                .settings
+                .awaited
+                .get(&fault)
+                .is_some_and(|all| all.iter().any(|it| it.is_match(line)))
     }
 
     /// The fault that has most likely kept a service from answering since this time.

@@ -3,10 +3,11 @@
 
 mod exits;
 mod health;
-mod leads;
+mod log_facts;
 mod orders;
 mod overdue;
 mod task;
+mod typing;
 
 use super::computer::{Computer, describe, highlight};
 use super::life_cycle::{Action, Event, State, Status};
@@ -17,6 +18,7 @@ use super::run_state::{Past, RunState};
 use crate::json::{printable, quoted};
 use crate::launch::threads;
 use crate::server::spec::options::Options;
+use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{PORT_TIME, Readiness};
 use crate::server::spec::roles::Role;
 use native::{End, HOME, Point, SHARED_MEMORY, Turn};
@@ -49,13 +51,17 @@ pub struct Supervisor {
     excused_until: Option<Time>,
     /// The epoch in which it leads.
     epoch: Option<u64>,
+    /// The last transaction that its lines have named.
+    transaction: Option<String>,
+    /// The places of the lines that are about to be typed.
+    to_type: Vec<usize>,
 }
 
 impl Supervisor {
     pub fn new(options: &Options, ctx: &mut Ctx<'_>) -> Supervisor {
         let (id, at) = (ctx.id(), ctx.true_now());
         let role = ctx.shared.settings.roles.nodes[id.index()].clone();
-        leads::see_start(&role, ctx);
+        log_facts::see_start(&role, ctx);
         ctx.shared.apply(id, Event::MachineLost);
         let (past, files) = (&mut ctx.shared.nodes[id.index()], ctx.world.files());
         if !files.lost().is_empty() {
@@ -84,6 +90,8 @@ impl Supervisor {
             restarts: Default::default(),
             excused_until: None,
             epoch: None,
+            transaction: None,
+            to_type: Vec::new(),
         }
     }
 
@@ -128,7 +136,7 @@ impl Supervisor {
         self.has_recovered |= self.past(ctx.shared).is_ready()
             && ctx.true_now() >= ctx.shared.settings.deadlines.healed
             && ctx.now() >= self.service.start + START;
-        if self.role.follows.is_none() && ctx.shared.epoch > self.epoch {
+        if self.role.pattern(Statement::Follows).is_none() && ctx.shared.epoch > self.epoch {
             self.step_down(ctx);
         }
         for (job, end) in &turn.exits {
@@ -148,7 +156,8 @@ impl Supervisor {
         let next = self
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)
-            .min(self.watch_start(ctx)?);
+            .min(self.watch_start(ctx)?)
+            .min(self.type_lines(computer, ctx));
         computer.wake_at(next.min(next_check), ctx);
         Ok(())
     }
@@ -211,7 +220,8 @@ impl Supervisor {
         {
             ctx.shared.apply(self.id, Event::Sign(Readiness::LogLine));
         }
-        self.read_role(line, ctx);
+        self.read_facts(line, ctx);
+        self.answer_line(line);
     }
 
     /// A node that must be ready before this one starts.
@@ -264,6 +274,7 @@ impl Supervisor {
             signs.see_start(self.id);
         }
         ctx.shared.start.see_first_server();
+        self.type_at_start();
         ctx.shared.last_start = ctx.true_now();
         let past = self.past_mut(ctx.shared);
         (past.is_set_up, past.starts) = (true, past.starts + 1);

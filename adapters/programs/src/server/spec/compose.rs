@@ -34,8 +34,11 @@ pub fn services(project: &Project) -> impl Iterator<Item = (String, &Service)> {
     project.services.iter().filter(|it| it.replicas > 0).map(|it| (groups::name_for(&it.name), it))
 }
 
-/// The same options with a group for each service. What the scenario says about such a group stays.
+/// The same options with a group for each service, and a client for `put`. What the scenario says stays.
 pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
+    if options.put.is_some() || options.get.is_some() {
+        return Ok(Cow::Owned(expand(&super::http_store::with_client(options)?)?.into_owned()));
+    }
     let Some(project) = project(options)? else { return Ok(Cow::Borrowed(options)) };
     let mut all = options.clone();
     let machines = services(&project).count();

@@ -145,6 +145,9 @@ pub fn services(options: &Options) -> Services {
         }
         all.groups.push((name.clone(), nodes));
     }
+    all.nodes = all.nodes.max(options.terminals.len() as u32);
+    all.has_terminals = !options.terminals.is_empty();
+    all.facts = super::patterns::events(options);
     all.labels = counted(options).into_iter().map(|(node, _, name)| (node, name)).collect();
     (all.has_tests, all.has_client) = (options.test.is_some(), options.client.is_some());
     all.versions = options.versions.keys().cloned().chain([ORIGINAL.into()]).collect();

@@ -130,8 +130,12 @@ impl Installed {
             installed.has_template_here = !folder.starts_with('/');
             (installed.template, installed.unused) = steps::read_template(folder, from)?;
         }
-        if let Some(test) = options.test.as_ref().filter(|test| test.from.is_none()) {
-            path = installed.path_of_tests(test);
+        let tests = options.test.iter().filter(|test| test.from.is_none());
+        if tests.clone().next().is_some() || !options.terminals.is_empty() {
+            let commands = tests.flat_map(Test::commands).map(|(_, command)| &command[..]);
+            path = installed.path_for(&Vec::from_iter(
+                commands.chain(options.terminals.iter().map(String::as_str)),
+            ));
             installed
                 .versions
                 .push(("the PATH of its tests".into(), path.trim_end_matches(':').into()));
@@ -139,7 +143,7 @@ impl Installed {
         let mut later = String::new();
         for name in options.programs() {
             let launch = program::launch(
-                &permission::locate(name.as_ref()),
+                &behind_shim(permission::locate(name.as_ref())),
                 Arc::make_mut(&mut installed.project),
             )?;
             // Commands find the tools that lie beside a server.
@@ -177,9 +181,9 @@ impl Installed {
     }
 
     /// The start of `PATH`: tests must find the same programs as in the user's shell.
-    fn path_of_tests(&self, test: &Test) -> String {
+    fn path_for(&self, commands: &[&str]) -> String {
         // Other folders of the host's `PATH` would only make runs differ between shells.
-        let words = test.commands().flat_map(|(_, command)| command.split([' ', '\n', ';', '(']));
+        let words = commands.iter().flat_map(|command| command.split([' ', '\n', ';', '(']));
         let names = Vec::from_iter(
             words.filter(|word| !word.contains('/')).chain(["python3", "node", "java"]),
         );
@@ -292,6 +296,20 @@ pub fn set_paths_of_rules(env: &mut Texts) {
     for (name, value) in EVERYWHERE.into_iter().filter(|(name, _)| name.starts_with("ANTITHESIS")) {
         env.insert(name.into(), value.into());
     }
+}
+
+/// The program that a manager of versions would start.
+fn behind_shim(path: PathBuf) -> PathBuf {
+    let Some((shims, name)) =
+        path.parent().filter(|folder| folder.ends_with("shims")).zip(path.file_name())
+    else {
+        return path;
+    };
+    let real = program::interpreters_behind(shims)
+        .into_iter()
+        .map(|folder| folder.join(name))
+        .find(|real| real.exists());
+    real.unwrap_or(path)
 }
 
 fn text(path: &Path) -> String {

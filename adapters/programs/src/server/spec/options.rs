@@ -15,8 +15,14 @@ pub type Texts = BTreeMap<String, String>;
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Options {
     /// The server: a path from the current directory, or a name on the `PATH`. It is an executable, a script, or a
-    /// package of Go or Cargo. Required without `compose`.
+    /// package of Go or Cargo. Required without `compose` or `terminals`.
     pub bin: Option<String>,
+    /// The [commands](terminals.md) that you would type, one for each node. They share localhost.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub terminals: Vec<String>,
+    /// The lines that are [typed](terminals.md#typing) into them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub typing: Vec<Typing>,
     /// A [compose file](compose.md), or a list of them. Each of its services becomes a group.
     pub compose: Option<Paths>,
     /// The archives of `docker save`, or OCI folders, that have the images.
@@ -46,8 +52,26 @@ pub struct Options {
     /// A regular expression for the log line of a new leader. `{epoch}` stands for the number of its term, which then
     /// must have only one leader.
     pub leads: Option<String>,
-    /// A regular expression for the log line of a leader that steps down. Default: it leads until another node does.
+    /// A regular expression for the log line of a node that steps down, or that follows `{leader}`. Default: a node
+    /// leads until another one does.
     pub follows: Option<String>,
+    /// What `{leader}` calls each node, in their order. Default: [it is found out](facts.md#patterns).
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub ids: Vec<String>,
+    /// The [pattern](facts.md#patterns) of a node that has learnt the chosen `{value}` of a `{slot}`.
+    pub decides: Option<String>,
+    /// The pattern of a yes vote on a `{transaction}`.
+    pub votes: Option<String>,
+    /// The pattern of a no vote.
+    pub refuses: Option<String>,
+    /// The pattern of a commit.
+    pub commits: Option<String>,
+    /// The pattern of an abort.
+    pub aborts: Option<String>,
+    /// The pattern of a line that only names the `{transaction}` of the next lines.
+    pub begins: Option<String>,
+    /// The end of the paths of log files, such as `".log"`. Their lines count as output.
+    pub log: Option<String>,
     /// The [shard](facts.md#shards) of a node. Each shard has its own leaders; with `"{name}"`, each node has.
     pub shard: Option<String>,
     /// A regular expression for further log lines that each story shows, such as `"[Rr]ollback"`.
@@ -78,6 +102,10 @@ pub struct Options {
     pub seeds_per_start: Option<u32>,
     /// The program of the clients, named like `bin`. It is required if there are clients.
     pub client: Option<String>,
+    /// Instead of a client: the [HTTP request](terminals.md#a-store-over-http) that stores a `{value}` at a `{key}`.
+    pub put: Option<String>,
+    /// The HTTP request that reads a `{key}`.
+    pub get: Option<String>,
     /// The arguments of the client.
     pub client_args: Vec<String>,
     /// The variables of the client's environment, by name.
@@ -243,6 +271,22 @@ pub struct Command {
     pub at: Option<Span>,
 }
 
+/// A line that is typed into a terminal. Without `at`, `every` and `after`, it is typed at each start.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+pub struct Typing {
+    /// The text. `{n}` is a new number each time.
+    pub line: String,
+    /// The nodes that get it. Default: `n1`.
+    pub on: Option<String>,
+    /// Its time. With `every`, its first time.
+    pub at: Option<Span>,
+    /// The time between its repetitions. They begin when all nodes are ready.
+    pub every: Option<Span>,
+    /// A regular expression. It is typed after each such log line of its node.
+    pub after: Option<String>,
+}
+
 /// What happens if a server exits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -264,7 +308,10 @@ impl Options {
 
     fn check_expanded(&self) -> Result<(), String> {
         super::containers::check(self)?;
+        super::terminals::check(self)?;
+        super::patterns::check(self)?;
         if self.bin.is_none()
+            && self.terminals.is_empty()
             && (self.groups.is_empty()
                 || self.groups.values().any(|group| group.bin.is_none() && group.image.is_none()))
         {
@@ -330,7 +377,9 @@ impl Options {
     /// The programs of the host that it starts.
     pub fn programs(&self) -> Vec<&str> {
         let groups = || self.groups.values().filter(|group| !self.is_contained(group));
-        let has_own = self.root.is_none() && self.bin.is_some() || groups().next().is_some();
+        let has_own = !self.terminals.is_empty()
+            || self.root.is_none() && self.bin.is_some()
+            || groups().next().is_some();
         let mut commands = groups().flat_map(|it| [&it.setup, &it.repair, &it.health]).chain([
             &self.setup,
             &self.repair,
@@ -348,7 +397,13 @@ impl Options {
             .filter(|_| has_own)
             .chain(&self.client);
         let mut all = Vec::new();
-        for program in named.map(String::as_str).chain(shell) {
+        for program in self
+            .terminals
+            .iter()
+            .map(|command| super::terminals::split(command).0)
+            .chain(named.map(String::as_str))
+            .chain(shell)
+        {
             if !all.contains(&program) {
                 all.push(program);
             }

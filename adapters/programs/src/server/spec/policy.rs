@@ -22,6 +22,7 @@ pub struct Policy {
     pub is_optional: bool,
     /// Whether Docker's rules apply.
     pub is_container: bool,
+    pub is_terminal: bool,
     /// Whether it or its image names a port, and whether it publishes one.
     pub has_ports: bool,
     pub publishes: bool,
@@ -80,6 +81,7 @@ impl Policy {
             backs_off: restart.is_some_and(|it| it != Restart::No),
             is_optional: false,
             is_container: false,
+            is_terminal: false,
             has_ports: false,
             publishes: false,
             grace: None,
@@ -92,7 +94,8 @@ impl Policy {
 
     /// Whether Docker's rules decide when it is ready.
     pub fn has_health(&self) -> bool {
-        !self.is_job() && (self.readiness == Readiness::HealthCheck || self.is_container)
+        !self.is_job()
+            && (self.readiness == Readiness::HealthCheck || self.is_container || self.is_terminal)
     }
 
     pub fn port_time(&self) -> Span {

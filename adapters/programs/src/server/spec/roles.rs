@@ -3,9 +3,11 @@
 use super::containers::{Containers, HealthCheck};
 use super::groups::{name_of, nodes_named};
 use super::options::{Group, OnExit, Options, SHELL, Texts};
+use super::patterns::{self, Pattern, Statement};
 use super::placeholders::Placeholders;
-use super::policy::{Policy, Readiness};
+use super::policy::{Kind, Policy, Readiness};
 use super::steps::Steps;
+use super::terminals::{self, Typed};
 use native::HOME;
 use regex_lite::Regex;
 use sim_core::files::FileSystem;
@@ -51,8 +53,8 @@ pub struct Role {
     pub after: Vec<NodeId>,
     pub after_start: Vec<NodeId>,
     pub ready: Option<Regex>,
-    pub leads: Option<Regex>,
-    pub follows: Option<Regex>,
+    pub patterns: Vec<Pattern>,
+    pub typed: Vec<Typed>,
     pub shard: String,
     pub highlight: Option<Regex>,
     /// Its commands in their order, each with its earliest time.
@@ -114,6 +116,10 @@ pub fn table(tables: &[&Texts], names: Placeholders<'_>) -> Result<Texts, String
 }
 
 impl Role {
+    pub fn pattern(&self, statement: Statement) -> Option<&Pattern> {
+        self.patterns.iter().find(|one| one.statement == statement)
+    }
+
     fn new(name: &str, group: &Group, names: Placeholders<'_>) -> Result<Role, String> {
         let Placeholders { options, own, count, .. } = names;
         let either = |own: &Option<String>, common: &Option<String>| own.clone().or(common.clone());
@@ -121,11 +127,16 @@ impl Role {
             let text = either(own, common).filter(|text| !text.is_empty());
             in_key(key, text.map(|text| pattern(&text, names)).transpose())
         };
-        let (bin, args) =
-            match group.image.is_some() || options.compose.is_some() && group.root.is_some() {
-                true => (&Some(String::new()), &Vec::new()),
-                false => (&options.bin, &options.args),
-            };
+        let terminal = options.terminals.get(own.index()).map(|command| terminals::split(command));
+        let (bin, args) = match &terminal {
+            Some((program, args)) => {
+                (&Some(program.to_string()), &args.iter().map(ToString::to_string).collect())
+            }
+            None if group.image.is_some() || options.compose.is_some() && group.root.is_some() => {
+                (&Some(String::new()), &Vec::new())
+            }
+            None => (&options.bin, &options.args),
+        };
         let server = Start {
             container: options.is_contained(group).then(|| name.into()),
             bin: either(&group.bin, bin).ok_or_else(|| {
@@ -180,26 +191,36 @@ impl Role {
             Some(_) => Readiness::LogLine,
             None => Readiness::Port,
         };
+        let mut policy = Policy::new(readiness, group.on_exit.unwrap_or(options.on_exit), None);
+        let mut previous = Vec::new();
+        if terminal.is_some() {
+            policy.is_terminal = true;
+            policy.kind = if policy.is_job() { Kind::Job } else { Kind::ServerOrJob };
+            // A user opens one terminal after the other. A later one may be needed for a line of `ready`.
+            previous.extend(
+                own.0
+                    .checked_sub(1)
+                    .filter(|_| group.at.is_none() && readiness == Readiness::Port)
+                    .map(NodeId),
+            );
+        }
         Ok(Role {
             health,
             after_start: Vec::new(),
             server,
             versions,
             actions: in_key("actions", table(&[&options.actions], names))?,
-            policy: Policy::new(readiness, group.on_exit.unwrap_or(options.on_exit), None),
+            policy,
             setup: command("setup", &group.setup, &options.setup)?,
             repair: command("repair", &group.repair, &options.repair)?,
             at: Time::ZERO + group.at.unwrap_or_default(),
             after: in_key(
                 "after",
-                group
-                    .after
-                    .as_ref()
-                    .map_or(Ok(Vec::new()), |text| nodes_named(text, options, count)),
+                group.after.as_ref().map_or(Ok(previous), |text| nodes_named(text, options, count)),
             )?,
             ready,
-            leads: pattern("leads", &group.leads, &options.leads)?,
-            follows: pattern("follows", &group.follows, &options.follows)?,
+            patterns: patterns::of(group, names)?,
+            typed: terminals::typed(names)?,
             shard: command("shard", &group.shard, &options.shard)?
                 .or(group.leads.as_ref().map(|_| name.into()))
                 .unwrap_or_default(),

@@ -13,7 +13,7 @@ pub struct Decisions {
     checker: Agreement,
     slots: Numbers,
     /// For each slot, the first node that has decided it, and the value.
-    first: Vec<(NodeId, String)>,
+    pub first: Vec<(NodeId, String)>,
     pub count: u64,
 }
 

@@ -14,6 +14,19 @@ pub enum Source {
     Pattern,
 }
 
+/// What the patterns of a scenario show of the end of an election.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub enum Election {
+    /// Clients or tests judge the recovery instead.
+    #[default]
+    Beside,
+    /// It is checked, but not promised: a server may lead again without a line.
+    Watched,
+    OnlyLeaders,
+    OnlyFollowers,
+    Complete,
+}
+
 #[derive(Default)]
 pub struct Leaders {
     names: Numbers,
@@ -21,8 +34,7 @@ pub struct Leaders {
     /// How often a node has led an epoch.
     pub epochs: u64,
     pub has_facts: bool,
-    /// Whether nothing else shows if the cluster recovers. The end is then checked from patterns, too.
-    pub is_only_evidence: bool,
+    pub election: Election,
     /// Whether the log lines seem to come from several shards that the scenario does not name.
     pub has_unnamed_shards: bool,
 }
@@ -31,6 +43,7 @@ pub struct Leaders {
 struct Shard {
     checker: SingleLeader,
     epochs: Numbers,
+    unknown_leaders: Numbers,
     /// For each node: what it has said last. None if it takes no part.
     beliefs: Vec<Option<Belief>>,
     /// Whether its nodes say when they follow, and whether they name their leader.
@@ -42,6 +55,8 @@ struct Shard {
 enum Belief {
     Leads,
     Follows(NodeId),
+    /// The number of a name whose node is unknown.
+    FollowsName(u64),
     Unknown,
 }
 
@@ -81,7 +96,7 @@ impl Leaders {
         let mut why = it.checker.lead_named(node, number, &name).err()?;
         if source == Source::Pattern && shard.is_empty() {
             // Shards all start with the same epoch. Two leaders of the same data would also show to the clients.
-            self.has_unnamed_shards |= number == 1 && !self.is_only_evidence;
+            self.has_unnamed_shards |= number == 1 && self.election == Election::Beside;
             if self.has_unnamed_shards {
                 return None;
             }
@@ -101,6 +116,28 @@ impl Leaders {
         it.has_names |= leader.is_some();
     }
 
+    pub fn follows_name(&mut self, node: NodeId, shard: &str, name: &str) {
+        let it = self.set(node, shard, Belief::Unknown, Source::Pattern);
+        it.beliefs[node.index()] = Some(Belief::FollowsName(it.unknown_leaders.of(name)));
+        (it.has_followers, it.has_names) = (true, true);
+    }
+
+    /// Followers can name a leader before it names itself.
+    pub fn identify(&mut self, name: &str, node: NodeId) {
+        for shard in &mut self.shards {
+            let Some(&number) = shard.unknown_leaders.0.get(name) else { continue };
+            for belief in
+                shard.beliefs.iter_mut().flatten().filter(|it| **it == Belief::FollowsName(number))
+            {
+                *belief = Belief::Follows(node);
+            }
+        }
+    }
+
+    pub fn is_promised(&self) -> bool {
+        self.has_facts || !matches!(self.election, Election::Beside | Election::Watched)
+    }
+
     pub fn forget(&mut self, node: NodeId) {
         for shard in &mut self.shards {
             if let Some(Some(belief)) = shard.beliefs.get_mut(node.index()) {
@@ -110,7 +147,7 @@ impl Leaders {
     }
 
     fn judged(&self) -> &[Shard] {
-        if self.has_facts || self.is_only_evidence && self.shards.len() == 1 {
+        if self.has_facts || self.election != Election::Beside && self.shards.len() == 1 {
             &self.shards
         } else {
             &[]
@@ -125,7 +162,14 @@ impl Leaders {
     /// What keeps the live nodes of a shard from having one leader.
     pub fn disagreement(&self, live: &[NodeId]) -> Option<String> {
         let (number, why) = (1..).zip(self.judged()).find_map(|(number, it)| {
-            Some((number, it.disagreement(live, self.shards.len() > 1)?))
+            Some((
+                number,
+                it.disagreement(
+                    live,
+                    self.shards.len() > 1,
+                    if self.has_facts { Election::Complete } else { self.election },
+                )?,
+            ))
         })?;
         Some(format!(
             "{why}: the nodes{} did not agree on a live leader",
@@ -135,19 +179,55 @@ impl Leaders {
 }
 
 impl Shard {
-    fn disagreement(&self, live: &[NodeId], has_others: bool) -> Option<String> {
+    fn disagreement(
+        &self,
+        live: &[NodeId],
+        has_others: bool,
+        election: Election,
+    ) -> Option<String> {
         let beliefs =
             || live.iter().filter_map(|node| Some((*node, (*self.beliefs.get(node.index())?)?)));
         // A small shard can lose its majority while the cluster keeps one.
         if has_others && 2 * beliefs().count() <= self.beliefs.iter().flatten().count() {
             return None;
         }
+        let mut named = beliefs().filter_map(|(node, belief)| match belief {
+            Belief::Follows(leader) => Some((node, leader.to_string())),
+            Belief::FollowsName(name) => Some((node, quoted(self.unknown_leaders.name(name)))),
+            _ => None,
+        });
+        let first = named.next();
+        let has_leader = beliefs().any(|(_, belief)| belief == Belief::Leads);
+        let has_unknown = beliefs().any(|(_, belief)| matches!(belief, Belief::FollowsName(_)));
+        if let Some((one, name)) =
+            first.filter(|_| has_unknown || election == Election::OnlyFollowers && !has_leader)
+        {
+            if let Some((node, other)) = named.find(|(_, other)| *other != name) {
+                return Some(format!("{one} follows {name}, but {node} follows {other}"));
+            }
+            // The leader itself may only name its name, or nothing.
+            if !has_leader {
+                return beliefs().find_map(|(node, belief)| match belief {
+                    Belief::Follows(leader) if !live.contains(&leader) => {
+                        Some(format!("{node} follows {leader}, which is down"))
+                    }
+                    Belief::Unknown if node.to_string() != name => {
+                        Some(format!("{node} knows no leader"))
+                    }
+                    _ => None,
+                });
+            }
+        }
         let Some((leader, _)) = beliefs().find(|(_, belief)| *belief == Belief::Leads) else {
             return Some("no node leads".into());
         };
         beliefs().find_map(|(node, belief)| match belief {
             // If no node ever says that it follows, a later epoch ends an earlier one.
-            Belief::Leads if node != leader && (self.has_followers || self.epochs.0.is_empty()) => {
+            Belief::Leads
+                if node != leader
+                    && (self.has_followers
+                        || self.epochs.0.is_empty() && election == Election::Complete) =>
+            {
                 Some(format!("{leader} and {node} both lead"))
             }
             Belief::Follows(other) if other != leader => {

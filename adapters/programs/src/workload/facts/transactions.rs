@@ -21,6 +21,7 @@ pub struct Transactions {
     pub is_late: bool,
     pub votes: u64,
     pub outcomes: u64,
+    pub finished: usize,
 }
 
 #[derive(Default)]
@@ -83,6 +84,7 @@ impl Transactions {
         self.outcomes += 1;
         let transaction = self.number(name);
         let it = &mut self.all[transaction as usize - 1];
+        self.finished += usize::from(it.concluded.is_empty());
         let is_new = !it.concluded.contains(&node);
         it.concluded.extend(is_new.then_some(node));
         it.committed_by = it.committed_by.or(commits.then_some(node));

@@ -17,6 +17,8 @@ pub struct Drawn {
     /// The keys that are in use.
     keys: Vec<Key>,
     next_key: i64,
+    /// Whether the store has only reads and writes.
+    pub lacks_cas: bool,
 }
 
 struct Key {
@@ -132,6 +134,7 @@ impl Drawn {
     }
 
     fn on_register(&mut self, load: &Load, rng: &mut Rng) -> Op {
+        let has_cas = !self.lacks_cas;
         let key = self.writable(load, rng);
         let [last, before] = key.last;
         let value = key.values.next(rng);
@@ -139,8 +142,8 @@ impl Drawn {
         // Two clients that expect the same value compete, and an earlier value shows a stale comparison.
         let from = [last, last, before, before, rng.below(5) as i64][rng.index(5)];
         match rng.below(5) {
-            0 | 1 => Op::Write { key: key.name, value },
-            _ => Op::Cas { key: key.name, from, to: value },
+            2.. if has_cas => Op::Cas { key: key.name, from, to: value },
+            _ => Op::Write { key: key.name, value },
         }
     }
 

@@ -18,6 +18,7 @@ use sockets::Packet;
 
 #[derive(Default)]
 pub struct Evidence {
+    pub statements: super::statements::Statements,
     pub connections: ConnectionLog,
     pub hits: Vec<Hit>,
     pub signs: Signs,

@@ -17,6 +17,11 @@ use std::sync::Arc;
 
 #[derive(Default)]
 pub struct Settings {
+    pub has_terminals: bool,
+    pub has_http_client: bool,
+    pub log_ending: Option<String>,
+    /// What log lines call the nodes, if the scenario says it.
+    pub ids: Vec<String>,
     pub installed: Arc<Installed>,
     pub roles: Roles,
     /// The wall clock at the time 0.
@@ -35,7 +40,7 @@ pub struct Settings {
     pub tester: Option<NodeId>,
     pub faults: VecMap<FaultId, Fault>,
     /// The log lines that faults wait for, by their places in the plan.
-    pub awaited: VecMap<u32, Regex>,
+    pub awaited: VecMap<u32, Vec<Regex>>,
     pub deadlines: Deadlines,
     /// The faults from this id on occur only after the start.
     pub first_random: Option<FirstRandom>,
@@ -63,7 +68,7 @@ impl Settings {
         let nodes = job.settings.nodes;
         let clients = job.clients.as_ref().map_or(0, |_| job.settings.clients);
         let installed = installed::load(written)?;
-        if clients > 0 && written.client.is_none() {
+        if clients > 0 && written.client.is_none() && written.put.is_none() {
             return Err("`client` is missing; name its program, or write clients.count = 0".into());
         }
         let options = &*compose::expand(written)?;
@@ -71,7 +76,15 @@ impl Settings {
         roles.complete(&installed.containers, options, written);
         let services = groups::services(options);
         services.label_nodes(nodes);
+        if !options.ids.is_empty() && options.ids.len() != nodes as usize {
+            return Err(format!("`ids` needs one name for each of the {nodes} nodes"));
+        }
         Ok(Settings {
+            has_terminals: services.has_terminals,
+            has_http_client: written.put.is_some(),
+            log_ending: options.log.clone(),
+            ids: options.ids.clone(),
+            awaited: awaited_lines(&job.plan.strikes, &roles)?,
             installed,
             roles,
             date: options.epoch()?,
@@ -80,11 +93,10 @@ impl Settings {
             group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),
             is_attempt: !job.digest,
             disk_rules: if without.disk { DiskRules::Ext4 } else { options.disk_rules(job.seed) },
-            is_application: services.is_application(),
+            is_application: services.is_application() || services.has_terminals,
             must_all_serve: options.all_serve,
             tester: services.tester(nodes),
             faults: job.plan.strikes.iter().map(|it| (it.id, it.fault.clone())).collect(),
-            awaited: awaited_lines(&job.plan.strikes)?,
             deadlines: Deadlines::new(job.plan.heal, job.settle.unwrap_or(run::RECOVERY)),
             first_random: added_options(job.options)
                 .find()
@@ -96,13 +108,19 @@ impl Settings {
     }
 }
 
-fn awaited_lines(plan: &[PlannedFault]) -> Result<VecMap<u32, Regex>, String> {
+fn awaited_lines(plan: &[PlannedFault], roles: &Roles) -> Result<VecMap<u32, Vec<Regex>>, String> {
     let mut all = VecMap::new();
     for (place, fault) in (0..).zip(plan) {
         if let Some(text) = fault.on.as_ref().and_then(|on| on.event.strip_prefix("logs ")) {
             let wrong =
                 |why| format!("in fault {}, {text:?} is no regular expression: {why}", fault.id);
-            all.insert(place, Regex::new(text).map_err(wrong)?);
+            let patterns = roles.nodes.iter().flat_map(|role| &role.patterns);
+            let of_fact = patterns.filter(|one| text == format!("{{{}}}", one.statement.key()));
+            let mut lines = Vec::from_iter(of_fact.map(|one| one.regex.clone()));
+            if lines.is_empty() {
+                lines.push(Regex::new(text).map_err(wrong)?);
+            }
+            all.insert(place, lines);
         }
     }
     Ok(all)

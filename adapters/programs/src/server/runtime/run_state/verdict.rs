@@ -2,6 +2,7 @@
 
 use super::{Past, RunState};
 use crate::server::runtime::lost_files;
+use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{Readiness, Then};
 use crate::server::spec::roles::Roles;
 use crate::workload::{NODES_RECOVER, facts};
@@ -127,6 +128,7 @@ impl RunState {
         }
         self.doubt_recovery(outcome);
         self.doubt_exits(outcome);
+        self.add_open_claims(outcome);
         let has_started = self.has_served
             || self.settings.roles.clients.is_empty()
                 && self.nodes.iter().all(|it| it.was_ready || it.starts > 1);
@@ -329,7 +331,8 @@ impl RunState {
                 "a run was not judged, because its faults came too early; move them to a later time",
             ),
             (
-                self.epoch.is_none() && nodes.iter().any(|role| role.leads.is_some()),
+                self.epoch.is_none()
+                    && nodes.iter().any(|role| role.pattern(Statement::Leads).is_some()),
                 "in a run, no log line matched `leads`",
             ),
             (

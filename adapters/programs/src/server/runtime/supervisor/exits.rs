@@ -13,6 +13,9 @@ use sim_core::Span;
 /// A full, failing or damaged disk excuses an exit for this time.
 const EXCUSE: Span = Span::secs(3);
 
+/// What programs write if they miss a file or their input.
+const NEEDS_TERMINAL: [&str; 4] = ["FileNotFound", "o such file", "EOFError", "NoSuchElement"];
+
 impl Supervisor {
     pub(super) fn watch_disk(&mut self, turn: &Turn, ctx: &mut Ctx<'_>) {
         let past = self.past_mut(ctx.shared);
@@ -44,7 +47,7 @@ impl Supervisor {
         };
         let may_be_job = self.role.policy.kind == Kind::ServerOrJob
             && status == Status::Success
-            && past.listened_in.is_none()
+            && (past.listened_in.is_none() || self.role.policy.is_terminal)
             && past.state() != State::Stopping;
         let ends_by_itself = may_be_job
             && (!ctx.shared.has_faults || ctx.shared.rehearsal.ask(Question::Completes(self.id)));
@@ -142,14 +145,25 @@ impl Supervisor {
             // It may only wait for another of its threads, which runs at the same time on a real machine.
             let hint = match self.has_one_processor {
                 true => {
-                    "Try processors = 2, and look for an endless loop: `replay --dump DIR --calls` shows the last calls"
+                    "Let that loop sleep or block. `replay --dump DIR --calls` shows its last calls"
                 }
-                false => "If a thread spins until another one runs, try processors = 1",
+                false => {
+                    "If a thread spins until another one runs, let it sleep. A runtime may need processors = 1"
+                }
             };
             reason.what += &format!(". {hint}");
             return Stop::GivenUp(Complaint { why: reason.to_string(), hung: Some(self.id) });
         } else if is_at_start {
             reason.what += " at its start";
+            let mut lines = reason.output.iter().flat_map(|output| &output.0);
+            let is_plain = self.role.server.container.is_none() && !self.role.policy.is_terminal;
+            if is_plain
+                && lines.any(|(_, line)| NEEDS_TERMINAL.iter().any(|sign| line.contains(sign)))
+            {
+                reason
+                    .likely_causes
+                    .push("it needs your folder or an input; start it with `terminals`".into());
+            }
             return reason.to_string().into();
         } else if *end == End::Exited(0) && self.role.policy.is_container {
             let hint =

@@ -72,8 +72,8 @@ impl Supervisor {
                 format!("{id} wrote no line that matches `ready`{output}")
             }
             Readiness::Port => format!(
-                "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0. For a worker, write \
-                 ready = \"at-once\"{output}"
+                "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0. If your nodes use \
+                 localhost, start them with `terminals` instead. For a worker, write ready = \"at-once\"{output}"
             ),
         }
     }

@@ -1,0 +1,98 @@
+//! Machines can share localhost, like the terminals of one computer. A port then belongs to the machine that has opened
+//! it, and packets for it cross the simulated network.
+
+use super::Kernel;
+use super::network::{LOOPBACK, Network, ROUTE_V6};
+use crate::{Host, Port};
+use sim_core::NodeId;
+use sockets::Endpoint;
+use sockets::address::Route;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+/// The first port that is chosen automatically.
+const EPHEMERAL: u16 = 49_152;
+/// The most ports of each list.
+const MOST_PORTS: usize = 1_000;
+
+#[derive(Clone, Default)]
+pub struct Localhost {
+    pub is_shared: bool,
+    /// The ports of other machines. They keep their owners during a crash.
+    pub others: Vec<(NodeId, Port)>,
+    opened: Vec<Port>,
+    sought: Vec<Port>,
+}
+
+/// Whether an open port gets what is sent to another.
+fn receives(open: &Port, to: &Port) -> bool {
+    let (own, wanted) = (open.address.ip(), to.address.ip());
+    open.has_number_of(to)
+        && (own == wanted
+            || own.is_unspecified()
+            || wanted.is_unspecified()
+            || !own.is_loopback() && !wanted.is_loopback())
+}
+
+impl Network {
+    /// Each machine has its own automatic ports, so that the answer to a datagram finds it.
+    fn owner_of_ephemeral(&self, port: u16) -> Option<NodeId> {
+        let Host { nodes, clients, .. } =
+            self.host.filter(|_| self.localhost.is_shared && port >= EPHEMERAL)?;
+        let place = u32::from(port) % (nodes + clients);
+        Some(if place < nodes { NodeId(place) } else { NodeId::client(place - nodes) })
+    }
+
+    pub fn may_choose(&self, port: u16) -> bool {
+        self.owner_of_ephemeral(port).is_none_or(|owner| self.is_own(owner))
+            && self.localhost.others.iter().all(|(_, other)| other.address.port() != port)
+    }
+
+    /// The other machine that has a port of this one.
+    fn owner(&self, port: &Port) -> Option<NodeId> {
+        if self.localhost.opened.iter().any(|own| receives(own, port)) {
+            return None;
+        }
+        let known = self
+            .localhost
+            .others
+            .iter()
+            .rfind(|(_, open)| receives(open, port))
+            .map(|(owner, _)| *owner);
+        known.or(self
+            .owner_of_ephemeral(port.address.port())
+            .filter(|owner| port.is_udp && !self.is_own(*owner)))
+    }
+}
+
+impl Kernel {
+    /// `is_public`: whether other machines can reach it without a shared localhost.
+    pub fn note_open_port(&mut self, port: Port, is_public: bool) {
+        let Localhost { is_shared, opened, .. } = &mut self.network.localhost;
+        self.turn.has_listened |= is_public || *is_shared;
+        if opened.len() < MOST_PORTS && !opened.contains(&port) {
+            opened.push(port);
+            self.turn.opened_ports.push(port);
+        }
+    }
+
+    /// Where the packets of a socket at `from` go, and the addresses in them unless they are those of the machines.
+    pub fn destination(&mut self, from: SocketAddr, to: Port) -> Option<(Endpoint, Option<Route>)> {
+        let (machine, number) = self.network.route(to.address)?;
+        let route = to.address.is_ipv6().then_some(ROUTE_V6);
+        if !self.network.is_own(machine) {
+            return Some(((machine, number), route));
+        }
+        let sought = &mut self.network.localhost.sought;
+        if sought.len() < MOST_PORTS && !sought.contains(&to) {
+            sought.push(to);
+            self.turn.sought_ports.push(to);
+        }
+        let Some(owner) = self.network.owner(&to) else { return Some(((machine, number), route)) };
+        let usual = IpAddr::V4(Ipv4Addr::LOCALHOST);
+        let from = Some(from.ip()).filter(|ip| ip.is_ipv4() && ip.is_loopback()).unwrap_or(usual);
+        Some((
+            (owner, number),
+            route.or((machine == LOOPBACK).then_some(Route { from, to: usual })),
+        ))
+    }
+}

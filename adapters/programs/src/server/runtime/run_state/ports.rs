@@ -1,0 +1,45 @@
+//! The ports of all machines, and which machines have reached each other.
+
+use native::{Port, Turn};
+use sim_core::NodeId;
+use sim_core::sorted::VecSet;
+
+/// The most ports that were sought.
+const MOST: usize = 1_000;
+
+#[derive(Default)]
+pub struct Ports {
+    /// In the order in which they were first opened.
+    pub opened: Vec<(NodeId, Port)>,
+    /// Those that were sought at localhost.
+    pub sought: Vec<(NodeId, Port)>,
+    /// The senders and receivers of data.
+    pub links: VecSet<[NodeId; 2]>,
+}
+
+impl Ports {
+    pub fn see(&mut self, node: NodeId, turn: &Turn) {
+        for port in &turn.opened_ports {
+            if !self.opened.contains(&(node, *port)) {
+                self.opened.push((node, *port));
+            }
+        }
+        for port in &turn.sought_ports {
+            if self.sought.len() < MOST && !self.sought.contains(&(node, *port)) {
+                self.sought.push((node, *port));
+            }
+        }
+    }
+
+    pub fn of(&self, node: NodeId) -> impl Iterator<Item = &Port> {
+        self.opened.iter().filter(move |one| one.0 == node).map(|one| &one.1)
+    }
+
+    pub fn owners(&self, port: &Port) -> Vec<NodeId> {
+        self.opened.iter().filter(|one| one.1.has_number_of(port)).map(|one| one.0).collect()
+    }
+
+    pub fn are_linked(&self, one: NodeId, other: NodeId) -> bool {
+        self.links.contains(&[one, other]) || self.links.contains(&[other, one])
+    }
+}

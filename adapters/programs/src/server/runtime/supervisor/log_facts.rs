@@ -1,0 +1,177 @@
+//! Turns the log lines that match a pattern into facts.
+
+use super::Supervisor;
+use crate::server::runtime::process::Ctx;
+use crate::server::runtime::run_state::RunState;
+use crate::server::spec::patterns::{Statement, is_capture};
+use crate::server::spec::roles::Role;
+use crate::workload::facts::Source;
+use sim_core::{Fact, NodeId};
+
+/// What programs print if they know no leader.
+const NO_LEADER: [&str; 6] = ["none", "null", "nil", "undefined", "unknown", "-1"];
+
+/// The part of a line that a placeholder has captured.
+type Captured<'a> = &'a dyn Fn(&str) -> Option<&'a str>;
+
+fn leads_with(role: &Role, name: &str) -> bool {
+    role.pattern(Statement::Leads).is_some_and(|pattern| pattern.captures(name))
+}
+
+/// A node takes part in the elections of its shard, even if it never wins one. A terminal may only be a client.
+pub(super) fn see_start(role: &Role, ctx: &mut Ctx<'_>) {
+    let node = ctx.id();
+    if !ctx.shared.nodes[node.index()].has_ended() || !role.policy.is_terminal {
+        ctx.run.facts.forget(node);
+    }
+    if leads_with(role, "epoch") && !leads_with(role, "shard") && !role.policy.is_terminal {
+        ctx.run.facts.leaders.campaigns(node, &role.shard, Source::Pattern);
+    }
+}
+
+/// The node that log lines call like this.
+fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
+    let roles = &shared.settings.roles.nodes;
+    let only = |fits: &dyn Fn(NodeId) -> bool| {
+        let mut found = (0..roles.len() as u32).map(NodeId).filter(|node| fits(*node));
+        found.next().filter(|_| found.next().is_none())
+    };
+    if !shared.settings.ids.is_empty() {
+        return only(&|node| shared.settings.ids[node.index()] == name);
+    }
+    let port = name.rsplit(':').next().and_then(|port| port.parse().ok());
+    // The arguments can also list the peers, so a name counts only if one node has it.
+    let by_argument = || {
+        only(&|node| {
+            roles[node.index()]
+                .server
+                .args
+                .iter()
+                .flat_map(|it| it.split([' ', '=']))
+                .any(|word| word == name)
+        })
+    };
+    only(&|node| shared.nodes[node.index()].name.as_deref() == Some(name))
+        .or_else(|| only(&|node| shared.ports.of(node).any(|own| Some(own.address.port()) == port)))
+        .or_else(by_argument)
+        .or_else(|| only(&|node| !shared.settings.has_terminals && node.to_string() == name))
+}
+
+impl Supervisor {
+    pub(super) fn read_facts(&mut self, line: &str, ctx: &mut Ctx<'_>) {
+        let role = self.role.clone();
+        if role.policy.is_terminal || !role.patterns.is_empty() {
+            ctx.shared.evidence.statements.see_line(self.id, line);
+        }
+        let mut has_led = false;
+        for pattern in &role.patterns {
+            let Some(found) = pattern.regex.captures(line) else { continue };
+            let captured = &|name: &str| {
+                let mut groups =
+                    pattern.regex.capture_names().flatten().filter(|group| is_capture(group, name));
+                groups.find_map(|group| Some(found.name(group)?.as_str()))
+            };
+            let stated = &mut ctx.shared.evidence.statements;
+            stated.has_met_fault |= ctx.shared.has_faults;
+            if !stated.matched.contains(&pattern.statement) {
+                stated.matched.push(pattern.statement);
+            }
+            let shard = captured("shard").unwrap_or(&role.shard);
+            match pattern.statement {
+                Statement::Leads => {
+                    has_led = true;
+                    self.leads(shard, captured, ctx);
+                }
+                Statement::Follows if has_led => {}
+                Statement::Follows => self.follows(shard, captured, ctx),
+                Statement::Decides => {
+                    let Some(value) = captured("value") else { continue };
+                    let violation = ctx.run.facts.decisions.decides(
+                        self.id,
+                        shard,
+                        captured("slot").unwrap_or("1"),
+                        &value.into(),
+                    );
+                    ctx.run.facts.report(violation);
+                }
+                other => self.see_transaction(other, captured, ctx),
+            }
+        }
+    }
+
+    fn leads(&mut self, shard: &str, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
+        if let Some(name) = captured("leader") {
+            self.past_mut(ctx.shared).name = Some(name.to_owned());
+            ctx.run.facts.leaders.identify(name, self.id);
+            ctx.shared.evidence.statements.unknown_leader.take_if(|unknown| unknown == name);
+        }
+        let named = captured("epoch");
+        let violation =
+            ctx.run.facts.leaders.leads(self.id, shard, named.unwrap_or_default(), Source::Pattern);
+        ctx.run.facts.report(violation);
+        let highest = ctx.shared.epoch;
+        let own = self.epoch.filter(|_| self.epoch == highest);
+        let epoch = named
+            .and_then(|it| it.parse().ok())
+            .or(own)
+            .unwrap_or(highest.unwrap_or(0).saturating_add(1));
+        if self.epoch.replace(epoch) != Some(epoch) {
+            ctx.shared.epoch = highest.max(self.epoch);
+            ctx.claim(Fact::Leads { epoch });
+        }
+    }
+
+    fn follows(&mut self, shard: &str, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
+        let name = captured("leader").filter(|name| !NO_LEADER.contains(&&*name.to_lowercase()));
+        let leaders = &mut ctx.run.facts.leaders;
+        match (name, name.and_then(|name| node_called(name, ctx.shared))) {
+            (_, Some(leader)) if leader == self.id => return self.leads(shard, captured, ctx),
+            _ if leads_with(&self.role, "shard") != captured("shard").is_some() => {}
+            (Some(name), None) => {
+                leaders.follows_name(self.id, shard, name);
+                ctx.shared.evidence.statements.unknown_leader = Some(name.to_owned());
+            }
+            (_, leader) => leaders.follows(self.id, shard, leader, Source::Pattern),
+        }
+        self.step_down(ctx);
+    }
+
+    fn see_transaction(&mut self, statement: Statement, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
+        self.transaction = captured("transaction").map(String::from).or(self.transaction.take());
+        let Some(name) = &self.transaction else {
+            let note = "printed a vote or an outcome before it had named a transaction, so that line was not checked";
+            return ctx.run.notes.add(note, [self.id.to_string()]);
+        };
+        let transactions = &mut ctx.run.facts.transactions;
+        let (fact, violations) = match statement {
+            Statement::Votes | Statement::Refuses => {
+                let (fact, violation) =
+                    transactions.votes(self.id, name, statement == Statement::Votes);
+                (fact, Vec::from_iter(violation))
+            }
+            Statement::Commits | Statement::Aborts => {
+                transactions.concludes(self.id, name, statement == Statement::Commits, &[])
+            }
+            _ => return,
+        };
+        for violation in violations {
+            ctx.run.facts.report(Some(violation));
+        }
+        if let Some(fact) = fact {
+            ctx.claim(fact);
+        }
+    }
+
+    pub(super) fn step_down(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(epoch) = self.epoch.take() {
+            ctx.claim(Fact::Follows { epoch });
+        }
+    }
+
+    /// Its process has ended.
+    pub(super) fn lose_role(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.run.facts.forget(self.id);
+        self.transaction = None;
+        self.step_down(ctx);
+    }
+}

@@ -1,0 +1,53 @@
+//! Types the lines of `typing` into a terminal.
+
+use super::{POLL, Supervisor};
+use crate::server::runtime::computer::Computer;
+use crate::server::runtime::process::Ctx;
+use crate::server::spec::terminals::When;
+use sim_core::{Span, Time};
+
+impl Supervisor {
+    pub(super) fn type_at_start(&mut self) {
+        let typed = &self.role.typed;
+        self.to_type = (0..typed.len())
+            .filter(|place| matches!(typed[*place].when, When::AtEachStart))
+            .collect();
+    }
+
+    pub(super) fn answer_line(&mut self, line: &str) {
+        for (place, one) in self.role.typed.iter().enumerate() {
+            if matches!(&one.when, When::After(pattern) if pattern.is_match(line)) {
+                self.to_type.push(place);
+            }
+        }
+    }
+
+    /// Returns when it needs the next step.
+    pub(super) fn type_lines(&mut self, computer: &Computer, ctx: &mut Ctx<'_>) -> Time {
+        let (now, mut next) = (ctx.true_now(), Time::NEVER);
+        if !self.past(ctx.shared).state().runs() {
+            return next;
+        }
+        for (place, one) in self.role.typed.iter().enumerate() {
+            let due = match (&one.when, self.past(ctx.shared).typed.get(&place)) {
+                (When::Every(..), _) if !ctx.shared.is_open() => now + POLL,
+                (When::Once(at) | When::Every(_, at), None) => *at,
+                (When::Every(period, _), Some(last)) => *last + *period,
+                _ => continue,
+            };
+            if due <= now {
+                self.to_type.push(place);
+            }
+            next = next.min(ctx.now() + due.since(now).max(Span::micros(1)));
+        }
+        for place in std::mem::take(&mut self.to_type) {
+            ctx.shared.typed += 1;
+            let line = self.role.typed[place].line.replace("{n}", &ctx.shared.typed.to_string());
+            self.past_mut(ctx.shared).typed.insert(place, now);
+            computer.machine.feed(format!("{line}\n").as_bytes());
+            ctx.log(format!("(typed: {line:?})"));
+            next = ctx.now();
+        }
+        next
+    }
+}

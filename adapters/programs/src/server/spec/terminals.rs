@@ -1,0 +1,120 @@
+//! The commands of `terminals`, and the lines that are typed into them.
+
+use super::groups::nodes_named;
+use super::options::{Options, SHELL};
+use super::placeholders::Placeholders;
+use super::roles::{in_key, pattern};
+use crate::workload::MOST_NODES;
+use regex_lite::Regex;
+use sim_core::{Span, Time};
+
+const SHORTEST_PERIOD: Span = Span::millis(10);
+
+pub struct Typed {
+    /// It can have `{n}`.
+    pub line: String,
+    pub when: When,
+}
+
+pub enum When {
+    AtEachStart,
+    Once(Time),
+    Every(Span, Time),
+    After(Regex),
+}
+
+/// The program of a command, and its arguments. Only a shell can run more than plain words.
+pub fn split(command: &str) -> (&str, Vec<&str>) {
+    let words = Vec::from_iter(command.split_whitespace());
+    if command.contains(|letter| "&|;<>$`\"'*()\\~#\n".contains(letter))
+        || words.first().is_some_and(|first| first.contains('='))
+    {
+        return (SHELL, vec!["-c", command]);
+    }
+    // A compiler runs once, outside of the simulation.
+    let (program, args): (_, &[&str]) = match words[..] {
+        ["go", "run", first, second, ..] if second.ends_with(".go") => {
+            let files = words[2..].iter().take_while(|word| word.ends_with(".go")).count();
+            (first.rsplit_once('/').map_or(".", |(folder, _)| folder), &words[2 + files..])
+        }
+        ["go", "run", package, ..] if !package.starts_with('-') => (package, &words[3..]),
+        ["cargo", "run"] | ["cargo", "run", "--", ..] => (".", words.get(3..).unwrap_or_default()),
+        [program, ..] => (program, &words[1..]),
+        [] => ("", &[]),
+    };
+    (program, args.to_vec())
+}
+
+pub fn check(options: &Options) -> Result<(), String> {
+    let Options { terminals, typing, groups, .. } = options;
+    let has_programs = options.bin.is_some()
+        || !options.args.is_empty()
+        || options.root.is_some()
+        || options.compose.is_some()
+        || groups.values().any(|it| {
+            it.nodes.is_none() || it.bin.is_some() || it.args.is_some() || options.is_contained(it)
+        });
+    if terminals.is_empty() && !typing.is_empty() {
+        return Err("`typing` needs `terminals`; write the command of each node there".into());
+    } else if !terminals.is_empty() && has_programs {
+        return Err("`terminals` has all programs; remove `bin`, `args`, `root` and `compose`, and give each group \
+                    its `nodes`"
+            .into());
+    } else if terminals.len() > MOST_NODES as usize
+        || terminals.iter().any(|it| it.trim().is_empty())
+    {
+        return Err(format!("`terminals` needs 1 to {MOST_NODES} commands, and none may be empty"));
+    }
+    for command in terminals {
+        if matches!(split(command).0, "go" | "cargo") || command.contains("&& go run ") {
+            return Err(format!(
+                "{command:?} would compile in each run; build it first, and name the executable"
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// The lines for one node.
+pub fn typed(names: Placeholders<'_>) -> Result<Vec<Typed>, String> {
+    let mut all = Vec::new();
+    for one in &names.options.typing {
+        let start = Time::ZERO + one.at.unwrap_or_default();
+        let when = match (one.at, one.every, &one.after) {
+            (None, None, None) => When::AtEachStart,
+            (None, None, Some(text)) => When::After(in_key("typing.after", pattern(text, names))?),
+            (.., Some(_)) => {
+                return Err("in `typing`, `after` excludes `at` and `every`; keep one".into());
+            }
+            (_, Some(period), _) if period >= SHORTEST_PERIOD => When::Every(period, start),
+            (_, Some(_), _) => {
+                return Err(format!("in `typing`, `every` must be at least {SHORTEST_PERIOD}"));
+            }
+            (Some(_), ..) => When::Once(start),
+        };
+        let nodes = nodes_named(
+            one.on.as_deref().unwrap_or("n1"),
+            names.options,
+            names.options.terminals.len() as u32,
+        );
+        if in_key("typing.on", nodes)?.contains(&names.own) {
+            all.push(Typed {
+                line: in_key("typing.line", names.fill(&one.line.replace("{n}", "{{n}}")))?,
+                when,
+            });
+        }
+    }
+    Ok(all)
+}
+
+/// The scenario that `new --terminals` writes, and the programs that the command line must allow.
+pub fn scenario_for_terminals(commands: &[String]) -> Result<(String, Vec<String>), String> {
+    let options = Options { terminals: commands.to_vec(), ..Options::default() };
+    options.check()?;
+    let lines = String::from_iter(
+        commands.iter().map(|command| format!("    {},\n", serde_json::Value::from(&**command))),
+    );
+    let text =
+        include_str!("../../../templates/terminals.toml").replace("    # COMMANDS\n", &lines);
+    Ok((text, options.programs().into_iter().map(String::from).collect()))
+}

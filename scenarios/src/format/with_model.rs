@@ -1,0 +1,47 @@
+//! The nodes and the faults of a scenario, for another protocol.
+
+use super::{Count, Scenario};
+use common::Entry;
+use toml::{Table, Value};
+
+/// The keys that mean the same for each protocol.
+const KEPT: [&str; 10] = [
+    "title", "nodes", "duration", "seeds", "seed", "network", "clocks", "costs", "faults",
+    "nemesis",
+];
+const OF_CLIENTS: [&str; 4] = ["count", "think", "interval", "timeout"];
+/// The faults of real servers that have an equal in a model.
+const EQUALS: [(&str, &str); 2] = [("freeze", "pause"), ("stop", "kill")];
+
+/// The text of such a scenario. None if it has variants, or if its nodes count from zero.
+pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<String> {
+    let counts_from_zero = scenario.subjects.iter().any(|one| one.protocol == "program");
+    if counts_from_zero || !scenario.variants.is_empty() || scenario.variant.is_some() {
+        return None;
+    }
+    let mut table: Table = text.parse().ok()?;
+    let mut clients = table.get("clients").and_then(Value::as_table).cloned().unwrap_or_default();
+    clients.retain(|key, _| OF_CLIENTS.contains(&key));
+    // Only an election has work without clients.
+    if scenario.clients.count > 0 || entry.loads() == ["who-leads"] {
+        clients.insert("count".into(), scenario.clients.count.into());
+    } else {
+        clients.remove("count");
+    }
+    table.retain(|key, _| KEPT.contains(&key));
+    table.insert("protocol".into(), entry.name().into());
+    table.insert("clients".into(), clients.into());
+    if let Count::N(nodes) = scenario.nodes {
+        table.insert("nodes".into(), nodes.into());
+    }
+    let faults = table.get_mut("faults").and_then(Value::as_array_mut);
+    for fault in faults.into_iter().flatten().filter_map(Value::as_table_mut) {
+        fault.remove("grace");
+        for (real, equal) in EQUALS {
+            if let Some(nodes) = fault.remove(real) {
+                fault.insert(equal.into(), nodes);
+            }
+        }
+    }
+    Some(table.to_string())
+}

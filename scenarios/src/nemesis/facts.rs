@@ -1,0 +1,54 @@
+//! Faults that wait until a server states a fact, such as a vote.
+//!
+//! A participant is in doubt for milliseconds, and gives up only after many seconds. So its mistake needs a fault that
+//! starts at its vote, and that outlasts its timeout.
+
+use super::draft::{Draft, fault_of, moment};
+use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, Kill, OneWayCut};
+use sim_core::fault::{Lasts, Moment, Target};
+use sim_core::{Rng, Span, Time};
+
+/// A node that only hears nothing still gets its vote out, so this kind has the first turn.
+pub(super) const KINDS: [FaultKind; 5] = [OneWayCut, Kill, Cut, Crash, Freeze];
+/// Which of each ten seeds have them.
+pub(super) const SEEDS: &[u64] = &[1, 3, 6, 8];
+
+impl Draft<'_> {
+    pub(super) fn at_facts(&mut self, rng: &mut Rng) {
+        let (facts, kinds) = (self.cluster.services().facts, self.allowed_of(&KINDS));
+        let earlier = SEEDS.iter().filter(|digit| **digit < self.seed % 10).count();
+        let turn = (self.seed / 10 % 1_000) as usize * SEEDS.len() + earlier;
+        let (fact, kind) = (&facts[turn % facts.len()], kinds[turn / facts.len() % kinds.len()]);
+        let is_long = self.has_default_times() && (turn < facts.len() || rng.below(2) == 0);
+        self.faults.clear();
+        self.next = self.first;
+        // With `faults-at-start`, the first one meets an algorithm that runs only once.
+        let mut at = Time::ZERO;
+        while at.0 < self.cluster.duration.0 {
+            let after = if kind == OneWayCut {
+                Span::ZERO
+            } else {
+                rng.within(Span::ZERO, Span::millis(15))
+            };
+            let on = Some(Moment { after, nth: 1 + rng.below(2) as u32, ..moment(fact) });
+            let lasts = self.nemesis.lasts.draw(rng);
+            if is_long && at > Time::ZERO {
+                self.add(at, on, fault_of(kind, vec![Target::Doer]), Lasts::UntilHealed);
+                break;
+            }
+            self.add(at, on, fault_of(kind, vec![Target::Doer]), Lasts::For(lasts));
+            at = at + self.part(6) + if is_long { Span::ZERO } else { lasts };
+        }
+        // A stable cluster elects no leader.
+        if let Some((_, leader)) = self.cluster.roles().first().filter(|_| self.allows(&[Kill])) {
+            let lasts =
+                if self.has_default_times() { self.part(40) } else { self.nemesis.lasts.draw(rng) };
+            self.add(
+                self.time(10, 40, rng),
+                None,
+                fault_of(Kill, vec![leader.clone()]),
+                Lasts::For(lasts),
+            );
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Clusters that start as in a README: a few commands, localhost, and printed decisions.
+
+use crate::room::Room;
+use crate::{Test, tests};
+use serde_json::Value;
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Collection sized_right_algorithms_hold_and_wrong_ones_fail,
+        Collection nothing_holds_without_evidence,
+        Collection long_a_bully_is_judged_and_compared,
+        Collection long_a_store_needs_only_put_and_get,
+        Collection each_program_needs_its_permission,
+    ]
+}
+
+const ALLOW: &str = "--allow ./node --allow python3 --allow sh";
+const SWARM: &str = "nemesis = { swarm = true }";
+const RING: &str = "follows = 'leader: {leader}'\nlog = '.log'";
+const PAXOS: &str =
+    "decides = 'chosen: {slot} {value}'\ntyping = [{ on = 'all', line = '{n}', every = '1s' }]";
+const COMMIT: &str = "begins = 'transaction {transaction}'\nvotes = 'yes'\nrefuses = 'voting no'\n\
+                      commits = 'committed'\naborts = 'aborted'\ntyping = [{ line = '{n}', every = '1s' }]";
+
+fn with_program(name: &str) -> Room {
+    let room = Room::new();
+    let source = format!("{}/tests/programs/terminals/{name}.c", env!("CARGO_MANIFEST_DIR"));
+    room.run_with("cc".as_ref(), &["-w", "-o", "node", &source], &[]).ended(0);
+    room
+}
+
+/// `#` stands for the number of a node.
+fn three(command: &str) -> String {
+    format!("terminals = {:?}\n", ["1", "2", "3"].map(|number| command.replace('#', number)))
+}
+
+fn run(room: &Room, seeds: u32, top: &str, server: &str) -> Value {
+    room.write(
+        "s.toml",
+        format!("title = 'A'\nprotocol = 'server'\nduration = '20s'\n{top}\n[server]\n{server}"),
+    );
+    room.run(&format!("{ALLOW} run s.toml --seeds {seeds} --format json")).json()
+}
+
+#[track_caller]
+fn claim<'a>(run: &'a Value, verdict: &str, name: &str, state: &str) -> &'a Value {
+    let found = run["claims"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .find(|one| one["name"] == name && one["state"] == state);
+    found
+        .filter(|_| run["verdict"] == verdict)
+        .unwrap_or_else(|| panic!("{name} is not {state}: {}", run["claims"]))
+}
+
+fn sized_right_algorithms_hold_and_wrong_ones_fail() {
+    for (name, patterns, property) in [
+        ("ring", RING, "leader-again"),
+        ("paxos", PAXOS, "agreement"),
+        ("commit", COMMIT, "outcomes-agree"),
+    ] {
+        let room = with_program(name);
+        claim(
+            &run(&room, support::sized(4, 100), SWARM, &(three("./node #") + patterns)),
+            "holds",
+            property,
+            "met",
+        );
+        claim(
+            &run(&room, 8, SWARM, &(three("./node # wrong") + patterns)),
+            "broken",
+            property,
+            "failed",
+        );
+    }
+}
+
+fn nothing_holds_without_evidence() {
+    let (ring, paxos) = (with_program("ring"), with_program("paxos"));
+    let nodes = three("./node #");
+    let once = "decides = 'chosen: 1 {value}'\ntyping = [{ line = '7', at = '1s' }]";
+    let apart = "bin = './node'\nargs = ['{number}']\nready = 'at-once'".to_owned();
+    for (room, top, server, name, seen) in [
+        (&ring, "", format!("{nodes}log = '.log'"), "the algorithm", "n2 opened TCP port 5002"),
+        (
+            &ring,
+            "",
+            nodes.clone() + &RING.replace("leader:", "Leader:"),
+            "the pattern `follows`",
+            "| leader: 500",
+        ),
+        (&ring, "", nodes.clone() + &RING.replace(": ", ": 5"), "one leader remains", ""),
+        (
+            &ring,
+            "",
+            format!("{nodes}leads = '500{{number}}'\nlog = '.log'"),
+            "one leader remains",
+            "",
+        ),
+        (
+            &ring,
+            "",
+            format!("terminals = ['./node 1 & ./node 2 & ./node 3']\n{RING}"),
+            "faults between the nodes",
+            "",
+        ),
+        (&ring, "nodes = 3\nclients.count = 0", apart, "the nodes reach each other", ""),
+        (&paxos, "", three("./node 1#") + PAXOS, "the nodes reach each other", ""),
+        (
+            &paxos,
+            "faults = [{ at = '5s', kill = 'n1', for = '1s' }]",
+            nodes.clone() + once,
+            "decisions under faults",
+            "",
+        ),
+        (
+            &paxos,
+            "",
+            nodes.clone() + &PAXOS.replace("{slot}", "(?P<slot>[1-3])"),
+            "the cluster decides again",
+            "",
+        ),
+    ] {
+        let result = run(room, 1, top, &server);
+        let open = claim(&result, "not-judged", name, "open");
+        assert!(open["seen"].to_string().contains(seen), "{open}");
+    }
+}
+
+fn long_a_bully_is_judged_and_compared() {
+    let (room, code) = (Room::new(), include_str!("../../examples/servers/bully/node.py"));
+    let server = three("python3 node.py #") + "leads = 'I am'\nfollows = 'my leader is {leader}'";
+    room.write("node.py", code);
+    claim(&run(&room, 8, SWARM, &server), "holds", "leader-again", "met");
+    room.write("mine.toml", include_str!("../../examples/servers/bully/bully.toml"));
+    let compared = room
+        .run(&format!("{ALLOW} compare mine.toml bully --seeds 2 --format json"))
+        .ended(0)
+        .json();
+    assert_eq!(compared["contenders"][1]["name"], "mine.toml+bully");
+    room.run("replay mine.toml+bully --seed 0").ended(0);
+    room.write("node.py", code.replace("sender >= self.leader", "self.leader != self.me"));
+    claim(&run(&room, 4, SWARM, &server), "broken", "leader-again", "failed");
+}
+
+fn long_a_store_needs_only_put_and_get() {
+    let room = Room::new();
+    room.write("store.py", include_str!("terminals/store.py"));
+    let top = "clients = { count = 2, interval = '200ms' }";
+    let requests = "put = 'PUT http://localhost:{port}/{key} {\"value\": {value}}'\n\
+                    get = 'GET http://localhost:800{index}/{key}'";
+    let with = |argument| {
+        run(&room, 1, top, &format!("terminals = ['python3 store.py {argument}']\n{requests}"))
+    };
+    claim(&with(""), "holds", "linearizable", "met");
+    claim(&with("wrong"), "broken", "linearizable", "failed");
+
+    let client = "import splitbrain\nclass Own(dict):\n read = dict.get\n write = dict.__setitem__\n\
+                  splitbrain.run(lambda node: Own())";
+    let server = format!(
+        "terminals = ['python3 store.py']\nclient = 'python3'\nclient-args = ['-c', {client:?}]"
+    );
+    claim(&run(&room, 1, &top.replace("2,", "1,"), &server), "holds", "each-kind-served", "met");
+}
+
+fn each_program_needs_its_permission() {
+    let room = with_program("ring");
+    room.run_words(&["new", "--terminals", "./node 1", "./node 2; true"]).ended(0);
+    for allowed in ["./node", "sh"] {
+        room.run(&format!("--allow {allowed} run cluster.toml --seeds 1")).ended(2);
+    }
+    room.run(&format!("{ALLOW} run cluster.toml --seeds 1")).ended(0);
+    assert!(!room.path("ring.log").exists());
+}
