@@ -2,6 +2,7 @@
 
 use crate::room::Room;
 use crate::verdicts::flat;
+use base64::prelude::*;
 
 const SEARCH: &str = "fuzz raft/swarm --bug vote-not-persisted --seeds 6";
 
@@ -83,7 +84,10 @@ fn the_text_the_page_and_the_last_failure_show_one_run() {
     let digest = replay(&file)["digest"].clone();
     assert_ne!(digest, replay(&file.replace(".toml", ".json"))["digest"]);
     assert_eq!(digest, replay("last")["digest"]);
-    assert!(
-        text.contains(&file) && room.read("page.html").contains(&digest.as_str().unwrap()[..12])
-    );
+    assert!(text.contains(&file), "{text}");
+    let (before, after) = include_str!("../../reports/web/run.html").split_once("@@RUN@@").unwrap();
+    let page = room.read("page.html");
+    let packed = BASE64_STANDARD.decode(&page[before.len()..page.len() - after.len()]).unwrap();
+    let run = std::io::read_to_string(flate2::read::DeflateDecoder::new(&packed[..])).unwrap();
+    assert!(run.contains(&digest.as_str().unwrap()[..12]));
 }

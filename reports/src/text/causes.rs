@@ -29,8 +29,11 @@ pub(super) fn text(summary: &Summary, layout: Layout) -> String {
         out +=
             &format!("\n{}\n", layout.colour.paint(NAME, &wrap(&heading, layout.width).join("\n")));
         for cause in &causes {
+            // Ids, times and the kind of fault can differ between its runs.
+            let example =
+                if cause.sign.is_some() && cause.seeds.len() > 1 { "in the first, " } else { "" };
             let mut text = format!(
-                "{}: {}",
+                "{}: {example}{}",
                 words::seeds(&cause.seeds),
                 cause.sign.as_deref().unwrap_or("unknown; they lack the signs of the others")
             );

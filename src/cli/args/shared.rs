@@ -94,7 +94,7 @@ pub struct Strict {
 /// `--no-shrink`.
 #[derive(Debug, Args)]
 pub struct NoShrink {
-    /// Show failures as they were found. By default, each kind of failure is reduced to a small scenario first
+    /// Show failures as they were found. By default, each failure of a model is reduced to a small scenario first
     #[arg(id = "no_shrink", long = "no-shrink")]
     is_on: bool,
 }
