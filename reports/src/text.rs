@@ -380,8 +380,14 @@ impl Report<'_> {
     /// What no run of real servers has shown, and what they have shown instead.
     fn missing_evidence(&mut self) {
         for claim in self.summary.open_claims.iter().filter(|claim| !claim.seen.is_empty()) {
+            // Only the headline of a passed run lists the open claims.
+            let why = if self.summary.broken.is_empty() {
+                String::new()
+            } else {
+                format!(" ({})", claim.why)
+            };
             self.out.push('\n');
-            self.paragraph(&format!("Not judged: {} ({})", claim.name, claim.why), WARN);
+            self.paragraph(&format!("Not judged: {}{why}. The nodes showed:", claim.name), WARN);
             for line in &claim.seen {
                 self.line(&format!("  {}", words::cut(line, 2 * self.layout.width)));
             }

@@ -173,7 +173,10 @@ fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
     };
     if let Some(file) = all.iter().find(|what| is_file(what)) {
         let beside = |what: &String| {
-            if scenario_files::only_protocol(app.catalogue, what).is_some() {
+            // The name of a protocol also stands for a file of that name.
+            let is_named_like_file = Path::new(file).ends_with(format!("{what}.toml"))
+                && protocol_names::protocol(app.catalogue, what).is_ok();
+            if is_named_like_file || scenario_files::only_protocol(app.catalogue, what).is_some() {
                 format!("{file}+{what}")
             } else {
                 what.clone()

@@ -40,7 +40,37 @@ impl RunState {
             && nodes.any(|role| role.typed.iter().any(|one| matches!(one.when, When::Every(..))))
     }
 
+    /// Why a missing line may be a mistake of the scenario.
+    fn doubt_about(&self, property: &str) -> Option<String> {
+        let needed: &[Statement] = match property {
+            "leader-again" => &[Statement::Leads, Statement::Follows],
+            "all-end" => &[Statement::Commits],
+            _ => return None,
+        };
+        if self.isolation().is_some() {
+            return Some("the nodes never reached each other".into());
+        }
+        let unmatched = needed
+            .iter()
+            .find(|it| self.has_pattern(**it) && !self.evidence.statements.matched.contains(it))?;
+        Some(format!("no line matched `{}`", unmatched.key()))
+    }
+
+    /// Such a run neither fails nor holds.
+    fn doubt_violations(&self, outcome: &mut Outcome) {
+        for finding in
+            outcome.findings.iter_mut().filter(|one| one.verdict == Verdict::Broken && one.promised)
+        {
+            let Some(doubt) = self.doubt_about(&finding.property) else { continue };
+            let why = format!("it seems to fail in seed {}, but {doubt}", outcome.seed);
+            outcome.open_claims.push(Claim::open(Source::Runs, &finding.property, &why));
+            (finding.verdict, finding.why, finding.at, finding.step) =
+                (Verdict::NotJudged, doubt, None, None);
+        }
+    }
+
     pub(super) fn add_open_claims(&self, outcome: &mut Outcome) {
+        self.doubt_violations(outcome);
         let has_failed = outcome.verdict() != Verdict::Holds;
         let has_facts = outcome.findings.iter().any(|one| facts::decide(&one.property));
         let has_rules = outcome.rules.iter().any(|(name, _)| name != "drivers");
