@@ -68,6 +68,12 @@ pub trait Foreign: Process {
         false
     }
 
+    /// After a step: until when a test has asked for a time without faults.
+    #[doc(hidden)]
+    fn take_quiet_period() -> Option<Time> {
+        None
+    }
+
     /// The last node, if it only runs tests. A fault hits it only by its name.
     #[doc(hidden)]
     fn tester() -> Option<NodeId> {
@@ -138,6 +144,7 @@ pub struct Hooks<P: Process> {
     pub(crate) is_awaited: fn(u32, &str) -> bool,
     pub(crate) is_at_crash_point: fn(u32) -> bool,
     pub(crate) tester: fn() -> Option<NodeId>,
+    pub(crate) take_quiet_period: fn() -> Option<Time>,
     pub(crate) take_seed: fn() -> Option<u64>,
     pub(crate) take_woken: fn() -> Option<(NodeId, P::Timer)>,
     pub(crate) libraries_crash: bool,
@@ -163,6 +170,7 @@ impl<P: Foreign> Hooks<P> {
         is_at_crash_point: P::is_at_crash_point,
         tester: P::tester,
         take_seed: P::take_seed,
+        take_quiet_period: P::take_quiet_period,
         take_woken: P::take_woken,
         libraries_crash: P::LIBRARIES_CRASH,
         local_clients: P::LOCAL_CLIENTS,

@@ -42,10 +42,13 @@ pub fn all() -> Vec<Trial> {
 fn submits_once(option: &str, array: &str) {
     let shell = Shell::new();
     let script = format!("{SLURM}'{}'", root().join("scripts/splitbrain-slurm").display());
-    let start = format!("{script} start night 2 {option} -- raft/minority-leader --seeds 2");
+    let start = format!(
+        "{script} start night 2 {option} -- raft/minority-leader --seeds 2 --report r.html"
+    );
     let printed = shell.expect(0, &start);
     assert!(printed.contains("all 2 runs"), "{printed}");
     assert_eq!(printed.contains("is ignored"), option == "-a5-9", "{printed}");
+    shell.expect(0, "test -s r.html && ! grep r.html night/job");
     shell.expect(0, &format!("{script} resume night"));
     shell.expect(2, &format!("rm night/campaign\n{start}"));
     let submitted = shell.expect(0, "cat submitted");

@@ -156,7 +156,9 @@ fn long_a_template_runs_its_commands_by_their_names() {
     add("serial_driver_a", "rmdir busy; sleep 0.5; mkdir busy; touch driven");
     add("singleton_driver_a", "mkdir driven");
     add("helper_a", "false");
-    add("finally_a", "test -e driven");
+    // Each last command destroys what the other one needs.
+    add("finally_a", "rm -r driven");
+    add("finally_b", "rm -r driven");
     let service =
         r#"echo '{"antithesis_setup":{"status":"complete"}}' > $ANTITHESIS_SDK_LOCAL_OUTPUT"#;
     let run = |service| {
@@ -169,7 +171,7 @@ fn long_a_template_runs_its_commands_by_their_names() {
         &room.run("--allow sh run s.toml --strict").ended(1).out,
         &["runs: it was not reached", "`final_check`"],
     );
-    add("eventually_a", "test -f driven");
+    add("eventually_a", "false");
     has(&run("").ended(1).out, &["suite/eventually_a", "of 10 runs failed", "setup_complete"]);
 }
 

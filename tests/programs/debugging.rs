@@ -14,6 +14,7 @@ pub fn all() -> Vec<Test> {
         Native long_shrink_turns_a_lucky_time_into_a_crash_point,
         Native long_a_command_runs_in_the_image_and_an_edited_mount_is_named,
         Gdb long_gdb_finds_the_racing_line_and_opens_a_core_file,
+        Gdb long_gdb_shows_the_address_of_a_crash,
         Gdb long_gdb_follows_a_restart_takes_an_interrupt_and_can_be_killed,
         Gdb long_a_debugger_stops_once_before_a_step_of_a_model,
     ]
@@ -278,4 +279,15 @@ fn long_a_debugger_stops_once_before_a_step_of_a_model() {
         &shell(&Room::new(), gdb).ended(0).out,
         &["$1 = 300 The nodes before step 300 n1", "exited normally"],
     );
+}
+
+fn long_gdb_shows_the_address_of_a_crash() {
+    let room = seats("*(volatile int *)(0x1230L + sizeof seat) = 1;");
+    room.write("script", "monitor address");
+    let live = sb(&room, "replay seats.toml --seed 0 --on office --gdb --gdb-script script", &[]);
+    has(&(live.out + &live.err), &["0x1234"]);
+    sb(&room, "replay seats.toml --seed 0 --dump d", &[]);
+    let core =
+        shell(&room, "DEBUGINFOD_URLS= gdb -batch -ex 'p $_siginfo' seats d/office.crash.core");
+    has(&core.out, &["si_addr = 0x1234"]);
 }

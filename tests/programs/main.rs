@@ -13,6 +13,7 @@
 //! | [`servers`] | the protocol `server` |
 //! | [`released`] | what users stored with released versions |
 //! | [`phases`] | the start and the recovery of servers |
+//! | [`hosts`] | what a run must not take from its host, and what it must do like the host |
 //! | [`terminals`] | clusters that start as in a README |
 //! | [`causes`] | what a report on servers shows of the cause |
 //! | [`collection`] | servers with one typical mistake each, under the default swarm |
@@ -44,6 +45,7 @@ mod debugging;
 mod disk;
 mod facts;
 mod hardness;
+mod hosts;
 mod life_cycle;
 mod loads;
 mod mistakes;
@@ -194,6 +196,7 @@ fn main() -> ExitCode {
         phases::all(),
         causes::all(),
         terminals::all(),
+        hosts::all(),
         collection::all(),
         applications::all(),
         operation::all(),

@@ -7,6 +7,7 @@ use crate::{Test, has, tests};
 pub fn all() -> Vec<Test> {
     tests![
         Native a_shared_volume_starts_with_the_files_of_an_image_and_survives_a_crash,
+        Native a_volume_in_an_empty_folder_is_filled_and_one_with_nocopy_is_not,
         Collection long_a_worker_that_reads_half_written_files_is_caught,
         Collection long_locks_mappings_and_events_reach_other_services,
         Collection long_what_is_not_simulated_is_undecided,
@@ -198,5 +199,20 @@ fn long_a_project_for_antithesis_runs() {
             &run(&room, &web, "/own/a; test ! -e /usr/lib/libvoidstar.so", &[test]).ended(exit).out,
             &[text],
         );
+    }
+}
+
+fn a_volume_in_an_empty_folder_is_filled_and_one_with_nocopy_is_not() {
+    let room = room();
+    std::fs::create_dir(room.path("empty")).unwrap();
+    let bound =
+        format!("{{ driver_opts: {{ type: none, o: bind, device: {:?} }} }}", room.path("empty"));
+    for (option, volume, script) in [("rw", &*bound, "test -e a"), ("nocopy", "", "test ! -e a")] {
+        for scale in [1, 2] {
+            let web = format!(
+                "web: {{ APP, scale: {scale}, volumes: ['./own:/own:ro', 'files:/app:{option}'] }}"
+            );
+            run(&room, &[&format!("{web}\nvolumes: {{ files: {volume} }}")], script, &[]).ended(0);
+        }
     }
 }

@@ -7,6 +7,9 @@ inputs:
   arguments:
     description: The arguments of the command. Without `--junit`, the JUnit report is `splitbrain.xml`.
     default: ""
+  argument-lines:
+    description: Further arguments, one on each line and without quotes. They can contain spaces.
+    default: ""
   program:
     description: >-
       The path of your own program, built before this step. Without it, the action builds and runs splitbrain itself. A copy of
@@ -39,6 +42,7 @@ runs:
         PROGRAM: ${{ inputs.program || 'target/release/splitbrain' }}
         COMMAND: ${{ inputs.command }}
         ARGUMENTS: ${{ inputs.arguments }}
+        ARGUMENT_LINES: ${{ inputs.argument-lines }}
       run: |
         if ! command -v "$PROGRAM" > /dev/null; then
           echo "::error::There is no program at '$PROGRAM'. Build it before this step, and check the input 'program'."
@@ -46,14 +50,15 @@ runs:
           echo "verdict=misused" >> "$GITHUB_OUTPUT"
           exit 2
         fi
-        junit=()
-        if [[ $COMMAND =~ ^(fuzz|run|merge|test|check)$ && ! " $ARGUMENTS " =~ [[:space:]]--(junit|dry-run)[[:space:]=] ]]; then
+        junit=() lines=()
+        while read -r line; do [ -z "$line" ] || lines+=("$line"); done <<< "${ARGUMENT_LINES:-}"
+        if [[ $COMMAND =~ ^(fuzz|run|merge|test|check)$ && ! " $ARGUMENTS ${lines[*]} " =~ [[:space:]]--(junit|dry-run)[[:space:]=] ]]; then
           junit=(--junit splitbrain.xml)
         fi
         code=0 errors=$(mktemp)
         # Several arguments in one input: they must be split into words.
         # shellcheck disable=SC2086
-        { NO_COLOR=1 "$PROGRAM" "$COMMAND" "${junit[@]}" $ARGUMENTS 2>&1 >&3 | tee "$errors" >&2; } 3>&1 |
+        { NO_COLOR=1 "$PROGRAM" "$COMMAND" "${junit[@]}" $ARGUMENTS "${lines[@]}" 2>&1 >&3 | tee "$errors" >&2; } 3>&1 |
           tee splitbrain.txt || code=${PIPESTATUS[0]}
         case "$code" in
           0) verdict=held ;;

@@ -158,6 +158,8 @@ pub enum Restart {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Mount {
+    /// Whether an empty volume gets nothing from the image.
+    pub has_nocopy: bool,
     /// Whether it is one of `secrets`.
     pub is_secret: bool,
     /// An absolute, normalised path other than `/`.

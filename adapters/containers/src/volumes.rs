@@ -67,8 +67,7 @@ pub fn place(users: &[User<'_>], project: &Path) -> Vec<Placed> {
         let name = free_name(&all[family[0]], project, &names);
         let whole =
             family.iter().map(|at| &all[*at]).filter(|placed| placed.origin() == Some(&top));
-        let content =
-            first_content(whole.filter(|placed| placed.mount.source == Source::Volume), users);
+        let content = first_content(whole.filter(|placed| is_filled(&placed.mount)), users);
         for at in family {
             let parts = all[at].origin().into_iter().flatten().skip(top.iter().count());
             let rest = String::from_iter(parts.map(|part| format!("/{}", part.to_string_lossy())));
@@ -116,6 +115,7 @@ fn mounts_of(user: usize, users: &[User<'_>], earlier: &[Placed]) -> Vec<Placed>
     let mut mounts = Vec::new();
     for path in image.iter().flat_map(|image| &image.config.volumes) {
         mounts.push(Mount {
+            has_nocopy: false,
             is_secret: false,
             target: clean(path),
             source: Source::Volume,
@@ -202,6 +202,31 @@ fn free_name(Placed { mount, .. }: &Placed, project: &Path, taken: &[String]) ->
     free
 }
 
+/// Whether it starts with what an image has. A named volume can lie in a folder of the host.
+#[doc(hidden)]
+pub fn is_filled(mount: &Mount) -> bool {
+    match &mount.source {
+        _ if mount.has_nocopy => false,
+        Source::Host(path) => {
+            mount.volume.is_some() && path.read_dir().is_ok_and(|mut it| it.next().is_none())
+        }
+        source => *source == Source::Volume,
+    }
+}
+
+/// The users that Docker must create before this one.
+fn dependencies(user: usize, users: &[User<'_>]) -> Vec<usize> {
+    let (mut all, mut open) = (Vec::new(), vec![user]);
+    while let Some(next) = open.pop() {
+        for (name, _) in &users[next].0.depends_on {
+            let new = users.iter().position(|it| it.0.name == *name).filter(|it| !all.contains(it));
+            all.extend(new);
+            open.extend(new);
+        }
+    }
+    all
+}
+
 /// Docker fills an empty volume from each new container, and then gives it the owner of that directory.
 fn first_content<'a>(
     mounts: impl Iterator<Item = &'a Placed>,
@@ -218,7 +243,13 @@ fn first_content<'a>(
         };
         Some((rank, (*user, path)))
     });
-    ranked.min_by_key(|(rank, _)| *rank).map(|(_, content)| content)
+    let mut ranked = Vec::from_iter(ranked);
+    // Where the order is open, the owner that works is possible too.
+    let with_directory = ranked.iter().filter(|(rank, _)| *rank < 3);
+    let earlier =
+        Vec::from_iter(with_directory.flat_map(|(_, (user, _))| dependencies(*user, users)));
+    ranked.retain(|(rank, (user, _))| *rank == 0 || !earlier.contains(user));
+    ranked.into_iter().min_by_key(|(rank, _)| *rank).map(|(_, content)| content)
 }
 
 /// Where an absolute path of an image leads.

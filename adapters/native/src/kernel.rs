@@ -12,6 +12,7 @@
 //! | `paths` `pseudo_files` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
 //! | `lower` `overlay` | the files of the host or of an image; how guests change them |
 //! | `localhost` | the ports that several machines share |
+//! | `loader` | the lookups of libraries that depend on the processor |
 //! | `checkout` | the user's own files, which look the same on every computer |
 //! | `container` `user` | the start of a command in a container; the ids of a process |
 //! | `name_server` `aio` `rules` | host names; asynchronous requests; the device for the rules of programs |
@@ -40,6 +41,7 @@ mod identity;
 pub mod inotify;
 mod instructions;
 mod jobs;
+mod loader;
 mod localhost;
 pub mod locks;
 pub mod log;
@@ -162,6 +164,8 @@ pub struct Kernel {
     /// The texts of further pseudo-files, by name.
     pub provided: VecMap<&'static str, &'static str>,
     pub ends_turns_at_lines: bool,
+    /// The most real work of one slice.
+    pub cpu_limit: sim_core::Span,
     /// The job that runs as in a terminal.
     pub terminal: Option<Id>,
     /// What is written to a file whose path ends like this is also output.
@@ -231,6 +235,7 @@ impl Kernel {
             provided: VecMap::new(),
             ends_turns_at_lines: false,
             terminal: None,
+            cpu_limit: crate::CPU_LIMIT,
             log_ending: None,
             crash_points: CrashPoints::default(),
             choices: VecMap::new(),

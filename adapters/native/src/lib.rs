@@ -73,6 +73,9 @@ pub const PROVIDED: &str = "/run/splitbrain";
 /// The monotonic clock of a new machine, in nanoseconds. Programs subtract timeouts from it.
 #[doc(hidden)]
 pub const UPTIME: u64 = 1_000_000_000_000;
+/// The default for the CPU time that a thread may use between two calls.
+#[doc(hidden)]
+pub const CPU_LIMIT: sim_core::Span = sim_core::Span::secs(5);
 
 /// The maximum memory of all processes of a machine, in bytes.
 pub const MOST_MEMORY: u64 = 1 << 30;

@@ -111,6 +111,12 @@ impl Machine {
         self.0.network.localhost.others.extend_from_slice(ports);
     }
 
+    /// Replaces [`CPU_LIMIT`](crate::CPU_LIMIT).
+    #[doc(hidden)]
+    pub fn limit_cpu(&mut self, limit: sim_core::Span) {
+        self.0.cpu_limit = limit;
+    }
+
     /// Adds what a job writes to files with this ending to its output.
     #[doc(hidden)]
     pub fn follow_log(&mut self, ending: &str) {

@@ -132,6 +132,8 @@ impl Machine {
     pub fn share_localhost(&mut self, _: &[(NodeId, crate::Port)]) {}
     #[doc(hidden)]
     pub fn follow_log(&mut self, _: &str) {}
+    #[doc(hidden)]
+    pub fn limit_cpu(&mut self, _: sim_core::Span) {}
     pub fn receive(&mut self, _: NodeId, _: Packet) {}
     pub fn resets(&self) -> Vec<(NodeId, Packet)> {
         Vec::new()

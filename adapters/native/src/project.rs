@@ -13,6 +13,8 @@ pub struct Project {
     /// Each with its fixed path, and its real one. The real root is empty.
     folders: Vec<(String, String)>,
     above: Vec<(String, String)>,
+    /// The targets of the links in [`Project::LINKS`], by name.
+    pub links: sim_core::sorted::VecMap<String, String>,
 }
 
 fn below<'a>(path: &'a str, folder: &str) -> Option<&'a str> {
@@ -24,6 +26,9 @@ fn parent(path: &str) -> &str {
 }
 
 impl Project {
+    /// A folder for the `PATH`. Its links affect a run only if it uses them.
+    pub const LINKS: &str = "/sim-path";
+
     /// The project in the current directory. The root directory is no project.
     pub fn here() -> Project {
         let (mut project, folder) =

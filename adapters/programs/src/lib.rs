@@ -37,6 +37,7 @@ pub use {
     launch::tape::free_copies,
     launch::watch::{Scene, Watcher, watch},
     server::{scenario_for, scenario_for_terminals, take_costs, violated_rule, watch_unpacking},
+    session::set_replays_violation,
 };
 
 /// The name of the protocol in scenario files.

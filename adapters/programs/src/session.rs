@@ -29,6 +29,7 @@ pub struct Session {
 pub struct Worker {
     pub tapes: tape::OwnTapes,
     pub loops: RefCell<loops::Loops>,
+    pub replays_violation: std::cell::Cell<bool>,
     pub repetition: server::Repetition,
     pub opened: RefCell<VecSet<String>>,
     pub dump: dump::Wanted,
@@ -47,4 +48,9 @@ pub fn worker() -> Rc<Worker> {
 /// The panic of one run must not end the others.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Whether the next runs of this thread have once stayed within their limit of CPU time, perhaps on a faster computer.
+pub fn set_replays_violation(replays: bool) {
+    worker().replays_violation.set(replays);
 }

@@ -74,6 +74,9 @@ pub enum Scope {
     DualStack,
     /// Another loopback address, or that of a group.
     Only(IpAddr),
+    /// It gets a part of what arrives at a shared port.
+    #[doc(hidden)]
+    Member(u64),
 }
 
 impl Scope {
@@ -136,15 +139,26 @@ impl Binding {
     }
 }
 
-/// The socket that gets the packets for a port.
-pub(crate) fn receiver<T>(
-    sockets: &mut BTreeMap<Binding, T>,
-    port: u16,
+/// The sockets with `SO_REUSEPORT`: the binding that they share, and that of the own queue of each.
+pub(crate) type Members = Vec<(Binding, Binding)>;
+
+/// The socket that gets the packets for a port from the port `from`. Of several, only those with the highest `rank`
+/// take part.
+pub(crate) fn receiver<'a, T>(
+    (sockets, members): (&'a mut BTreeMap<Binding, T>, &Members),
+    [from, port]: [u16; 2],
     reached: Scope,
-) -> Option<&mut T> {
+    rank: impl Fn(&T) -> u8,
+) -> Option<&'a mut T> {
     let scopes =
         [reached, Scope::Any, Scope::DualStack].into_iter().filter(|it| it.contains(reached));
-    let binding =
-        scopes.map(|scope| Binding { port, scope }).find(|it| sockets.contains_key(it))?;
+    let binding = scopes.map(|scope| Binding { port, scope }).find_map(|wanted| {
+        if sockets.contains_key(&wanted) {
+            return Some(wanted);
+        }
+        let (mut rng, all) =
+            (Rng::named(from.into(), 0), members.iter().filter(|it| it.0 == wanted));
+        all.map(|it| it.1).max_by_key(|own| (rank(&sockets[own]), rng.bits()))
+    })?;
     sockets.get_mut(&binding)
 }

@@ -5,7 +5,7 @@ mod closed;
 pub use crate::connection::{Connection, Ends, Keepalive, MSS, Timeouts, Tuning};
 pub use crate::packet::SocketId;
 
-use crate::address::receiver;
+use crate::address::{Members, receiver};
 use crate::packet::{Body, Packet, Segment};
 use crate::{Binding, Endpoint, Route, Scope, Waiters, Wire};
 use sim_core::{NodeId, Rng, Time};
@@ -23,6 +23,7 @@ pub struct Tcp {
     /// The accepted connections by their other end, to recognise a repeated `Connect`.
     accepted: BTreeMap<(NodeId, SocketId), SocketId>,
     listeners: BTreeMap<Binding, Listener>,
+    members: Members,
     /// When connections may have to send something. An entry can be too early, or outdated.
     timers: BinaryHeap<Reverse<(Time, SocketId)>>,
     /// The newest one is first.
@@ -51,6 +52,7 @@ impl Tcp {
             listeners,
             timers,
             waiting: VecDeque::new(),
+            members: Members::new(),
             is_buffered: false,
         }
     }
@@ -79,6 +81,15 @@ impl Tcp {
         self.listeners.entry(binding).or_default();
     }
 
+    /// The same with `SO_REUSEPORT`. Returns the binding of the queue of the socket with this id.
+    #[doc(hidden)]
+    pub fn share_port(&mut self, binding: Binding, id: u64) -> Binding {
+        let own = Binding { scope: Scope::Member(id), ..binding };
+        self.members.push((binding, own));
+        self.listen_beside_others(own);
+        own
+    }
+
     pub fn listener(&self, binding: Binding) -> Option<&Listener> {
         self.listeners.get(&binding)
     }
@@ -95,6 +106,7 @@ impl Tcp {
     }
 
     pub fn stop_listening(&mut self, binding: Binding, wire: &mut Wire<'_>) {
+        self.members.retain(|it| it.1 != binding);
         for ends in self.listeners.remove(&binding).unwrap_or_default().backlog {
             let _ = self.with(ends.id, wire, |connection, wire| {
                 connection.is_open = false;
@@ -185,7 +197,11 @@ impl Tcp {
             return true;
         }
         let reached = Scope::reached(route, is_local);
-        let Some(listener) = receiver(&mut self.listeners, port, reached) else { return false };
+        let Some(listener) =
+            receiver((&mut self.listeners, &self.members), [peer_port, port], reached, |_| 0)
+        else {
+            return false;
+        };
         if listener.limit.is_none_or(|limit| listener.backlog.len() <= limit) {
             let ends = self
                 .add(Ends { id: 0, port, peer, peer_id, peer_port, is_server: true, route }, wire);
@@ -204,7 +220,8 @@ impl Tcp {
         connection.receive(segment, wire);
         if connection.ends.is_server && !was_established && connection.is_established() {
             let reached = Scope::reached(connection.ends.route, is_local);
-            match receiver(&mut self.listeners, connection.ends.port, reached) {
+            let ports = [connection.ends.peer_port, connection.ends.port];
+            match receiver((&mut self.listeners, &self.members), ports, reached, |_| 0) {
                 None => connection.reset(wire),
                 Some(listener) => {
                     connection.is_open = true;

@@ -2,7 +2,7 @@
 
 pub use crate::packet::Header;
 
-use crate::address::{address_of, receiver};
+use crate::address::{Members, address_of, receiver};
 use crate::packet::{Bytes, Datagram, Extra, Packet};
 use crate::{Binding, Endpoint, Route, Scope, Waiters, Wire};
 use sim_core::{NodeId, Rng};
@@ -19,7 +19,7 @@ const OVERHEAD: usize = 832;
 const WAITING: usize = 1_024;
 
 #[derive(Clone, Default)]
-pub struct Udp(BTreeMap<Binding, Socket>);
+pub struct Udp(BTreeMap<Binding, Socket>, Members);
 
 #[derive(Clone, Default)]
 pub struct Socket {
@@ -63,6 +63,15 @@ impl Udp {
         self.0.entry(binding).or_default();
     }
 
+    /// The same with `SO_REUSEPORT`. Returns the binding of the queue of the socket with this id.
+    #[doc(hidden)]
+    pub fn share_port(&mut self, binding: Binding, id: u64) -> Binding {
+        let own = Binding { scope: Scope::Member(id), ..binding };
+        self.1.push((binding, own));
+        self.bind_beside_others(own);
+        own
+    }
+
     pub fn get(&self, binding: Binding) -> Option<&Socket> {
         self.0.get(&binding)
     }
@@ -73,6 +82,7 @@ impl Udp {
 
     pub fn close(&mut self, binding: Binding) {
         self.0.remove(&binding);
+        self.1.retain(|it| it.1 != binding);
     }
 
     /// Whether a socket on this port takes datagrams from this sender.
@@ -81,7 +91,10 @@ impl Udp {
     }
 
     fn receiver(&mut self, from: SocketAddr, port: u16, reached: Scope) -> Option<&mut Socket> {
-        receiver(&mut self.0, port, reached).filter(|it| it.peer.is_none_or(|peer| peer == from))
+        // A connected socket comes first for its peer, and last for all others.
+        let rank = |it: &Socket| it.peer.map_or(1, |peer| 2 * u8::from(peer == from));
+        receiver((&mut self.0, &self.1), [from.port(), port], reached, rank)
+            .filter(|it| it.peer.is_none_or(|peer| peer == from))
     }
 
     /// One socket joins for the whole machine; see `IP_MULTICAST_ALL` in ip(7).
@@ -118,7 +131,11 @@ impl Udp {
     /// Handles the refusal of a datagram that this machine has sent.
     pub fn refuse(&mut self, sent: &Datagram, wire: &mut Wire<'_>) {
         if let Some(Header { route, .. }) = sent.header.get()
-            && let Some(socket) = receiver(&mut self.0, sent.from_port, Scope::of(route.from))
+            && let Some(socket) = self.receiver(
+                (route.to, sent.to_port).into(),
+                sent.from_port,
+                Scope::of(route.from),
+            )
             && socket.peer == Some((route.to, sent.to_port).into())
         {
             socket.is_refused = true;

@@ -28,6 +28,10 @@ impl dyn Cluster + '_ {
 
     /// Starts a planned fault. If it has no target, it waits for one.
     pub fn start_fault(&mut self, index: u32) {
+        let env = self.env();
+        if env.now < env.faults.quiet_until {
+            return self.cancel(index, "a test had asked for a time without faults");
+        }
         let faults = &mut self.env().faults;
         if faults.over {
             return self.cancel(index, TOO_LATE);

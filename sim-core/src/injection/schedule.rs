@@ -136,6 +136,8 @@ pub(crate) struct Schedule {
     pub roles_changed: bool,
     /// Whether all faults have healed.
     pub(super) over: bool,
+    /// No fault starts before this time.
+    pub(super) quiet_until: Time,
     /// Faults without an effect.
     pub idle: Vec<FaultId>,
     /// Their kinds, and why they had no effect.
@@ -296,6 +298,12 @@ impl Schedule {
 
     fn site_of(&self, machine: NodeId) -> Option<&str> {
         Some(self.topology.as_ref()?.site_of(machine))
+    }
+
+    /// Begins or extends a time without faults. Returns the faults that must heal now.
+    pub fn keep_quiet(&mut self, end: Time) -> Vec<u64> {
+        self.quiet_until = self.quiet_until.max(end);
+        self.active.iter().filter(|one| !one.is_permanent).map(|one| one.number).collect()
     }
 
     /// No fault starts from now on. Returns those that were waiting, with the reason.

@@ -35,6 +35,11 @@ impl<P: Process> World<P> {
             ctx.effects.splice(..0, changes.map(|change| Effect::Foreign(Box::new(change))));
         }
         self.nodes.list[machine as usize].extras().disk.system.files = Some(files);
+        if let Some(end) = (hooks::<P>().take_quiet_period)() {
+            for active in self.env.faults.keep_quiet(end) {
+                self.push(self.env.now, Event::Heal { active });
+            }
+        }
         self.wake_sharers();
     }
 

@@ -11,6 +11,7 @@ use crate::cli::failures::regressions;
 use crate::cli::output::dry_run::profile;
 use crate::cli::output::single_run::{self, One};
 use crate::cli::output::{invocation, warnings};
+use crate::cli::runs::user_programs;
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
 use crate::failures::story::{about_property, at_step};
@@ -140,6 +141,9 @@ fn show(
     if let Some(step) = args.step {
         return show_step(app, runner, case, kept, step);
     }
+    user_programs::set_replays_violation(
+        kept.is_some_and(|kept| kept.failure.verdict.property != "started"),
+    );
     let mut look = Inspection::new(&args.inside, args.inside.dump.as_deref().map(path), runner)?;
     single_run::warn_if_huge(app, case);
     warnings::of_retries(app, runner, case);

@@ -91,13 +91,14 @@ pub fn has_packets(options: &protocols::Options) -> bool {
 #[cfg(feature = "programs")]
 pub use programs::{
     capture_packets, free_copies, is_building, is_stuck, scenario_for, scenario_for_terminals,
-    seal, take_costs,
+    seal, set_replays_violation, take_costs,
 };
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn set_replays_violation(_: bool) {}
     pub fn show_unpacking(_: bool) {}
     pub fn scenario_for(_: &str) -> (String, Result<String, String>) {
         (String::new(), Err("this program was built without the feature `programs`".into()))

@@ -113,6 +113,7 @@ pub fn the_action_writes_one_junit_report() {
     for (command, arguments, report) in [
         ("run", "swarm.toml --seeds 2", "splitbrain.xml"),
         ("run", "swarm.toml --seeds 2 --junit own.xml", "own.xml"),
+        ("run", r#"swarm.toml --seeds 2, argument-lines: "--junit\nmy own.xml\n""#, "my own.xml"),
         ("fuzz", "--junit=own.xml swarm.toml --seeds 2 --color never", "own.xml"),
     ] {
         for (has_bug, verdict) in [(false, "held"), (true, "broken")] {

@@ -208,13 +208,19 @@ fn short_volume(item: &Node, text: &str) -> Result<Node, String> {
     };
     let kind =
         if has_drive || source.starts_with(['.', '/', '~', '\\']) { "bind" } else { "volume" };
-    let is_read_only = options.iter().any(|it| it.split(',').any(|it| it == "ro")).to_string();
-    Ok(item.with_fields(&[
+    let has = |option| options.iter().any(|it| it.split(',').any(|it| it == option));
+    let mut long = item.with_fields(&[
         ("type", kind),
         ("source", source),
         ("target", target),
-        ("read_only", &is_read_only),
-    ]))
+        ("read_only", &has("ro").to_string()),
+    ]);
+    if has("nocopy")
+        && let Value::Map(fields) = &mut long.value
+    {
+        fields.push(("volume".into(), item.with_fields(&[("nocopy", "true")])));
+    }
+    Ok(long)
 }
 
 /// A config or a secret. A relative target is inside `folder`.

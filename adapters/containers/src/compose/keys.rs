@@ -24,7 +24,7 @@ const NETWORK: Keys = Keys {
 };
 pub(super) const MOUNT: Keys =
     Keys { read: "image read_only source target type volume", ignored: "bind consistency tmpfs" };
-pub(super) const MOUNT_OPTIONS: Keys = Keys { read: "subpath", ignored: "labels nocopy" };
+pub(super) const MOUNT_OPTIONS: Keys = Keys { read: "nocopy subpath", ignored: "labels" };
 pub(super) const VOLUME: Keys =
     Keys { read: "driver_opts external name", ignored: "driver labels" };
 pub(super) const FILE_MOUNT: Keys = Keys { read: "source target", ignored: "gid mode uid" };

@@ -28,6 +28,7 @@ impl<'a> Mounts<'a> {
                 found.push((
                     item,
                     Mount {
+                        has_nocopy: self.reader.flag(item, "volume.nocopy") == Some(true),
                         is_secret: false,
                         target: target.clone(),
                         source,
@@ -43,6 +44,7 @@ impl<'a> Mounts<'a> {
             found.push((
                 item,
                 Mount {
+                    has_nocopy: false,
                     is_secret: false,
                     target: crate::paths::clean(target),
                     source: Source::Memory,
@@ -57,6 +59,7 @@ impl<'a> Mounts<'a> {
                     found.push((
                         item,
                         Mount {
+                            has_nocopy: false,
                             is_secret: kind == "secret",
                             target: target.clone(),
                             source,

@@ -90,6 +90,9 @@ impl Core<'_> {
         for thread in self.threads {
             let (_, real, registers) = self.machine.thread(thread.id);
             add(NT_PRSTATUS, &status(thread.id, self.signal, &registers));
+            if let Some(info) = real.fault().filter(|_| self.signal != 0) {
+                add(elf::NT_SIGINFO, &info);
+            }
             if let Some(numbers) = real.vector_registers() {
                 add(NT_FPREGSET, &numbers[..size_of::<libc::user_fpregs_struct>()]);
             }

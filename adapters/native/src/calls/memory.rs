@@ -54,6 +54,7 @@ impl Kernel {
                 let Some(start) = self.map_file(id, is_shared && can_write) else {
                     return Err(self.refuse("mapped too many files".into(), ENOMEM));
                 };
+                self.watchers.mapped.insert(open_file.id);
                 let args = [address, length, access, flags, SHARED_FD, start + offset];
                 match is_shared && !can_write {
                     true => self.map_read_only(&format!("/proc/self/fd/{SHARED_FD}"), args),

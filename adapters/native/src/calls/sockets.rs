@@ -102,7 +102,9 @@ impl Kernel {
                 || self.has_rival(socket, binding, address.port() != 0)
         };
         let binding = socket.binding_at(address).or_free(rng, &is_used).or(Err(EADDRINUSE))?;
-        if socket.kind == SOCK_DGRAM {
+        if socket.kind == SOCK_DGRAM && socket.has(SO_REUSEPORT) {
+            socket.role.replace(Role::Udp(self.network.udp.share_port(binding, open_file.id)));
+        } else if socket.kind == SOCK_DGRAM {
             self.network.udp.bind_beside_others(binding);
             socket.role.replace(Role::Udp(binding));
         }
@@ -140,10 +142,7 @@ impl Kernel {
             _ => return Err(EINVAL),
         };
         socket.backlog.set((backlog as u32).min(LONGEST_BACKLOG) as usize);
-        // On Linux, each socket with `SO_REUSEPORT` has its own queue.
-        if let Role::TcpListener(binding) = role
-            && !socket.has(SO_REUSEPORT)
-        {
+        if let Role::TcpListener(binding) = role {
             self.network.tcp.limit_backlog(binding, socket.backlog.get());
         }
         socket.role.replace(role);

@@ -128,7 +128,7 @@ pub const TABLE: &[Group] = table! {
         socketpair(family: Int, kind: Flags, protocol: Int, at: Address) Full
             => k.socketpair(family, kind, protocol, at);
         bind(fd: Fd, at: SocketName, length: Size) Full => k.bind(fd, Buffer { at, length });
-        listen(fd: Fd, backlog: Int) Partial("With `SO_REUSEPORT`, the queue has no limit.")
+        listen(fd: Fd, backlog: Int) Full
             => k.listen(fd, backlog);
         accept(fd: Fd, at: Address, length_at: Address) Full
             => k.accept(fd, ResultBuffer { at, length_at }, 0);

@@ -5,7 +5,7 @@ use super::descriptor::{NamedFile, OpenFile, Source};
 use super::identity::Identity;
 use super::volumes::News;
 use crate::abi::*;
-use crate::real::bytes_of;
+use crate::real::{Memory, bytes_of};
 use sim_core::files::FileId;
 use sim_core::sorted::VecMap;
 use std::collections::VecDeque;
@@ -21,6 +21,9 @@ pub struct Watchers {
     /// The kinds of event that a watch has ever asked for, and the same for shared files.
     pub events: u32,
     pub shared_events: u32,
+    /// The open files that were mapped. A mapping keeps its file open, and delays the events of its close.
+    pub mapped: sim_core::sorted::VecSet<u64>,
+    delayed: Vec<(FileId, [Event; 2])>,
 }
 
 #[derive(Clone, Default)]
@@ -181,13 +184,48 @@ impl Kernel {
     }
 
     pub(super) fn notify_close(&mut self, open_file: &OpenFile) {
-        if self.is_watched(IN_ALL_EVENTS) {
-            self.notify_open_file(
-                open_file,
-                if open_file.can_write() { IN_CLOSE_WRITE } else { IN_CLOSE_NOWRITE },
-            );
-            open_file.on_disk().into_iter().for_each(|id| self.notify_if_gone(id));
+        let was_mapped = self.watchers.mapped.remove(&open_file.id);
+        if !self.is_watched(IN_ALL_EVENTS) {
+            return;
         }
+        let mask = if open_file.can_write() { IN_CLOSE_WRITE } else { IN_CLOSE_NOWRITE };
+        match open_file.on_disk().zip(open_file.file()) {
+            Some((id, file))
+                if was_mapped && self.is_watched(mask) && self.mapped_files().contains(&id) =>
+            {
+                let close = (id, self.events_of(file, mask));
+                if !self.watchers.delayed.contains(&close) {
+                    self.watchers.delayed.push(close);
+                }
+            }
+            _ => {
+                self.notify_open_file(open_file, mask);
+                open_file.on_disk().into_iter().for_each(|id| self.notify_if_gone(id));
+            }
+        }
+    }
+
+    /// We do not see `munmap`, so this looks for it when all threads wait. Returns whether it has found one.
+    pub(super) fn notify_unmapped(&mut self) -> bool {
+        if self.watchers.delayed.is_empty() {
+            return false;
+        }
+        let (mapped, before) = (self.mapped_files(), self.watchers.delayed.len());
+        for (id, events) in std::mem::take(&mut self.watchers.delayed) {
+            if mapped.contains(&id) {
+                self.watchers.delayed.push((id, events));
+            } else {
+                events.into_iter().for_each(|event| self.emit(event));
+                self.notify_if_gone(id);
+            }
+        }
+        self.watchers.delayed.len() < before
+    }
+
+    fn mapped_files(&self) -> Vec<FileId> {
+        let threads = self.threads.iter().filter(|(id, thread)| **id == thread.pid);
+        let mappings = threads.flat_map(|(_, thread)| Memory(thread.real).mappings());
+        mappings.filter_map(|mapping| self.mapped_at(mapping.offset?)).collect()
     }
 
     /// A file lives while it has a name or is open.

@@ -8,7 +8,7 @@ use super::lower::name_below;
 use super::paths::{Entry, is_within};
 use super::{Kernel, rules};
 use crate::real::USER;
-use crate::{HOME, MOST_MEMORY, PROVIDED};
+use crate::{HOME, MOST_MEMORY, PROVIDED, Project};
 
 /// Below these paths, only pseudo-files exist.
 const HIDDEN: [&str; 4] = ["/dev", "/proc", "/sys", VOIDSTAR];
@@ -65,6 +65,12 @@ impl Kernel {
     }
 
     pub(super) fn pseudo_file(&self, path: &str) -> Option<Entry> {
+        if is_within(path, Project::LINKS) {
+            let Some(name) = name_below(Project::LINKS, path) else {
+                return Some(Entry::Directory);
+            };
+            return self.project.links.get(&name).cloned().map(Entry::Link);
+        }
         if !is_hidden(path) && !path.starts_with("/etc/") && !is_within(path, PROVIDED) {
             return None;
         }

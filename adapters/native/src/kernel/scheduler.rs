@@ -112,6 +112,9 @@ impl Kernel {
             {
                 return Some(self.clock.now);
             }
+            if self.scheduler.runnable.is_empty() && self.notify_unmapped() {
+                continue;
+            }
             let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;
             if runnable.is_empty() {
                 if *work > 0

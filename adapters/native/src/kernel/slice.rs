@@ -7,7 +7,7 @@ use super::signals::bit;
 use super::thread::{State, Wait};
 use crate::abi::*;
 use crate::probe::Inside;
-use crate::real::{Spin, Stop, TICK, find_spin, step_over};
+use crate::real::{Registers, Spin, Stop, TICK, find_spin, step_over};
 use crate::{End, MOST_MEMORY};
 use sim_core::Rng;
 
@@ -16,10 +16,10 @@ const SLICE: u64 = 1_000;
 /// The time of a look at the clock. .NET lengthens some loops until one takes 10 µs, which they would never do here.
 const LOOK: u64 = 100;
 const LOOK_OF_DOTNET: u64 = 10_000;
-/// The most real work of one slice: 5 s.
-const MOST_TICKS: u64 = 5_000_000_000 / TICK;
-/// The same for a second of virtual time, in which threads may also wait briefly. A JVM needs some seconds to start.
-const MOST_BUSY_TICKS: u64 = 4 * MOST_TICKS;
+/// A second of virtual time may take this many times the CPU time of a slice. A JVM needs some seconds to start.
+const BUSY_FACTOR: u64 = 4;
+/// The most lookups of the loader in one slice.
+const MOST_LOOKUPS: usize = 200;
 /// A step takes about 25 µs, so the search for a loop costs a long slice about a tenth of its time.
 const STEPS_PER_TICK: usize = 20;
 /// A loop without calls counts as this many slices, because it takes as long to find.
@@ -50,7 +50,7 @@ impl Kernel {
         let look = if self.process().is_dotnet { LOOK_OF_DOTNET } else { LOOK };
         self.shared.set_clock(start..start + LEAD, self.clock.wall_offset, look);
         let known = self.thread().spin.take();
-        let end = self.run_until_stop(known.as_ref());
+        let (end, registers) = self.run_past_lookups(known.as_ref());
         // The guest can write to the page.
         self.clock.now = self.shared.clock().clamp(start, start + LEAD);
         let clock = self.clock;
@@ -63,7 +63,7 @@ impl Kernel {
         let is_alone = self.threads.len() == 1 && self.timers.is_empty();
         let thread = self.thread();
         (thread.work, thread.deadline) = (thread.work + work, None);
-        let Some(registers) = thread.real.registers() else {
+        let Some(registers) = registers else {
             self.lose();
             return;
         };
@@ -95,6 +95,22 @@ impl Kernel {
         let after = (0..steps).map_while(|_| step_over(thread.real)).last();
         thread.registers = after.unwrap_or(thread.registers);
         self.clock.now = self.shared.clock().clamp(self.clock.now, self.clock.now + LEAD);
+    }
+
+    /// The registers are missing if its process has disappeared.
+    fn run_past_lookups(&mut self, mut known: Option<&Spin>) -> (SliceEnd, Option<Registers>) {
+        let (real, mut lookups) = (self.thread().real, 0);
+        loop {
+            match (self.run_until_stop(known.take()), real.registers()) {
+                (SliceEnd::Call, Some(call))
+                    if lookups < MOST_LOOKUPS && self.is_vain_lookup(&call, lookups > 0) =>
+                {
+                    real.set_registers(&Registers { rax: -libc::ENOENT as u64, ..call });
+                    lookups += 1;
+                }
+                other => return other,
+            }
+        }
     }
 
     fn run_until_stop(&mut self, known: Option<&Spin>) -> SliceEnd {
@@ -148,12 +164,12 @@ impl Kernel {
         self.process().memory = self.memory().used();
         if self.processes.values().map(|process| process.memory).sum::<u64>() > MOST_MEMORY {
             self.end(End::OutOfMemory);
-        } else if ticks > MOST_TICKS {
+        } else if ticks * TICK > self.cpu_limit.0 {
             self.turn.endless_loop = self.find_loop();
-            let limit = MOST_TICKS * TICK / SECOND;
+            let limit = self.cpu_limit.0 / SECOND;
             self.end_busy(self.current, format!("ran for {limit} s of CPU time without blocking"));
-        } else if in_second > MOST_BUSY_TICKS {
-            let limit = MOST_BUSY_TICKS * TICK / SECOND;
+        } else if in_second * TICK > BUSY_FACTOR * self.cpu_limit.0 {
+            let limit = BUSY_FACTOR * self.cpu_limit.0 / SECOND;
             let activity = format!(
                 "ran until its machine had used {limit} s of CPU time in 1 s of virtual time"
             );

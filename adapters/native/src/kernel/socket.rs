@@ -225,14 +225,12 @@ impl Kernel {
 
     /// Ends its connection, or its listening.
     pub fn close_socket(&mut self, socket: &Socket) {
-        // With `SO_REUSEPORT`, several sockets share one queue.
-        let shares = |other: &Socket| {
-            (other.kind, other.inet()) == (socket.kind, socket.inet())
-                && matches!(other.role(), Role::TcpListener(_) | Role::Udp(_))
-        };
         self.wake_waiters();
         match socket.role.replace(Role::Fresh) {
-            Role::TcpListener(_) | Role::Udp(_) if self.has_bound(&shares) => {}
+            // With `SO_REUSEADDR`, several sockets share one queue.
+            Role::Udp(at)
+                if self.has_bound(&|other| matches!(other.role(), Role::Udp(its) if its == at)) => {
+            }
             Role::TcpListener(at) => {
                 self.on_wire(|network, wire| network.tcp.stop_listening(at, wire))
             }

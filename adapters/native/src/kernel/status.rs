@@ -123,6 +123,9 @@ impl Kernel {
             Entry::Disk(id) => self.status_on_disk(*id),
             Entry::Lower(file) => self.status_of_lower(file),
             Entry::Link(target) => self.status_of_pseudo_file(path, S_IFLNK | 0o777, target.len()),
+            Entry::Text(text) if path.starts_with(crate::PROVIDED) && text.starts_with(b"#!") => {
+                self.status_of_pseudo_file(path, S_IFREG | 0o555, text.len())
+            }
             Entry::Text(text) => self.status_of_pseudo_file(path, S_IFREG | 0o444, text.len()),
             Entry::Device(device) => Status::of_device(*device),
             Entry::Directory => self.status_of_pseudo_file(path, S_IFDIR | 0o555, 0),

@@ -67,6 +67,8 @@ pub fn program() -> Vec<sock_filter> {
         vec![is(ADDRESS, behind_gate as u32), is(ADDRESS + 4, (behind_gate >> 32) as u32)],
     ]);
     let mut rules = Vec::from_iter(allowed.iter().flat_map(|it| rule(it, SECCOMP_RET_ALLOW)));
+    // Docker's filter answers this call before a tracer sees it. It must take no time without Docker either.
+    rules.extend(rule(&[call(SYS_clone3)], SECCOMP_RET_ERRNO | ENOSYS as u32));
     rules.extend(rule(&[], SECCOMP_RET_TRACE));
     // The calls of 32-bit code have other numbers.
     let head = [

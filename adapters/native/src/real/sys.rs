@@ -219,3 +219,8 @@ unsafe extern "C" {
     /// Five offsets of 32 bits, and then the code of `vdso.s`. It is never executed in this process.
     pub safe static splitbrain_guest_code: [u8; 512];
 }
+
+pub fn bytes_of_signal(info: libc::siginfo_t) -> [u8; 128] {
+    // SAFETY: it consists of integers, and has no padding.
+    unsafe { std::mem::transmute(info) }
+}

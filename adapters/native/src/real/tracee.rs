@@ -86,6 +86,14 @@ impl Tracee {
             && ptrace::getsiginfo(self.pid()).is_ok_and(|info| info.si_code > 0)
     }
 
+    /// The signal at which it is stopped, if that comes from its own instruction.
+    #[doc(hidden)]
+    pub fn fault(self) -> Option<SignalInfo> {
+        let info = ptrace::getsiginfo(self.pid()).ok()?;
+        (info.si_signo != SIGTRAP && self.has_faulted(info.si_signo))
+            .then(|| sys::bytes_of_signal(info))
+    }
+
     pub(super) fn unblock_signals(self) {
         let _ = sys::request(self.0, Request::UnblockSignals);
     }

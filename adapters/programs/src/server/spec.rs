@@ -22,6 +22,7 @@ pub mod patterns;
 pub mod placeholders;
 pub mod policy;
 pub mod roles;
+mod search_path;
 pub mod secrets;
 pub mod steps;
 pub mod terminals;

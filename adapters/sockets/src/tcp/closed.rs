@@ -41,6 +41,7 @@ impl Tcp {
     /// Ends all that is still open after a kill. Nothing runs until the restart, so all buffers are sent at once.
     pub fn abandon(&mut self, is_own: &dyn Fn(NodeId) -> bool, wire: &mut Wire<'_>) {
         self.listeners.clear();
+        self.members.clear();
         for id in Vec::from_iter(self.connections.keys().copied()) {
             let _ = self.with(id, wire, |connection, wire| {
                 if connection.is_open || !connection.closed()[1] || is_own(connection.ends.peer) {

@@ -281,7 +281,16 @@ impl MonitorCmd for Target {
         match command {
             b"time" => outputln!(out, "{:.6}s", self.stopped.time.0 as f64 / 1e9),
             b"processes" => outputln!(out, "{}", self.stopped.processes.join("\n")),
-            _ => outputln!(out, "write `monitor time` or `monitor processes`"),
+            b"address" => {
+                match self.stopped.threads.first().and_then(|(_, real, _)| real.fault()) {
+                    // `si_addr` is the third word.
+                    Some(info) => {
+                        outputln!(out, "{:#x}", u64::from_le_bytes(info.as_chunks().0[2]))
+                    }
+                    None => outputln!(out, "this thread is not at a faulty instruction"),
+                }
+            }
+            _ => outputln!(out, "write `monitor` with `time`, `processes` or `address`"),
         }
         Ok(())
     }

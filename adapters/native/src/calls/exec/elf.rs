@@ -97,6 +97,14 @@ impl Program {
     }
 }
 
+/// A real file with these bytes, and its path.
+fn in_memory(bytes: &[u8]) -> Result<(File, String)> {
+    let file = File::from(memfd_create("program", MemfdFlags::CLOEXEC).or(Err(ENOMEM))?);
+    file.write_all_at(bytes, 0).map_err(host_error)?;
+    let real = format!("/proc/{}/fd/{}", std::process::id(), file.as_raw_fd());
+    Ok((file, real))
+}
+
 impl Kernel {
     pub(super) fn program(&mut self, text: &str) -> Result<Program> {
         let found = self.find_text(Fd::CWD, text, true)?;
@@ -110,13 +118,9 @@ impl Kernel {
             }
             Entry::Disk(id) => {
                 self.write_back_range(*id, 0, status.size);
-                let file =
-                    File::from(memfd_create("program", MemfdFlags::CLOEXEC).or(Err(ENOMEM))?);
-                file.write_all_at(self.files.read(*id).unwrap_or_default(), 0)
-                    .map_err(host_error)?;
-                let real = format!("/proc/{}/fd/{}", std::process::id(), file.as_raw_fd());
-                (file, real)
+                in_memory(self.files.read(*id).unwrap_or_default())?
             }
+            Entry::Text(text) => in_memory(text)?,
             _ => return Err(EACCES),
         };
         let (mut head, is_on_disk) = ([0; HEAD], matches!(entry, Entry::Disk(_)));

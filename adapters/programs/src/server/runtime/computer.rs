@@ -10,6 +10,7 @@ use super::shared_start::Phase;
 use crate::launch::tape::Taped;
 use crate::launch::{capture, dump, loops, opened, watch};
 use crate::server::spec::groups;
+use crate::server::spec::installed::{STOP_FAULTS, STOP_FAULTS_SCRIPT};
 use crate::server::spec::roles::Start;
 use containers::compose::Service;
 use native::{
@@ -54,7 +55,7 @@ fn choices_of(id: NodeId, shared: &RunState) -> Vec<Choice> {
     shared.choices.of_machine(!id.is_client() && shared.settings.tester != Some(id))
 }
 
-fn container_of(id: NodeId, shared: &RunState) -> Option<Container> {
+pub fn container_of(id: NodeId, shared: &RunState) -> Option<Container> {
     let Settings { roles, installed, .. } = &shared.settings;
     let (start, here) = match roles.nodes.get(id.index()) {
         _ if id.is_client() => return None,
@@ -97,6 +98,10 @@ fn hosts_of(id: NodeId, shared: &RunState) -> Vec<(String, NodeId)> {
 pub fn empty_machine(host: Host, seed: u64, shared: &RunState) -> Result<Machine, String> {
     let mut machine = Machine::on_network(host, seed)?;
     machine.provide("splitbrain.py", PYTHON_MODULE);
+    if shared.settings.tester == Some(host.id) {
+        machine.provide(STOP_FAULTS, STOP_FAULTS_SCRIPT);
+    }
+    machine.limit_cpu(shared.settings.cpu_limit);
     match container_of(host.id, shared) {
         Some(container) => machine.contain(&container),
         None => machine.show(shared.settings.installed.project.clone()),
@@ -257,6 +262,11 @@ impl Computer {
                 *ctx.shared.evidence.coverage.repairs.get_or_insert(0) += 1;
                 ctx.log("(`repair` has succeeded)".to_owned());
             }
+            Line::StopFaults(span) => {
+                ctx.shared.quiet_period = ctx.shared.quiet_period.max(Some(ctx.true_now() + span));
+                ctx.run.notes.add("asked for times without faults", [self.id.to_string()]);
+                highlight("quiet periods", format!("{} stops all faults for {span}", self.id), ctx);
+            }
             Line::SetUp => self.has_reported_setup = true,
             Line::Event(text) => {
                 crate::workload::facts::claim(&String::from_utf8_lossy(line), ctx.world, ctx.run);
@@ -337,6 +347,7 @@ impl Computer {
                     .sent
                     .insert(to, ctx.world.now());
             }
+            ctx.shared.ports.senders.insert(self.id);
             ctx.shared.connections.see_sent(self.id, &packet, now);
             ctx.shared.crash_points.see_sent(&packet, now);
             ctx.shared.evidence.connections.see_sent([self.id, to], &packet, now);
@@ -385,6 +396,21 @@ impl Computer {
                 ctx,
             );
         }
+        if turn.end == Some(End::NeverWaits) {
+            ctx.run.notes.add(
+                "if a thread only computes for a long time, raise `cpu-limit` in [server]",
+                None,
+            );
+        }
+        if turn.logs.values().any(|bytes| rejects_certificate(bytes)) {
+            let start =
+                std::time::UNIX_EPOCH + std::time::Duration::from_nanos(ctx.shared.settings.date);
+            let date = humantime::format_rfc3339_seconds(start).to_string();
+            let note = format!(
+                "found a certificate that is not yet valid on the simulated date {date:.10}; set `server.date`"
+            );
+            ctx.run.notes.add(&note, [self.id.to_string()]);
+        }
         if turn.end.is_some() {
             // How far it came before a limit depends on the host, so nothing of it may reach the digest.
             ctx.files().wipe();
@@ -428,6 +454,19 @@ impl Drop for Computer {
             });
         }
     }
+}
+
+/// In the words of OpenSSL and Go, of Node.js, of Java, and of rustls.
+fn rejects_certificate(output: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(output);
+    [
+        "is not yet valid",
+        "CERT_NOT_YET_VALID",
+        "CertificateNotYetValid",
+        "certificate not valid yet",
+    ]
+    .iter()
+    .any(|it| text.contains(it))
 }
 
 /// A packet with all its bytes.

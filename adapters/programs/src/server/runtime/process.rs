@@ -259,6 +259,9 @@ impl Foreign for Server {
     fn tester() -> Option<NodeId> {
         run_state::with(|it| it.settings.tester)
     }
+    fn take_quiet_period() -> Option<Time> {
+        run_state::with(|it| it.quiet_period.take())
+    }
     fn take_seed() -> Option<u64> {
         run_state::with(|it| it.start.new_seed.take())
     }

@@ -3,7 +3,7 @@
 mod lenient;
 
 use crate::json::printable;
-use crate::server::spec::installed::REPAIRED;
+use crate::server::spec::installed::{REPAIRED, STOP_FAULTS};
 use native::LONGEST_RULE;
 use serde::Deserialize;
 use serde_json::Value;
@@ -70,6 +70,8 @@ pub enum Line {
     Silent,
     SetUp,
     Repaired,
+    /// It asks for a time without faults.
+    StopFaults(sim_core::Span),
     /// An event for the log.
     Event(String),
     Violation(String),
@@ -151,6 +153,10 @@ impl Rules {
         let text = text.trim_start_matches('\u{feff}').trim();
         if text.is_empty() {
             return Ok(Line::Silent);
+        }
+        if let Some(seconds) = text.strip_prefix(STOP_FAULTS) {
+            let span = format!("{}s", seconds.trim()).parse().map(Line::StopFaults);
+            return span.or(Err("called $ANTITHESIS_STOP_FAULTS without a number of seconds"));
         }
         if text == REPAIRED {
             return Ok(Line::Repaired);

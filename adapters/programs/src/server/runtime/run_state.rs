@@ -75,6 +75,8 @@ pub struct RunState {
     /// When the first client asked, and whether any operation has succeeded.
     pub(super) first_call: Option<Time>,
     pub(super) has_served: bool,
+    /// The end of a time without faults that the world has yet to begin.
+    pub(super) quiet_period: Option<Time>,
     /// The faults that last.
     active: Vec<FaultId>,
     /// The highest epoch of a leader.

@@ -203,6 +203,7 @@ impl Tester {
                 computer.machine.prefer_hosts(&[]);
                 self.judge_stage(stage, ctx);
                 self.enter(next);
+                self.choose_last_command(ctx);
                 return Ok(true);
             }
         };
@@ -216,6 +217,20 @@ impl Tester {
             .insert(job, Running { command, start: now, log: Log::default(), is_allowed: false });
         computer.wake_at(ctx.now(), ctx);
         Ok(true)
+    }
+
+    /// A last command of a template may destroy the data. So the seeds take turns at them.
+    fn choose_last_command(&mut self, ctx: &Ctx<'_>) {
+        let is_last = |place: &usize| {
+            let command = &self.steps.commands[*place];
+            command.stage == Stage::Finally && command.concurrency == Concurrency::Serial
+        };
+        let all = Vec::from_iter(self.pending.iter().copied().filter(is_last));
+        for (turn, command) in (0..).zip(&all) {
+            if turn != ctx.shared.start.seed(Phase::Own) % all.len() as u64 {
+                self.pending.remove(command);
+            }
+        }
     }
 
     /// A driver may have passed only before the last fault, or only at one node of a service. So it runs again, if that

@@ -20,10 +20,13 @@ use sim_core::sorted::VecMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-const SYSTEM_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+pub const SYSTEM_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const RULES: &str = "/dev/rules/sdk.jsonl";
 /// The line that says there that `repair` has succeeded.
 pub const REPAIRED: &str = "repaired";
+/// The name of the program with which a test asks for a time without faults, and the start of its line.
+pub const STOP_FAULTS: &str = "stop-faults";
+pub const STOP_FAULTS_SCRIPT: &str = "#!/bin/sh\necho stop-faults \"$1\" >> /dev/rules/sdk.jsonl\n";
 /// The variables that containers get, too.
 const EVERYWHERE: [(&str, &str); 3] = [
     ("ANTITHESIS_OUTPUT_DIR", "/dev/rules"),
@@ -133,9 +136,11 @@ impl Installed {
         let tests = options.test.iter().filter(|test| test.from.is_none());
         if tests.clone().next().is_some() || !options.terminals.is_empty() {
             let commands = tests.flat_map(Test::commands).map(|(_, command)| &command[..]);
-            path = installed.path_for(&Vec::from_iter(
-                commands.chain(options.terminals.iter().map(String::as_str)),
-            ));
+            path = super::search_path::of(
+                Arc::make_mut(&mut installed.project),
+                &installed.here,
+                &Vec::from_iter(commands.chain(options.terminals.iter().map(String::as_str))),
+            );
             installed
                 .versions
                 .push(("the PATH of its tests".into(), path.trim_end_matches(':').into()));
@@ -178,33 +183,6 @@ impl Installed {
             .collect();
         (self.here, self.project) = (text(&here), Project::here().into());
         Ok(())
-    }
-
-    /// The start of `PATH`: tests must find the same programs as in the user's shell.
-    fn path_for(&self, commands: &[&str]) -> String {
-        // Other folders of the host's `PATH` would only make runs differ between shells.
-        let words = commands.iter().flat_map(|command| command.split([' ', '\n', ';', '(']));
-        let names = Vec::from_iter(
-            words.filter(|word| !word.contains('/')).chain(["python3", "node", "java"]),
-        );
-        let mut folders =
-            Vec::from_iter(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()));
-        let used = Vec::from_iter(
-            names
-                .iter()
-                .filter_map(|name| folders.iter().find(|it| it.join(name).is_file()).cloned()),
-        );
-        folders.retain(|folder| used.contains(folder));
-        // A manager of versions has only slow scripts there, which need the user's home.
-        let real = |folder: &PathBuf| match folder.ends_with("shims") {
-            true => program::interpreters_behind(folder),
-            false => vec![Path::new(&self.here).join(folder)],
-        };
-        folders
-            .iter()
-            .flat_map(real)
-            .map(|folder| self.project.fixed(&text(&folder)) + ":")
-            .collect()
     }
 
     /// The files of the host that the programs load at their start.

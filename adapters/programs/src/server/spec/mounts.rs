@@ -59,6 +59,7 @@ pub fn of_services(
     notes.extend(volumes::notes(&users, &placed));
     for Placed { user, mount, shared, content, .. } in placed {
         let first = content.and_then(|(user, path)| Some(Directory(images[user].clone()?, path)));
+        let is_filled = volumes::is_filled(&mount);
         let content = match (mount.source, first) {
             (Source::Host(path), _) if !path.exists() => {
                 let target = &mount.target;
@@ -67,11 +68,12 @@ pub fn of_services(
                 ));
                 Content::Empty
             }
-            (Source::Host(path), _) => on_host(&path)?,
+            (Source::Host(path), None) if !is_filled => on_host(&path)?,
             (Source::Memory, _) => Content::Memory,
             (Source::Text(text), _) => Content::Text(text),
             (_, Some(directory)) => Content::Image(Arc::new(directory)),
-            _ => Content::Volume,
+            _ if is_filled => Content::Volume,
+            _ => Content::Empty,
         };
         let mut own = Mount::new(&mount.target, content, mount.is_read_only);
         own.is_substitute =

@@ -98,6 +98,9 @@ pub struct Options {
     /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
     /// Default: the seed chooses 2 or 4.
     pub processors: Option<u32>,
+    /// The real CPU time that a thread may use between two system calls, from 1 s to 1 h. The replay of a violation
+    /// allows ten times as much. Default: `"5s"`.
+    pub cpu_limit: Option<Span>,
     /// The most seeds that have the same start. With 1, each seed starts all programs anew. Default: `32`.
     pub seeds_per_start: Option<u32>,
     /// The program of the clients, named like `bin`. It is required if there are clients.
@@ -310,6 +313,10 @@ impl Options {
         super::containers::check(self)?;
         super::terminals::check(self)?;
         super::patterns::check(self)?;
+        if self.cpu_limit.is_some_and(|limit| !(Span::secs(1)..=Span::secs(3_600)).contains(&limit))
+        {
+            return Err("`cpu-limit` must be from 1s to 1h".into());
+        }
         if self.bin.is_none()
             && self.terminals.is_empty()
             && (self.groups.is_empty()

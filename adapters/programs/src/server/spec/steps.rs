@@ -1,6 +1,7 @@
 //! The commands of `[server.test]`, and those of a template of Antithesis.
 
 use super::containers::Contained;
+use super::installed::STOP_FAULTS;
 use super::options::{Commands, Test};
 use super::placeholders::Placeholders;
 use super::roles::{Start, in_key, pattern, table};
@@ -50,9 +51,7 @@ pub struct TestCommand {
 impl TestCommand {
     /// Whether a run of a template can leave it out.
     pub fn is_drawn(&self) -> bool {
-        matches!(self.stage, Stage::First | Stage::Drivers)
-            && self.concurrency != Concurrency::Anytime
-            || self.has_prefix("finally_")
+        self.concurrency != Concurrency::Anytime
     }
 
     /// Whether it is a command of a template with this start of its name.
@@ -154,12 +153,17 @@ impl Steps {
                 "`test.allowed-output` matches any output; write a text such as \"refused\"".into(),
             );
         }
+        let mut env = in_key("test.env", table(&[&test.env], names))?;
+        if test.template.is_some() {
+            env.entry("ANTITHESIS_STOP_FAULTS".into())
+                .or_insert(format!("{}/{STOP_FAULTS}", native::PROVIDED));
+        }
         Ok(Steps {
             selection: Selection::Drawn,
             allows_any_failure: false,
             commands,
             surroundings: Start {
-                env: in_key("test.env", table(&[&test.env], names))?,
+                env,
                 container: test.from.as_deref().map(super::groups::name_for),
                 ..Start::default()
             },

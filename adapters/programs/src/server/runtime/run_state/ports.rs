@@ -13,6 +13,8 @@ pub struct Ports {
     pub opened: Vec<(NodeId, Port)>,
     /// Those that were sought at localhost.
     pub sought: Vec<(NodeId, Port)>,
+    /// The machines that have sent any packet.
+    pub senders: VecSet<NodeId>,
     /// The senders and receivers of data.
     pub links: VecSet<[NodeId; 2]>,
 }

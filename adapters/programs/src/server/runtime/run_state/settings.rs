@@ -19,6 +19,7 @@ use std::sync::Arc;
 pub struct Settings {
     pub has_terminals: bool,
     pub has_http_client: bool,
+    pub cpu_limit: sim_core::Span,
     pub log_ending: Option<String>,
     /// What log lines call the nodes, if the scenario says it.
     pub ids: Vec<String>,
@@ -84,6 +85,8 @@ impl Settings {
             has_http_client: written.put.is_some(),
             log_ending: options.log.clone(),
             ids: options.ids.clone(),
+            cpu_limit: options.cpu_limit.unwrap_or(native::CPU_LIMIT)
+                * if crate::session::worker().replays_violation.get() { 10 } else { 1 },
             awaited: awaited_lines(&job.plan.strikes, &roles)?,
             installed,
             roles,

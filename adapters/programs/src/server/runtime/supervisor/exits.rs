@@ -1,7 +1,7 @@
 //! Finds the circumstances of a server's exit, and carries out what the life cycle makes of them.
 
 use super::{START, Supervisor};
-use crate::server::runtime::computer::{describe, highlight};
+use crate::server::runtime::computer::{container_of, describe, highlight};
 use crate::server::runtime::life_cycle::{Action, Disk, Event, Exit, RETRY, State, Status};
 use crate::server::runtime::process::{Ctx, Step, Stop};
 use crate::server::runtime::rehearsal::Question;
@@ -12,6 +12,8 @@ use sim_core::Span;
 
 /// A full, failing or damaged disk excuses an exit for this time.
 const EXCUSE: Span = Span::secs(3);
+
+const VAIN_STARTS: u32 = 8;
 
 /// What programs write if they miss a file or their input.
 const NEEDS_TERMINAL: [&str; 4] = ["FileNotFound", "o such file", "EOFError", "NoSuchElement"];
@@ -68,6 +70,9 @@ impl Supervisor {
         let action = ctx.shared.apply(id, Event::Exited(exit));
         self.service.finish(end, ctx);
         let (then, pause) = match action {
+            Action::Restart(_) if status != Status::Success && self.cannot_start(ctx) => {
+                return Err(self.stop(end, true));
+            }
             Action::Restart(pause) => {
                 self.restarts = (exit.restarts + 1, pause);
                 let longest = ctx
@@ -104,6 +109,20 @@ impl Supervisor {
         self.see_exit(exit.life, status, ctx);
         self.lose_role(ctx);
         Ok(())
+    }
+
+    /// Whether it has failed again and again, although nothing outside of its own machine has mattered.
+    fn cannot_start(&self, ctx: &Ctx<'_>) -> bool {
+        let past = self.past(ctx.shared);
+        past.starts >= VAIN_STARTS
+            && !past.was_ready
+            && !ctx.shared.has_faults
+            && self.role.commands.is_empty()
+            && !self.role.policy.is_optional
+            && !self.role.policy.is_terminal
+            && !ctx.shared.ports.senders.contains(&self.id)
+            && container_of(self.id, ctx.shared)
+                .is_none_or(|own| own.mounts.iter().all(|it| it.shared.is_none()))
     }
 
     fn exhausted(&self, end: &End, ctx: &mut Ctx<'_>) -> Stop {

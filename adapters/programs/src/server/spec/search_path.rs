@@ -1,0 +1,65 @@
+//! The start of `PATH`. Commands must find the same programs as in the user's shell, but a folder that they do not
+//! use must not change their run.
+
+#![allow(clippy::disallowed_methods)] // it reads the `PATH` of the host
+
+use super::installed::SYSTEM_PATH;
+use crate::launch::program;
+use native::Project;
+use std::path::{Path, PathBuf};
+
+/// A script may call these, although no command names them.
+const RUNTIMES: [&str; 3] = ["python3", "node", "java"];
+
+/// It has the folders of the programs that the commands name. The other runtimes become links of the project.
+pub fn of(project: &mut Project, here: &str, commands: &[&str]) -> String {
+    let all = Vec::from_iter(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()));
+    let folder_of = |name: &str| all.iter().find(|folder| folder.join(name).is_file());
+    let words = commands.iter().flat_map(|command| command.split([' ', '\n', ';', '(']));
+    let named = Vec::from_iter(words.filter(|word| !word.contains('/')).filter_map(folder_of));
+    let mut listed = Vec::<PathBuf>::new();
+    for folder in &all {
+        let runtimes =
+            Vec::from_iter(RUNTIMES.into_iter().filter(|name| folder_of(name) == Some(folder)));
+        if runtimes.is_empty() && !named.contains(&folder) {
+            continue;
+        }
+        for real in real_folders(&Path::new(here).join(folder)) {
+            // Behind a link, Python would not find its virtual environment.
+            if named.contains(&folder) || real.with_file_name("pyvenv.cfg").exists() {
+                if !listed.contains(&real) {
+                    listed.push(real);
+                }
+                continue;
+            }
+            for name in programs_in(&real, &runtimes) {
+                if !listed.iter().any(|earlier| earlier.join(&name).is_file()) {
+                    let target = project.fixed(&real.join(&name).to_string_lossy());
+                    project.links.entry(name).or_insert(target);
+                }
+            }
+        }
+    }
+    let folders = listed.iter().map(|folder| project.fixed(&folder.to_string_lossy()) + ":");
+    format!("{}:{}", Project::LINKS, String::from_iter(folders))
+}
+
+fn real_folders(folder: &Path) -> Vec<PathBuf> {
+    if folder.ends_with("shims") {
+        // A manager of versions has only slow scripts there, which need the user's home.
+        program::interpreters_behind(folder)
+    } else if folder == Path::new("/bin") {
+        Vec::from_iter(folder.canonicalize())
+    } else {
+        vec![folder.into()]
+    }
+}
+
+/// The runtimes in a folder, with their tools. Each `PATH` has the other programs of the system.
+fn programs_in(folder: &Path, runtimes: &[&str]) -> Vec<String> {
+    if SYSTEM_PATH.split(':').any(|it| Path::new(it) == folder) {
+        return runtimes.iter().map(ToString::to_string).collect();
+    }
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().into_string().ok()).collect()
+}
