@@ -8,6 +8,7 @@ pub fn all() -> Vec<Test> {
     tests![
         Collection sized_right_algorithms_hold_and_wrong_ones_fail,
         Collection nothing_holds_without_evidence,
+        Collection an_election_is_judged_by_its_last_lines_however_its_nodes_end,
         Collection long_a_bully_is_judged_and_compared,
         Collection long_a_store_needs_only_put_and_get,
         Collection each_program_needs_its_permission,
@@ -106,6 +107,14 @@ fn nothing_holds_without_evidence() {
             "",
         ),
         (&ring, "nodes = 3\nclients.count = 0", apart, "the nodes reach each other", ""),
+        (
+            &paxos,
+            "",
+            format!("terminals = ['./node 1', './node 2 > a', './node 3 > a']\n{PAXOS}"),
+            "the nodes agree",
+            "",
+        ),
+        (&ring, "", format!("{nodes}{RING}\nleads = 'mistyped'"), "the pattern `leads`", ""),
         (&paxos, "", three("./node 1#") + PAXOS, "the nodes reach each other", ""),
         (
             &paxos,
@@ -156,6 +165,9 @@ fn long_a_store_needs_only_put_and_get() {
     claim(&with(""), "holds", "linearizable", "met");
     claim(&with("wrong"), "broken", "linearizable", "failed");
 
+    let two = format!("terminals = ['python3 -m http.server 8001 & python3 store.py']\n{requests}");
+    assert!(run(&room, 1, top, &two).to_string().contains("{port} is ambiguous"));
+
     let client = "import splitbrain\nclass Own(dict):\n read = dict.get\n write = dict.__setitem__\n\
                   splitbrain.run(lambda node: Own())";
     let server = format!(
@@ -172,4 +184,24 @@ fn each_program_needs_its_permission() {
     }
     room.run(&format!("{ALLOW} run cluster.toml --seeds 1")).ended(0);
     assert!(!room.path("ring.log").exists());
+}
+
+/// The ring only supplies traffic. A fault lets each node print its line, which a rehearsal therefore never sees.
+fn an_election_is_judged_by_its_last_lines_however_its_nodes_end() {
+    let room = with_program("ring");
+    let top = "settle = '5s'\nfaults = [{ at = '3s', kill = 'all', for = '1s' }]";
+    for (last, verdict, name, state) in [
+        ("echo leader: 5003", "holds", "leader-again", "met"),
+        ("echo leader: 500#", "broken", "leader-again", "failed"),
+        (
+            "echo leader: 5003; [ # = 3 ] || ./node #",
+            "not-judged",
+            "the nodes keep running",
+            "open",
+        ),
+        ("./node #", "not-judged", "a leader is elected", "open"),
+    ] {
+        let nodes = three(&format!("[ -e ring.log ] || exec ./node #; {last}"));
+        claim(&run(&room, 1, top, &(nodes + "follows = 'leader: {leader}'")), verdict, name, state);
+    }
 }

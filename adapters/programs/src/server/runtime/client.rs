@@ -44,6 +44,14 @@ impl Client {
                 .of(node)
                 .find(|port| !port.is_udp)
                 .map_or(0, |port| port.address.port());
+            let other =
+                ctx.shared.ports.of(node).find(|it| !it.is_udp && it.address.port() != port);
+            if let Some(other) = other.filter(|_| ctx.shared.settings.needs_port) {
+                computer.obstacle = Some(format!(
+                    "{{port}} is ambiguous, because {node} has opened TCP port {port} and {other}; write the port \
+                     of `put` and `get` like 800{{number}} or 800{{index}}"
+                ));
+            }
             request["place"] = vec![node.0 + 1, port.into()].into();
         }
         computer.machine.feed(format!("{request}\n").as_bytes());

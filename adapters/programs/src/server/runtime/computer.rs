@@ -419,7 +419,8 @@ impl Computer {
         ctx.shared.choices.taken.extend(turn.choices.iter().copied());
         self.has_reported_setup = false;
         turn.rules.iter().for_each(|line| self.read_rule(line, ctx));
-        self.obstacle = turn.obstacle.take().map(|what| format!("{} {what}", self.id));
+        self.obstacle =
+            turn.obstacle.take().map(|what| format!("{} {what}", self.id)).or(self.obstacle.take());
         for refusal in &turn.refusals {
             ctx.shared.evidence.refusals.push((self.id, refusal.clone()));
             ctx.run.notes.add(refusal, [ctx.id().to_string()]);

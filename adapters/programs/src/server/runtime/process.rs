@@ -127,6 +127,7 @@ impl Server {
             let step = computer.obstacle.take().map_or(step, |why| Err(why.into()));
             step.unwrap_or_else(|stop| stop.end_run(ctx));
             ctx.shared.evidence.statements.see_facts(
+                ctx.world.id(),
                 &ctx.run.facts,
                 ctx.shared.has_faults,
                 ctx.world.true_now(),
@@ -180,7 +181,11 @@ impl Server {
                 });
                 debts.push(debt);
             }
-            if owed.is_some() || shared.settings.runs_to_the_end || shared.awaits_decision() {
+            if owed.is_some()
+                || shared.settings.runs_to_the_end
+                || shared.awaits_decision()
+                || shared.awaits_leader()
+            {
                 debts.push(Debt::default());
             }
             (shared.evidence.owed, shared.evidence.suspects) = (owed, suspects);

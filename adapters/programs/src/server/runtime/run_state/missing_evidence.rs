@@ -30,7 +30,10 @@ impl RunState {
         let stated = &self.evidence.statements;
         let has_slots =
             self.patterns().all(|one| one.statement != Statement::Decides || one.captures("slot"));
-        has_slots && stated.finished > 0 && stated.last_finished < self.settings.deadlines.healed
+        let should_decide = stated.finished > 0
+            || self.has_pattern(Statement::Decides)
+            || self.has_pattern(Statement::Commits);
+        has_slots && should_decide && stated.last_finished < self.settings.deadlines.healed
     }
 
     /// The same while lines are still typed. The run then goes on.
@@ -38,6 +41,36 @@ impl RunState {
         let mut nodes = self.settings.roles.nodes.iter();
         self.has_stopped_deciding()
             && nodes.any(|role| role.typed.iter().any(|one| matches!(one.when, When::Every(..))))
+    }
+
+    /// Whether only patterns show its election, and none has matched yet. The run then goes on.
+    pub fn awaits_leader(&self) -> bool {
+        let roles = [Statement::Leads, Statement::Follows];
+        let is_watched = self.settings.has_terminals
+            || self.settings.tester.is_none() && self.settings.roles.clients.is_empty();
+        is_watched
+            && roles.iter().any(|it| self.has_pattern(*it))
+            && !roles.iter().any(|it| self.evidence.statements.matched.contains(it))
+    }
+
+    /// One such run is enough to doubt the algorithm.
+    fn doubts_of_run(&self, seed: u64) -> Vec<Claim> {
+        let (stated, mut all) = (&self.evidence.statements, Vec::new());
+        if self.awaits_leader() {
+            let why = format!(
+                "in seed {seed}, no line named a leader. If other seeds have such lines, this is a bug"
+            );
+            all.push(Claim::open(Source::Runs, "a leader is elected", &why));
+        }
+        let have_all_finished =
+            stated.has_met_fault && self.nodes.iter().all(super::Past::has_ended);
+        if let Some(node) = stated.unexpected_end.filter(|_| !have_all_finished) {
+            let why = format!(
+                "in seed {seed}, {node} ended with the code 0, but not in a run without faults"
+            );
+            all.push(Claim::open(Source::Runs, "the nodes keep running", &why));
+        }
+        all
     }
 
     /// Why a missing line may be a mistake of the scenario.
@@ -107,8 +140,29 @@ impl RunState {
                 [self.open_ports(), self.evidence.statements.list()].concat(),
             ));
         }
+        let is_unserved = outcome
+            .findings
+            .iter()
+            .any(|one| one.property == "each-kind-served" && one.verdict == Verdict::Broken);
+        if is_unserved && self.settings.has_terminals {
+            outcome.notes.add(
+                "if your timeouts assume the speed of localhost, `network.delay` must be below 1ms",
+                None,
+            );
+        }
         if has_failed {
             return;
+        }
+        claims.extend(self.doubts_of_run(outcome.seed));
+        let has_results =
+            self.has_pattern(Statement::Decides) || self.has_pattern(Statement::Commits);
+        if has_results
+            && !has_other_checks
+            && self.nodes.len() > 1
+            && self.evidence.statements.deciders.len() < 2
+        {
+            let why = "fewer than two nodes stated a result; match the lines of all nodes";
+            claims.push(open("the nodes agree", why, Vec::new()));
         }
         claims.extend(self.weak_election().filter(|_| !has_other_checks));
         claims.extend(
@@ -235,8 +289,15 @@ impl RunState {
             }
             _ => !stated.has_result_after_fault,
         };
-        let why = "nothing was decided after the first fault. If the nodes decide only once, write faults-at-start = \
-                   true in [server]";
+        let why = match self.settings.first_random {
+            Some(_) => {
+                "nothing was decided after the first fault. If the nodes decide only once, write \
+                 faults-at-start = true in [server]"
+            }
+            None => {
+                "nothing was decided after the first fault; give them more work, or earlier faults"
+            }
+        };
         (is_untested && !self.settings.faults.is_empty())
             .then(|| open("decisions under faults", why, Vec::new()))
     }

@@ -19,6 +19,8 @@ use std::sync::Arc;
 pub struct Settings {
     pub has_terminals: bool,
     pub has_http_client: bool,
+    /// Whether its requests have `{port}`.
+    pub needs_port: bool,
     pub cpu_limit: sim_core::Span,
     pub log_ending: Option<String>,
     /// What log lines call the nodes, if the scenario says it.
@@ -85,6 +87,7 @@ impl Settings {
             has_http_client: written.put.is_some(),
             log_ending: options.log.clone(),
             ids: options.ids.clone(),
+            needs_port: written.put.iter().chain(&written.get).any(|it| it.contains("{port}")),
             cpu_limit: options.cpu_limit.unwrap_or(native::CPU_LIMIT)
                 * if crate::session::worker().replays_violation.get() { 10 } else { 1 },
             awaited: awaited_lines(&job.plan.strikes, &roles)?,

@@ -3,7 +3,7 @@
 use crate::json::printable;
 use crate::server::spec::patterns::{Pattern, Statement};
 use crate::workload::facts::Facts;
-use sim_core::sorted::VecMap;
+use sim_core::sorted::{VecMap, VecSet};
 use sim_core::{CompactSort, NodeId, Time};
 use std::cmp::Reverse;
 
@@ -22,6 +22,10 @@ pub struct Statements {
     /// The same for any decision or outcome.
     pub has_result_after_fault: bool,
     pub results: u64,
+    /// The nodes that have stated one.
+    pub deciders: VecSet<NodeId>,
+    /// A command that has ended with the code 0, which it does not do without faults.
+    pub unexpected_end: Option<NodeId>,
     /// The slots and transactions that have a result, and when the last one got it.
     pub finished: usize,
     pub last_finished: Time,
@@ -52,7 +56,10 @@ impl Statements {
         }
     }
 
-    pub fn see_facts(&mut self, facts: &Facts, has_faults: bool, now: Time) {
+    pub fn see_facts(&mut self, node: NodeId, facts: &Facts, has_faults: bool, now: Time) {
+        if facts.results() > self.results {
+            self.deciders.insert(node);
+        }
         self.has_result_after_fault |= has_faults && facts.results() > self.results;
         if facts.finished() > self.finished {
             self.last_finished = now;

@@ -53,6 +53,12 @@ impl Supervisor {
             && past.state() != State::Stopping;
         let ends_by_itself = may_be_job
             && (!ctx.shared.has_faults || ctx.shared.rehearsal.ask(Question::Completes(self.id)));
+        // A buggy election may end only in some runs, and not in the rehearsal.
+        let is_unexpected = may_be_job && !ends_by_itself && self.role.policy.is_terminal;
+        if is_unexpected {
+            ctx.shared.evidence.statements.unexpected_end = Some(self.id);
+        }
+        let ends_by_itself = ends_by_itself || is_unexpected;
         let ((restarts, last_pause), life) = (self.restarts, ctx.now().since(self.service.start));
         Exit {
             status,
@@ -152,7 +158,7 @@ impl Supervisor {
     fn complete(&self, ctx: &mut Ctx<'_>) {
         self.past_mut(ctx.shared).was_ready = true;
         ctx.shared.rehearsal.answer(&Question::Completes(self.id), true);
-        if !self.role.policy.is_job() {
+        if !self.role.policy.is_job() && !self.role.policy.is_terminal {
             let note = "exited with code 0 without any fault, and counted as a job";
             ctx.run.notes.add(note, [self.id.to_string()]);
         }
@@ -182,6 +188,13 @@ impl Supervisor {
                 reason
                     .likely_causes
                     .push("it needs your folder or an input; start it with `terminals`".into());
+            }
+            if self.role.policy.is_terminal && self.id.index() > 0 {
+                reason.likely_causes.push(
+                    "its arguments, or a file that the nodes must share. Each has its own copy of \
+                     the folder, so create such a file before the run"
+                        .into(),
+                );
             }
             return reason.to_string().into();
         } else if *end == End::Exited(0) && self.role.policy.is_container {
