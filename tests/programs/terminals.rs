@@ -8,6 +8,7 @@ pub fn all() -> Vec<Test> {
     tests![
         Collection sized_right_algorithms_hold_and_wrong_ones_fail,
         Collection nothing_holds_without_evidence,
+        Collection long_a_mistyped_pattern_neither_holds_nor_fails,
         Collection an_election_is_judged_by_its_last_lines_however_its_nodes_end,
         Collection long_a_bully_is_judged_and_compared,
         Collection long_a_store_needs_only_put_and_get,
@@ -115,6 +116,13 @@ fn nothing_holds_without_evidence() {
             "",
         ),
         (&ring, "", format!("{nodes}{RING}\nleads = 'mistyped'"), "the pattern `leads`", ""),
+        (
+            &paxos,
+            "",
+            nodes.clone() + &PAXOS.replace("chosen: {slot} {value}", "{value}: {slot}"),
+            "a rival of `chosen`",
+            "",
+        ),
         (&paxos, "", three("./node 1#") + PAXOS, "the nodes reach each other", ""),
         (
             &paxos,
@@ -149,8 +157,15 @@ fn long_a_bully_is_judged_and_compared() {
         .json();
     assert_eq!(compared["contenders"][1]["name"], "mine.toml+bully");
     room.run("replay mine.toml+bully --seed 0").ended(0);
-    room.write("node.py", code.replace("sender >= self.leader", "self.leader != self.me"));
-    claim(&run(&room, 4, SWARM, &server), "broken", "leader-again", "failed");
+    let stubborn = ("sender >= self.leader", "self.leader != self.me");
+    let blind = (
+        "self.accept(sender)\n            self.wait(TIMEOUT)",
+        "self.accept(sender); self.wait(1000)",
+    );
+    for (right, wrong) in [stubborn, blind] {
+        room.write("node.py", code.replace(right, wrong));
+        claim(&run(&room, 4, SWARM, &server), "broken", "leader-again", "failed");
+    }
 }
 
 fn long_a_store_needs_only_put_and_get() {
@@ -203,5 +218,19 @@ fn an_election_is_judged_by_its_last_lines_however_its_nodes_end() {
     ] {
         let nodes = three(&format!("[ -e ring.log ] || exec ./node #; {last}"));
         claim(&run(&room, 1, top, &(nodes + "follows = 'leader: {leader}'")), verdict, name, state);
+    }
+}
+
+fn long_a_mistyped_pattern_neither_holds_nor_fails() {
+    for (name, patterns) in [("ring", RING), ("paxos", PAXOS), ("commit", COMMIT)] {
+        let room = with_program(name);
+        for line in patterns.lines().filter(|line| !line.starts_with("typing")) {
+            let mistyped = patterns.replace(line, &line.replace("= '", "= 'x"));
+            assert_eq!(
+                run(&room, 4, SWARM, &(three("./node #") + &mistyped))["verdict"],
+                "not-judged",
+                "{line}"
+            );
+        }
     }
 }

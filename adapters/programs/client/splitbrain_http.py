@@ -14,7 +14,9 @@ OFFSET = 700_000_000
 VALUE = re.compile(r"(?<![\d.])7\d{8}(?!\d)")
 MISSING = re.compile(r"not.?found|no.?such|not?.?exist", re.IGNORECASE)
 # Many small stores report an error with the status 200.
-FAILURE = re.compile(r"""err(or)?\b(?!["']?: ?(null|false|""|0))|fail|time.?out|(ok|success)["']?: ?false""", re.IGNORECASE)
+FAILURE = re.compile(
+    r"""err(or)?\b(?!["']?: ?(null|false|""|0))|fail|time.?out|(ok|success)["']?: ?false""", re.IGNORECASE
+)
 NO_LEADER = re.compile(r"\b(not?|wrong)[ _-]?(the |a )?leader|leader.not|redirect", re.IGNORECASE)
 MOST_REDIRECTS = 5
 

@@ -39,16 +39,23 @@ impl Draft<'_> {
             self.add(at, on, fault_of(kind, vec![Target::Doer]), Lasts::For(lasts));
             at = at + self.part(6) + if is_long { Span::ZERO } else { lasts };
         }
-        // A stable cluster elects no leader.
-        if let Some((_, leader)) = self.cluster.roles().first().filter(|_| self.allows(&[Kill])) {
-            let lasts =
-                if self.has_default_times() { self.part(40) } else { self.nemesis.lasts.draw(rng) };
-            self.add(
-                self.time(10, 40, rng),
-                None,
-                fault_of(Kill, vec![leader.clone()]),
-                Lasts::For(lasts),
-            );
-        }
+        self.remove_leader(turn, rng);
+    }
+
+    /// A stable cluster elects no leader. And if the leader always returns, nodes that never miss it seem to be right.
+    fn remove_leader(&mut self, turn: usize, rng: &mut Rng) {
+        let roles = self.cluster.roles();
+        let kind = [Crash, Cut, Kill][turn % 3];
+        let Some((_, leader)) = roles.first().filter(|_| self.allows(&[kind])) else { return };
+        // A test may need each node.
+        let services = self.cluster.services();
+        let lasts = if !self.has_default_times() {
+            Lasts::For(self.nemesis.lasts.draw(rng))
+        } else if kind == Crash && self.cluster.nodes >= 3 && !services.has_tests {
+            Lasts::Forever
+        } else {
+            Lasts::For(self.part(40))
+        };
+        self.add(self.time(10, 40, rng), None, fault_of(kind, vec![leader.clone()]), lasts);
     }
 }

@@ -335,7 +335,7 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         name: "at-facts",
         share: Added { seeds: OfTen(facts::SEEDS), to: ANY, stream: 43 },
         about: "Instead of all those faults, a server fails as it logs a fact, such as a vote. This can last to the \
-                end of `duration`.",
+                end of `duration`. The leader fails too, sometimes forever.",
         applies: |it| {
             is_free(it)
                 && !it.cluster.services().facts.is_empty()

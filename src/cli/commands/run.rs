@@ -343,7 +343,7 @@ fn first_verdict(seed: u64, failures: &[Finding]) -> String {
     match (failures.iter().find(|one| one.verdict == Verdict::Broken), failures.first()) {
         (Some(one), _) => format!("Seed {seed} violates {}", one.property),
         (None, Some(one)) => format!("Seed {seed} leaves {} undecided", one.property),
-        (None, None) => format!("Seed {seed} passed"),
+        (None, None) => format!("Seed {seed} shows no violation"),
     }
 }
 

@@ -18,10 +18,8 @@ pub struct Options {
     /// package of Go or Cargo. Required without `compose` or `terminals`.
     pub bin: Option<String>,
     /// The [commands](terminals.md) that you would type, one for each node. They share localhost.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub terminals: Vec<String>,
     /// The lines that are [typed](terminals.md#typing) into them.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub typing: Vec<Typing>,
     /// A [compose file](compose.md), or a list of them. Each of its services becomes a group.
     pub compose: Option<Paths>,
@@ -56,7 +54,6 @@ pub struct Options {
     /// leads until another one does.
     pub follows: Option<String>,
     /// What `{leader}` calls each node, in their order. Default: [it is found out](facts.md#patterns).
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ids: Vec<String>,
     /// The [pattern](facts.md#patterns) of a node that has learnt the chosen `{value}` of a `{slot}`.
     pub decides: Option<String>,

@@ -77,20 +77,28 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
     let mut all = Vec::new();
     for (statement, key) in KEYS {
         let Some(text) = statement.text(names.options, group) else { continue };
-        let mut filled = text.clone();
+        if text.contains("{term}") && !names.options.values.contains_key("term") {
+            return Err(format!("`{key}` has the unknown placeholder {{term}}; write {{epoch}}"));
+        }
+        let (mut filled, mut groups) = (text.clone(), Vec::new());
         let free =
             CAPTURES.into_iter().filter(|(name, _)| !names.options.values.contains_key(*name));
         for (name, form) in free.chain([("epoch", r"\d+")]) {
             let placeholder = format!("{{{name}}}");
             for number in 0..text.matches(&placeholder).count() {
+                groups.push(format!("{name}{number}"));
                 filled = filled.replacen(&placeholder, &format!("(?P<{name}{number}>{form})"), 1);
             }
         }
-        all.push(Pattern {
-            statement,
-            text: text.clone(),
-            regex: in_key(key, pattern(&filled, names))?,
-        });
+        let regex = in_key(key, pattern(&filled, names))?;
+        // Released scenarios have no terminals, and must still open.
+        let is_lost = |group: &String| regex.capture_names().flatten().all(|own| own != group);
+        if !names.options.terminals.is_empty() && groups.iter().any(is_lost) {
+            return Err(format!(
+                r"in `{key}`, a placeholder is inside [ ]; write '\[' and '\]' for plain brackets"
+            ));
+        }
+        all.push(Pattern { statement, text: text.clone(), regex });
     }
     Ok(all)
 }

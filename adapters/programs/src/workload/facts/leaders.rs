@@ -226,6 +226,7 @@ impl Shard {
             Belief::Leads
                 if node != leader
                     && (self.has_followers
+                        || election == Election::OnlyFollowers
                         || self.epochs.0.is_empty() && election == Election::Complete) =>
             {
                 Some(format!("{leader} and {node} both lead"))

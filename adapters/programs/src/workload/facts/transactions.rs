@@ -104,6 +104,11 @@ impl Transactions {
         self.doubts.retain(|(voter, _)| *voter != node);
     }
 
+    /// Whether a node is in doubt about a transaction that another one has committed.
+    pub fn misses_commit(&self) -> bool {
+        self.doubts.iter().any(|(_, number)| self.all[*number as usize - 1].committed_by.is_some())
+    }
+
     pub fn in_doubt(&self) -> Option<String> {
         let (node, transaction) = self.doubts.first()?;
         Some(format!(

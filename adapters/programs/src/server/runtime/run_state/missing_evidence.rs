@@ -60,7 +60,9 @@ impl RunState {
             let why = format!(
                 "in seed {seed}, no line named a leader. If other seeds have such lines, this is a bug"
             );
-            all.push(Claim::open(Source::Runs, "a leader is elected", &why));
+            let mut claim = Claim::open(Source::Runs, "a leader is elected", &why);
+            claim.seen = stated.list();
+            all.push(claim);
         }
         let have_all_finished =
             stated.has_met_fault && self.nodes.iter().all(super::Past::has_ended);
@@ -77,7 +79,8 @@ impl RunState {
     fn doubt_about(&self, property: &str) -> Option<String> {
         let needed: &[Statement] = match property {
             "leader-again" => &[Statement::Leads, Statement::Follows],
-            "all-end" => &[Statement::Commits],
+            "all-end" if self.evidence.statements.misses_commit => &[],
+            "all-end" => &[Statement::Commits, Statement::Aborts],
             _ => return None,
         };
         if self.isolation().is_some() {
@@ -140,18 +143,8 @@ impl RunState {
                 [self.open_ports(), self.evidence.statements.list()].concat(),
             ));
         }
-        let is_unserved = outcome
-            .findings
-            .iter()
-            .any(|one| one.property == "each-kind-served" && one.verdict == Verdict::Broken);
-        if is_unserved && self.settings.has_terminals {
-            outcome.notes.add(
-                "if your timeouts assume the speed of localhost, `network.delay` must be below 1ms",
-                None,
-            );
-        }
         if has_failed {
-            return;
+            return self.note_usual_mistakes(outcome);
         }
         claims.extend(self.doubts_of_run(outcome.seed));
         let has_results =
@@ -163,6 +156,17 @@ impl RunState {
         {
             let why = "fewer than two nodes stated a result; match the lines of all nodes";
             claims.push(open("the nodes agree", why, Vec::new()));
+        }
+        // The claim has the name of its value, so two runs with different values meet it.
+        if let [value] = &self.evidence.statements.values[..]
+            && !has_other_checks
+        {
+            let why = "no other value was decided; check {value}, propose different values, or run more seeds";
+            claims.push(open(
+                &format!("a rival of {}", crate::json::quoted(value)),
+                why,
+                Vec::new(),
+            ));
         }
         claims.extend(self.weak_election().filter(|_| !has_other_checks));
         claims.extend(
@@ -184,6 +188,27 @@ impl RunState {
                 claims.push(open("the cluster decides again", why, Vec::new()));
                 outcome.notes.add(&format!("in a run, {why}"), None);
             }
+        }
+    }
+
+    /// The mistakes of a scenario that look like its violations.
+    fn note_usual_mistakes(&self, outcome: &mut Outcome) {
+        let lacks_slot =
+            self.patterns().any(|it| it.statement == Statement::Decides && !it.captures("slot"));
+        for finding in outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken) {
+            let note = match &*finding.property {
+                "each-kind-served" if self.settings.has_terminals => {
+                    "if your timeouts assume the speed of localhost, `network.delay` must be below 1ms"
+                }
+                "single-leader" if self.settings.has_terminals => {
+                    "`leads` must match only lines of the leader itself"
+                }
+                "agreement" if lacks_slot => {
+                    "`decides` has no {slot}, so all its lines count as one decision"
+                }
+                _ => continue,
+            };
+            outcome.notes.add(note, None);
         }
     }
 

@@ -22,6 +22,9 @@ pub struct Statements {
     /// The same for any decision or outcome.
     pub has_result_after_fault: bool,
     pub results: u64,
+    pub misses_commit: bool,
+    /// Up to two of the values that `decides` has matched.
+    pub values: Vec<String>,
     /// The nodes that have stated one.
     pub deciders: VecSet<NodeId>,
     /// A command that has ended with the code 0, which it does not do without faults.
@@ -60,6 +63,7 @@ impl Statements {
         if facts.results() > self.results {
             self.deciders.insert(node);
         }
+        self.misses_commit = facts.transactions.misses_commit();
         self.has_result_after_fault |= has_faults && facts.results() > self.results;
         if facts.finished() > self.finished {
             self.last_finished = now;

@@ -155,7 +155,8 @@ impl Supervisor {
         self.lose_role(ctx);
     }
 
-    fn complete(&self, ctx: &mut Ctx<'_>) {
+    fn complete(&mut self, ctx: &mut Ctx<'_>) {
+        self.step_down(ctx);
         self.past_mut(ctx.shared).was_ready = true;
         ctx.shared.rehearsal.answer(&Question::Completes(self.id), true);
         if !self.role.policy.is_job() && !self.role.policy.is_terminal {

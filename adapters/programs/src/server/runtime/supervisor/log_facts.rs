@@ -14,6 +14,11 @@ const NO_LEADER: [&str; 6] = ["none", "null", "nil", "undefined", "unknown", "-1
 /// The part of a line that a placeholder has captured.
 type Captured<'a> = &'a dyn Fn(&str) -> Option<&'a str>;
 
+fn names_epoch(line: &str) -> bool {
+    let mut words = line.split(|letter: char| !letter.is_alphabetic());
+    words.any(|word| ["term", "epoch", "ballot"].contains(&&*word.to_lowercase()))
+}
+
 fn leads_with(role: &Role, name: &str) -> bool {
     role.pattern(Statement::Leads).is_some_and(|pattern| pattern.captures(name))
 }
@@ -80,12 +85,20 @@ impl Supervisor {
             match pattern.statement {
                 Statement::Leads => {
                     has_led = true;
+                    if !pattern.captures("epoch") && names_epoch(line) {
+                        let note =
+                            "the line of `leads` seems to name a term; capture it with {epoch}";
+                        ctx.run.notes.add(note, None);
+                    }
                     self.leads(shard, captured, ctx);
                 }
                 Statement::Follows if has_led => {}
                 Statement::Follows => self.follows(shard, captured, ctx),
                 Statement::Decides => {
                     let Some(value) = captured("value") else { continue };
+                    if stated.values.len() < 2 && stated.values.iter().all(|known| known != value) {
+                        stated.values.push(value.into());
+                    }
                     let violation = ctx.run.facts.decisions.decides(
                         self.id,
                         shard,
