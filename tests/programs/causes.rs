@@ -123,6 +123,6 @@ fn long_a_dump_has_all_calls_and_whole_packets() {
 fn long_a_thread_that_never_waits_is_named() {
     let changes = [SHORT, "nodes = 1\nserver.processors = 1", &first("while :; do umask 22; done")];
     let said = run(&room(), "", &changes).ended(3).out;
-    has(&said, &["limit of work", "thread \"", "look for an endless loop"]);
+    has(&said, &["limit of work", "thread \"", "Let that loop sleep"]);
     assert!(!said.contains("processors = 1"), "{said}");
 }

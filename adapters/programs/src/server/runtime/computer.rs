@@ -398,7 +398,7 @@ impl Computer {
         }
         if turn.end == Some(End::NeverWaits) {
             ctx.run.notes.add(
-                "if a thread only computes for a long time, raise `cpu-limit` in [server]",
+                "if a long computation has reached a limit of CPU time, raise `cpu-limit` in [server]",
                 None,
             );
         }
