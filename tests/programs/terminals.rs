@@ -123,6 +123,13 @@ fn nothing_holds_without_evidence() {
             "a rival of `chosen`",
             "",
         ),
+        (
+            &paxos,
+            "faults = [{ at = '500ms', kill = 'n2 n3', for = '5s' }]",
+            nodes.clone() + once,
+            "a value is decided",
+            "",
+        ),
         (&paxos, "", three("./node 1#") + PAXOS, "the nodes reach each other", ""),
         (
             &paxos,

@@ -407,7 +407,7 @@ impl Computer {
                 std::time::UNIX_EPOCH + std::time::Duration::from_nanos(ctx.shared.settings.date);
             let date = humantime::format_rfc3339_seconds(start).to_string();
             let note = format!(
-                "found a certificate that is not yet valid on the simulated date {date:.10}; set `server.date`"
+                "found a certificate that is not valid on the simulated date {date:.10}; set `server.date`"
             );
             ctx.run.notes.add(&note, [self.id.to_string()]);
         }
@@ -457,7 +457,7 @@ impl Drop for Computer {
     }
 }
 
-/// In the words of OpenSSL and Go, of Node.js, of Java, and of rustls.
+/// Some libraries use the same words for a certificate that has expired.
 fn rejects_certificate(output: &[u8]) -> bool {
     let text = String::from_utf8_lossy(output);
     [

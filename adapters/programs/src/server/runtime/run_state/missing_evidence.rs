@@ -25,7 +25,7 @@ impl RunState {
         self.patterns().any(|one| one.statement == statement)
     }
 
-    /// Whether its nodes had decided again and again, and have not done that since the faults.
+    /// Whether its nodes should keep deciding, but have not decided since the faults.
     fn has_stopped_deciding(&self) -> bool {
         let stated = &self.evidence.statements;
         let has_slots =
@@ -156,6 +156,14 @@ impl RunState {
         {
             let why = "fewer than two nodes stated a result; match the lines of all nodes";
             claims.push(open("the nodes agree", why, Vec::new()));
+        }
+        // Otherwise a run without any decision would meet the next claim.
+        if self.has_pattern(Statement::Decides)
+            && self.evidence.statements.values.is_empty()
+            && !has_other_checks
+        {
+            let why = format!("in seed {}, no line matched `decides`", outcome.seed);
+            claims.push(Claim::open(Source::Runs, "a value is decided", &why));
         }
         // The claim has the name of its value, so two runs with different values meet it.
         if let [value] = &self.evidence.statements.values[..]

@@ -190,13 +190,6 @@ impl Supervisor {
                     .likely_causes
                     .push("it needs your folder or an input; start it with `terminals`".into());
             }
-            if self.role.policy.is_terminal && self.id.index() > 0 {
-                reason.likely_causes.push(
-                    "its arguments, or a file that the nodes must share. Each has its own copy of \
-                     the folder, so create such a file before the run"
-                        .into(),
-                );
-            }
             return reason.to_string().into();
         } else if *end == End::Exited(0) && self.role.policy.is_container {
             let hint =
