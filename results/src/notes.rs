@@ -13,6 +13,9 @@ const TRIED: &str = " tried crash points";
 /// Each element is a kind of request, a tab, and an action.
 const POSSIBLE_PAIRS: &str = " possible faults at requests";
 const TRIED_PAIRS: &str = " tried faults at requests";
+/// The kinds of request that have occurred before, during and after the time for faults.
+const PERIODS: [&str; 3] =
+    [" requests before faults", " requests during faults", " requests after faults"];
 
 /// Each text with the nodes that it is about. The result does not depend on the order in which they are added.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,7 +23,7 @@ const TRIED_PAIRS: &str = " tried faults at requests";
 pub struct Notes(BTreeMap<String, BTreeSet<String>>);
 
 fn is_list(text: &str) -> bool {
-    [REACHED, TRIED, POSSIBLE_PAIRS, TRIED_PAIRS].contains(&text)
+    [REACHED, TRIED, POSSIBLE_PAIRS, TRIED_PAIRS].contains(&text) || PERIODS.contains(&text)
 }
 
 impl Notes {
@@ -75,6 +78,37 @@ impl Notes {
         self.add(TRIED_PAIRS, Some(format!("{request}\t{action}")));
     }
 
+    /// Says in which periods a service has sent a kind of request: before, during and after the time for faults.
+    #[doc(hidden)]
+    pub fn add_periods(&mut self, request: &str, has_occurred: [bool; 3]) {
+        for (period, _) in PERIODS.iter().zip(has_occurred).filter(|it| it.1) {
+            self.add(period, Some(request.to_owned()));
+        }
+    }
+
+    /// The kinds of request that no run has sent in its time for faults.
+    fn undisturbed(&self) -> Vec<String> {
+        let none = BTreeSet::new();
+        let [before, during, after] = PERIODS.map(|period| self.0.get(period).unwrap_or(&none));
+        let late = Vec::from_iter(after.difference(during));
+        let early = Vec::from_iter(before.difference(during).filter(|it| !after.contains(*it)));
+        let mut sentences = Vec::new();
+        for (kinds, when) in [(late, "after"), (early, "before")] {
+            if kinds.is_empty() || !self.0.contains_key(POSSIBLE_PAIRS) {
+                continue;
+            }
+            let mut names = Vec::from_iter(kinds.iter().map(|name| format!("`{name}`")));
+            if names.len() > MOST_NODES + 1 {
+                names.splice(MOST_NODES.., [format!("{} more", kinds.len() - MOST_NODES)]);
+            }
+            sentences.push(format!(
+                "these requests got no fault, because they occurred only {when} the faults: {}",
+                join(&names)
+            ));
+        }
+        sentences
+    }
+
     /// Each kind of request with each possible action, and whether it was tried. They are sorted by request.
     #[doc(hidden)]
     pub fn actions_at_requests(&self) -> Vec<(&str, &str, bool)> {
@@ -120,7 +154,7 @@ impl Notes {
         let such = if reached > tried + MOST_NODES { "ones include" } else { "so far:" };
         Some(match left.is_empty() {
             true => format!(
-                "crashes were tried at all {reached} crash points that the programs reached"
+                "crashes were tried at all {reached} crash points that the programs reached during the faults"
             ),
             false => format!(
                 "crashes were tried at {tried} of {reached} crash points; untried {such} {}",
@@ -157,6 +191,7 @@ impl Notes {
             .map(sentence)
             .chain(self.crash_points())
             .chain(self.requests())
+            .chain(self.undisturbed())
             .collect()
     }
 }

@@ -189,6 +189,10 @@ pub struct Outcome {
     #[serde(skip)]
     #[doc(hidden)]
     pub started_at: Option<Time>,
+    /// The questions that rehearsals of real servers have answered for this run.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub rehearsals: Vec<(String, bool)>,
     /// Whether a test cannot pass even without faults, so that other seeds would show nothing new.
     #[serde(skip)]
     #[doc(hidden)]

@@ -20,6 +20,9 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     if runner.scenario.nemesis.as_ref().is_some_and(|it| it.swarm) {
         options = (runner.entry().adapter().under_swarm)(&options);
     }
+    if let Some(span) = common::WarmUp::of(&case.options) {
+        options = (runner.entry().adapter().with_warm_up)(&options, span);
+    }
     scenario.subjects = vec![Subject { protocol, options, load }];
     scenario.clients.load = runner.load().map(str::to_owned).or(scenario.clients.load.take());
     (scenario.variant, scenario.variants) = (None, Vec::new());

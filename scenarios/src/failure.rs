@@ -4,14 +4,15 @@ use crate::campaign::corpus::Input;
 use crate::format::{Choices, limits};
 use crate::library;
 use crate::run::{Case, Runner};
-use common::Entry;
 use common::run::ordered::{order_of, with_order};
+use common::{Entry, OtherRuns, Recorded};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::order::Order;
 use sim_core::drive::replay::{Departure, departure, text_hash};
 use sim_core::fault::Plan;
 use sim_core::outcome::{Finding, Outcome};
+use sim_core::trace::Trace;
 use sim_core::{Span, Time};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -71,6 +72,10 @@ pub struct Failure {
     /// Digests that show whether the file was edited. Earlier versions did not write them.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub asked: Option<Asked>,
+    /// For real servers: the results of rehearsals and control runs.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[doc(hidden)]
+    pub other_runs: Option<OtherRuns>,
     /// The command that replays it.
     pub replay: String,
 }
@@ -166,10 +171,39 @@ impl Failure {
             steps: outcome.steps,
             waypoints: outcome.waypoints.iter().map(|(step, d)| (*step, hex(*d))).collect(),
             asked: None,
+            other_runs: None,
             replay: String::new(),
         };
         failure.asked = Some(failure.asks());
+        if !outcome.rehearsals.is_empty() {
+            failure.other_runs.get_or_insert_default().rehearsals.clone_from(&outcome.rehearsals);
+        }
         failure
+    }
+
+    /// Keeps what the control runs for the story of real servers have shown. Returns whether it has any.
+    #[doc(hidden)]
+    pub fn keep_controls(&mut self, trace: &Trace) -> bool {
+        if trace.is_of_servers {
+            let runs = self.other_runs.get_or_insert_default();
+            runs.has_controls = true;
+            runs.needs.clone_from(&trace.details.needs);
+            runs.needs_no_fault.clone_from(&trace.details.needs_no_fault);
+        }
+        trace.is_of_servers
+    }
+
+    /// Its case, which needs only one execution if that has the stored digest. None if it cannot have that digest, or
+    /// if executions are cheap.
+    #[doc(hidden)]
+    pub fn as_recorded<'a>(&self, runner: &Runner<'a>, case: &Case<'a>) -> Option<Case<'a>> {
+        let digest = from_hex(&self.digest).filter(|digest| *digest != CUT_SHORT)?;
+        let can_repeat = runner.external().is_some_and(|program| !program.is_real_time)
+            && self.verdict.property != common::run::DETERMINISTIC
+            && self.is_as_written();
+        let other_runs = self.other_runs.clone().unwrap_or_default();
+        let options = Recorded::add(digest, other_runs, &case.options);
+        can_repeat.then(|| Case { options, ..case.clone() })
     }
 
     /// The digests of the current content.
@@ -411,7 +445,8 @@ pub fn schema() -> serde_json::Value {
                 "type": "array",
                 "items": { "type": "array", "items": [number(), digest()], "minItems": 2, "maxItems": 2 }
             },
-            "order": part::<Order>(), "asked": asked, "replay": text()
+            "order": part::<Order>(), "asked": asked, "other-runs": { "type": "object" },
+            "replay": text()
         }
     })
 }

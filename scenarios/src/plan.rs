@@ -41,7 +41,7 @@ pub(crate) fn with_patterns(
     seed: u64,
     message_types: Option<&dyn Fn() -> Vec<String>>,
 ) -> (Plan, Vec<(&'static str, &'static str)>) {
-    let (stream, heal) = (key(seed, Stream::Plan), Time(scenario.duration.0));
+    let (stream, mut heal) = (key(seed, Stream::Plan), Time(scenario.duration.0));
     let mut strikes: Vec<PlannedFault> =
         scenario.faults.iter().flat_map(|line| repeated(line, stream, heal)).collect();
     let mut patterns = Vec::new();
@@ -51,7 +51,12 @@ pub(crate) fn with_patterns(
         setup.message_types = message_types;
         let profile = Profile::of(&setup, seed);
         patterns = profile.patterns();
+        let warm_up = profile.warm_up().unwrap_or_default();
         let mut random = profile.faults(first_random(scenario));
+        for one in &mut random {
+            one.at = one.at + warm_up;
+        }
+        heal = heal + warm_up;
         for one in random.iter_mut().filter(|_| scenario.keys.forever == Some(false)) {
             if one.lasts == Lasts::Forever && one.fault.kind().is_crash() {
                 one.lasts = Lasts::UntilHealed;
@@ -61,6 +66,12 @@ pub(crate) fn with_patterns(
         strikes.append(&mut random);
     }
     (Plan { strikes, messages: scenario.messages.clone(), heal }, patterns)
+}
+
+/// Until when the start of real servers lasts, if the faults of this seed are for periodic jobs.
+pub(crate) fn warm_up(scenario: &Scenario, cluster: ClusterInfo<'_>, seed: u64) -> Option<Span> {
+    let setup = Setup::new(scenario.nemesis.as_ref()?, cluster, Some(scenario));
+    Profile::of(&setup, seed).warm_up()
 }
 
 /// The id of the first random fault.

@@ -349,7 +349,7 @@ impl<'a> Runner<'a> {
         let (drawn, options, load) = self.options_in(&scenario);
         let nodes = plan::nodes(&scenario.nodes, self.entry, &options, seed);
         let plan = plan::draw(&scenario, self.entry, &drawn, seed, nodes);
-        Case { seed, choices, drawn, options, load, nodes, plan, scenario }
+        self.with_warm_up(Case { seed, choices, drawn, options, load, nodes, plan, scenario })
     }
 
     /// The case of an input, for which nothing is drawn.
@@ -357,7 +357,7 @@ impl<'a> Runner<'a> {
         let (scenario, choices) = self.lay(input.choices.clone());
         let (drawn, options, load) = self.options_in(&scenario);
         let Input { seed, nodes, plan, .. } = input.clone();
-        Case { seed, choices, drawn, options, load, nodes, plan, scenario }
+        self.with_warm_up(Case { seed, choices, drawn, options, load, nodes, plan, scenario })
     }
 
     /// The scenario with the values that were chosen for the keys of `[swarm]`, and the choices that fit together.

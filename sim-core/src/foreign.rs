@@ -74,6 +74,10 @@ pub trait Foreign: Process {
         None
     }
 
+    /// Before each event, with its time. It may only read the nodes.
+    #[doc(hidden)]
+    fn before_time(_nodes: &crate::Nodes<Self>, _next: Time) {}
+
     /// The last node, if it only runs tests. A fault hits it only by its name.
     #[doc(hidden)]
     fn tester() -> Option<NodeId> {
@@ -143,6 +147,7 @@ pub struct Hooks<P: Process> {
     pub(crate) on_fault: fn(&crate::FaultStep<'_>) -> Option<P::Timer>,
     pub(crate) is_awaited: fn(u32, &str) -> bool,
     pub(crate) is_at_crash_point: fn(u32) -> bool,
+    pub(crate) before_time: fn(&crate::Nodes<P>, Time),
     pub(crate) tester: fn() -> Option<NodeId>,
     pub(crate) take_quiet_period: fn() -> Option<Time>,
     pub(crate) take_seed: fn() -> Option<u64>,
@@ -168,6 +173,7 @@ impl<P: Foreign> Hooks<P> {
         on_fault: P::on_fault,
         is_awaited: P::is_awaited,
         is_at_crash_point: P::is_at_crash_point,
+        before_time: P::before_time,
         tester: P::tester,
         take_seed: P::take_seed,
         take_quiet_period: P::take_quiet_period,

@@ -3,12 +3,15 @@
 use crate::room::Room;
 use crate::{Test, has, tests};
 use serde_json::Value;
+use std::path::PathBuf;
 
 pub fn all() -> Vec<Test> {
     tests![
         Native the_search_of_the_loader_changes_no_run,
         Native an_unused_runtime_changes_no_run,
+        Collection a_plain_container_has_the_same_addresses,
         Native a_service_that_cannot_start_is_given_up,
+        Collection long_the_first_exit_is_shown_at_once_and_other_services_get_a_minute,
         Native a_template_can_stop_the_faults,
         Native long_a_limit_of_cpu_time_is_a_setting,
         Collection long_shared_ports_and_mapped_files_are_those_of_linux,
@@ -53,12 +56,57 @@ fn an_unused_runtime_changes_no_run() {
     with(&longer, "sh check.sh", 1);
 }
 
+fn compile(room: &Room, name: &str, flags: &[&str]) -> PathBuf {
+    let source = crate::root().join(format!("tests/programs/hosts/{name}.c"));
+    let words = [source.to_str().unwrap(), "-Wall", "-Wextra", "-Werror", "-o", name];
+    room.run_with("cc".as_ref(), &[&words, flags].concat(), &[]).ended(0);
+    room.path(name)
+}
+
+/// A program that runs a command for which this system call fails.
+pub fn container(room: &Room, refused: &str) -> PathBuf {
+    compile(room, "container", &[&format!("-DREFUSED=SYS_{refused}")])
+}
+
+fn a_plain_container_has_the_same_addresses() {
+    let room = Room::new();
+    let container = container(&room, "personality");
+    let head = "title = 'A'\nprotocol = 'server'\nnodes = 1\nduration = '1s'\nclients.count = 0";
+    // The second run of the program comes from the simulated disk, where Linux loads only its loader.
+    let test =
+        "./addresses > /tmp/a; cp addresses /tmp; /tmp/addresses > /tmp/b; sync /tmp/a /tmp/b";
+    room.write("s.toml", format!("{head}\n[server]\nbin = 'sh'\n{IDLE}\ntest.finally = '{test}'"));
+    let words =
+        [crate::room::SPLITBRAIN, "--allow=sh", "run", "s.toml", "--seed=0", "--format=json"];
+    for flag in ["-pie", "-no-pie"] {
+        compile(&room, "addresses", &["-fPIC", flag]);
+        let outside = room.run_words(&words[1..]).ended(0).json();
+        let inside = room.run_with(&container, &words, &[]).ended(0).json();
+        assert_eq!(inside["digest"].as_str().unwrap(), outside["digest"], "{flag}");
+    }
+}
+
 fn a_service_that_cannot_start_is_given_up() {
     let server = "args = ['-c', 'echo certificate is not yet valid; exit 1']\non-exit = 'restart'";
     has(
         &run(&Room::new(), server, &[], 3).to_string(),
         &["code 1 at its start", "2025-01-01; set `server.date`"],
     );
+}
+
+fn long_the_first_exit_is_shown_at_once_and_other_services_get_a_minute() {
+    let room = Room::new();
+    let asks = "/usr/bin/python3 -S -c 'import socket; socket.create_connection((\"db\", 80))'";
+    let keys = ["nemesis.swarm = true", "server.on-exit = 'restart'", "server.ready = 'go'"];
+    let service = format!("test $1 != web-1 || {{ {asks}; exit 7; }}; echo go");
+    let said = crate::applications::run(&room, &service, &keys).ended(3);
+    assert_eq!(
+        said.err.matches("web-1 exited with code 7 at its start, and starts again").count(),
+        1
+    );
+    has(&said.err, &["ConnectionRefusedError"]);
+    let lasted = room.run("--allow sh replay last --format json").ended(3).json()["lasted"].clone();
+    assert!(lasted.as_u64().is_some_and(|time| time < 65_000_000_000), "{lasted}");
 }
 
 fn long_a_limit_of_cpu_time_is_a_setting() {

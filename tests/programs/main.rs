@@ -14,6 +14,7 @@
 //! | [`released`] | what users stored with released versions |
 //! | [`phases`] | the start and the recovery of servers |
 //! | [`hosts`] | what a run must not take from its host, and what it must do like the host |
+//! | [`jobs`] | faults for periodic jobs, and the time of day |
 //! | [`terminals`] | clusters that start as in a README |
 //! | [`causes`] | what a report on servers shows of the cause |
 //! | [`collection`] | servers with one typical mistake each, under the default swarm |
@@ -46,6 +47,7 @@ mod disk;
 mod facts;
 mod hardness;
 mod hosts;
+mod jobs;
 mod life_cycle;
 mod loads;
 mod mistakes;
@@ -197,6 +199,7 @@ fn main() -> ExitCode {
         causes::all(),
         terminals::all(),
         hosts::all(),
+        jobs::all(),
         collection::all(),
         applications::all(),
         operation::all(),

@@ -23,7 +23,7 @@ pub fn all() -> Vec<Test> {
         Native slow_a_program_that_calls_for_ever_is_stopped,
         Native long_a_script_starts_its_programs_in_virtual_time,
         Native a_failure_records_what_its_run_depends_on_and_keeps_its_engine,
-        Native a_system_that_forbids_fixed_addresses_gets_advice_and_real_time,
+        Native a_system_that_forbids_tracing_gets_advice_and_real_time,
         Native no_guest_outlives_the_command,
         Native long_a_cargo_package_is_built,
         Native long_the_bugs_of_the_example_on_tokio_are_found,
@@ -223,11 +223,11 @@ fn a_failure_records_what_its_run_depends_on_and_keeps_its_engine() {
     has(&room.run("--allow node replay earlier.json").ended(1).out, &["real time"]);
 }
 
-fn a_system_that_forbids_fixed_addresses_gets_advice_and_real_time() {
+fn a_system_that_forbids_tracing_gets_advice_and_real_time() {
     let test = "test -w unique-ids --bin node --node-count 1 --time-limit 1";
     let words = Vec::from_iter(["in-container", SPLITBRAIN].into_iter().chain(test.split(' ')));
     let report = room().run_with(node(), &words, &[]).ended(0).out;
-    has(&report, &["the program ran in real time, because", "Allow the call `personality`"]);
+    has(&report, &["the program ran in real time, because", "Allow the call `ptrace`"]);
 }
 
 fn no_guest_outlives_the_command() {

@@ -8,6 +8,9 @@ use crate::{Test, has, tests};
 pub fn all() -> Vec<Test> {
     tests![
         Native a_failing_seed_is_executed_twice_and_once_without_faults_whatever_is_shown_of_it,
+        Native a_stored_failure_is_executed_once_whatever_is_shown_of_it,
+        Native long_stored_answers_count_only_for_the_stored_run,
+        Native long_an_application_starts_once_unless_its_start_has_faults,
         Native long_a_seed_gives_the_same_run_with_and_without_copies,
         Native long_starts_vary_and_so_does_all_after_them,
         Native variants_that_differ_only_in_a_file_share_nothing,
@@ -37,6 +40,62 @@ fn a_failing_seed_is_executed_twice_and_once_without_faults_whatever_is_shown_of
     has(&family.err, &["Executions: 4 from the beginning, 7 from a copy"]);
 }
 
+const ONCE: &str = "Executions: 1 from the beginning, 0 from a copy";
+
+fn a_stored_failure_is_executed_once_whatever_is_shown_of_it() {
+    let room = Room::new();
+    let keys = ["faults = [{ at = '1s', kill = 'db', for = '1s' }]"];
+    write(&room, "echo $1 > name; sleep 2; rule always false 'a rule'", &keys);
+    room.run("--allow sh run s.toml").ended(1);
+    let replayed = room.run("--allow sh replay last").ended(1);
+    has(&replayed.err, &[ONCE]);
+    // A control run has shown this.
+    has(&replayed.out, &["This failure needs no fault"]);
+    let words = ["--allow=sh", "replay", "last", "--on=web-2", "--exec=cat name", "--at=1s"];
+    let executed = room.run_words(&words).ended(1);
+    has(&executed.err, &[ONCE]);
+    has(&executed.out, &["--- web-2 at 1.000s web-2 ---", "Looking did not change the run"]);
+    has(&room.run("--allow sh replay last --dump out").ended(1).err, &[ONCE]);
+    assert_eq!(room.read("out/web-2/data/name"), "web-2\n");
+
+    // The first execution is another run now, so nothing of it may remain.
+    write(&room, "echo new > name; sleep 3; rule always false 'a rule'", &keys);
+    let changed = room.run("--allow sh replay last --dump new").ended(1);
+    has(&changed.out, &["This is not the recorded run", "The logs and files at 3."]);
+    assert_eq!(room.read("new/web-2/data/name"), "new\n");
+}
+
+fn long_stored_answers_count_only_for_the_stored_run() {
+    let room = Room::new();
+    let keys = [
+        "faults = [{ at = '0.5s', cut = 'db | rest', for = '1s' }]",
+        "server.test.drivers = 'sh driver.sh'",
+    ];
+    // It fails before it has ever passed, so a rehearsal must show whether it can pass.
+    write(&room, "", &keys);
+    room.write("driver.sh", "test -e tried || { touch tried; exit 1; }");
+    room.run("--allow sh run s.toml").ended(1);
+    has(&room.run("--allow sh replay last").ended(1).err, &[ONCE]);
+    room.write("driver.sh", "echo never > tried; exit 1");
+    room.run("--allow sh replay last").ended(3);
+}
+
+fn long_an_application_starts_once_unless_its_start_has_faults() {
+    let room = Room::new();
+    let swarm = "nemesis = { swarm = true, kinds = ['kill'] }";
+    write(&room, "", &[swarm]);
+    let shared = room.run("--allow sh run s.toml --seeds 20 -j 1").ended(0).err;
+    has(&shared, &["Executions: 2 from the beginning, 20 from a copy"]);
+
+    let service = "test -e begun && ! test -e ended && rule unreachable false 'a half start'
+        touch begun; sleep 2; touch ended; echo go";
+    let start = [swarm, "server.ready = 'go'", "server.faults-at-start = true"];
+    for (keys, code) in [(&start[..2], 0), (&start[..], 1)] {
+        write(&room, service, keys);
+        room.run("--allow sh run s.toml --seeds 8").ended(code);
+    }
+}
+
 fn long_a_seed_gives_the_same_run_with_and_without_copies() {
     let room = room();
     let changes = [
@@ -61,7 +120,7 @@ fn long_starts_vary_and_so_does_all_after_them() {
     let service = format!(
         "if [ $1 = db ]; then rule always true \"early{dice}\"; echo go; sleep 1; rule always true \"late{dice}\"; fi"
     );
-    for (most, starts) in [(32, 4), (2, 5), (1, 8)] {
+    for (most, starts) in [(32, 1), (2, 4), (1, 8)] {
         write(
             &room,
             &service,

@@ -80,26 +80,6 @@ fn a_server_that_does_not_stay_up_does_not_hold() {
     }
 }
 
-/// Runs a command that cannot switch random addresses off, as in a plain container.
-const CONTAINER: &str = "
-#include <errno.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
-#include <sys/prctl.h>
-#include <sys/syscall.h>
-#include <unistd.h>
-int main(int count, char **words) {
-    struct sock_filter rules[] = {
-        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_personality, 0, 1),
-        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
-        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-    };
-    struct sock_fprog filter = {4, rules};
-    if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter)) return 99;
-    return execv(words[1], words + 1);
-}";
-
 const WITHOUT_SYNC: &str = "import json, sys
 log = open('set', 'a')
 for line in sys.stdin:
@@ -111,12 +91,11 @@ for line in sys.stdin:
 
 fn long_a_weaker_engine_says_what_it_did_not_test() {
     let room = Room::new();
-    room.write("container.c", CONTAINER);
-    room.run_with(Path::new("cc"), &["container.c", "-o", "container"], &[]).ended(0);
+    let container = crate::hosts::container(&room, "ptrace");
     room.write("node.py", WITHOUT_SYNC);
     let inside = |words: &str| {
         let words = Vec::from_iter([SPLITBRAIN].into_iter().chain(words.split(' ')));
-        room.run_with(&room.path("container"), &words, &[])
+        room.run_with(&container, &words, &[])
     };
     let test = "test -w g-set --bin node.py --nemesis kill --node-count 1 --time-limit 4 --seeds 1 --format json";
     room.run(test).ended(1);

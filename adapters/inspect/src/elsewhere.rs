@@ -19,6 +19,11 @@ pub fn survey(_: Option<&Path>, run: &mut dyn FnMut()) -> History {
     History(())
 }
 
+pub fn look_at_once(_: &Request, run: &mut dyn FnMut()) -> (History, Option<Seen>) {
+    run();
+    (History(()), None)
+}
+
 pub fn look(_: &History, request: &Request, run: &mut dyn FnMut()) -> Result<Seen, String> {
     if request.exec.is_some() {
         return Err(UNSUPPORTED.into());

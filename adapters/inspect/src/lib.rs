@@ -1,12 +1,13 @@
 //! Looks into the programs of a replay. `docs/guides/debugging.md` is the guide.
 //!
-//! The run executes twice. A [`survey`] lists its steps and its processes, so that a [`look`] knows where to stop. Both
-//! only read the machines, or work on copies, and the caller compares their digests.
+//! All tools only read the machines, or work on copies, and the caller compares the digests. If a failure file has the
+//! digest and the time of the violation, one execution is enough ([`look_at_once`]). Otherwise a [`survey`] finds them.
+//! It also lists the steps and the processes, so that gdb knows where to stop in a [`look`].
 
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "elsewhere.rs")]
 mod linux;
 
-pub use linux::{History, check_gdb, look, show_stacks, survey};
+pub use linux::{History, check_gdb, look, look_at_once, show_stacks, survey};
 
 use sim_core::Time;
 use std::path::PathBuf;
@@ -19,7 +20,7 @@ pub struct Request {
     pub on: Option<String>,
     /// Empty: the time of the violation.
     pub at: Vec<Time>,
-    /// The time of the violation, or else the end of the run.
+    /// The time of the violation, or else the end of the run. Before a run, that end is `Time::NEVER`.
     pub end: Time,
     /// The violated property.
     pub property: Option<String>,

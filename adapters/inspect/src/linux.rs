@@ -42,14 +42,22 @@ pub fn survey(dump: Option<&Path>, run: &mut dyn FnMut()) -> History {
     follow(State { hidden: dump.map(Path::to_owned), ..State::default() }, false, run).history
 }
 
+/// A survey that also acts, except with gdb. It has seen nothing if something did not work, or if the run needed
+/// several executions.
+pub fn look_at_once(request: &Request, run: &mut dyn FnMut()) -> (History, Option<Seen>) {
+    let state = State { hidden: request.dump.clone(), plan: Plan::of(request), ..State::default() };
+    let State { history, seen, executions, .. } = follow(state, false, run);
+    (history, Some(seen).filter(|seen| seen.errors.is_empty() && executions == 1))
+}
+
 /// Calls `run`, which must repeat the run of the survey, in one execution.
 ///
 /// # Errors
 ///
 /// If the run has no such node or process. `run` is not called then.
 pub fn look(history: &History, request: &Request, run: &mut dyn FnMut()) -> Result<Seen, String> {
-    let plan = Plan::new(history, request)?;
-    let gdb = plan.route.clone().map(|route| gdb::Session::new(route, request));
+    let gdb = plan::check(history, request)?.map(|route| gdb::Session::new(route, request));
+    let plan = Plan::of(request);
     let state = State { hidden: request.dump.clone(), plan, gdb, ..State::default() };
     let State { mut seen, gdb, .. } = follow(state, true, run);
     seen.errors.extend(gdb.and_then(|session| session.finish().err()));
@@ -64,20 +72,45 @@ fn follow(state: State, repeats: bool, run: &mut dyn FnMut()) -> State {
 
 #[derive(Default)]
 struct State {
-    /// It gets files between the two executions.
+    /// It gets files during or between the executions.
     hidden: Option<PathBuf>,
     /// That of this execution so far.
     history: History,
     plan: Plan,
     gdb: Option<gdb::Session>,
     seen: Seen,
+    executions: u32,
+    /// The time of the current event.
+    now: Time,
+}
+
+impl State {
+    /// Writes the core files and runs the command.
+    fn stop(&mut self, time: Time, scene: &dyn Scene) {
+        let State { history, plan, seen, .. } = self;
+        let node = match plan::node(history, &plan.request) {
+            Ok(node) => node,
+            Err(why) => return seen.errors.push(why),
+        };
+        if let Some(cores) = &plan.cores {
+            cores.write_all(scene, history, node, seen);
+        }
+        if let Some((node, command)) = node.zip(plan.request.exec.as_ref()) {
+            match exec::run(scene, node, time, command) {
+                Ok(text) => seen.outputs.push(text),
+                Err(why) => seen.errors.push(format!("--exec at {}: {why}", time.short())),
+            }
+        }
+    }
 }
 
 struct RunWatcher(Rc<RefCell<State>>);
 
 impl Watcher for RunWatcher {
     fn see_start(&self) {
-        self.0.borrow_mut().history = History::default();
+        let state = &mut *self.0.borrow_mut();
+        (state.history, state.now) = Default::default();
+        state.executions += 1;
     }
 
     fn see_machine(&self, node: NodeId, machine: &mut Machine) {
@@ -90,21 +123,25 @@ impl Watcher for RunWatcher {
     }
 
     fn see_moment(&self, at: Time, scene: &dyn Scene) {
-        let State { history, plan, gdb, seen, .. } = &mut *self.0.borrow_mut();
+        let State { history, gdb, .. } = &mut *self.0.borrow_mut();
         history.moments.push(at);
-        for (_, time) in plan.stops.iter().filter(|(moment, _)| *moment == history.now()) {
-            if let Some(cores) = &plan.cores {
-                cores.write_all(scene, history, seen);
-            }
-            if let Some((node, command)) = &plan.exec {
-                match exec::run(scene, *node, *time, command) {
-                    Ok(text) => seen.outputs.push(text),
-                    Err(why) => seen.errors.push(format!("--exec at {}: {why}", time.short())),
-                }
-            }
-        }
         if let Some(session) = gdb {
             session.see_moment(scene, history);
+        }
+    }
+
+    fn see_time(&self, next: Time, scene: &dyn Scene) {
+        let state = &mut *self.0.borrow_mut();
+        while let Some(time) = state.plan.stops.pop_if(|time| *time < next) {
+            state.stop(time, scene);
+        }
+        state.now = next;
+    }
+
+    fn see_end(&self, end: Time, scene: &dyn Scene) {
+        let state = &mut *self.0.borrow_mut();
+        while let Some(time) = state.plan.stops.pop() {
+            state.stop(if time == Time::NEVER { end } else { time }, scene);
         }
     }
 }
@@ -122,9 +159,11 @@ impl Probe for MachineProbe {
     }
 
     fn see(&self, machine: Inside<'_>, process: i32, event: Event<'_>) {
-        let State { history, plan, gdb, seen, .. } = &mut *self.0.borrow_mut();
+        let State { history, plan, gdb, seen, now, .. } = &mut *self.0.borrow_mut();
         let Some(incident) = history.see_event(self.1, process, event) else { return };
-        if let Some(cores) = &plan.cores {
+        if plan.may_explain(history, incident, *now)
+            && let Some(cores) = &plan.cores
+        {
             cores.see_incident(machine, incident, history, seen);
         }
         if let Some(session) = gdb {

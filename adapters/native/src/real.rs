@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `sys` | all unsafe code |
 //! | `launch` `filter` | starts a program behind the seccomp filter, and replaces what the kernel has told it |
+//! | `addresses` | moves a new program to fixed addresses |
 //! | `tracee` `memory` `stack` | a traced thread; the memory of its process; the first stack of a program |
 //! | `shared` `vdso` | the memory that guests share with us; the code in it, with the clock functions |
 //! | `spin` | proves that a loop without calls only waits |
@@ -11,6 +12,7 @@
 //! | `copy` `regions` | copies of processes; copies of the memory that they share |
 //! | `core` | keeps us and our guests on one core |
 
+mod addresses;
 mod code;
 mod copy;
 mod core;

@@ -19,7 +19,7 @@ mod workload;
 #[doc(hidden)]
 pub use launch::capture::capture_packets;
 #[doc(hidden)]
-pub use launch::dump::{dump_calls, dump_files};
+pub use launch::dump::{dump_calls, dump_files, dump_files_at};
 pub use launch::guest::is_stuck;
 pub use launch::options::Options;
 #[doc(hidden)]
@@ -36,7 +36,10 @@ pub use workload::operations::{Delivery, Load};
 pub use {
     launch::tape::free_copies,
     launch::watch::{Scene, Watcher, watch},
-    server::{scenario_for, scenario_for_terminals, take_costs, violated_rule, watch_unpacking},
+    server::{
+        scenario_for, scenario_for_terminals, take_costs, violated_rule, watch_first_exits,
+        watch_unpacking,
+    },
     session::set_replays_violation,
 };
 

@@ -10,6 +10,7 @@
 mod runtime;
 mod spec;
 
+pub use runtime::first_exits::watch_first_exits;
 pub use runtime::process::Server;
 pub use runtime::real_time_cost::take_costs;
 pub use runtime::repetition::Repetition;
@@ -43,6 +44,7 @@ pub struct Cache {
     /// By the options and the settings of their runs.
     answers: Mutex<VecMap<String, rehearsal::Answers>>,
     proofs: Mutex<Vec<(options::Options, Arc<Proofs>)>>,
+    first_exits: runtime::first_exits::FirstExits,
     spent: Mutex<runtime::real_time_cost::Spent>,
 }
 
@@ -78,6 +80,10 @@ impl Protocol for Server {
                     |options, seed| kernel_choices::names(base_options(options), seed);
                 adapter.under_swarm =
                     |options| Arc::new(base_options::<options::Options>(options).under_swarm());
+                adapter.with_warm_up = |options, span| {
+                    let all = base_options::<options::Options>(options).clone();
+                    Arc::new(options::Options { warm_up: all.warm_up.max(Some(span)), ..all })
+                };
                 adapter.services = Some(|options| groups::services(base_options(options)));
                 adapter.has_roles =
                     |options| base_options::<options::Options>(options).has_leaders();

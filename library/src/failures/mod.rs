@@ -294,6 +294,13 @@ impl<'a> FailureStore<'a> {
             let story = story::for_file(self.runner, breach, trace);
             let _ = write_whole(&self.path(&shape).with_extension("txt"), story.as_bytes());
             self.write_log(breach, trace);
+            if let Ok(mut kept) = self.kept.lock()
+                && let Some(find) = kept.failures.get_mut(&shape)
+                && find.seed == breach.seed
+                && find.failure.keep_controls(trace)
+            {
+                self.write(&mut kept, &shape);
+            }
         }
     }
 
@@ -327,6 +334,7 @@ impl<'a> FailureStore<'a> {
         };
         own.replay = replay_command(self.program, &self.path(&shape_of(&own)));
         failure.replay.clone_from(&own.replay);
+        failure.keep_controls(ran.trace.as_ref()?);
         let text = serde_json::to_string_pretty(&failure).ok()? + "\n";
         for path in self.paths(&shape_of(&own)) {
             if let Err(problem) = write_whole(&path, text.as_bytes()) {

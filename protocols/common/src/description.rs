@@ -14,7 +14,7 @@ mod fixed;
 mod hooks;
 mod promises;
 
-pub use adapter::{Adapter, FirstRandom, OnlyStart, Services};
+pub use adapter::{Adapter, FirstRandom, OnlyStart, OtherRuns, Recorded, Services, WarmUp};
 pub use bugs::PlantedBug;
 pub(crate) use cluster::has_majority;
 pub(crate) use conduct::Checks;

@@ -13,7 +13,7 @@
 //! | this file, `style` `arguments` `sides` `liars` | the nemeses, whose faults are independent of each other |
 //! | `patterns` `holds` `partitions` | the generators for all protocols |
 //! | `aimed` `bursts` | those for programs that exchange JSON |
-//! | `servers` `crash_points` `requests` | those for real servers |
+//! | `servers` `crash_points` `requests` `late` | those for real servers |
 //! | `long` `spare` | the times for slow protocols; the nodes without faults |
 
 mod aimed;
@@ -23,6 +23,7 @@ pub(crate) mod crash_points;
 mod draft;
 mod facts;
 mod holds;
+pub(crate) mod late;
 mod liars;
 pub(crate) mod long;
 mod partitions;

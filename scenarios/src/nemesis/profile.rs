@@ -2,7 +2,9 @@
 
 use super::crash_points::CrashPoints;
 use super::draft::{Draft, Setup, fault_of};
-use super::table::{ADDITIONS, ANY, Added, Dealt, MAIN, Pattern, Seeds};
+use super::late::{self, Place};
+use super::table::{ADDITIONS, ANY, Added, Dealt, LATE_WORK, MAIN, Pattern, Seeds};
+use sim_core::Span;
 use sim_core::drive::replay::text_hash;
 use sim_core::fault::FaultKind::{
     self, Crash, Cut, Freeze, Kill, OneWayCut, Pause, Stop, TornCrash,
@@ -11,7 +13,7 @@ use sim_core::fault::{Lasts, PlannedFault, Target};
 use sim_core::random::{Rng, Stream, key};
 
 /// Each block of this many seeds has the exact shares of the main patterns. Many users stop after the first one.
-const BLOCK: u64 = 16;
+pub(super) const BLOCK: u64 = 16;
 /// The places of the first seeds among the shares. Crashes and outages find the most, so they come early.
 const FIRST_BLOCK: [u64; BLOCK as usize] = [6, 7, 2, 9, 0, 13, 12, 15, 10, 3, 8, 5, 4, 11, 14, 1];
 /// The faults that also affect an idle server. Those without a restart are first, because it can hide a failure.
@@ -45,6 +47,11 @@ impl<'a> Profile<'a> {
         all
     }
 
+    /// The time by which all faults of this seed come later.
+    pub(crate) fn warm_up(&self) -> Option<Span> {
+        (self.main.name == LATE_WORK.name).then(|| self.setup.warm_up())
+    }
+
     /// They are numbered from `first`.
     pub(crate) fn faults(self, first: u32) -> Vec<PlannedFault> {
         let Profile { setup, seed, main, turn, additions } = self;
@@ -63,8 +70,14 @@ impl<'a> Profile<'a> {
 }
 
 /// With the number of its earlier turns.
-fn main_pattern(setup: &Setup<'_>, seed: u64) -> (&'static Pattern<Dealt>, u64) {
+fn main_pattern(setup: &Setup<'_>, mut seed: u64) -> (&'static Pattern<Dealt>, u64) {
     if setup.has_servers() {
+        if seed >= BLOCK && (LATE_WORK.applies)(setup) {
+            match late::place(seed) {
+                Place::Late(turn) => return (&LATE_WORK, turn),
+                Place::Usual(place) => seed = place,
+            }
+        }
         let mut card = card(seed);
         for pattern in MAIN {
             let Dealt { applications, servers } = pattern.share;

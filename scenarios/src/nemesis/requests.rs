@@ -160,7 +160,13 @@ impl Draft<'_> {
         }
     }
 
-    fn at_request(&mut self, at: Time, (kind, stage): Action, pick: Pick, rng: &mut Rng) {
+    pub(super) fn at_request(
+        &mut self,
+        at: Time,
+        (kind, stage): Action,
+        pick: Pick,
+        rng: &mut Rng,
+    ) {
         let (mut fault, mut on) = (fault_of(kind, vec![Target::Doer]), moment(event(stage, pick)));
         // Stalls and holds must outlast leases and timeouts. Short outages leave time for more kinds.
         let lasts = match kind {

@@ -178,7 +178,18 @@ pub(super) static MAIN: &[Pattern<Dealt>] = &[
         applies: |it| is_free(it) && has_points(it) && it.allows(&[Kill]),
         generate: |it, rng| it.failed_recovery(rng),
     },
+    LATE_WORK,
 ];
+
+/// It has seeds of its own between the blocks.
+pub(super) const LATE_WORK: Pattern<Dealt> = Pattern {
+    name: "late-work",
+    share: Dealt { applications: 0, servers: 0 },
+    about: "The faults wait for the first full minute, and hit the jobs that are due then. An application has it in \
+        the seeds 16 to 27, and then in 4 of 20.",
+    applies: |it| is_free(it) && has_points(it) && it.can_have_late_work(),
+    generate: |it, rng| it.late_work(rng),
+};
 
 pub(super) static ADDITIONS: &[Pattern<Added>] = &[
     Pattern {

@@ -1,8 +1,9 @@
 //! Moves the random faults of real servers behind their start, so that a slow start does not use up `duration`.
 
 use super::{Case, Extras, Runner};
-use crate::plan::first_random;
-use common::OnlyStart;
+use crate::nemesis::late::MINUTE;
+use crate::plan::{self, first_random};
+use common::{OnlyStart, WarmUp};
 use sim_core::{Span, Time};
 
 /// A start that takes less than this part of the duration moves nothing.
@@ -24,11 +25,31 @@ impl Runner<'_> {
         if start * NEGLIGIBLE < case.scenario.duration {
             return;
         }
+        // Periodic jobs follow the clock, so their faults move only by whole minutes. But a job that counts from the
+        // start of its service is later by that start.
+        let (shift, longer) = match WarmUp::of(&case.options) {
+            Some(warm_up) => {
+                (Span(start.0.saturating_sub(warm_up.0).next_multiple_of(MINUTE.0)), start)
+            }
+            None => (start, Span::ZERO),
+        };
         let first = first_random(&case.scenario);
         for fault in case.plan.strikes.iter_mut().filter(|one| one.id.fault >= first) {
-            fault.at = fault.at + start;
+            fault.at = fault.at + shift;
         }
-        case.plan.heal = case.plan.heal + start;
+        case.plan.heal = case.plan.heal + shift + longer.min(MINUTE);
+    }
+
+    /// Lets the drivers and clients of a case wait, if its faults are for periodic jobs. A stored plan may be older
+    /// than that pattern.
+    pub(super) fn with_warm_up<'a>(&self, mut case: Case<'a>) -> Case<'a> {
+        if self.waits_for_start()
+            && let Some(span) = plan::warm_up(&case.scenario, self.cluster(&case), case.seed)
+            && case.plan.heal >= Time::ZERO + span + case.scenario.duration
+        {
+            case.options = WarmUp::add(span, &case.options);
+        }
+        case
     }
 
     /// It is rounded up to a tenth of a second, and zero if the servers do not start.

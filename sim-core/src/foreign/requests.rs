@@ -44,10 +44,16 @@ pub enum Pick {
     },
     /// Those that an earlier fault seems to have caused.
     InRecovery,
+    /// Those of a periodic job.
+    Late {
+        /// The number of the job's write at which they begin, or 0 for its first request.
+        write: u32,
+    },
 }
 
 const IN_TURN: &str = " the next kind of request (round ";
 const IN_RECOVERY: &str = " a request of a recovery";
+const LATE: &str = " a request of a periodic job (write ";
 
 /// The event that a fault waits for.
 pub fn event(stage: Stage, pick: Pick) -> String {
@@ -55,6 +61,7 @@ pub fn event(stage: Stage, pick: Pick) -> String {
     match pick {
         Pick::InTurn { round, times } => format!("{CRASH_POINT} {when}{IN_TURN}{round}, {times}x)"),
         Pick::InRecovery => format!("{CRASH_POINT} {when}{IN_RECOVERY}"),
+        Pick::Late { write } => format!("{CRASH_POINT} {when}{LATE}{write})"),
     }
 }
 
@@ -65,6 +72,8 @@ pub fn read(event: &str) -> Option<(Stage, Pick)> {
     let which = &text[when.len()..];
     if which == IN_RECOVERY {
         return Some((*stage, Pick::InRecovery));
+    } else if let Some(write) = which.strip_prefix(LATE) {
+        return Some((*stage, Pick::Late { write: write.strip_suffix(')')?.parse().ok()? }));
     }
     let (round, times) = which.strip_prefix(IN_TURN)?.strip_suffix("x)")?.split_once(',')?;
     let times = times.trim_start().parse().ok().filter(|times| *times > 0)?;

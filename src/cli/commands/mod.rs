@@ -36,7 +36,7 @@ use std::sync::atomic::Ordering;
 pub fn run(catalogue: Catalogue, cli: Cli, typed: &ArgMatches) -> ExitCode {
     user_programs::allow(&cli);
     crate::cli::debug::inspection::show_stacks();
-    user_programs::show_unpacking(cli.manner.quiet);
+    user_programs::show_progress(cli.manner.quiet);
     let catalogue = user_programs::catalogue(catalogue, &cli.command);
     let app = App::new(catalogue, cli.manner, Outputs::of(&cli, typed));
     app.junit.expect(cli.command.operands());

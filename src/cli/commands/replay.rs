@@ -149,9 +149,12 @@ fn show(
     warnings::of_retries(app, runner, case);
     let wanted = &args.views;
     wanted.check(runner)?;
+    let failure = kept.map(|kept| &kept.failure);
+    let recorded = failure.and_then(|failure| failure.as_recorded(runner, case));
+    let (first, failure) = (recorded.as_ref().unwrap_or(case), recorded.as_ref().and(failure));
     let RunOutput { outcome, trace, .. } = match &mut look {
-        Some(look) => look.survey(runner, case, wanted.extras()),
-        None => runner.run_case(case, wanted.extras()),
+        Some(look) => look.survey(runner, first, wanted.extras(), failure),
+        None => runner.run_case(first, wanted.extras()),
     };
     let trace = trace.unwrap_or_default();
     if kept.is_some_and(|kept| departs(app, runner, case, &kept.failure, &outcome)) {

@@ -4,7 +4,7 @@ use crate::cli::files::write_whole;
 
 use scenarios::run::Runner;
 
-use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
+use sim_core::trace::{Trace, TraceEffect};
 use sim_core::{NodeId, Time};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -28,17 +28,33 @@ pub fn check(folder: &Path, runner: &Runner<'_>) -> Result<(), String> {
     }
 }
 
-/// `run` repeats the run of the trace.
-pub fn write(
+/// Writes the files of the nodes while `run` executes them.
+pub fn write_files(
     folder: &Path,
     has_calls: bool,
-    trace: &Trace,
     at: Time,
     run: &mut dyn FnMut(),
 ) -> Result<(), String> {
-    let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= at)];
     let wrong = |why| format!("cannot write into {}: {why}", folder.display());
     std::fs::create_dir_all(folder).map_err(wrong)?;
+    let mut run = || programs::dump_files_at(folder, at, &mut *run);
+    let written = if has_calls { programs::dump_calls(folder, run) } else { run() };
+    written.map_err(wrong)
+}
+
+/// Removes what was written. [`check`] has found the folder empty.
+pub fn clear(folder: &Path) {
+    for entry in folder.read_dir().into_iter().flatten().flatten() {
+        // If something stays, the next write reports it.
+        let _ = match entry.file_type().is_ok_and(|kind| kind.is_dir()) {
+            true => std::fs::remove_dir_all(entry.path()),
+            false => std::fs::remove_file(entry.path()),
+        };
+    }
+}
+
+pub fn write_logs(folder: &Path, trace: &Trace, at: Time) -> Result<(), String> {
+    let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= at)];
     let mut logs = BTreeMap::<NodeId, String>::new();
     for step in steps {
         for effect in &step.effects {
@@ -51,14 +67,5 @@ pub fn write(
     for (node, log) in logs {
         write_whole(&folder.join(format!("{node}.log")), log.as_bytes())?;
     }
-    let changes_disk = |step: &&TraceStep| {
-        step.node.is_none()
-            || step.node.is_some_and(|node| !node.is_client())
-                && (step.cause == TraceCause::Boot
-                    || step.effects.iter().any(|it| matches!(it, TraceEffect::File { .. })))
-    };
-    let step = steps.iter().rfind(changes_disk).map_or(0, |step| step.number);
-    let mut run = || programs::dump_files(folder, step, &mut *run);
-    let written = if has_calls { programs::dump_calls(folder, run) } else { run() };
-    written.map_err(wrong)
+    Ok(())
 }

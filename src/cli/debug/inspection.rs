@@ -1,4 +1,4 @@
-//! `replay` with `--dump`, `--exec` or `--gdb`: executes the run again to look inside, and compares the digests.
+//! `replay` with `--dump`, `--exec` or `--gdb`: looks inside an execution, and compares its digest.
 
 use crate::cli::app::{App, Exit};
 use crate::cli::args::Inside;
@@ -8,9 +8,9 @@ use crate::cli::output::single_run::{One, what_broke};
 use crate::cli::output::terminal;
 use inspect::{History, Request, Seen};
 use protocols::RunOutput;
-use scenarios::failure::hex;
+use scenarios::failure::{Failure, hex};
 use scenarios::run::{Case, Extras, Runner};
-use sim_core::outcome::Verdict;
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{NodeId, Span, Time};
 use std::path::PathBuf;
 
@@ -23,6 +23,8 @@ pub struct Inspection {
     request: Request,
     has_calls: bool,
     history: Option<History>,
+    /// What the first execution has shown, if no second one is needed.
+    seen: Option<Seen>,
 }
 
 impl Inspection {
@@ -57,39 +59,90 @@ impl Inspection {
         (request.gdb, request.script) = (args.gdb.clone(), args.gdb_script.clone());
         request.process.clone_from(&args.process);
         request.at = args.at.iter().map(|span| Time(span.0)).collect();
-        Ok(Some(Inspection { request, has_calls: args.calls, history: None }))
+        Ok(Some(Inspection { request, has_calls: args.calls, history: None, seen: None }))
     }
 
-    /// The first execution.
-    pub fn survey(&mut self, runner: &Runner<'_>, case: &Case<'_>, extras: Extras) -> RunOutput {
+    /// The first execution. With the failure whose run it should be, it already looks inside.
+    pub fn survey(
+        &mut self,
+        runner: &Runner<'_>,
+        case: &Case<'_>,
+        extras: Extras,
+        failure: Option<&Failure>,
+    ) -> RunOutput {
         let mut output = None;
-        let mut run =
-            || output = Some(runner.entry().run(&case.job(Extras { record: true, ..extras })));
-        self.history = Some(inspect::survey(self.request.dump.as_deref(), &mut run));
-        runner.complete(case, output.expect("it has run"))
+        let job = case.job(Extras { record: true, ..extras });
+        let mut run = || output = Some(runner.entry().run(&job));
+        match failure.filter(|_| self.request.gdb.is_none()) {
+            Some(Failure { verdict, .. }) => {
+                self.request.end = verdict.at.unwrap_or(Time::NEVER);
+                self.request.property = Some(verdict.property.clone());
+                let mut is_written = true;
+                let mut run = || is_written = self.write_files(&mut run).is_ok();
+                let (history, seen) = inspect::look_at_once(&self.request, &mut run);
+                (self.history, self.seen) = (Some(history), seen.filter(|_| is_written));
+            }
+            None => self.history = Some(inspect::survey(self.request.dump.as_deref(), &mut run)),
+        }
+        // A folder that cannot be made keeps the run from starting. The second execution reports this.
+        let Some(output) = output else { return self.survey(runner, case, extras, None) };
+        if let Some(failure) = failure {
+            self.keep_if_recorded(failure, &output.outcome);
+        }
+        runner.complete(case, output)
     }
 
-    /// The second one. `property` is that of the failure file.
+    fn keep_if_recorded(&mut self, failure: &Failure, outcome: &Outcome) {
+        let property = Some(&*failure.verdict.property);
+        if failure.digest != hex(outcome.digest) || self.choose_times(outcome, property).is_err() {
+            self.seen = None;
+        }
+        if let Some(folder) = self.request.dump.as_ref().filter(|_| self.seen.is_none()) {
+            dump::clear(folder);
+        }
+    }
+
+    fn time(&self) -> Time {
+        self.request.at.first().copied().unwrap_or(self.request.end)
+    }
+
+    fn write_files(&self, run: &mut dyn FnMut()) -> Result<(), String> {
+        match &self.request.dump {
+            Some(folder) => dump::write_files(folder, self.has_calls, self.time(), run),
+            None => {
+                run();
+                Ok(())
+            }
+        }
+    }
+
+    /// The second execution. It returns its digest, too.
+    fn look(&self, one: &One<'_>) -> Result<(Seen, u64), String> {
+        let (mut digest, mut written) = (0, Ok(()));
+        let mut run =
+            || digest = one.runner.run_once(one.case, Extras::default(), None).outcome.digest;
+        let history = self.history.as_ref().expect("the survey comes first");
+        let seen =
+            inspect::look(history, &self.request, &mut || written = self.write_files(&mut run))?;
+        written.map(|()| (seen, digest))
+    }
+
+    /// Prints what the arguments ask for. `property` is that of the failure file.
     pub fn take(
         mut self,
         app: &App,
         one: &One<'_>,
         property: Option<&str>,
     ) -> Result<Exit, String> {
-        self.choose_times(one, property)?;
-        let (request, history) =
-            (&self.request, self.history.as_ref().expect("the survey comes first"));
-        let (at, mut digest, mut written) =
-            (request.at.first().copied().unwrap_or(request.end), 0, Ok(()));
-        let mut run =
-            || digest = one.runner.run_once(one.case, Extras::default(), None).outcome.digest;
-        let seen = inspect::look(history, request, &mut || match &request.dump {
-            Some(folder) => written = dump::write(folder, self.has_calls, one.trace, at, &mut run),
-            None => run(),
-        })?;
-        written?;
+        self.choose_times(one.outcome, property)?;
+        let (seen, digest) = match self.seen.take() {
+            Some(seen) => (seen, one.outcome.digest),
+            None => self.look(one)?,
+        };
+        let (request, at) = (&self.request, self.time());
         let mut text = seen.outputs.concat();
         if let Some(folder) = &request.dump {
+            dump::write_logs(folder, one.trace, at)?;
             text += &format!("The logs and files at {} are in {}\n", at.short(), folder.display());
             text += &cores(&seen, app.manner.verbose);
         }
@@ -115,11 +168,7 @@ impl Inspection {
         }
     }
 
-    fn choose_times(
-        &mut self,
-        One { outcome, .. }: &One<'_>,
-        property: Option<&str>,
-    ) -> Result<(), String> {
+    fn choose_times(&mut self, outcome: &Outcome, property: Option<&str>) -> Result<(), String> {
         let end = Time::ZERO + outcome.lasted;
         // Reports round their times.
         if let Some(late) = self.request.at.iter().find(|at| **at > end + Span(end.0 / 200)) {

@@ -4,6 +4,7 @@ use crate::cli::app::{App, Exit};
 use crate::cli::args::Inside;
 use crate::cli::output::single_run::One;
 use protocols::RunOutput;
+use scenarios::failure::Failure;
 use scenarios::run::{Case, Extras, Runner};
 use std::path::PathBuf;
 
@@ -29,7 +30,13 @@ impl Inspection {
         }
     }
 
-    pub fn survey(&mut self, _: &Runner<'_>, _: &Case<'_>, _: Extras) -> RunOutput {
+    pub fn survey(
+        &mut self,
+        _: &Runner<'_>,
+        _: &Case<'_>,
+        _: Extras,
+        _: Option<&Failure>,
+    ) -> RunOutput {
         match *self {}
     }
 

@@ -44,9 +44,17 @@ pub fn allow(cli: &Cli) {
     crate::cli::output::invocation::repeat_allowed(&allowed);
 }
 
-/// Shows how far an image is unpacked.
+/// Shows how far an image is unpacked, and the first exit of a service that fails at its start.
 #[cfg(feature = "programs")]
-pub fn show_unpacking(quiet: bool) {
+pub fn show_progress(quiet: bool) {
+    use crate::cli::output::terminal;
+    if !quiet {
+        // The line may have a progress bar.
+        let clear = if terminal::redraws() { "\r\x1b[2K" } else { "" };
+        programs::watch_first_exits(Box::new(move |text| {
+            terminal::note(&format!("{clear}{text}"))
+        }));
+    }
     let counter = std::sync::OnceLock::new();
     programs::watch_unpacking(Box::new(move |what, done, all| {
         let counter = counter.get_or_init(|| crate::cli::output::progress::Counter::new(quiet));
@@ -99,7 +107,7 @@ mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
     pub fn set_replays_violation(_: bool) {}
-    pub fn show_unpacking(_: bool) {}
+    pub fn show_progress(_: bool) {}
     pub fn scenario_for(_: &str) -> (String, Result<String, String>) {
         (String::new(), Err("this program was built without the feature `programs`".into()))
     }

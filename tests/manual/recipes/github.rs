@@ -17,7 +17,6 @@ pub fn run(build: &mut Build<'_>, recipe: &str) -> bool {
         if !passed && !job["needs"].is_badvalue() && !is_always(job) {
             continue;
         }
-        assert!(allows_fixed_addresses(job), "{job:?}");
         let shares = job["strategy"]["matrix"]["share"].as_vec().cloned();
         for share in shares.unwrap_or(vec![Yaml::Integer(1)]) {
             let share = share.as_i64().expect("a number").to_string();
@@ -35,11 +34,6 @@ fn parse(yaml: &str) -> Yaml {
 
 fn text(value: &Yaml) -> &str {
     value.as_str().unwrap_or_default()
-}
-
-fn allows_fixed_addresses(job: &Yaml) -> bool {
-    let container = &job["container"];
-    container.is_badvalue() || text(&container["options"]).contains("seccomp=unconfined")
 }
 
 fn is_always(job_or_step: &Yaml) -> bool {

@@ -94,10 +94,10 @@ impl Set {
     }
 }
 
-/// Runs a command for which `personality` fails, as in a container of Docker.
+/// Runs a command for which `ptrace` fails, as in a strict container.
 fn in_container(command: &[String]) {
     let instruction = |code: u64, skipped: u64, value: u64| code | skipped << 24 | value << 32;
-    let filter = [(0x20, 0, 0), (0x15, 1, 135), (6, 0, 0x5_0001), (6, 0, 0x7fff_0000)];
+    let filter = [(0x20, 0, 0), (0x15, 1, 101), (6, 0, 0x5_0001), (6, 0, 0x7fff_0000)];
     let filter = filter.map(|(code, skipped, value)| instruction(code, skipped, value));
     // SAFETY: The second call reads a `sock_fprog`.
     unsafe {

@@ -11,15 +11,19 @@ use std::path::{Path, PathBuf};
 
 pub struct Cores {
     pub folder: PathBuf,
-    /// None: all nodes.
-    pub node: Option<NodeId>,
-    pub incidents: Vec<usize>,
 }
 
 impl Cores {
-    pub fn write_all(&self, scene: &dyn Scene, history: &History, seen: &mut Seen) {
+    /// Without a node, it writes those of all nodes.
+    pub fn write_all(
+        &self,
+        scene: &dyn Scene,
+        history: &History,
+        node: Option<NodeId>,
+        seen: &mut Seen,
+    ) {
         for life in history.alive.values().map(|life| &history.lives[*life]) {
-            if self.node.is_some_and(|node| node != life.node) {
+            if node.is_some_and(|node| node != life.node) {
                 continue;
             }
             scene.with_machine(life.node, &mut |machine| match self.write(
@@ -36,6 +40,7 @@ impl Cores {
         }
     }
 
+    /// It replaces an earlier file of its kind and its node.
     pub fn see_incident(
         &self,
         machine: Inside<'_>,
@@ -43,9 +48,6 @@ impl Cores {
         history: &History,
         seen: &mut Seen,
     ) {
-        if !self.incidents.contains(&number) {
-            return;
-        }
         let incident = &history.incidents[number];
         let life = &history.lives[incident.life];
         let (name, signal) = match incident.kind {
@@ -55,10 +57,18 @@ impl Cores {
         };
         let about =
             format!("{} on {}, when it {}", life.name(), life.node, incident.kind.describe());
+        let path = self.path(life, name);
+        seen.cores.retain(|(_, command)| command.last() != Some(&shown(&path)));
+        // If it stays, the next line reports it.
+        let _ = std::fs::remove_file(path);
         match self.write(machine, life, name, signal) {
             Ok(command) => seen.cores.insert(0, (about, command)),
             Err(why) => seen.errors.push(why),
         }
+    }
+
+    fn path(&self, life: &Life, name: &str) -> PathBuf {
+        self.folder.join(format!("{}.{name}.core", life.node))
     }
 
     /// Returns the command that opens it.
@@ -84,7 +94,7 @@ impl Cores {
         let path_of = |real: &str| {
             links.iter().find(|link| link.0 == real).map_or(real.into(), |link| link.1.clone())
         };
-        let path = self.folder.join(format!("{}.{name}.core", life.node));
+        let path = self.path(life, name);
         let core = core_file::Core {
             machine,
             process: &process,

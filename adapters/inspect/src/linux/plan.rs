@@ -30,14 +30,13 @@ const AFTER_EXIT: Span = Span::millis(20);
 /// The most processes that an error lists.
 const LISTED: usize = 20;
 
-/// That of a survey is empty.
+/// Where core files are written and the command runs. That of a survey is empty.
 #[derive(Default)]
 pub struct Plan {
-    /// For the core files and the command.
-    pub stops: Vec<(Moment, Time)>,
+    pub request: Request,
+    /// The times that are left. The next one is last.
+    pub stops: Vec<Time>,
     pub cores: Option<Cores>,
-    pub exec: Option<(NodeId, String)>,
-    pub route: Option<Route>,
 }
 
 /// What gdb follows.
@@ -58,30 +57,45 @@ pub enum Start {
 }
 
 impl Plan {
-    pub fn new(history: &History, request: &Request) -> Result<Plan, String> {
-        let node = request.on.as_ref().map(|name| node_named(history, name)).transpose()?;
-        let times = if request.at.is_empty() { &[request.end][..] } else { &request.at };
-        let stops = Vec::from_iter(times.iter().map(|time| (history.moment_at(*time), *time)));
-        let cores = request.dump.clone().map(|folder| {
-            let mut incidents = Vec::new();
-            for node in history.nodes.keys().filter(|other| node.is_none_or(|node| node == **other))
-            {
-                incidents.extend(last_crash(history, *node, stops[0].0));
-                incidents
-                    .extend(culprit(history, *node, request).filter(|_| request.at.is_empty()));
-            }
-            Cores { folder, node, incidents }
-        });
-        let exec = node.zip(request.exec.clone());
-        if let Some((client, _)) = exec.as_ref().filter(|(node, _)| node.is_client()) {
-            return Err(format!("--exec cannot run on the client {client}; name a node"));
-        }
-        let route = node
-            .filter(|_| request.gdb.is_some())
-            .map(|node| route(history, node, request))
-            .transpose()?;
-        Ok(Plan { stops, cores, exec, route })
+    pub fn of(request: &Request) -> Plan {
+        let mut stops = if request.at.is_empty() { vec![request.end] } else { request.at.clone() };
+        stops.sort_by_key(|time| Reverse(*time));
+        let cores = request.dump.clone().map(|folder| Cores { folder });
+        Plan { request: request.clone(), stops, cores }
     }
+
+    /// Whether an incident of this time gets a core file: a crash, or else what is or has just caused the violation.
+    pub fn may_explain(&self, history: &History, incident: usize, now: Time) -> bool {
+        let (Incident { life, kind, .. }, request) = (&history.incidents[incident], &self.request);
+        let life = &history.lives[*life];
+        let shows_violation = request.at.is_empty() && request.property.is_some();
+        let is_wanted = match kind {
+            Kind::Crash(_) => !self.stops.is_empty(),
+            Kind::Rule(name) => shows_violation && request.property.as_ref() == Some(name),
+            Kind::Exit(_) => {
+                shows_violation
+                    && !is_wrapper(life)
+                    && (now..=now + AFTER_EXIT).contains(&request.end)
+            }
+        };
+        is_wanted && node(history, request).is_ok_and(|node| node.is_none_or(|it| it == life.node))
+    }
+}
+
+/// The node of `--on`.
+pub fn node(history: &History, request: &Request) -> Result<Option<NodeId>, String> {
+    match request.on.as_ref().map(|name| node_named(history, name)).transpose()? {
+        Some(client) if client.is_client() && request.exec.is_some() => {
+            Err(format!("--exec cannot run on the client {client}; name a node"))
+        }
+        node => Ok(node),
+    }
+}
+
+/// Finds the mistakes in a request, and what gdb follows.
+pub fn check(history: &History, request: &Request) -> Result<Option<Route>, String> {
+    let debugged = node(history, request)?.filter(|_| request.gdb.is_some());
+    debugged.map(|node| route(history, node, request)).transpose()
 }
 
 fn node_named(history: &History, name: &str) -> Result<NodeId, String> {
@@ -97,14 +111,6 @@ fn node_named(history: &History, name: &str) -> Result<NodeId, String> {
     found.map(|(node, _)| *node).ok_or_else(|| {
         let names = Vec::from_iter(history.nodes.values().cloned()).join(", ");
         format!("--on {name}: this run has no such node; write one of: {names}")
-    })
-}
-
-fn last_crash(history: &History, node: NodeId, before: Moment) -> Option<usize> {
-    history.incidents.iter().rposition(|one| {
-        matches!(one.kind, Kind::Crash(_))
-            && one.after < before
-            && history.lives[one.life].node == node
     })
 }
 

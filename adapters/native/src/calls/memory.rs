@@ -29,6 +29,7 @@ impl Kernel {
         // The result would depend on the settings of the host.
         require(!has(flags, MAP_HUGETLB), ENOMEM)?;
         let flags = flags & !EAGER as u64;
+        let (address, flags) = self.placed(address, length, flags);
         let anonymous = [address, length, access, flags | MAP_ANONYMOUS as u64, u64::MAX, 0];
         if has(flags, MAP_ANONYMOUS) {
             return self.execute(SYS_mmap, anonymous);
@@ -77,12 +78,21 @@ impl Kernel {
         }
     }
 
+    /// The address and the flags with which a new mapping gets the same place on each host.
+    fn placed(&self, address: u64, length: u64, flags: u64) -> (u64, u64) {
+        let is_free = address == 0 && !has(flags as c_int, MAP_FIXED | MAP_FIXED_NOREPLACE);
+        match is_free.then(|| self.memory().place_for(length, flags as c_int)).flatten() {
+            Some(place) => (place, flags | MAP_FIXED_NOREPLACE as u64),
+            None => (address, flags),
+        }
+    }
+
     /// Gives the current process new memory: at this address, which must be free, or else anywhere.
     pub fn map_zeros(&mut self, at: Option<u64>, length: u64) -> Result<u64> {
         let flags =
             MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | at.map_or(0, |_| MAP_FIXED_NOREPLACE);
-        let args =
-            [at.unwrap_or(0), length, (PROT_READ | PROT_WRITE) as u64, flags as u64, u64::MAX, 0];
+        let (address, flags) = self.placed(at.unwrap_or(0), length, flags as u64);
+        let args = [address, length, (PROT_READ | PROT_WRITE) as u64, flags, u64::MAX, 0];
         self.execute(SYS_mmap, args).map(|start| start as u64)
     }
 

@@ -19,7 +19,7 @@ const LINUX: &str = "
 ## Passed to Linux
 
 These calls change only the memory or the registers of the caller. The log of calls does not show
-them. It also omits plain anonymous `mmap`, `MADV_DONTNEED`, an `rt_sigaction` that only reads, and
+them. It also omits most anonymous `mmap`, `MADV_DONTNEED`, an `rt_sigaction` that only reads, and
 most reads of the clock.
 ";
 

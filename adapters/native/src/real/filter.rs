@@ -2,6 +2,7 @@
 //!
 //! It is written by hand because one rule needs the address of the call, which the crates for seccomp do not offer.
 
+use super::addresses::HUGE_PAGE;
 use super::sys::STARTING;
 use super::vdso;
 use libc::*;
@@ -10,7 +11,7 @@ use libc::*;
 pub const OWN_MEMORY: [c_long; 6] =
     [SYS_brk, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_sigaltstack, SYS_arch_prctl];
 
-/// A new mapping may have only these flags. Others name a file, or take real memory at once.
+/// A new mapping may have only these flags. Others name a file, take real memory at once, or get a random address.
 const PLAIN_MAPPING: c_int = MAP_ANONYMOUS
     | MAP_PRIVATE
     | MAP_SHARED
@@ -18,8 +19,7 @@ const PLAIN_MAPPING: c_int = MAP_ANONYMOUS
     | MAP_FIXED_NOREPLACE
     | MAP_NORESERVE
     | MAP_STACK
-    | MAP_GROWSDOWN
-    | MAP_32BIT;
+    | MAP_GROWSDOWN;
 
 /// The offsets in `struct seccomp_data`. An argument stands for its lower half.
 const NUMBER: u32 = 0;
@@ -56,9 +56,11 @@ pub fn program() -> Vec<sock_filter> {
     let call = |number: c_long| is(NUMBER, number as u32);
     let behind_gate = vdso::gate() + 2;
     let other_flags = !PLAIN_MAPPING as u32 | MAP_ANONYMOUS as u32;
+    let plain_mapping = [call(SYS_mmap), (argument(3), other_flags, MAP_ANONYMOUS as u32)];
+    let is_small = [(argument(1), !(HUGE_PAGE as u32 - 1), 0), is(argument(1) + 4, 0)];
     let mut allowed = Vec::from(OWN_MEMORY.map(|number| vec![call(number)]));
     allowed.extend([
-        vec![call(SYS_mmap), (argument(3), other_flags, MAP_ANONYMOUS as u32)],
+        [plain_mapping, is_small].concat(),
         vec![call(SYS_madvise), is(argument(2), MADV_DONTNEED as u32)],
         // This only asks for a handler. Go does so for each signal.
         vec![call(SYS_rt_sigaction), is(argument(1), 0), is(argument(1) + 4, 0)],
@@ -67,6 +69,10 @@ pub fn program() -> Vec<sock_filter> {
         vec![is(ADDRESS, behind_gate as u32), is(ADDRESS + 4, (behind_gate >> 32) as u32)],
     ]);
     let mut rules = Vec::from_iter(allowed.iter().flat_map(|it| rule(it, SECCOMP_RET_ALLOW)));
+    // We choose the address of a large mapping, unless the guest has.
+    let has_no_hint = [call(SYS_mmap), is(argument(0), 0), is(argument(0) + 4, 0)];
+    rules.extend(rule(&has_no_hint, SECCOMP_RET_TRACE));
+    rules.extend(rule(&plain_mapping, SECCOMP_RET_ALLOW));
     // Docker's filter answers this call before a tracer sees it. It must take no time without Docker either.
     rules.extend(rule(&[call(SYS_clone3)], SECCOMP_RET_ERRNO | ENOSYS as u32));
     rules.extend(rule(&[], SECCOMP_RET_TRACE));

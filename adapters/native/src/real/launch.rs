@@ -1,10 +1,10 @@
 //! Starts a program, and replaces all that the real kernel has told it.
 
-use super::filter;
 use super::memory::{Memory, words};
 use super::shared::{CLOCK, END, SCRATCH, SHARED_FD, Shared, VDSO};
 use super::sys::{self, Step};
 use super::tracee::{Registers, Stop, Tracee, with_call};
+use super::{addresses, filter};
 use crate::Command;
 use crate::abi::{Address, Error, encode};
 use libc::*;
@@ -68,8 +68,8 @@ fn explain(step: Step, why: Errno, command: &Command) -> String {
     match step {
         Step::Process => format!("cannot start a process: {cause}"),
         Step::FixAddresses => format!(
-            "this system forbids fixed addresses ({cause}). Allow the call `personality` with ADDR_NO_RANDOMIZE. \
-             {IN_DOCKER}"
+            "this system forbids fixed addresses ({cause}). Run `ulimit -v unlimited`, or allow the call \
+             `personality` with ADDR_NO_RANDOMIZE. {IN_DOCKER}"
         ),
         Step::Trace => format!(
             "this system forbids tracing ({cause}). Allow the call `ptrace`, set kernel.yama.ptrace_scope to 0 or 1, \
@@ -89,13 +89,16 @@ fn explain(step: Step, why: Errno, command: &Command) -> String {
 /// Prepares a program that the kernel has just loaded, and returns its first registers.
 pub fn prepare(tracee: Tracee, random: [u64; 2]) -> Option<Registers> {
     const CODE_OF_64_BITS: u64 = 0x33;
-    let first = tracee.registers().filter(|it| it.cs == CODE_OF_64_BITS)?;
+    let mut first = tracee.registers().filter(|it| it.cs == CODE_OF_64_BITS)?;
     tracee.unblock_signals();
     Memory(tracee).executable()?;
-    replace_auxiliary_vector(Memory(tracee), first.rsp, random).ok()?;
     map_vdso(tracee, &first)?;
     let writable = [CLOCK, END - CLOCK, (PROT_READ | PROT_WRITE) as u64, 0, 0, 0];
     (tracee.execute(&first, SYS_mprotect, writable)? == 0).then_some(())?;
+    if addresses::can_be_placed() {
+        first = addresses::place(tracee, first)?;
+    }
+    replace_auxiliary_vector(Memory(tracee), first.rsp, random).ok()?;
     start_ticks(tracee, &first)?;
     Some(first)
 }

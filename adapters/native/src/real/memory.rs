@@ -19,10 +19,13 @@ pub fn words(values: &[u64]) -> Vec<u8> {
 pub struct Mapping {
     pub addresses: std::ops::Range<u64>,
     pub is_writable: bool,
+    pub is_executable: bool,
     pub is_shared: bool,
     /// Its offset in the [shared file](super::Shared), if it is a part of that.
     pub offset: Option<u64>,
     pub is_stack: bool,
+    /// Such as the vDSO of Linux.
+    pub is_of_kernel: bool,
     /// The path and the offset, if it is read-only code from a file of the host.
     pub code: Option<(String, u64)>,
 }
@@ -45,9 +48,11 @@ impl Mapping {
             code: path.map(|at| line[at..].to_owned()).zip(offset),
             addresses: number(start)?..number(end)?,
             is_writable: access.contains('w'),
+            is_executable: access.contains('x'),
             is_shared: access.contains('s'),
             offset: offset.filter(|_| name == Some("/memfd:splitbrain")),
             is_stack: name == Some("[stack]"),
+            is_of_kernel: name.is_some_and(|name| name.starts_with("[v")),
         })
     }
 }

@@ -15,8 +15,8 @@ use std::sync::atomic::Ordering::Relaxed;
 /// The number of the file in a guest.
 pub const SHARED_FD: u64 = 0;
 
-/// The addresses of the first pages in a guest.
-pub const VDSO: u64 = 0x6fff_0000_0000;
+/// The addresses of the first pages in a guest. Linux puts a loader above them, even with 32 random bits.
+pub const VDSO: u64 = 0x6ff0_0000_0000;
 pub const CLOCK: u64 = VDSO + 4096;
 pub const SCRATCH: u64 = CLOCK + 4096;
 pub const END: u64 = SCRATCH + 4096;

@@ -28,6 +28,10 @@ impl FirstStack {
         self.vector.iter().find(|it| it[0] == key).map_or(0, |it| it[1])
     }
 
+    pub fn entries(&self) -> impl Iterator<Item = (u64, u64)> {
+        self.vector.iter().map(|[key, value, _]| (*key, *value))
+    }
+
     /// Replaces the [`padded`] path by the name that the program expects.
     pub fn rename(&self, name: &str) -> Result<(), Error> {
         let mut name = bytes_of(name);

@@ -76,8 +76,9 @@ pub fn spawn(
         (None, SYS_setrlimit, [RLIMIT_CORE as usize, zeros, 0, 0]),
     ];
     calls.extend((1..=64).map(|signal| (None, SYS_rt_sigaction, [signal, zeros, 0, 8])));
+    let fixing = needed(Step::FixAddresses).filter(|_| !super::addresses::can_be_placed());
     calls.extend([
-        (needed(Step::FixAddresses), SYS_personality, [number(ADDR_NO_RANDOMIZE), 0, 0, 0]),
+        (fixing, SYS_personality, [number(ADDR_NO_RANDOMIZE), 0, 0, 0]),
         (needed(Step::Trace), SYS_ptrace, [PTRACE_TRACEME as usize, 0, 0, 0]),
         (needed(Step::TrapCounter), SYS_prctl, [number(PR_SET_TSC), number(PR_TSC_SIGSEGV), 0, 0]),
         (needed(Step::Filter), SYS_prctl, [number(PR_SET_NO_NEW_PRIVS), 1, 0, 0]),
@@ -108,6 +109,13 @@ pub fn spawn(
         let _ = wait(pid, 0);
         Err(failure)
     })
+}
+
+/// Whether this kernel has `PR_SET_MM_MAP`, and lets us use it.
+pub fn can_move_heap() -> bool {
+    let mut size: c_uint = 0;
+    // SAFETY: The call writes only to `size`.
+    unsafe { prctl(PR_SET_MM, PR_SET_MM_MAP_SIZE as c_ulong, &raw mut size, 0_usize, 0_usize) == 0 }
 }
 
 /// The next status of a traced thread. With `WNOHANG`, there may be none.

@@ -3,6 +3,7 @@
 use super::watch::{self, HasMachine, Scene, Watcher};
 use crate::session::worker;
 use sim_core::files::{FileId, FileSystem};
+use sim_core::outcome::Outcome;
 use sim_core::{FaultStep, Invariant, NodeId, Nodes, Step, Time, Violation};
 use std::cell::RefCell;
 use std::collections::btree_map::{BTreeMap, Entry};
@@ -16,11 +17,17 @@ const PAGE: usize = 4_096;
 /// No node can have this name.
 const SHARED: &str = "shared.volumes";
 
+/// After which steps the files are written.
+#[derive(Clone, Copy)]
+enum When {
+    Step(u64),
+    Time(Time),
+}
+
 /// What `--dump` wants of the runs of a thread.
 #[derive(Default)]
 pub struct Wanted {
-    /// The step and the folder.
-    files: RefCell<Option<(u64, PathBuf)>>,
+    files: RefCell<Option<(When, PathBuf)>>,
     calls: RefCell<Option<Calls>>,
     error: RefCell<Option<io::Error>>,
 }
@@ -31,7 +38,20 @@ pub struct Wanted {
 ///
 /// If a file exists already, or cannot be written.
 pub fn dump_files(folder: &Path, step: u64, run: impl FnOnce()) -> io::Result<()> {
-    worker().dump.files.replace(Some((step, folder.to_owned())));
+    dump_files_when(folder, When::Step(step), run)
+}
+
+/// The same after all steps up to this time, or else at the end of the run.
+///
+/// # Errors
+///
+/// If a file exists already, or cannot be written.
+pub fn dump_files_at(folder: &Path, time: Time, run: impl FnOnce()) -> io::Result<()> {
+    dump_files_when(folder, When::Time(time), run)
+}
+
+fn dump_files_when(folder: &Path, when: When, run: impl FnOnce()) -> io::Result<()> {
+    worker().dump.files.replace(Some((when, folder.to_owned())));
     run();
     worker().dump.files.take();
     worker().dump.error.take().map_or(Ok(()), Err)
@@ -122,30 +142,40 @@ impl<P: HasMachine> Invariant<P> for Dump {
     fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
         self.after(step.number, step.at, nodes);
     }
+
+    fn add_measures(&self, nodes: &Nodes<P>, end: Time, _: &mut Outcome) {
+        write_files_if(|when| matches!(when, When::Time(_)), nodes);
+        self.0.iter().for_each(|watcher| watcher.see_end(end, nodes));
+    }
 }
 
 impl Dump {
     fn after(&self, step: u64, at: Time, scene: &dyn Scene) {
-        let due = worker()
-            .dump
-            .files
-            .borrow_mut()
-            .take_if(|(number, _)| *number <= step && !super::tape::has_missed());
-        if let Some((_, folder)) = due {
-            let (_, volumes) = scene.surroundings();
-            let shared = Some((SHARED.to_owned(), volumes.files())).filter(|it| it.1.usage().0 > 1);
-            let disks = (0..scene.count())
-                .map(NodeId)
-                .filter_map(|node| Some((node.to_string(), scene.disk(node)?)));
-            worker().dump.error.replace(
-                disks
-                    .chain(shared)
-                    .try_for_each(|(name, disk)| copy(disk, disk.find("/")?, &folder.join(name)))
-                    .err(),
-            );
-        }
+        write_files_if(|when| matches!(when, When::Step(due) if due <= step), scene);
         self.0.iter().for_each(|watcher| watcher.see_moment(at, scene));
     }
+}
+
+/// Before each event of a run.
+pub fn before_time(next: Time, scene: &dyn Scene) {
+    write_files_if(|when| matches!(when, When::Time(due) if due < next), scene);
+    watch::watcher().iter().for_each(|watcher| watcher.see_time(next, scene));
+}
+
+fn write_files_if(is_due: impl Fn(When) -> bool, scene: &dyn Scene) {
+    let worker = worker();
+    let due =
+        worker.dump.files.borrow_mut().take_if(|it| is_due(it.0) && !super::tape::has_missed());
+    let Some((_, folder)) = due else { return };
+    let (_, volumes) = scene.surroundings();
+    let shared = Some((SHARED.to_owned(), volumes.files())).filter(|it| it.1.usage().0 > 1);
+    let disks = (0..scene.count())
+        .map(NodeId)
+        .filter_map(|node| Some((node.to_string(), scene.disk(node)?)));
+    let written = disks
+        .chain(shared)
+        .try_for_each(|(name, disk)| copy(disk, disk.find("/")?, &folder.join(name)));
+    worker.dump.error.replace(written.err());
 }
 
 /// A symbolic link becomes a file with its target, so that nothing leads out of the folder.

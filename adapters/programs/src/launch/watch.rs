@@ -17,6 +17,12 @@ pub trait Watcher {
 
     /// A step of a node or a fault has ended.
     fn see_moment(&self, at: Time, scene: &dyn Scene);
+
+    /// The next event has this time.
+    fn see_time(&self, _next: Time, _scene: &dyn Scene) {}
+
+    /// An execution ends at this time.
+    fn see_end(&self, _end: Time, _scene: &dyn Scene) {}
 }
 
 /// The nodes between two steps.

@@ -403,6 +403,9 @@ impl HasMachine for Node {
 impl Foreign for Node {
     const LOCAL_CLIENTS: bool = true;
 
+    fn before_time(nodes: &sim_core::Nodes<Node>, next: Time) {
+        crate::launch::dump::before_time(next, nodes);
+    }
     fn local_arrival(from: NodeId, own: Option<&Message>, leaves: Time) -> Time {
         shared::with(|it| it.local.arrival(from, own, leaves))
     }

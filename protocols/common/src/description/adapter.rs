@@ -4,10 +4,11 @@ use super::Description;
 use crate::catalogue::additions;
 use crate::protocol::{External, Protocol};
 use crate::run::{Job, Options, RunOutput, Simulate};
+use serde::{Deserialize, Serialize};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::Trace;
-use sim_core::{NodeId, Time};
+use sim_core::{NodeId, Span, Time};
 
 type Around = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool, Simulate) -> RunOutput;
 
@@ -44,6 +45,8 @@ pub struct Adapter {
     pub under_disk_faults: fn(&Options) -> Options,
     /// The options for a scenario with `nemesis.swarm`.
     pub under_swarm: fn(&Options) -> Options,
+    /// The options that say in a scenario what [`WarmUp`] says.
+    pub with_warm_up: fn(&Options, Span) -> Options,
     /// What a seed chooses for its machines, in a few words each.
     pub choices: fn(&Options, u64) -> Vec<String>,
     /// Whether its syncs can fail, although it runs no real servers.
@@ -132,6 +135,60 @@ impl OnlyStart {
     }
 }
 
+/// The start of real servers lasts until this time in one seed. It shares all else with the other seeds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct WarmUp(pub Span);
+
+impl WarmUp {
+    /// These options with it.
+    pub fn add(span: Span, options: &Options) -> Options {
+        additions::join(additions::plain(options), additions::added(options).with(WarmUp(span)))
+    }
+
+    /// That of these options.
+    pub fn of(options: &Options) -> Option<Span> {
+        additions::added(options).find::<WarmUp>().map(|it| it.0)
+    }
+}
+
+/// What further runs have shown about a failure of real programs. Its replay need not repeat them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct OtherRuns {
+    /// The questions of rehearsals, with their answers.
+    pub rehearsals: Vec<(String, bool)>,
+    /// Whether the control runs for its story were made. The next two fields have their results.
+    pub has_controls: bool,
+    pub needs: Vec<(String, String)>,
+    pub needs_no_fault: Vec<String>,
+}
+
+/// The job is that of a stored failure. If its run has the same digest, one execution is enough.
+#[derive(Clone, Debug)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct Recorded {
+    pub digest: u64,
+    pub other_runs: OtherRuns,
+}
+
+impl Recorded {
+    /// These options with it.
+    pub fn add(digest: u64, other_runs: OtherRuns, options: &Options) -> Options {
+        let added = additions::added(options).with(Recorded { digest, other_runs });
+        additions::join(additions::plain(options), added)
+    }
+
+    /// That of these options.
+    pub fn of(options: &Options) -> Option<Recorded> {
+        additions::added(options).find().cloned()
+    }
+}
+
 impl Default for Adapter {
     fn default() -> Adapter {
         Adapter {
@@ -151,6 +208,7 @@ impl Default for Adapter {
             has_unknown_messages: false,
             under_disk_faults: Options::clone,
             under_swarm: Options::clone,
+            with_warm_up: |options, _| options.clone(),
             choices: |_, _| Vec::new(),
             takes_io_errors: false,
             first_files: &[],

@@ -1,7 +1,7 @@
 //! Runs a failure of foreign code again before it is reported. Such code can read what the seed does not decide.
 
 use super::{DETERMINISTIC, Job, RunOutput};
-use crate::description::Adapter;
+use crate::description::{Adapter, Recorded};
 use sim_core::Time;
 use sim_core::drive::replay::departure;
 use sim_core::outcome::{Finding, Outcome, Verdict};
@@ -32,6 +32,7 @@ pub(crate) fn confirmed(
         || job.brief
         || output.outcome.is_real_time
         || was_stopped.get()
+        || Recorded::of(job.options).is_some_and(|it| it.digest == output.outcome.digest)
         || !(must_repeat(job, &output.outcome) || always)
     {
         return output;

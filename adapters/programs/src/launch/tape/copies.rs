@@ -29,6 +29,7 @@ fn with<T>(work: impl FnOnce(&mut Vec<Rc<Copied>>) -> T) -> T {
 pub enum Purpose {
     AfterSetup,
     AfterStart,
+    AfterWarmUp,
     Later,
 }
 

@@ -4,14 +4,15 @@ use super::rehearsal::{self, Answers, Break, Question, Rehearsal};
 use super::repetition::Proofs;
 use super::run_state::control_runs::{self, Harshness};
 use super::run_state::{self, RunState};
+use crate::json::printable;
 use crate::launch::program::permission;
 use crate::launch::{capture, dump, loops, opened, tape};
 use crate::server::spec::options::Options;
 use crate::session::{SESSION, lock, worker};
 use common::catalogue::base_options;
-use common::{Job, RunOutput};
-use sim_core::Time;
+use common::{Job, Recorded, RunOutput};
 use sim_core::trace::Trace;
+use sim_core::{Span, Time};
 use std::cell::RefCell;
 
 type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
@@ -43,10 +44,17 @@ pub fn around(
     if job.record && Proofs::is_due() && worker().repetition.last_seed.get() == Some(job.seed) {
         loops::keep_for_next_run();
     }
-    let (mut output, harshness, _) = all.run(subject, &Harshness::default());
+    let mut recorded = Recorded::of(job.options);
+    let (mut output, harshness) = all.run_as_recorded(subject, &mut recorded);
     worker().repetition.last_seed.set(Some(job.seed));
+    let controls = recorded.map(|it| it.other_runs).filter(|it| it.has_controls);
     if job.record {
         proofs.see_cold_run(&output.outcome);
+    }
+    if let Some((stored, trace)) = controls.zip(output.trace.as_mut()) {
+        let as_text = |(property, text): (String, String)| (property, printable(&text, 2_000));
+        trace.details.needs = stored.needs.into_iter().map(as_text).collect();
+        trace.details.needs_no_fault = stored.needs_no_fault;
     } else if !is_cold && let Some(trace) = &mut output.trace {
         let run = |without: &Harshness| all.run(None, without).0.outcome;
         trace.details.needs.extend(control_runs::needs(&output.outcome, &harshness, &run));
@@ -69,6 +77,28 @@ pub fn around(
 }
 
 impl Executions<'_> {
+    /// Takes the answers of a stored failure on trust. If the run is then another one, it drops `recorded`, and
+    /// runs again without them.
+    fn run_as_recorded(
+        &self,
+        subject: Option<Question>,
+        recorded: &mut Option<Recorded>,
+    ) -> (RunOutput, Harshness) {
+        let own = self.known.borrow().clone();
+        let mut stored =
+            recorded.as_ref().map_or(Vec::new(), |it| it.other_runs.rehearsals.clone());
+        stored.retain(|(key, _)| own.iter().all(|(known, _)| known != key));
+        self.known.borrow_mut().extend(stored.iter().cloned());
+        let (mut output, mut harshness, _) = self.run(subject.clone(), &Harshness::default());
+        let differs = recorded.take_if(|it| it.digest != output.outcome.digest).is_some();
+        if differs && !stored.is_empty() {
+            self.known.replace(own);
+            dump::forget_calls();
+            (output, harshness, _) = self.run(subject, &Harshness::default());
+        }
+        (output, harshness)
+    }
+
     /// Runs until no question is left. The last value is the answer to `subject`.
     fn run(&self, subject: Option<Question>, without: &Harshness) -> (RunOutput, Harshness, bool) {
         let key =
@@ -80,7 +110,7 @@ impl Executions<'_> {
                 return (output, harshness, matches!(end, Some(Break::Answers(true))));
             };
             let (.., answer) = self.run(Some(question.clone()), &Harshness::all());
-            self.known.borrow_mut().push((question, answer));
+            self.known.borrow_mut().push((question.key(), answer));
             dump::forget_calls();
         }
     }
@@ -98,6 +128,8 @@ impl Executions<'_> {
         let mut shared = RunState::new(&job, without);
         if *subject == Some(Question::Starts) {
             shared.only_start(self.job);
+        } else if subject.is_some() {
+            shared.start.warm_up = Span::ZERO;
         }
         if let (Some(question), Some(tests)) = (subject, &mut shared.settings.roles.test) {
             question.reduce(tests);

@@ -2,12 +2,13 @@
 
 use super::client::Client;
 use super::computer::{self, Computer};
+use super::rehearsal::Break;
 use super::run_state::{self, RunState};
 use super::run_state::{Complaint, Suspect};
 use super::supervisor::Supervisor;
 use super::tester::Tester;
-use crate::launch::tape;
 use crate::launch::watch::HasMachine;
+use crate::launch::{dump, tape};
 use crate::server::spec::options::Options;
 use crate::workload::run::{self, Run};
 use crate::workload::{Debt, NODES_RECOVER, Op, Requests};
@@ -133,6 +134,9 @@ impl Server {
                 ctx.world.true_now(),
             );
             ctx.shared.see_step(ctx.true_now());
+            if let Some(Break::Asks(_)) = ctx.shared.rehearsal.end {
+                ctx.shared.see_question();
+            }
             if tape::has_missed() || ctx.shared.rehearsal.end.is_some() {
                 ctx.abort(String::new());
             }
@@ -261,6 +265,9 @@ impl HasMachine for Server {
 impl Foreign for Server {
     const LIBRARIES_CRASH: bool = true;
 
+    fn before_time(nodes: &Nodes<Server>, next: Time) {
+        dump::before_time(next, nodes);
+    }
     fn tester() -> Option<NodeId> {
         run_state::with(|it| it.settings.tester)
     }

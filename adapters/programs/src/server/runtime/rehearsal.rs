@@ -29,7 +29,8 @@ pub enum Question {
     Outlasts(String, Span),
 }
 
-pub type Answers = Vec<(Question, bool)>;
+/// By the keys of their questions.
+pub type Answers = Vec<(String, bool)>;
 
 /// Why a run ends here.
 pub enum Break {
@@ -42,12 +43,14 @@ pub struct Rehearsal {
     /// If this run is one: what it is for.
     subject: Option<Question>,
     known: Answers,
+    /// Those that this run has asked for.
+    pub used: Answers,
     pub end: Option<Break>,
 }
 
 impl Rehearsal {
     pub fn new(subject: Option<Question>, known: Answers) -> Rehearsal {
-        Rehearsal { subject, known, end: None }
+        Rehearsal { subject, known, used: Vec::new(), end: None }
     }
 
     pub fn see_driver(&mut self, length: Span, has_ended: bool) {
@@ -68,12 +71,15 @@ impl Rehearsal {
         if !may_ask {
             return false;
         }
-        let answer =
-            self.known.iter().find(|(known, _)| *known == question).map(|(_, answer)| *answer);
-        if answer.is_none() {
+        let key = question.key();
+        let Some(known) = self.known.iter().find(|(known, _)| *known == key) else {
             self.end.get_or_insert(Break::Asks(question));
+            return false;
+        };
+        if !self.used.contains(known) {
+            self.used.push(known.clone());
         }
-        answer == Some(true)
+        known.1
     }
 
     /// Ends the run if it is the rehearsal for this question.
@@ -89,6 +95,17 @@ pub fn is_only_start(job: &Job<'_>) -> bool {
 }
 
 impl Question {
+    /// Its name in failure files.
+    pub fn key(&self) -> String {
+        match self {
+            Question::OpensPort(node) => format!("opens-port {}", node.0),
+            Question::Completes(node) => format!("completes {}", node.0),
+            Question::Starts => "starts".into(),
+            Question::NeverPasses(driver) => format!("never-passes {driver}"),
+            Question::Outlasts(driver, span) => format!("outlasts {} {driver}", span.0),
+        }
+    }
+
     /// Leaves the tests that its rehearsal needs.
     pub fn reduce(&self, tests: &mut Steps) {
         tests.allows_any_failure = true;

@@ -5,14 +5,16 @@
 //! | `names` `sql` | the name of a request, from its first bytes |
 //! | `traffic` | the current request of each connection |
 //! | `kinds` | how often each kind has occurred, and what was tried at it |
+//! | `late` | which requests belong to a periodic job |
 //! | `aim` | whether a fault of the swarm takes the current request |
 
 mod aim;
 mod kinds;
+mod late;
 mod names;
 mod sql;
 mod traffic;
 
 pub use aim::Aim;
-pub use kinds::{End, Kinds, Request};
+pub use kinds::{End, Kinds, Request, add_possible, title};
 pub use traffic::Traffic;

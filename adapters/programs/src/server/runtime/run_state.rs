@@ -19,7 +19,7 @@ use super::kernel_choices::Choices;
 use super::life_cycle::{self, Action, Event, State};
 use super::operator::Operator;
 use super::rehearsal::{Question, Rehearsal};
-use super::requests::{End, Traffic};
+use super::requests::Traffic;
 use super::rules::Rules;
 use super::shared_start::{Phase, SharedStart};
 use crate::launch::{capture, tape};
@@ -219,6 +219,13 @@ impl RunState {
         self.start.is_worth_a_copy = true;
     }
 
+    /// Before a run stops for a rehearsal. Both can go on from here.
+    pub(super) fn see_question(&self) {
+        if self.start.phase != Phase::Own {
+            tape::copy(tape::Purpose::Later);
+        }
+    }
+
     /// A shared start must be the same with and without them.
     pub(super) fn wants_crash_points(&self) -> bool {
         self.crash_points.is_awaited()
@@ -232,12 +239,9 @@ impl RunState {
         }
         let Some(point) = point else { return };
         let other = point.transfer.as_ref().map_or(node, |transfer| transfer.other);
-        let end = |node: NodeId| {
-            let is_under_test = !node.is_client() && self.settings.tester != Some(node);
-            End { node, service: self.settings.service_of(node), is_under_test }
-        };
+        let (settings, ends) = (&self.settings, [node, other]);
         let place =
-            Place { group: self.settings.group_of(node), state, ends: [end(node), end(other)] };
+            Place { group: settings.group_of(node), state, ends: ends.map(|it| settings.end(it)) };
         self.crash_points.reach(place, at, point);
     }
 
@@ -272,6 +276,7 @@ impl RunState {
         if self.started_at.is_none() && (self.has_started() || self.settings.first_random.is_none())
         {
             self.started_at = Some(now);
+            self.evidence.connections.healed = Some(self.settings.deadlines.healed);
             self.rehearsal.answer(&Question::Starts, true);
         } else if self.first_call.is_some_and(|first| now > first + run::RECOVERY) {
             self.rehearsal.answer(&Question::Starts, false);

@@ -2,9 +2,10 @@
 //! disks draw from a common seed. The faults and the operations always come from the seed of the run.
 
 use crate::launch::tape::{self, Purpose};
+use crate::server::spec::groups;
 use crate::server::spec::options::Options;
 use crate::server::spec::roles::Roles;
-use common::Job;
+use common::{Job, WarmUp};
 use sim_core::drive::replay::stable_hash;
 use sim_core::sorted::VecSet;
 use sim_core::{NodeId, Span, Time};
@@ -20,7 +21,7 @@ const PATIENCE: Span = Span::secs(1);
 pub enum Phase {
     /// Until the first server starts.
     Setup,
-    /// Until all programs are ready, or until the first fault.
+    /// Until all programs are ready and the warm-up is over, or until the first fault.
     Start,
     #[default]
     Own,
@@ -37,11 +38,14 @@ pub struct SharedStart {
     /// The clients that still load their libraries, and since when the servers have waited for them.
     pub busy_clients: VecSet<NodeId>,
     waits_since: Option<Time>,
+    pub warm_up: Span,
+    is_warming_up: bool,
 }
 
-/// The seeds that have the same start as this one. The first ranges are short, so that a short search has many starts.
-fn family(seed: u64, most: u64) -> Range<u64> {
-    let size = if seed < most { 1 << seed.max(1).ilog2() } else { most };
+/// The seeds that have the same start as this one. If the family `grows`, the first ranges are short, so that a short
+/// search has many starts.
+fn family(seed: u64, most: u64, grows: bool) -> Range<u64> {
+    let size = if seed < most && grows { 1 << seed.max(1).ilog2() } else { most };
     let first = seed - seed % size;
     first..first.saturating_add(size)
 }
@@ -59,8 +63,15 @@ impl SharedStart {
             .peekable();
         let has_setup =
             most > 1 && first.peek().is_some() && first.all(|role| role.setup.is_some());
-        let (phase, family) =
-            (if has_setup { Phase::Setup } else { Phase::Start }, family(job.seed, most));
+        // The start of an application costs the most, and decides little. Others choose a leader or a first command.
+        let services = groups::services(options);
+        let grows = !services.is_application()
+            || services.has_terminals
+            || options.has_leaders()
+            || roles.test.as_ref().is_some_and(|it| it.template.is_some());
+        let family = family(job.seed, most, grows);
+        let phase = if has_setup { Phase::Setup } else { Phase::Start };
+        let warm_up = WarmUp::of(job.options).max(options.warm_up).unwrap_or_default();
         let seeds = [
             stable_hash(&("setup", job.seed / (most * STARTS_PER_SETUP))),
             stable_hash(&family.start),
@@ -73,6 +84,8 @@ impl SharedStart {
             new_seed: Some(seeds[phase as usize]),
             busy_clients: (0..roles.clients.len() as u32).map(NodeId::client).collect(),
             waits_since: None,
+            warm_up: warm_up.min(job.plan.heal - Time::ZERO),
+            is_warming_up: false,
         }
     }
 
@@ -95,12 +108,25 @@ impl SharedStart {
     }
 
     pub fn see_ready(&mut self, now: Time) {
-        if self.busy_clients.is_empty() || now >= *self.waits_since.get_or_insert(now) + PATIENCE {
-            if self.is_worth_a_copy {
-                tape::copy(Purpose::AfterStart);
-            }
+        if !self.busy_clients.is_empty() && now < *self.waits_since.get_or_insert(now) + PATIENCE {
+            return;
+        }
+        let is_warm = now >= Time::ZERO + self.warm_up;
+        if self.is_worth_a_copy && !self.is_warming_up {
+            tape::copy(Purpose::AfterStart);
+        } else if self.is_worth_a_copy && is_warm {
+            tape::copy(Purpose::AfterWarmUp);
+        }
+        self.is_warming_up = !is_warm;
+        if is_warm {
             self.enter(Phase::Own);
         }
+    }
+
+    /// Idle services need a step then.
+    pub fn end_of_warm_up(&self, now: Time) -> Time {
+        let end = Time::ZERO + self.warm_up;
+        if self.phase != Phase::Own && now < end { end } else { Time::NEVER }
     }
 }
 
@@ -110,9 +136,10 @@ mod tests {
 
     #[test]
     fn families_grow_up_to_their_limit() {
-        let mut starts = Vec::from_iter((0..100).map(|seed| family(seed, 32).start));
+        let mut starts = Vec::from_iter((0..100).map(|seed| family(seed, 32, true).start));
         starts.dedup();
         assert_eq!(starts, [0, 1, 2, 4, 8, 16, 32, 64, 96]);
-        assert!([0, 7, u64::MAX].into_iter().all(|seed| family(seed, 1).start == seed));
+        assert!([0, 7, u64::MAX].into_iter().all(|seed| family(seed, 1, true).start == seed));
+        assert_eq!([0, 31, 32].map(|seed| family(seed, 32, false)), [0..32, 0..32, 32..64]);
     }
 }

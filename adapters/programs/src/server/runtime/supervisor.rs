@@ -47,6 +47,8 @@ pub struct Supervisor {
     has_recovered: bool,
     /// How often it has restarted by itself since its machine or an operator started it, and the last pause.
     restarts: (u32, Span),
+    /// How its server has last ended, and how often in a row.
+    equal_exits: Option<(End, u32)>,
     /// Until when a fault of the disk excuses an exit.
     excused_until: Option<Time>,
     /// The epoch in which it leads.
@@ -88,6 +90,7 @@ impl Supervisor {
             role,
             has_recovered: false,
             restarts: Default::default(),
+            equal_exits: None,
             excused_until: None,
             epoch: None,
             transaction: None,
@@ -157,6 +160,7 @@ impl Supervisor {
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)
             .min(self.watch_start(ctx)?)
+            .min(ctx.shared.start.end_of_warm_up(ctx.now()))
             .min(self.type_lines(computer, ctx));
         computer.wake_at(next.min(next_check), ctx);
         Ok(())

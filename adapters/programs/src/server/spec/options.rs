@@ -89,9 +89,14 @@ pub struct Options {
     pub choices_of_seed: Option<u64>,
     /// The [choices of Linux](machine.md#choices) that no seed makes, such as `["thread-switches"]`, or `["all"]`.
     pub never: Vec<String>,
-    /// The day on which the wall clocks start, at 0:00 UTC. Your certificates must be valid then. Default:
-    /// `"2025-01-01"`.
+    /// The day on which the wall clocks start. Your certificates must be valid then. Default: `"2025-01-01"`.
     pub date: Option<String>,
+    /// The time of day at which they start, in UTC. Default: `"23:59:00"` for an application with `nemesis.swarm`, so
+    /// that [periodic jobs](swarm.md#periodic-jobs) are due after a minute; otherwise `"00:00:00"`.
+    pub time: Option<String>,
+    /// Drivers, clients and random faults wait until this time, of at most 4 minutes. A written fault ends the wait.
+    /// Default: `"0s"`.
+    pub warm_up: Option<Span>,
     /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
     /// Default: the seed chooses 2 or 4.
     pub processors: Option<u32>,
@@ -324,6 +329,9 @@ impl Options {
         if self.processors.is_some_and(|count| !(1..=32).contains(&count)) {
             return Err("`processors` must be from 1 to 32".into());
         }
+        if self.warm_up > Some(Span::secs(240)) {
+            return Err("`warm-up` must be at most 4m".into());
+        }
         if self.seeds_per_start == Some(0) {
             return Err("`seeds-per-start` must be at least 1".into());
         }
@@ -340,22 +348,31 @@ impl Options {
         Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
     }
 
-    /// The wall clock at the time 0, in nanoseconds. It is midnight, so that logs show the times of the run.
+    /// The wall clock at the time 0, in nanoseconds. By default it is a full minute, so that logs show the seconds of
+    /// the run.
     pub fn epoch(&self) -> Result<u64, String> {
+        let since_1970 = |date: &str, time: &str| {
+            let start = humantime::parse_rfc3339(&format!("{date}T{time}Z")).ok()?;
+            Some(start.duration_since(std::time::UNIX_EPOCH).ok()?.as_nanos() as u64)
+        };
         let date = self.date.as_deref().unwrap_or("2025-01-01");
-        let time = humantime::parse_rfc3339(&format!("{date}T00:00:00Z")).ok();
-        let since = time.and_then(|time| time.duration_since(std::time::UNIX_EPOCH).ok());
-        match since.filter(|_| date.starts_with("20")) {
-            Some(since) => Ok(since.as_nanos() as u64),
-            None => Err(format!(
+        if !date.starts_with("20") || since_1970(date, "00:00:00").is_none() {
+            return Err(format!(
                 "`date` is {date:?}; write a day from 2000 to 2099, such as \"2027-03-31\""
-            )),
+            ));
         }
+        let time = self.time.as_deref().unwrap_or("00:00:00");
+        since_1970(date, time).or_else(|| since_1970(date, &format!("{time}:00"))).ok_or_else(
+            || format!("`time` is {time:?}; write a time of day in UTC, such as \"23:59:00\""),
+        )
     }
 
     pub fn under_swarm(&self) -> Options {
         let file_system = self.file_system.or(self.journal.is_none().then_some(FileSystem::Both));
-        Options { file_system, ..self.clone() }
+        let services = super::groups::services(self);
+        let has_jobs = services.is_application() && !services.has_terminals;
+        let time = self.time.clone().or(has_jobs.then(|| "23:59:00".into()));
+        Options { file_system, time, ..self.clone() }
     }
 
     pub fn disk_rules(&self, seed: u64) -> DiskRules {

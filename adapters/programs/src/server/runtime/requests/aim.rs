@@ -137,8 +137,13 @@ impl Aim {
         let (series, rng) = (&self.series[place], &mut Rng::named(self.seed, at.0 + place as u64));
         let tries = series.tries_of(request.kind);
         let is_due = match (series.pick, state) {
+            // A job that fails at one connection may go on, and so do other jobs. Each kind fails only once.
+            (Pick::Late { write }, _) if series.fault.is_of_connection() => {
+                tries == 0 && request.in_job >= Some(write)
+            }
             (_, State::Busy(..)) => false,
             _ if request.is_abandoned => false,
+            (Pick::Late { write }, _) => tries == 0 && request.in_job == Some(write),
             // The requests of services are reset at their own crash points.
             _ if (series.fault, series.stage) == (FaultKind::Reset, Stage::AnswerSent) => {
                 !kind.is_sender_tested

@@ -4,6 +4,7 @@
 //! One name can stand for several places in the code. So each frequent shape of it is a kind of its own, and so is the
 //! middle of a message or of a loop. Reports show them together.
 
+use super::late::LateWork;
 use super::traffic::Current;
 use native::Transfer;
 use sim_core::drive::replay::text_hash;
@@ -52,6 +53,8 @@ pub struct Request {
     /// Whether it is the first of its kind since a fault has ended its sender.
     pub follows_restart: bool,
     pub is_abandoned: bool,
+    /// See [`LateWork::number`].
+    pub in_job: Option<u32>,
 }
 
 #[derive(Default)]
@@ -66,6 +69,7 @@ pub struct Kind {
     /// Whether it has first occurred after a fault.
     pub is_new: bool,
     pub is_midway: bool,
+    first: Time,
     /// By stage: how often it was passed, and when last.
     pub passes: [u32; STAGES],
     last: [Time; STAGES],
@@ -86,6 +90,27 @@ pub struct Kinds {
     has_faults: bool,
     /// When a fault has last ended each node.
     ended: VecMap<NodeId, Time>,
+    pub late: LateWork,
+}
+
+/// What reports call a kind.
+pub fn title(sender: &End<'_>, peer: &End<'_>, port: u16, name: &str) -> String {
+    format!("{} > {}:{port} [{name}]", sender.service, peer.service)
+}
+
+/// Counts the actions that a swarm could try at a kind. Only ends under test get faults.
+pub fn add_possible(title: &str, [sender, peer]: [bool; 2], has_answer: bool, notes: &mut Notes) {
+    for (action, name) in Notes::ACTIONS.iter().enumerate() {
+        let is_possible = match action {
+            SENDER..PEER | REQUEST..ANSWER => sender,
+            PEER..REQUEST => peer,
+            ANSWER..REPEATEDLY => has_answer && peer,
+            _ => true,
+        };
+        if is_possible {
+            notes.add_possible_action(title, name);
+        }
+    }
 }
 
 impl Kind {
@@ -111,7 +136,8 @@ impl Kinds {
         // The forms of a name stay next to each other, even if their shapes differ from run to run.
         let key = hash ^ (self.form(hash, *shape) >> 32) ^ u64::from(*is_midway);
         let kind = self.all.entry(key).or_insert_with(|| Kind {
-            title: format!("{link} [{}]", name.shown),
+            title: title(&sender, &peer, port, &name.shown),
+            first: at,
             sender: text_hash(sender.service),
             link: text_hash(&link),
             is_write: WRITES.contains(&verb),
@@ -128,7 +154,11 @@ impl Kinds {
         if follows_restart {
             kind.failures = 0;
         }
+        if stage == Stage::BeforeRequest && !is_midway && sender.is_under_test {
+            self.late.see_request((sender.node, connection), (kind.first, kind.is_read), at);
+        }
         Request {
+            in_job: self.late.number(connection),
             kind: key,
             stage,
             connection,
@@ -192,16 +222,12 @@ impl Kinds {
     /// Only a run that `has_aimed` at requests says what is possible, so that other scenarios get no grid.
     pub fn report(&self, has_aimed: bool, notes: &mut Notes) {
         for kind in self.all.values() {
+            if has_aimed {
+                let has_answer = kind.passes[Stage::BeforeAnswer as usize] > 0;
+                let are_tested = [kind.is_sender_tested, kind.is_peer_tested];
+                add_possible(&kind.title, are_tested, has_answer, notes);
+            }
             for (action, name) in Notes::ACTIONS.iter().enumerate() {
-                let is_possible = match action {
-                    SENDER..PEER | REQUEST..ANSWER => kind.is_sender_tested,
-                    PEER..REQUEST => kind.is_peer_tested,
-                    ANSWER..REPEATEDLY => kind.passes[Stage::BeforeAnswer as usize] > 0,
-                    _ => true,
-                };
-                if is_possible && has_aimed {
-                    notes.add_possible_action(&kind.title, name);
-                }
                 if kind.tried[action] {
                     notes.add_tried_action(&kind.title, name);
                 }

@@ -57,8 +57,21 @@ enum Answer {
     Late,
 }
 
+/// The ends, the port and the name of a request.
+pub type Kind = ([NodeId; 2], u16, String);
+
+#[derive(Default)]
+pub struct Occurrences {
+    /// Whether it was sent before, during and after the time for faults.
+    pub periods: [bool; 3],
+    pub has_answer: bool,
+}
+
 #[derive(Default)]
 pub struct ConnectionLog {
+    /// When all faults heal. None until the start has ended.
+    pub healed: Option<Time>,
+    kinds: BTreeMap<Kind, Occurrences>,
     traffic: Traffic,
     open: VecMap<SocketId, Connection>,
     /// Other ports may never answer.
@@ -79,6 +92,10 @@ fn origin(segment: &Segment) -> (SocketId, usize) {
 impl ConnectionLog {
     pub fn new(traffic: Traffic) -> ConnectionLog {
         ConnectionLog { traffic, ..ConnectionLog::default() }
+    }
+
+    pub fn kinds(&self) -> &BTreeMap<Kind, Occurrences> {
+        &self.kinds
     }
 
     pub fn keep_requests(&mut self) {
@@ -142,6 +159,12 @@ impl ConnectionLog {
                     answer: Answer::Awaited,
                 });
             }
+        }
+        if let Some(name) = connection.request.clone() {
+            let kind = self.kinds.entry((connection.ends, connection.port, name)).or_default();
+            let period = self.healed.map_or(0, |healed| if at < healed { 1 } else { 2 });
+            kind.periods[period] |= sender == CALLER;
+            kind.has_answer |= sender == CALLED;
         }
         if let Some(exchange) = self.exchange(id) {
             let kept = &mut exchange.bytes[sender];

@@ -162,7 +162,11 @@ impl CrashPoints {
             let Some(on) = &one.on else { continue };
             let Some(text) = on.event.strip_prefix(CRASH_POINT).map(str::trim) else { continue };
             let (id, kind) = (one.id, one.fault.kind());
-            let wanted = match requests::read(&on.event) {
+            let aimed = requests::read(&on.event);
+            if let Some((_, requests::Pick::Late { .. })) = aimed {
+                all.kinds.late.from.get_or_insert(one.at);
+            }
+            let wanted = match aimed {
                 Some((stage, pick)) => Wanted::Request(all.aim.add(stage, pick, kind)),
                 None if text.is_empty() => Wanted::Any,
                 None => Wanted::Named(text.to_owned()),

@@ -2,6 +2,7 @@
 
 use super::control_runs::Harshness;
 use crate::server::runtime::deadlines::Deadlines;
+use crate::server::runtime::requests::End;
 use crate::server::spec::installed::{self, Installed};
 use crate::server::spec::roles::Roles;
 use crate::server::spec::{compose, groups};
@@ -64,6 +65,11 @@ impl Settings {
             None if self.tester == Some(node) => common::Services::TESTER,
             None => "node",
         }
+    }
+
+    pub fn end(&self, node: NodeId) -> End<'_> {
+        let is_under_test = !node.is_client() && self.tester != Some(node);
+        End { node, service: self.service_of(node), is_under_test }
     }
 
     pub fn new(job: &Job<'_>, without: &Harshness) -> Result<Settings, String> {

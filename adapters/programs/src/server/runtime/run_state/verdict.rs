@@ -2,6 +2,7 @@
 
 use super::{Past, RunState};
 use crate::server::runtime::lost_files;
+use crate::server::runtime::requests;
 use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{Readiness, Then};
 use crate::server::spec::roles::Roles;
@@ -65,7 +66,9 @@ impl RunState {
             .iter()
             .for_each(|note| outcome.notes.add(note, None));
         self.note_weak_readiness(outcome);
+        self.report_requests(outcome);
         std::mem::take(&mut self.crash_points).report(outcome);
+        outcome.rehearsals = std::mem::take(&mut self.rehearsal.used);
         let of_disks = self.evidence.unfelt.iter().map(|(id, kind, _)| (*id, *kind));
         for (id, kind) in of_disks.chain(self.connections.unfelt.iter().copied()) {
             let why = match kind {
@@ -309,12 +312,31 @@ impl RunState {
             reason.likely_causes.push(cause.into());
         } else if let Some(start) =
             self.started_at.filter(|at| 2 * at.0 > self.settings.deadlines.settle.0)
+            && self.start.warm_up == sim_core::Span::ZERO
             && property == NODES_RECOVER.name
         {
             reason.likely_causes.push(format!(
                 "the first start took {}, so `settle` may be too short",
                 start.short()
             ));
+        }
+    }
+
+    /// Crash points show only the requests in the time for faults, so the others come from the packets.
+    fn report_requests(&self, outcome: &mut Outcome) {
+        if self.settings.first_random.is_none() && !self.crash_points.aim.has_faults() {
+            return;
+        }
+        for ((ends, port, name), seen) in self.evidence.connections.kinds() {
+            let [sender, peer] = ends.map(|node| self.settings.end(node));
+            let title = requests::title(&sender, &peer, *port, name);
+            if sender.is_under_test {
+                outcome.notes.add_periods(&title, seen.periods);
+            }
+            if !seen.periods[1] && self.crash_points.aim.has_faults() {
+                let are_tested = [sender.is_under_test, peer.is_under_test];
+                requests::add_possible(&title, are_tested, seen.has_answer, &mut outcome.notes);
+            }
         }
     }
 

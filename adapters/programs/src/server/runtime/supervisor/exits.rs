@@ -2,18 +2,22 @@
 
 use super::{START, Supervisor};
 use crate::server::runtime::computer::{container_of, describe, highlight};
+use crate::server::runtime::first_exits;
 use crate::server::runtime::life_cycle::{Action, Disk, Event, Exit, RETRY, State, Status};
 use crate::server::runtime::process::{Ctx, Step, Stop};
 use crate::server::runtime::rehearsal::Question;
 use crate::server::runtime::run_state::Complaint;
 use crate::server::spec::policy::Kind;
 use native::{End, Turn};
-use sim_core::Span;
+use sim_core::{Span, Time};
 
 /// A full, failing or damaged disk excuses an exit for this time.
 const EXCUSE: Span = Span::secs(3);
 
+/// A service cannot start if this many starts in a row have ended in the same way.
 const VAIN_STARTS: u32 = 8;
+/// If it has contacted other services, they get this much time to become ready for it.
+const PATIENCE: Span = Span::secs(60);
 
 /// What programs write if they miss a file or their input.
 const NEEDS_TERMINAL: [&str; 4] = ["FileNotFound", "o such file", "EOFError", "NoSuchElement"];
@@ -75,11 +79,18 @@ impl Supervisor {
         let (id, exit) = (self.id, self.exit(status, ctx));
         let action = ctx.shared.apply(id, Event::Exited(exit));
         self.service.finish(end, ctx);
+        self.equal_exits = match self.equal_exits.take() {
+            Some((last, count)) if last == *end => Some((last, count + 1)),
+            _ => Some((end.clone(), 1)),
+        };
         let (then, pause) = match action {
             Action::Restart(_) if status != Status::Success && self.cannot_start(ctx) => {
                 return Err(self.stop(end, true));
             }
             Action::Restart(pause) => {
+                if status != Status::Success && !self.past(ctx.shared).was_ready {
+                    self.show_first_exit(end, ctx);
+                }
                 self.restarts = (exit.restarts + 1, pause);
                 let longest = ctx
                     .shared
@@ -117,18 +128,34 @@ impl Supervisor {
         Ok(())
     }
 
-    /// Whether it has failed again and again, although nothing outside of its own machine has mattered.
+    fn show_first_exit(&self, end: &End, ctx: &Ctx<'_>) {
+        if !ctx.shared.has_faults {
+            first_exits::show(ctx.shared.settings.service_of(self.id), &|| {
+                let what = format!("{} {} at its start, and starts again", self.id, describe(end));
+                self.service.reason(what).to_string()
+            });
+        }
+    }
+
+    /// Whether it has failed again and again, although no fault has occurred and no other service can still help.
     fn cannot_start(&self, ctx: &Ctx<'_>) -> bool {
-        let past = self.past(ctx.shared);
-        past.starts >= VAIN_STARTS
+        let (past, now) = (self.past(ctx.shared), ctx.true_now());
+        let is_alone = !ctx.shared.ports.senders.contains(&self.id)
+            && container_of(self.id, ctx.shared)
+                .is_none_or(|own| own.mounts.iter().all(|it| it.shared.is_none()));
+        let mut others = ctx.shared.settings.roles.nodes.iter().zip(&ctx.shared.nodes);
+        let has_waited = others.all(|(role, other)| {
+            let last_command = role.commands.iter().filter_map(|it| it.0).max().unwrap_or_default();
+            let start = other.first_start.unwrap_or(role.at).max(Time::ZERO + last_command);
+            now >= start + PATIENCE
+        });
+        self.equal_exits.as_ref().is_some_and(|(_, count)| *count >= VAIN_STARTS)
             && !past.was_ready
             && !ctx.shared.has_faults
             && self.role.commands.is_empty()
             && !self.role.policy.is_optional
             && !self.role.policy.is_terminal
-            && !ctx.shared.ports.senders.contains(&self.id)
-            && container_of(self.id, ctx.shared)
-                .is_none_or(|own| own.mounts.iter().all(|it| it.shared.is_none()))
+            && (is_alone || has_waited)
     }
 
     fn exhausted(&self, end: &End, ctx: &mut Ctx<'_>) -> Stop {

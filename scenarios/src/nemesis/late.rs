@@ -1,0 +1,168 @@
+//! Faults for periodic jobs, which begin only after a usual run has ended.
+//!
+//! Most periods divide a minute, and the wall clocks of an application start a minute before midnight. So one time for
+//! faults, around 60 s, meets them all. A job runs only once in it, and a later restart would hide a job that has
+//! stopped. A seed therefore tries one action, and has no other faults.
+
+use super::draft::{Draft, Setup, fault_of};
+use super::profile::BLOCK;
+use super::requests::Action;
+use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, HoldConnection, Kill, Reset};
+use sim_core::fault::{Fault, Lasts, Sides, Target};
+use sim_core::foreign::requests::Pick;
+use sim_core::foreign::requests::Stage::*;
+use sim_core::{Rng, Span, Time};
+
+pub(crate) const MINUTE: Span = Span::secs(60);
+/// Before the full minute, drivers make data for the jobs, and the run learns the usual kinds of request.
+const LEAD: Span = Span::secs(5);
+/// Timers can expire a little early.
+const EARLY: Span = Span::millis(200);
+/// The seeds with this pattern after the first block of other patterns, and after each later one.
+const FIRST_SEEDS: u64 = 12;
+const LATER_SEEDS: u64 = 4;
+/// Several jobs can be due at once. Each can have its own fault of a connection.
+const CONNECTIONS: usize = 8;
+
+enum Attempt {
+    /// With the number of the job's write, or 0 for its first request.
+    At(Action, u32),
+    /// These two need no new kind of request, so they also meet jobs whose requests look like all others.
+    Outage,
+    Partition,
+}
+
+/// The most common mistakes are first: an unhandled error, half of the work, and a repeated effect.
+const ATTEMPTS: [Attempt; FIRST_SEEDS as usize] = [
+    Attempt::At((Reset, BeforeRequest), 0),
+    Attempt::At((Kill, AnswerRead), 1),
+    Attempt::At((Reset, BeforeAnswer), 1),
+    Attempt::Outage,
+    Attempt::At((Kill, AnswerRead), 2),
+    Attempt::At((Reset, BeforeRequest), 2),
+    Attempt::At((Kill, RequestRead), 1),
+    Attempt::Partition,
+    Attempt::At((Reset, BeforeAnswer), 2),
+    Attempt::At((Kill, AnswerRead), 3),
+    Attempt::At((Freeze, BeforeRequest), 2),
+    Attempt::At((Crash, AnswerSent), 1),
+];
+/// All kinds of fault that it uses.
+const KINDS: [FaultKind; 5] = [Reset, Kill, Cut, Freeze, Crash];
+
+/// The place of a seed among those of its sort.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Place {
+    Usual(u64),
+    Late(u64),
+}
+
+/// A usual place is even if its seed is, so it keeps its rules of the disk.
+pub(super) fn place(seed: u64) -> Place {
+    if seed < BLOCK {
+        return Place::Usual(seed);
+    } else if seed < BLOCK + FIRST_SEEDS {
+        return Place::Late(seed - BLOCK);
+    }
+    let (later, cycle) = (seed - BLOCK - FIRST_SEEDS, BLOCK + LATER_SEEDS);
+    match (later / cycle, later % cycle) {
+        (round, place) if place < BLOCK => Place::Usual(BLOCK * (1 + round) + place),
+        (round, place) => Place::Late(FIRST_SEEDS + LATER_SEEDS * round + place - BLOCK),
+    }
+}
+
+impl Setup<'_> {
+    pub(super) fn can_have_late_work(&self) -> bool {
+        let services = self.cluster.services();
+        services.is_application()
+            && services.facts.is_empty()
+            && !services.has_terminals
+            && !self.allowed_of(&KINDS).is_empty()
+            // Listed operations have their own times.
+            && self.scenario.is_some_and(|it| it.operations.is_none())
+    }
+
+    fn lead(&self) -> Span {
+        LEAD.min(self.part(34))
+    }
+
+    /// When the time for faults begins in a seed with this pattern.
+    pub(super) fn warm_up(&self) -> Span {
+        MINUTE - self.lead()
+    }
+}
+
+impl Draft<'_> {
+    /// Its times count from the end of the warm-up.
+    pub(super) fn late_work(&mut self, rng: &mut Rng) {
+        let attempts = Vec::from_iter(ATTEMPTS.iter().filter(|it| self.allows(&[it.kind()])));
+        let (round, place) = (self.turn / attempts.len() as u64, self.turn % attempts.len() as u64);
+        let at = Time::ZERO + (self.lead() - EARLY.min(self.part(5)));
+        let lasts = Lasts::For(self.nemesis.lasts.to + EARLY);
+        match *attempts[place as usize] {
+            Attempt::At((kind, stage), write) => {
+                // Later rounds reach further into a job, and also let its messages come late.
+                let pick = Pick::Late { write: write + (round % 4) as u32 };
+                let holds = kind == Reset && round % 3 == 2 && self.allows(&[HoldConnection]);
+                let kind = if holds { HoldConnection } else { kind };
+                for _ in 0..if kind.is_of_connection() { CONNECTIONS } else { 2 } {
+                    self.at_request(at, (kind, stage), pick, rng);
+                }
+            }
+            Attempt::Outage => {
+                let is_total = round == 0 && self.nemesis.at_once > 1;
+                let mut nodes = self.targets();
+                if !is_total {
+                    nodes = vec![nodes.swap_remove(rng.index(nodes.len()))];
+                }
+                self.add(at, None, fault_of(Kill, nodes), lasts);
+            }
+            Attempt::Partition => {
+                let mut groups = Vec::from_iter(self.targets().into_iter().map(|it| vec![it]));
+                if groups.len() < self.cluster.nodes as usize {
+                    groups.push(vec![Target::Rest]);
+                }
+                self.add(at, None, Fault::Cut { sides: Sides { groups, one_way: false } }, lasts);
+            }
+        }
+    }
+}
+
+impl Attempt {
+    fn kind(&self) -> FaultKind {
+        match self {
+            Attempt::At((kind, _), _) => *kind,
+            Attempt::Outage => Kill,
+            Attempt::Partition => Cut,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_place_has_one_seed() {
+        let (mut usual, mut late) = (0, 0);
+        for seed in 0..500 {
+            match place(seed) {
+                Place::Usual(place) => {
+                    assert_eq!((place, place % 2), (usual, seed % 2));
+                    usual += 1;
+                }
+                Place::Late(place) => {
+                    assert_eq!(place, late);
+                    late += 1;
+                }
+            }
+        }
+        assert_eq!((usual, late), (396, 104));
+    }
+
+    #[test]
+    fn the_list_of_kinds_is_that_of_the_attempts() {
+        assert!(ATTEMPTS.iter().all(|it| KINDS.contains(&it.kind())));
+        assert!(KINDS.iter().all(|kind| ATTEMPTS.iter().any(|it| it.kind() == *kind)));
+    }
+}
