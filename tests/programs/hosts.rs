@@ -97,7 +97,7 @@ fn a_service_that_cannot_start_is_given_up() {
 fn long_the_first_exit_is_shown_at_once_and_other_services_get_a_minute() {
     let room = Room::new();
     let asks = "/usr/bin/python3 -S -c 'import socket; socket.create_connection((\"db\", 80))'";
-    let keys = ["nemesis.swarm = true", "server.on-exit = 'restart'", "server.ready = 'go'"];
+    let keys = ["duration = '200s'", "server.on-exit = 'restart'", "server.ready = 'go'"];
     let service = format!("test $1 != web-1 || {{ {asks}; exit 7; }}; echo go");
     let said = crate::applications::run(&room, &service, &keys).ended(3);
     assert_eq!(
@@ -106,7 +106,8 @@ fn long_the_first_exit_is_shown_at_once_and_other_services_get_a_minute() {
     );
     has(&said.err, &["ConnectionRefusedError"]);
     let lasted = room.run("--allow sh replay last --format json").ended(3).json()["lasted"].clone();
-    assert!(lasted.as_u64().is_some_and(|time| time < 65_000_000_000), "{lasted}");
+    let lasted: sim_core::Span = lasted.as_str().unwrap().parse().unwrap();
+    assert!((60..62).contains(&(lasted.0 / 1_000_000_000)), "{lasted}");
 }
 
 fn long_a_limit_of_cpu_time_is_a_setting() {

@@ -72,5 +72,5 @@ fn the_clocks_start_at_the_time_of_the_scenario() {
     assert_eq!(verdict("nemesis.swarm = true", "23:59"), "holds");
     assert_eq!(verdict("nemesis.swarm = true\nserver.time = '07:30'", "07:30"), "holds");
     let refused = crate::applications::run(&room, "", &["server.time = '25:00:00'"]).ended(2);
-    has(&refused.err, &["`time` is \"25:00:00\"; write a time of day"]);
+    has(&refused.err, &["`time` is \"25:00:00\"", "write a time of day"]);
 }

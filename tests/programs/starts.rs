@@ -87,7 +87,7 @@ fn long_an_application_starts_once_unless_its_start_has_faults() {
     let shared = room.run("--allow sh run s.toml --seeds 20 -j 1").ended(0).err;
     has(&shared, &["Executions: 2 from the beginning, 20 from a copy"]);
 
-    let service = "test -e begun && ! test -e ended && rule unreachable false 'a half start'
+    let service = "test -e begun && ! test -e ended && rule always false 'no half start'
         touch begun; sleep 2; touch ended; echo go";
     let start = [swarm, "server.ready = 'go'", "server.faults-at-start = true"];
     for (keys, code) in [(&start[..2], 0), (&start[..], 1)] {

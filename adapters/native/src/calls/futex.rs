@@ -87,19 +87,19 @@ impl Kernel {
     /// The first threads in the queue of a futex.
     fn waiters(&self, address: Address, is_private: bool, bits: u32, most: usize) -> Vec<Id> {
         // Processes that share memory since a fork have it at the same address.
-        let is_shared = || {
+        let is_shared = std::cell::LazyCell::new(|| {
             self.memory()
                 .mappings()
                 .iter()
                 .any(|it| it.is_shared && it.addresses.contains(&address.0))
-        };
+        });
         let pid = self.pid();
         let mut queue = Vec::new();
         for (id, thread) in &self.threads {
             if let State::Waits(Wait::Futex(futex)) = thread.state
                 && futex.address == address
                 && futex.bits & bits != 0
-                && (thread.pid == pid || !is_private && is_shared())
+                && (thread.pid == pid || !is_private && *is_shared)
             {
                 queue.insert(
                     queue.partition_point(|(stamp, _)| *stamp < futex.stamp),

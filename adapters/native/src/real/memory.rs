@@ -38,7 +38,7 @@ impl Mapping {
 
     pub(super) fn parse(line: &str) -> Option<Mapping> {
         let number = |digits: &str| u64::from_str_radix(digits, 16).ok();
-        let mut fields = line.split_whitespace();
+        let mut fields = line.split_ascii_whitespace();
         let (start, end) = fields.next()?.split_once('-')?;
         let access = fields.next()?;
         let offset = number(fields.next()?);
