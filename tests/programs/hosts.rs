@@ -73,8 +73,7 @@ fn a_plain_container_has_the_same_addresses() {
     let container = container(&room, "personality");
     let head = "title = 'A'\nprotocol = 'server'\nnodes = 1\nduration = '1s'\nclients.count = 0";
     // The second run of the program comes from the simulated disk, where Linux loads only its loader.
-    let test =
-        "./addresses > /tmp/a; cp addresses /tmp; /tmp/addresses > /tmp/b; sync /tmp/a /tmp/b";
+    let test = "./addresses > a; cp addresses copy; ./copy > b; sync a b";
     room.write("s.toml", format!("{head}\n[server]\nbin = 'sh'\n{IDLE}\ntest.finally = '{test}'"));
     let words =
         [crate::room::SPLITBRAIN, "--allow=sh", "run", "s.toml", "--seed=0", "--format=json"];

@@ -119,7 +119,8 @@ fn long_each_pattern_meets_each_choice_of_the_machines() {
             BTreeSet::from_iter(own.map(|it| it.0.iter().chain(&it.1).any(|it| it == choice))).len()
                 == 2
         };
-        assert!(both(32, "ext4") && both(512, "slow-disks"), "{pattern}");
+        // These seeds have two blocks, and those with late work between them.
+        assert!(both(44, "ext4") && both(512, "slow-disks"), "{pattern}");
         for choice in &choices {
             assert!(both(512, choice), "{pattern} and {choice}");
         }

@@ -4,7 +4,6 @@ use crate::room::{Room, SPLITBRAIN};
 use crate::{Test, tests};
 use serde_json::Value;
 use splitbrain::sim_core::Rng;
-use std::path::Path;
 
 pub fn all() -> Vec<Test> {
     tests![

@@ -38,22 +38,13 @@ pub fn print(
         breach.replay = replay_line(store, breach);
     }
     keep_causes(store, &mut summary);
-    if let Some((first, file)) = summary
-        .broken
-        .iter()
-        .chain(&summary.undecided)
-        .find_map(|one| Some((one, store.file_of(one)?)))
-    {
-        failure_file::mark_as_last(&file);
-        if let Some(small) = auto_shrink::of(reduced, first) {
-            failure_file::mark_as_last(&small.path);
-        }
-    }
+    // This also writes into the failure files, so it comes before the mark.
+    let stories = if app.is_json() { Vec::new() } else { stories(app, store, &summary, reduced) };
+    mark_first_as_last(store, &summary, reduced);
     if app.is_json() {
         app.say(&json::run(&summary));
         return summary;
     }
-    let stories = stories(app, store, &summary, reduced);
     let first = summary.broken.iter().find(|one| store.file_of(one).is_some());
     summary.reduced =
         first.and_then(|first| auto_shrink::of(reduced, first)).map(|one| one.breach.clone());
@@ -132,6 +123,16 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
         (missed.map_or(summary.seeds.run, |_| 1), &replay),
         layout(app),
     ))
+}
+
+fn mark_first_as_last(store: &FailureStore<'_>, summary: &Summary, reduced: &[Smallest]) {
+    let mut all = summary.broken.iter().chain(&summary.undecided);
+    if let Some((first, file)) = all.find_map(|one| Some((one, store.file_of(one)?))) {
+        failure_file::mark_as_last(&file);
+        if let Some(small) = auto_shrink::of(reduced, first) {
+            failure_file::mark_as_last(&small.path);
+        }
+    }
 }
 
 fn stories(
