@@ -39,6 +39,10 @@ fn long_mistakes_in_jobs_are_found_and_their_right_forms_hold() {
         let result = run(&room, when, "right", "--seeds 16..28 --format json");
         assert_eq!(result.ended(0).json()["verdict"], "holds", "{when}");
     }
+    for (form, seed) in [("file", 17), ("loop", 20), ("hangs", 22)] {
+        let result = run(&room, "minute", form, &format!("--seed {seed} --format json"));
+        assert_eq!(result.ended(1).json()["verdict"], "broken", "{form}");
+    }
 }
 
 fn long_a_report_names_the_requests_that_came_after_the_faults() {

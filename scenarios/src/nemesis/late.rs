@@ -7,7 +7,9 @@
 use super::draft::{Draft, Setup, fault_of};
 use super::profile::BLOCK;
 use super::requests::Action;
-use sim_core::fault::FaultKind::{self, Crash, Cut, Freeze, HoldConnection, Kill, Reset};
+use sim_core::fault::FaultKind::{
+    self, Crash, Cut, Freeze, HoldConnection, Kill, Reset, TornCrash,
+};
 use sim_core::fault::{Fault, Lasts, Sides, Target};
 use sim_core::foreign::requests::Pick;
 use sim_core::foreign::requests::Stage::*;
@@ -21,8 +23,8 @@ const EARLY: Span = Span::millis(200);
 /// The seeds with this pattern after the first block of other patterns, and after each later one.
 const FIRST_SEEDS: u64 = 12;
 const LATER_SEEDS: u64 = 4;
-/// Several jobs can be due at once. Each can have its own fault of a connection.
-const CONNECTIONS: usize = 8;
+/// Several jobs can be due at once, and a job that runs again gets the same fault at its next write.
+const FAULTS: usize = 6;
 
 enum Attempt {
     /// With the number of the job's write, or 0 for its first request.
@@ -40,7 +42,7 @@ const ATTEMPTS: [Attempt; FIRST_SEEDS as usize] = [
     Attempt::Outage,
     Attempt::At((Kill, AnswerRead), 2),
     Attempt::At((Reset, BeforeRequest), 2),
-    Attempt::At((Kill, RequestRead), 1),
+    Attempt::At((Crash, BeforeAnswer), 0),
     Attempt::Partition,
     Attempt::At((Reset, BeforeAnswer), 2),
     Attempt::At((Kill, AnswerRead), 3),
@@ -101,12 +103,20 @@ impl Draft<'_> {
         let lasts = Lasts::For(self.nemesis.lasts.to + EARLY);
         match *attempts[place as usize] {
             Attempt::At((kind, stage), write) => {
-                // Later rounds reach further into a job, and also let its messages come late.
+                // Later rounds reach further into a job, and also have late messages and power cuts.
                 let pick = Pick::Late { write: write + (round % 4) as u32 };
-                let holds = kind == Reset && round % 3 == 2 && self.allows(&[HoldConnection]);
-                let kind = if holds { HoldConnection } else { kind };
-                for _ in 0..if kind.is_of_connection() { CONNECTIONS } else { 2 } {
+                let other = match (kind, round % 3) {
+                    (Reset, 2) => HoldConnection,
+                    (Kill, 1) => TornCrash,
+                    _ => kind,
+                };
+                let kind = if self.allows(&[other]) { other } else { kind };
+                for _ in 0..FAULTS {
                     self.at_request(at, (kind, stage), pick, rng);
+                }
+                // The lease of a job is often longer than other leases.
+                if kind == Freeze && self.has_default_times() {
+                    self.faults.iter_mut().for_each(|fault| fault.lasts = Lasts::UntilHealed);
                 }
             }
             Attempt::Outage => {

@@ -3,7 +3,7 @@
    worker store
    worker test
    worker WHEN FORM    WHEN is interval (each 30 s of its life), minute or midnight.
-                       FORM is right, or a mistake: dies, half or twice. */
+                       FORM is right, or a mistake: dies, half, twice, loop, hangs or file. */
 #include <fcntl.h>
 #include <netdb.h>
 #include <signal.h>
@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 static char lines[1 << 16];
+static int has_timeout = 1;
 
 static int ask(const char *word, long id) {
     struct addrinfo *to, want = {.ai_family = AF_INET, .ai_socktype = SOCK_STREAM};
@@ -21,7 +22,7 @@ static int ask(const char *word, long id) {
     char answer = 0;
     if (getaddrinfo("store", "80", &want, &to)) return 0;
     int peer = socket(AF_INET, SOCK_STREAM, 0);
-    setsockopt(peer, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+    if (has_timeout) setsockopt(peer, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
     setsockopt(peer, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
     int has_passed = !connect(peer, to->ai_addr, to->ai_addrlen) && dprintf(peer, "%s %ld\n", word, id) > 0 &&
                      read(peer, &answer, 1) == 1 && answer == 'y';
@@ -75,6 +76,15 @@ static void job(const char *form, long id) {
     if (!strcmp(form, "dies") && !ask("MAIL", id)) puts("error: the job has failed"), exit(1);
     if (!strcmp(form, "half")) insist("DONE", id), insist("MAIL", id);
     if (!strcmp(form, "twice")) insist("ADD", id);
+    if (!strcmp(form, "loop")) {
+        for (int user = 0; user < 9; user++) insist("GREET", user);
+        insist("DONE", id), insist("MAIL", id);
+    }
+    if (!strcmp(form, "hangs")) alarm(8), has_timeout = 0, ask("MAIL", id), has_timeout = 1, alarm(0);
+    if (!strcmp(form, "file")) {
+        int state = open("state", O_WRONLY | O_CREAT | O_TRUNC, 0600);
+        dprintf(state, "%ld\n", id), fsync(state), close(state);
+    }
     if (!strcmp(form, "right")) insist("MAIL", id), insist("DONE", id);
 }
 
@@ -87,6 +97,8 @@ int main(int count, char **words) {
     signal(SIGPIPE, SIG_IGN), setbuf(stdout, 0);
     if (!strcmp(words[1], "store")) store();
     if (count < 3) return !ask("CHECK", 0);
+    int state = open("state", O_RDONLY);
+    if (state >= 0 && read(state, lines, 1) < 1) puts("error: the state is empty"), exit(1);
     puts("working");
     for (long start = time(0), last = turn(words[1], start);; usleep(500000)) {
         ask("PING", 0);

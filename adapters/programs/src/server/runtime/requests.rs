@@ -5,7 +5,7 @@
 //! | `names` `sql` | the name of a request, from its first bytes |
 //! | `traffic` | the current request of each connection |
 //! | `kinds` | how often each kind has occurred, and what was tried at it |
-//! | `late` | which requests belong to a periodic job |
+//! | `late` | what belongs to a periodic job |
 //! | `aim` | whether a fault of the swarm takes the current request |
 
 mod aim;
@@ -17,4 +17,5 @@ mod traffic;
 
 pub use aim::Aim;
 pub use kinds::{End, Kinds, Request, add_possible, title};
+pub use late::Work;
 pub use traffic::Traffic;

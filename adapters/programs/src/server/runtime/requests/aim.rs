@@ -143,7 +143,7 @@ impl Aim {
             }
             (_, State::Busy(..)) => false,
             _ if request.is_abandoned => false,
-            (Pick::Late { write }, _) => tries == 0 && request.in_job == Some(write),
+            (Pick::Late { write }, _) => tries == 0 && request.in_job >= Some(write),
             // The requests of services are reset at their own crash points.
             _ if (series.fault, series.stage) == (FaultKind::Reset, Stage::AnswerSent) => {
                 !kind.is_sender_tested
@@ -194,6 +194,25 @@ impl Aim {
             series.left = series.left.saturating_sub(1);
             series.credit += if is_rare { -1 } else { 1 };
             self.lanes.insert(lane, State::Busy(id, series.fault.takes_down().then_some(node)));
+        }
+        is_due
+    }
+
+    /// The same for a change of a file, which is this write of a periodic job. `name` is its hash.
+    pub fn takes_change(
+        &mut self,
+        (id, place): (FaultId, usize),
+        (name, number): (u64, u32),
+        node: NodeId,
+    ) -> bool {
+        let series = &mut self.series[place];
+        let is_due = matches!(series.pick, Pick::Late { write } if number >= write)
+            && series.stage == Stage::AnswerRead
+            && series.tries_of(name) == 0
+            && !matches!(self.lanes.get(&Lane::Processes), Some(State::Busy(..)));
+        if is_due {
+            series.tries.insert(name, 1);
+            self.lanes.insert(Lane::Processes, State::Busy(id, Some(node)));
         }
         is_due
     }

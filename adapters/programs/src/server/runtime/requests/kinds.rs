@@ -4,7 +4,7 @@
 //! One name can stand for several places in the code. So each frequent shape of it is a kind of its own, and so is the
 //! middle of a message or of a loop. Reports show them together.
 
-use super::late::LateWork;
+use super::late::{LateWork, Work};
 use super::traffic::Current;
 use native::Transfer;
 use sim_core::drive::replay::text_hash;
@@ -154,8 +154,10 @@ impl Kinds {
         if follows_restart {
             kind.failures = 0;
         }
-        if stage == Stage::BeforeRequest && !is_midway && sender.is_under_test {
-            self.late.see_request((sender.node, connection), (kind.first, kind.is_read), at);
+        if stage == Stage::BeforeRequest && sender.is_under_test {
+            let write = (!kind.is_read).then_some(hash);
+            let work = Work { node: sender.node, write, first: kind.first };
+            self.late.see_request(work, peer.node, connection, at);
         }
         Request {
             in_job: self.late.number(connection),

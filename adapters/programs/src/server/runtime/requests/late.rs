@@ -1,50 +1,82 @@
-//! Which requests belong to a periodic job. A job shows as a kind that its sender has not sent before.
+//! What belongs to a periodic job. A job shows as a kind of request, or a change of a file, that is new.
+//!
+//! The requests and changes that can alter data are its *writes*. They are numbered from 1 by their names, so that a
+//! loop counts once. A read has the number 0.
 
 use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Span, Time};
 use sockets::tcp::SocketId;
 
-/// A usual kind, such as `COMMIT`, belongs to the job if it follows a new kind this soon.
+/// A usual kind, such as `COMMIT`, belongs to the job if it follows something new this soon.
 const SEQUEL: Span = Span::millis(50);
 /// After this pause, another job begins.
 const PAUSE: Span = Span::secs(1);
 
 #[derive(Default)]
 pub struct LateWork {
-    /// Kinds that first occur from this time on are new. None if no fault waits for them.
+    /// What first occurs from this time on is new. None if no fault waits for it.
     pub from: Option<Time>,
-    /// By sender: its last request of a new kind, and the writes of its job so far.
-    jobs: VecMap<NodeId, (Time, u32)>,
+    jobs: VecMap<NodeId, Job>,
+    /// When each node was last asked by a job.
+    asked: VecMap<NodeId, Time>,
     /// The number of the current request of each connection, if that belongs to a job.
     numbers: VecMap<SocketId, u32>,
 }
 
+#[derive(Default)]
+struct Job {
+    last_new: Time,
+    writes: Vec<u64>,
+}
+
+/// A request or a change.
+#[derive(Clone, Copy)]
+pub struct Work {
+    pub node: NodeId,
+    /// A hash of its name. None for a read.
+    pub write: Option<u64>,
+    /// When it has first occurred in the run.
+    pub first: Time,
+}
+
 impl LateWork {
-    /// Before a service sends a request whose kind has first occurred at `first`.
-    pub fn see_request(
-        &mut self,
-        (sender, connection): (NodeId, SocketId),
-        (first, is_read): (Time, bool),
-        at: Time,
-    ) {
+    /// Before a service sends a request.
+    pub fn see_request(&mut self, work: Work, peer: NodeId, connection: SocketId, at: Time) {
         self.numbers.remove(&connection);
-        if self.from.is_some_and(|from| first >= from) {
-            let (last, writes) = self.jobs.entry(sender).or_insert((at, 0));
-            if at.since(*last) > PAUSE {
-                *writes = 0;
-            }
-            *last = at;
-        }
-        if let Some((last, writes)) = self.jobs.get_mut(&sender)
-            && at.since(*last) <= SEQUEL
-        {
-            *writes += u32::from(!is_read);
-            self.numbers.insert(connection, if is_read { 0 } else { *writes });
+        if let Some(number) = self.see(work, at) {
+            self.numbers.insert(connection, number);
+            self.asked.insert(peer, at);
         }
     }
 
-    /// If the current request belongs to a job: its place among the job's writes, or 0 for a read.
+    /// After a service has changed a file. Returns its number, unless it is usual, or the work of a job's database.
+    pub fn see_change(&mut self, work: Work, at: Time) -> Option<u32> {
+        let serves = self.asked.get(&work.node).is_some_and(|asked| at.since(*asked) < PAUSE);
+        if serves || !self.is_new(work) { None } else { self.see(work, at) }
+    }
+
+    /// The number of the current request, if it belongs to a job.
     pub fn number(&self, connection: SocketId) -> Option<u32> {
         self.numbers.get(&connection).copied()
+    }
+
+    fn is_new(&self, work: Work) -> bool {
+        self.from.is_some_and(|from| work.first >= from)
+    }
+
+    fn see(&mut self, work: Work, at: Time) -> Option<u32> {
+        if self.is_new(work) {
+            let job = self.jobs.entry(work.node).or_default();
+            if at.since(job.last_new) > PAUSE {
+                job.writes.clear();
+            }
+            job.last_new = at;
+        }
+        let job = self.jobs.get_mut(&work.node).filter(|job| at.since(job.last_new) <= SEQUEL)?;
+        let Some(write) = work.write else { return Some(0) };
+        if !job.writes.contains(&write) {
+            job.writes.push(write);
+        }
+        job.writes.iter().position(|known| *known == write).map(|place| place as u32 + 1)
     }
 }

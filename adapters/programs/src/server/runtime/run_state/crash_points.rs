@@ -3,11 +3,11 @@
 
 use crate::server::runtime::connection_faults::Awaited;
 use crate::server::runtime::life_cycle::State;
-use crate::server::runtime::requests::{Aim, End, Kinds, Request, Traffic};
+use crate::server::runtime::requests::{Aim, End, Kinds, Request, Traffic, Work};
 use common::Job;
 use native::{Call, Side};
 use sim_core::cause::Hit;
-use sim_core::drive::replay::stable_hash;
+use sim_core::drive::replay::{stable_hash, text_hash};
 use sim_core::fault::{FaultId, FaultKind, Target};
 use sim_core::foreign::{CRASH_POINT, requests};
 use sim_core::observe::FaultPhase;
@@ -85,6 +85,8 @@ struct Pass {
     /// Without the name of its request.
     short_name: String,
     request: Option<Request>,
+    /// If it follows a change of a file: its number among the writes of a periodic job.
+    in_job: Option<u32>,
     is_open: bool,
 }
 
@@ -94,6 +96,7 @@ struct Point {
     is_at_start: bool,
     service: Option<usize>,
     passes: u64,
+    first: Time,
     /// Its last pass, and the time since the one before.
     last: Time,
     pause: Span,
@@ -244,6 +247,7 @@ impl CrashPoints {
             is_at_start,
             service,
             passes: 0,
+            first: at,
             last: at,
             pause: Span::ZERO,
             tried: Vec::new(),
@@ -256,7 +260,10 @@ impl CrashPoints {
         }
         point.passes += 1;
         (point.last, point.pause) = (at, at.since(point.last));
+        let is_change = call.0 == Side::After && ![Call::Sync, Call::Transfer].contains(&call.1);
+        let work = Work { node: ends[0].node, write: Some(text_hash(&name)), first: point.first };
         let pass = Pass {
+            in_job: is_change.then(|| self.kinds.late.see_change(work, at)).flatten(),
             node: ends[0].node,
             at,
             name,
@@ -288,7 +295,10 @@ impl CrashPoints {
             (Wanted::Request(series), Some(request)) => {
                 self.aim.takes((fault.id, *series), request, &self.kinds, pass.at)
             }
-            (Wanted::Request(_), None) => false,
+            (Wanted::Request(series), None) => pass.in_job.is_some_and(|number| {
+                let change = (text_hash(&pass.name), number);
+                self.aim.takes_change((fault.id, *series), change, pass.node)
+            }),
         };
         if is_due && let Some(fault) = self.faults.get_mut(&place) {
             let is_named = matches!(fault.wanted, Wanted::Named(_));

@@ -324,7 +324,7 @@ impl RunState {
 
     /// Crash points show only the requests in the time for faults, so the others come from the packets.
     fn report_requests(&self, outcome: &mut Outcome) {
-        if self.settings.first_random.is_none() && !self.crash_points.aim.has_faults() {
+        if self.started_at.is_none() {
             return;
         }
         for ((ends, port, name), seen) in self.evidence.connections.kinds() {
