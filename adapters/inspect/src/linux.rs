@@ -119,7 +119,11 @@ impl Watcher for RunWatcher {
         if let Some(folder) = &state.hidden {
             machine.hide(&folder.to_string_lossy());
         }
-        machine.attach(Rc::new(MachineProbe(self.0.clone(), node)));
+        // A probe slows each slice, and a command alone needs no processes.
+        let Request { exec, dump, gdb, .. } = &state.plan.request;
+        if exec.is_none() || dump.is_some() || gdb.is_some() {
+            machine.attach(Rc::new(MachineProbe(self.0.clone(), node)));
+        }
     }
 
     fn see_moment(&self, at: Time, scene: &dyn Scene) {

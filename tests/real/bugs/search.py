@@ -81,7 +81,7 @@ class Bug:
             search.first_seed = min(self.matching_seeds(folder), default=None)
             search.seeds += batch
             search.seconds = cpu_seconds() - begun
-            # Batches grow like the groups of seeds that share a start.
+            # Each batch has its own start, so batches grow.
             affordable = int((limit - search.seconds) * search.seeds / search.seconds)
             batch = min(search.seeds, 32, affordable)
         return search
