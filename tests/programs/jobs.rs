@@ -7,6 +7,7 @@ use serde_json::Value;
 pub fn all() -> Vec<Test> {
     tests![
         Collection long_mistakes_in_jobs_are_found_and_their_right_forms_hold,
+        Collection long_the_faults_wait_for_a_written_warm_up,
         Collection long_a_report_names_the_requests_that_came_after_the_faults,
         Collection long_a_failure_of_a_job_replays_and_shrinks,
         Native the_clocks_start_at_the_time_of_the_scenario,
@@ -43,6 +44,14 @@ fn long_mistakes_in_jobs_are_found_and_their_right_forms_hold() {
         let result = run(&room, "minute", form, &format!("--seed {seed} --format json"));
         assert_eq!(result.ended(1).json()["verdict"], "broken", "{form}");
     }
+}
+
+fn long_the_faults_wait_for_a_written_warm_up() {
+    let (room, words) = (room(), "--seed 17 --set server.warm-up=100s --format json");
+    assert_eq!(run(&room, "minute", "half", words).ended(1).json()["verdict"], "broken");
+    // This job runs only during the warm-up.
+    let out = run(&room, "midnight", "right", "--seed 17 --set server.warm-up=100s").ended(0).out;
+    has(&out, &["occurred only before the faults: `worker > store:80 [DONE]`"]);
 }
 
 fn long_a_report_names_the_requests_that_came_after_the_faults() {

@@ -2,7 +2,7 @@
 //!
 //! Most periods divide a minute, and the wall clocks of an application start a minute before midnight. So one time for
 //! faults, around 60 s, meets them all. A job runs only once in it, and a later restart would hide a job that has
-//! stopped. A seed therefore tries one action, and has no other faults.
+//! stopped. A seed therefore tries one action, and restarts nothing else.
 
 use super::draft::{Draft, Setup, fault_of};
 use super::profile::BLOCK;

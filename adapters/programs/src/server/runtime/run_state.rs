@@ -343,7 +343,9 @@ impl RunState {
     }
 
     fn has_started(&self) -> bool {
-        self.has_served || self.settings.roles.clients.is_empty() && self.is_open()
+        // `first` counts as a served request, but comes before the warm-up.
+        !self.start.is_warming_up
+            && (self.has_served || self.settings.roles.clients.is_empty() && self.is_open())
     }
 
     /// Whether a random fault would hit the start.

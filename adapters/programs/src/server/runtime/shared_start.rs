@@ -39,7 +39,8 @@ pub struct SharedStart {
     pub busy_clients: VecSet<NodeId>,
     waits_since: Option<Time>,
     pub warm_up: Span,
-    is_warming_up: bool,
+    /// Whether all programs are ready, and wait for the end of the warm-up.
+    pub is_warming_up: bool,
 }
 
 /// The seeds that have the same start as this one. If the family `grows`, the first ranges are short, so that a short
@@ -96,6 +97,7 @@ impl SharedStart {
     pub fn enter(&mut self, phase: Phase) {
         if self.phase < phase {
             (self.phase, self.new_seed) = (phase, Some(self.seed(phase)));
+            self.is_warming_up = false;
             tape::mark(&self.new_seed);
         }
     }

@@ -91,11 +91,11 @@ pub struct Options {
     pub never: Vec<String>,
     /// The day on which the wall clocks start. Your certificates must be valid then. Default: `"2025-01-01"`.
     pub date: Option<String>,
-    /// The time of day at which they start, in UTC. Default: `"23:59:00"` for an application with `nemesis.swarm`, so
-    /// that [periodic jobs](swarm.md#periodic-jobs) are due after a minute; otherwise `"00:00:00"`.
+    /// The time of day at which the wall clocks start, in UTC. Default: `"23:59:00"` for an application with
+    /// `nemesis.swarm`, so that [periodic jobs](swarm.md#periodic-jobs) are due after a minute; otherwise `"00:00:00"`.
     pub time: Option<String>,
-    /// Drivers, clients and random faults wait until this time, of at most 4 minutes. A written fault ends the wait.
-    /// Default: `"0s"`.
+    /// The start lasts at least until this time, so drivers and clients begin later. Any fault ends the wait, and so
+    /// does the end of the time for faults. At most 4 minutes. Default: `"0s"`.
     pub warm_up: Option<Span>,
     /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
     /// Default: the seed chooses 2 or 4.
