@@ -5,6 +5,7 @@
 //! kept, whichever is found first. The file of an earlier campaign stays if it still replays and needs no more faults.
 //! No file that existed before is ever deleted without a replacement.
 
+mod command;
 pub mod file;
 pub mod story;
 
