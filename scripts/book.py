@@ -98,7 +98,8 @@ class Book:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.parse_args()
+    parser.add_argument("--page", type=Path, help="publish the files of `scripts/page` in this folder")
+    page = parser.parse_args().page
     if not shutil.which("mdbook"):
         sys.exit("error: cannot find mdbook; install it with `cargo install mdbook`")
     book = ROOT / "target/book"
@@ -108,6 +109,8 @@ def main() -> None:
             shutil.copy(ROOT / "docs" / name, folder)
         if code := subprocess.call(["mdbook", "build", "--dest-dir", book, folder]):
             sys.exit(code)
+    if page:
+        shutil.copytree(page, book, dirs_exist_ok=True)
     print(book / "index.html")
 
 

@@ -41,6 +41,8 @@ pub mod testing;
 #[doc(hidden)]
 pub mod failures;
 #[doc(hidden)]
+pub mod storage;
+#[doc(hidden)]
 pub mod strict;
 
 use protocols::Catalogue;

@@ -31,8 +31,9 @@ pub static SHIPPED: [Shipped; 14] = shipped! {
 };
 
 /// They stand apart because the length of `SHIPPED` is part of its type.
-static OTHERS: [Shipped; 5] =
-    shipped! { "rival-proposers" "chosen-stays" "expired-lock" "stale-read" "false-suspicion" };
+static OTHERS: [Shipped; 6] = shipped! {
+    "rival-proposers" "chosen-stays" "one-prepare" "expired-lock" "stale-read" "false-suspicion"
+};
 
 /// All lessons, in the order in which the page lists them.
 pub fn all() -> impl Iterator<Item = &'static Shipped> {

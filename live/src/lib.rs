@@ -6,6 +6,8 @@
 
 mod captions;
 mod changes;
+#[doc(hidden)]
+pub mod editor;
 pub mod lessons;
 
 use captions::Caption;

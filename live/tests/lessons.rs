@@ -35,3 +35,14 @@ fn what_a_lesson_proposes_changes_its_run() {
         assert_ne!(before["run"]["head"]["digest"], after["run"]["head"]["digest"], "{name}");
     }
 }
+
+#[test]
+fn the_playground_has_a_lesson_for_each_algorithm_and_all_its_first_examples() {
+    for (protocol, _) in live::editor::ALGORITHMS {
+        assert!(live::lessons::first_of(protocol).is_some(), "{protocol}");
+    }
+    for (name, text) in live::editor::FIRST {
+        let read = scenarios::format::read(text.as_bytes(), name, &protocols::all());
+        read.unwrap_or_else(|problems| panic!("{problems}"));
+    }
+}

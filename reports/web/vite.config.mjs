@@ -14,9 +14,9 @@ function oneFile(name) {
       const html = String(page.source)
         .replace(/<script type="module"[^>]*><\/script>\s*/g, "")
         .replace(/<link rel="stylesheet"[^>]*>\s*/g, "")
+        .replace(/\n\s+/g, "\n")
         .replace("</head>", () => `<style>${style.trim()}</style>\n</head>`)
-        .replace("</body>", () => `<script>${inScript(script.trim())}</script>\n</body>`)
-        .replace(/\n\s+/g, "\n");
+        .replace("</body>", () => `<script>${inScript(script.trim())}</script>\n</body>`);
       for (const file of files) delete bundle[file.fileName];
       writeFileSync(new URL(name, import.meta.url), html);
     },

@@ -37,11 +37,12 @@ pub fn swarms(protocol: &str) -> impl Iterator<Item = &'static Shipped> {
 }
 
 /// Advice for a protocol that is missing from a catalogue, if splitbrain ships it.
-pub(crate) fn left_out(protocol: &str) -> Option<String> {
+#[doc(hidden)]
+pub fn left_out(protocol: &str) -> Option<String> {
     let quoted = format!("\"{protocol}\"");
     let mut lines = LIBRARY.iter().flat_map(|shipped| shipped.text.lines());
     lines.any(|line| line.starts_with("protocol") && line.contains(&quoted)).then(|| {
-        format!("this build leaves `{protocol}` out; splitbrain has it with its default features")
+        format!("this build leaves `{protocol}` out; it needs the installed splitbrain, with its default features")
     })
 }
 

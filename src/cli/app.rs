@@ -2,6 +2,7 @@
 
 use crate::cli::args::{Format, Manner};
 use crate::cli::error::Error;
+use crate::cli::host;
 use crate::cli::output::junit::Junit;
 use crate::cli::output::overwrite_guard::Outputs;
 use crate::cli::output::{invocation, terminal};
@@ -11,7 +12,6 @@ use reports::Colour;
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
 use std::any::Any;
-use std::io::Write as _;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
@@ -132,20 +132,13 @@ impl App {
         self.stop.load(Ordering::Relaxed)
     }
 
-    /// Prints a result. If the reader has closed the pipe, as `head` does, that is no error.
+    /// Prints a result.
     pub fn say(&self, text: &str) {
-        let end = if text.ends_with('\n') { "" } else { "\n" };
-        let text = format!("{text}{end}");
+        let line = text.strip_suffix('\n').unwrap_or(text);
         if self.out_is_file {
-            let _ = std::io::stderr().lock().write_all(text.as_bytes());
-            return;
-        }
-        let mut out = std::io::stdout().lock();
-        let written = out.write_all(text.as_bytes()).and_then(|()| out.flush());
-        if let Err(why) = written.map_err(|e| (e.kind(), e.to_string()))
-            && why.0 != std::io::ErrorKind::BrokenPipe
-        {
-            let _ = self.unwritten.set(why.1);
+            terminal::note(line);
+        } else if let Err(why) = terminal::print(format!("{line}\n").as_bytes()) {
+            let _ = self.unwritten.set(why.to_string());
         }
     }
 
@@ -222,6 +215,10 @@ pub fn on_cores<T: Send>(
     jobs: Option<usize>,
     work: impl FnOnce(usize) -> T + Send,
 ) -> Result<T, String> {
+    if host::page().is_some() {
+        // Where no thread can start, rayon uses the current one.
+        return Ok(work(1));
+    }
     let pool = rayon::ThreadPoolBuilder::new()
         .num_threads(jobs.unwrap_or(0))
         .stack_size(16 << 20)

@@ -1,8 +1,9 @@
 //! Files that the command reads and writes. `-` is standard input and standard output.
 
+use crate::cli::output::terminal;
 use crate::failures::file;
-use std::fs;
-use std::io::{self, Read as _, Write as _};
+use crate::storage;
+use std::io::{self, Read as _};
 use std::path::Path;
 use std::sync::OnceLock;
 
@@ -23,7 +24,7 @@ pub fn is_json(path: &Path) -> bool {
         true => input(&|| true).unwrap_or_default().to_vec(),
         false => {
             let mut start = Vec::new();
-            let file = fs::File::open(path).map(|file| file.take(64));
+            let file = storage::open(path).map(|(file, _)| file.take(64));
             let _ = file.and_then(|mut file| file.read_to_end(&mut start));
             start
         }
@@ -38,12 +39,7 @@ pub fn is_json(path: &Path) -> bool {
 /// If the directory or the file cannot be written; the message names it.
 pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
     if is_standard(path) {
-        let mut out = io::stdout().lock();
-        return match out.write_all(text).and_then(|()| out.flush()) {
-            // The reader has seen enough, as with `head`.
-            Err(e) if e.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-            written => written.map_err(|e| format!("cannot write to standard output: {e}")),
-        };
+        return terminal::print(text).map_err(|e| format!("cannot write to standard output: {e}"));
     }
     file::write_whole(path, text)
 }
@@ -67,14 +63,14 @@ pub fn read_while(path: &Path, most: usize, go_on: &dyn Fn() -> bool) -> Result<
         let bytes = input(go_on)?;
         return read(bytes, bytes.len(), most, go_on);
     }
-    let known = fs::metadata(path).map_err(|e| e.to_string())?;
-    if known.is_dir() {
+    if storage::is_dir(path) {
         return Err("it is a directory".into());
     }
-    if known.len() > most as u64 {
-        return Err(format!("it has {} bytes; the maximum is {most}", known.len()));
+    let (file, length) = storage::open(path).map_err(|e| e.to_string())?;
+    if length > most as u64 {
+        return Err(format!("it has {length} bytes; the maximum is {most}"));
     }
-    read(fs::File::open(path).map_err(|e| e.to_string())?, known.len() as usize, most, go_on)
+    read(file, length as usize, most, go_on)
 }
 
 /// Standard input. It can be read only once, but several arguments may be `-`.

@@ -83,7 +83,7 @@ const MAY_USE: [(&str, &[&str]); 35] = [
     ("scenarios", &["results", "sim-core", "checkers", "common", "explorer"]),
     ("reports", &["results"]),
     ("live", &["sim-core", "common", "scenarios", "reports"]),
-    ("live/in-page", &["protocols", "live"]),
+    ("live/in-page", &["splitbrain", "live"]),
     (
         "",
         &[

@@ -11,6 +11,9 @@ use std::path::Path;
 ///
 /// If the directory or the file cannot be written; the message names it.
 pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
+    if crate::storage::write_in_memory(path, text) {
+        return Ok(());
+    }
     let failed = |e: io::Error| format!("cannot write {}: {e}", path.display());
     match fs::metadata(path) {
         Ok(known) if known.is_dir() => {

@@ -9,6 +9,7 @@ mod command;
 pub mod file;
 pub mod story;
 
+use crate::storage;
 use file::{replay_command, write_whole};
 use reports::typical::{self, Candidate};
 use scenarios::failure::{Failure, LARGEST, Replayed, file_stem};
@@ -17,6 +18,7 @@ use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -155,7 +157,7 @@ impl<'a> FailureStore<'a> {
             let mut failure = Failure::of(self.runner, case, self.text, outcome, finding);
             let path = self.folder.join(failure.file_stem() + ".json");
             let Ok(mut kept) = self.kept.lock() else { return };
-            if !path.exists() && kept.failures.len() < MOST_SHAPES {
+            if !storage::exists(&path) && kept.failures.len() < MOST_SHAPES {
                 kept.earlier.insert(path, None);
                 // `keep` writes it again, and reports an error.
                 let _ = write_alone(&mut failure, self.folder, self.program);
@@ -217,8 +219,9 @@ impl<'a> FailureStore<'a> {
 
     /// The file of an earlier campaign.
     fn earlier(&self, path: &Path) -> Option<Earlier> {
-        let length = std::fs::metadata(path).ok()?.len();
-        let text = std::fs::read(path).ok().filter(|_| length <= LARGEST as u64)?;
+        let (mut file, _) = storage::open(path).ok().filter(|file| file.1 <= LARGEST as u64)?;
+        let mut text = Vec::new();
+        file.read_to_end(&mut text).ok()?;
         let failure = Failure::read(&text).ok().filter(|failure| {
             failure.scenario == self.text
                 && self.may_run()
@@ -242,7 +245,7 @@ impl<'a> FailureStore<'a> {
             // An error does no harm: the file is not needed.
             let _ = match kept.earlier.get(&path) {
                 Some(Some(earlier)) => write_whole(&path, &earlier.text),
-                _ => std::fs::remove_file(&path).map_err(|e| e.to_string()),
+                _ => storage::remove(&path).map_err(|e| e.to_string()),
             };
         }
     }

@@ -1,48 +1,103 @@
-//! The engine of the live page as WebAssembly.
+//! The engine of the playground: the command line and the live page as WebAssembly.
 //!
-//! The page and the engine exchange texts through the engine's memory: the page calls [`request`] to get room for a
-//! request, writes it there, and calls [`answer`]. The answer is at [`text`] and has [`size`] bytes.
+//! The page makes a new instance for each request. It calls [`room`] and writes a text there, once for each file and
+//! once for the request. All answers are events, which `reports/web/src/playground/format.ts` describes.
 
+#![cfg(target_family = "wasm")]
+
+use splitbrain::in_page::{self, Page};
 use std::cell::RefCell;
+use std::path::PathBuf;
+use std::time::Duration;
+
+const PROGRAM: &str = "splitbrain";
 
 thread_local! {
-    static REQUEST: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
-    static ANSWER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+    static ROOM: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+    static FILES: RefCell<Vec<(PathBuf, Vec<u8>)>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Room for a request of this size.
+#[link(wasm_import_module = "page")]
+unsafe extern "C" {
+    safe fn milliseconds() -> f64;
+    safe fn event(head: *const u8, head_size: usize, body: *const u8, body_size: usize);
+}
+
+fn send(head: &str, body: &[u8]) {
+    event(head.as_ptr(), head.len(), body.as_ptr(), body.len());
+}
+
+/// Makes room for a text of this size.
 #[unsafe(no_mangle)]
-pub extern "C" fn request(size: usize) -> *mut u8 {
-    REQUEST.with_borrow_mut(|request| {
-        *request = vec![0; size];
-        request.as_mut_ptr()
+pub extern "C" fn room(size: usize) -> *mut u8 {
+    ROOM.with_borrow_mut(|room| {
+        *room = vec![0; size];
+        room.as_mut_ptr()
     })
 }
 
-/// Answers the request. Returns whether the answer is a run; otherwise, it is a message for the user.
+/// Takes a file: its path, which has this size, and then its content.
 #[unsafe(no_mangle)]
-pub extern "C" fn answer() -> bool {
-    let request = REQUEST.take();
-    let answer = live::answer(protocols::all(), "splitbrain", &request, &|| true);
-    let is_run = answer.is_ok();
-    ANSWER.set(answer.unwrap_or_else(String::into_bytes));
-    is_run
+pub extern "C" fn file(path_size: usize) {
+    let mut path = ROOM.take();
+    let content = path.split_off(path_size);
+    let path = String::from_utf8_lossy(&path).into_owned();
+    FILES.with_borrow_mut(|files| files.push((path.into(), content)));
 }
 
-/// Answers with the data that a page starts with.
-#[unsafe(no_mangle)]
-pub extern "C" fn start() {
-    ANSWER.set(live::start(protocols::all(), "splitbrain").into_bytes());
+/// Prepares for a request, and returns its text.
+fn begin() -> String {
+    // WebAssembly cannot go on after a panic. The page shows this message.
+    std::panic::set_hook(Box::new(|why| send(r#"{"event":"panic"}"#, why.to_string().as_bytes())));
+    let now = || Duration::from_secs_f64(milliseconds() / 1e3);
+    in_page::start(Page { now, send }, FILES.take());
+    String::from_utf8_lossy(&ROOM.take()).into_owned()
 }
 
-/// Where the answer is.
-#[unsafe(no_mangle)]
-pub extern "C" fn text() -> *const u8 {
-    ANSWER.with_borrow(|answer| answer.as_ptr())
+/// Sends the answer, or else the error. Returns the exit code.
+fn end(answer: Result<Vec<u8>, String>) -> u8 {
+    match &answer {
+        Ok(bytes) => send(r#"{"event":"output"}"#, bytes),
+        Err(why) => send(r#"{"event":"note"}"#, why.as_bytes()),
+    }
+    if answer.is_ok() { 0 } else { 2 }
 }
 
-/// The size of the answer in bytes.
+/// Runs a command line. It may leave out the name of the program.
 #[unsafe(no_mangle)]
-pub extern "C" fn size() -> usize {
-    ANSWER.with_borrow(Vec::len)
+pub extern "C" fn command() -> u8 {
+    let Some(mut words) = shlex::split(&begin()) else {
+        return end(Err("error: a quote in this command is not closed\n".into()));
+    };
+    if words.first().is_none_or(|first| first != PROGRAM) {
+        words.insert(0, PROGRAM.into());
+    }
+    in_page::command(splitbrain::all(), &words)
+}
+
+/// Describes the scenario file with this path, for the editor.
+#[unsafe(no_mangle)]
+pub extern "C" fn check() -> u8 {
+    end(Ok(in_page::check(splitbrain::all(), &begin()).into_bytes()))
+}
+
+/// Answers a request of the live page.
+#[unsafe(no_mangle)]
+pub extern "C" fn watch() -> u8 {
+    end(live::answer(splitbrain::all(), PROGRAM, begin().as_bytes(), &|| true))
+}
+
+/// Gives the data with which the page starts.
+#[unsafe(no_mangle)]
+pub extern "C" fn start() -> u8 {
+    begin();
+    let live = serde_json::from_str::<serde_json::Value>(&live::start(splitbrain::all(), PROGRAM));
+    let data = serde_json::json!({
+        "schema": "splitbrain.playground/1",
+        "version": env!("CARGO_PKG_VERSION"),
+        "live": live.unwrap_or_default(),
+        "algorithms": live::editor::ALGORITHMS,
+        "examples": live::editor::examples(splitbrain::all()),
+    });
+    end(Ok(data.to_string().into_bytes()))
 }

@@ -1,19 +1,18 @@
 //! Reads the command line: help and errors use the name, the colours and the width that the user has.
 
-#![allow(clippy::disallowed_methods)] // the command may look at its arguments
-
 use crate::cli::args::{self, Cli, EXIT_CODES};
 use crate::cli::output::{invocation, junit, terminal};
 use crate::cli::select::scenario_files;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgAction, ArgMatches, ColorChoice, CommandFactory as _, FromArgMatches as _};
 use protocols::Catalogue;
+use std::ffi::OsString;
 
 /// The arguments of this program, and the options of its command by name. The error is help, the version, or what is
 /// wrong, ready to be printed.
-pub fn parse(catalogue: Catalogue) -> Result<(Cli, ArgMatches), clap::Error> {
+pub fn parse(catalogue: Catalogue, typed: &[OsString]) -> Result<(Cli, ArgMatches), clap::Error> {
     let words: Vec<String> =
-        std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
+        typed.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
     invocation::start(early(&words, "--format").is_some_and(|format| format == "json"));
     let colour = match early(&words, "--color").or_else(|| early(&words, "--colour")) {
         Some("always") => ColorChoice::Always,
@@ -21,7 +20,7 @@ pub fn parse(catalogue: Catalogue) -> Result<(Cli, ArgMatches), clap::Error> {
         _ => ColorChoice::Auto,
     };
     let mut command = command(catalogue).color(colour);
-    let matches = command.try_get_matches_from_mut(std::env::args_os());
+    let matches = command.try_get_matches_from_mut(typed);
     let matches = matches.map_err(|error| {
         let error = with_advice(error, &mut command, &words);
         for path in values(&words, "--junit").into_iter().filter(|_| error.use_stderr()) {

@@ -12,6 +12,7 @@ use crate::cli::runs::campaign;
 use crate::cli::select::protocol_names::{self, bugs_of};
 use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::variants::{self, Member};
+use crate::storage;
 use crate::strict;
 use reports::{compared, measures};
 use scenarios::compare::{Host, compare_showing, guarantees};
@@ -167,7 +168,7 @@ fn caveat(app: &App, args: &Compare, sources: &[Source]) -> Option<String> {
 fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
     let (all, list) = (&args.scenarios, args.scenarios.join(","));
     let is_scenario = |what: &String| scenario_files::find(app.catalogue, family(what)).is_ok();
-    let is_file = |what: &String| Path::new(what).is_file();
+    let is_file = |what: &String| storage::is_file(what);
     let is_protocol = |what: &String| {
         scenario_files::protocols(app.catalogue, what).is_some() && !is_scenario(what)
     };
@@ -213,7 +214,7 @@ fn add_replays(compared: &mut Compared, runners: &[(String, Runner<'_>)]) {
 
 /// The scenario that a family compares: `elections` means `elections/compared`.
 fn family(what: &str) -> &str {
-    let is_known = Path::new(what).is_file() || library::named(what).is_some();
+    let is_known = storage::is_file(what) || library::named(what).is_some();
     let compared = LIBRARY.iter().map(|shipped| shipped.name);
     let mut compared = compared.filter(|name| name.strip_suffix("/compared") == Some(what));
     if is_known { what } else { compared.next().unwrap_or(what) }

@@ -7,6 +7,7 @@ use crate::cli::args::{Explain, Kind, List};
 use crate::cli::output::{invocation, site_layout, terminal};
 use crate::cli::select::scenario_files;
 use crate::failures::story::about_general;
+use crate::storage;
 use protocols::Entry;
 use scenarios::format::{Scenario, read, write};
 use scenarios::library::LIBRARY;
@@ -31,7 +32,7 @@ pub fn run(app: &App, args: &Explain) -> Exit {
         app.say(&text);
         return Exit::Held;
     }
-    if std::path::Path::new(what).is_file() {
+    if storage::is_file(what) {
         return match scenario_files::find(app.catalogue, what) {
             Ok(file) => {
                 app.say(&with_sites(app, what, &file.text, &file.scenario));

@@ -9,6 +9,7 @@ use crate::cli::output::{single_run, terminal};
 use crate::cli::select::protocol_names::{self, bugs_of};
 use crate::cli::select::scenario_files;
 use crate::cli::select::variants::{self, Member};
+use crate::storage;
 use reports::junit::Case;
 use reports::matrix;
 use scenarios::compare::matrix as survey;
@@ -30,7 +31,7 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     let form = args.output.path.as_deref().map(form).transpose()?;
     let list = args.scenarios.join(",");
     let is_file =
-        |what: &String| Path::new(what).is_file() || Path::new(&format!("{what}.toml")).is_file();
+        |what: &String| storage::is_file(what) || storage::is_file(format!("{what}.toml"));
     let what = &match args.scenarios.as_slice() {
         [] => SHIPPED.to_owned(),
         [one] if is_file(one) || scenario_files::shipped(one).is_some() => one.clone(),

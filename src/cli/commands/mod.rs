@@ -22,6 +22,7 @@ mod test;
 use crate::cli::app::{App, Exit};
 use crate::cli::args::{self, Cli, Command};
 use crate::cli::files;
+use crate::cli::host::{self, Event};
 use crate::cli::output::overwrite_guard::Outputs;
 use crate::cli::runs::user_programs;
 use crate::cli::select::{overrides, protocol_names};
@@ -29,11 +30,26 @@ pub use check::histories_in;
 use clap::ArgMatches;
 use protocols::Catalogue;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::process::ExitCode;
 use std::sync::atomic::Ordering;
 
 /// Runs the command that the user has typed.
-pub fn run(catalogue: Catalogue, cli: Cli, typed: &ArgMatches) -> ExitCode {
+pub fn run(catalogue: Catalogue, cli: Cli, typed: &ArgMatches) -> u8 {
+    // If the code of a protocol panics, the report of the run says so. The usual message would repeat it.
+    std::panic::set_hook(Box::new(|_| {}));
+    run_with(dispatch, catalogue, cli, typed)
+}
+
+/// Like [`run`], for the commands that a web page has. The page then has no code of the others.
+pub fn run_in_page(catalogue: Catalogue, cli: Cli, typed: &ArgMatches) -> u8 {
+    run_with(dispatch_in_page, catalogue, cli, typed)
+}
+
+fn run_with(
+    dispatch: fn(&App, Command) -> Exit,
+    catalogue: Catalogue,
+    cli: Cli,
+    typed: &ArgMatches,
+) -> u8 {
     user_programs::allow(&cli);
     crate::cli::debug::inspection::show_stacks();
     user_programs::show_progress(cli.manner.quiet);
@@ -42,8 +58,6 @@ pub fn run(catalogue: Catalogue, cli: Cli, typed: &ArgMatches) -> ExitCode {
     app.junit.expect(cli.command.operands());
     handle_signals(&app, matches!(cli.command, Command::Replay(_)));
     app.junit.start();
-    // If the code of a protocol panics, the report of the run says so. The usual message would repeat it.
-    std::panic::set_hook(Box::new(|_| {}));
     let done = catch_unwind(AssertUnwindSafe(|| match prepare(&app, cli) {
         Ok(command) => app.after_printing(dispatch(&app, command)),
         Err(why) => app.complain(why),
@@ -56,7 +70,7 @@ pub fn run(catalogue: Catalogue, cli: Cli, typed: &ArgMatches) -> ExitCode {
     if let Some(costs) = user_programs::take_costs().filter(|_| !app.manner.quiet) {
         crate::cli::output::terminal::note(&costs);
     }
-    ExitCode::from(code(done.map(|exit| exit.and(written))))
+    code(done.map(|exit| exit.and(written)))
 }
 
 /// Checks and corrects the arguments.
@@ -78,7 +92,7 @@ fn handle_signals(app: &App, is_replay: bool) {
         let _ = junit.finish(Exit::Interrupted.code());
         std::process::exit(Exit::Interrupted.code().into());
     };
-    let _ = ctrlc::set_handler(move || {
+    host::on_signal(move || {
         if stop.swap(true, Ordering::Relaxed) || is_replay || user_programs::is_building() {
             exit();
         }
@@ -111,6 +125,40 @@ fn dispatch(app: &App, command: Command) -> Exit {
         Command::Completions(args) => shell::completions(app, &args),
         Command::Man { of } => shell::man(app, of.as_deref()),
     }
+}
+
+fn dispatch_in_page(app: &App, command: Command) -> Exit {
+    let refuse = |what| app.complain(needs_program(what));
+    match command {
+        Command::Run(args) if args.runs.max_time.limit.is_some() => refuse("`run --max-time`"),
+        Command::Run(args) => run::run(app, &args),
+        Command::Compare(args) => compare::run(app, &args),
+        Command::Replay(args) => replay::run(app, &args),
+        Command::Play(args) => match (play::start(app, &args), host::page()) {
+            (Ok((scenario, lesson)), Some(page)) => {
+                page.report(&Event::Watch { scenario: &scenario, lesson }, &[]);
+                Exit::Held
+            }
+            (Ok(_), None) => refuse("`play`"),
+            (Err(why), _) => app.complain(why),
+        },
+        Command::Fuzz(args) if args.corpus.is_some() => refuse("`--corpus`"),
+        Command::Fuzz(args) => fuzz::run(app, &args),
+        Command::Shrink(args) => shrink::run(app, &args),
+        Command::New(args) if !new::is_for_protocol(&args) => refuse("testing your own code"),
+        Command::New(args) => new::write(app, &args).unwrap_or_else(|why| app.complain(why)),
+        Command::List(args) => list::run(app, &args),
+        Command::Explain(args) => explain::run(app, &args),
+        _ => refuse("this command"),
+    }
+}
+
+/// The error for something that a web page cannot do.
+pub fn needs_program(what: &str) -> String {
+    format!(
+        "{what} needs the installed splitbrain; this page has run, fuzz, replay, compare, shrink, \
+         play, new, list and explain for the built-in algorithms"
+    )
 }
 
 /// Warns if the page that `--report` writes has a name under which no browser opens it.

@@ -7,6 +7,7 @@ use crate::cli::output::invocation;
 use crate::cli::runs::user_programs;
 use crate::cli::select::protocol_names;
 use crate::cli::templates::{servers, starter_projects};
+use crate::storage;
 use protocols::Entry;
 use scenarios::near;
 use sim_core::fault::FaultKind;
@@ -35,6 +36,14 @@ pub fn run(app: &App, args: &New) -> Exit {
         },
     };
     written.unwrap_or_else(|why| app.complain(why))
+}
+
+/// Whether the arguments ask for the scenario of a protocol, and not for files that test real programs.
+pub fn is_for_protocol(args: &New) -> bool {
+    args.from.is_none()
+        && args.server.is_none()
+        && args.terminals.is_empty()
+        && args.start.is_none()
 }
 
 fn write_for(app: &App, compose: &str, file: &Path) -> Result<Exit, String> {
@@ -83,7 +92,8 @@ fn write_for_terminals(app: &App, commands: &[String], file: &Path) -> Result<Ex
     Ok(Exit::Held)
 }
 
-fn write(app: &App, args: &New) -> Result<Exit, String> {
+/// Writes the scenario of a protocol.
+pub fn write(app: &App, args: &New) -> Result<Exit, String> {
     let first = app.catalogue.iter().next().ok_or("this program has no protocols")?;
     let named = args.file.as_deref().and_then(|file| protocol_named(app, file));
     let (file, entry) = match (&args.file, &args.protocol) {
@@ -115,7 +125,7 @@ fn write(app: &App, args: &New) -> Result<Exit, String> {
         return Ok(Exit::Held);
     };
     let (program, name) = (invocation::typed(), entry.name());
-    if file.exists() || file.is_symlink() {
+    if storage::exists(&file) || file.is_symlink() {
         let free = invocation::quoted(&free_name(&file).to_string_lossy());
         let name = args.protocol.as_ref().and(Some(name)).or(named.map(|named| named.name()));
         let name = name.unwrap_or(entry.name());
@@ -180,7 +190,7 @@ fn protocol_named(app: &App, file: &Path) -> Option<&'static dyn Entry> {
 fn free_name(file: &Path) -> PathBuf {
     let stem = file.file_stem().unwrap_or_default().to_string_lossy();
     let names = (2..).map(|number| file.with_file_name(format!("{stem}-{number}.toml")));
-    names.into_iter().find(|path| !path.exists()).unwrap_or_default()
+    names.into_iter().find(|path| !storage::exists(path)).unwrap_or_default()
 }
 
 /// A scenario that makes sense for any protocol. It has a key for bugs if there are known bugs, clients if the

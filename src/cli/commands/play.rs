@@ -15,7 +15,6 @@ use crate::cli::select::{overrides, protocol_names, scenario_files};
 use live::lessons;
 use reports::page::live::Start;
 use scenarios::run::{Case, Runner};
-use std::io::IsTerminal as _;
 use std::sync::Mutex;
 use std::sync::atomic::Ordering;
 
@@ -24,7 +23,8 @@ pub fn run(app: &App, args: &Play) -> Exit {
     play(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
-fn play(app: &App, args: &Play) -> Result<Exit, Error> {
+/// The scenario with which the page starts, and the lesson that it shows instead.
+pub fn start<'a>(app: &App, args: &'a Play) -> Result<(String, Option<&'a str>), Error> {
     if args.subjects.protocol.len() > 1 {
         return Err("`play` shows one protocol; to see how several differ, use `compare`".into());
     }
@@ -61,6 +61,11 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
         );
     }
     let scenario = first_scenario(app, args, args.what.as_deref().filter(|_| lesson.is_none()))?;
+    Ok((scenario, lesson))
+}
+
+fn play(app: &App, args: &Play) -> Result<Exit, Error> {
+    let (scenario, lesson) = start(app, args)?;
     user_programs::seal();
     // The first run shows whether the page can show the scenario.
     let asked = serde_json::json!({ "scenario": scenario, "lesson": lesson }).to_string();
@@ -74,7 +79,11 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
         true => app.say(&serde_json::json!({ "address": address }).to_string()),
         false => app.say(&format!("Open this page in your browser:  {address}")),
     }
-    if !args.no_open && std::io::stdout().is_terminal() && open::that_detached(&address).is_err() {
+    #[cfg(not(target_family = "wasm"))]
+    if !args.no_open
+        && std::io::IsTerminal::is_terminal(&std::io::stdout())
+        && open::that_detached(&address).is_err()
+    {
         app.warn("no browser could be started; open the address yourself");
     }
     if !app.manner.quiet {

@@ -7,12 +7,14 @@ use crate::cli::failures::divergence::departs;
 use crate::cli::failures::failure_file::{FailureFile, failure_file};
 use crate::cli::failures::reduced_scenario::{Reduced, it_takes, taken_away};
 use crate::cli::files::write_whole;
+use crate::cli::host;
 use crate::cli::output::progress::{Counter, rough};
 use crate::cli::output::{invocation, single_run};
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
 use crate::failures::file::replay_command;
 use crate::failures::story::about_property;
+use crate::storage;
 use protocols::RunOutput;
 use reports::story;
 use scenarios::failure::{Failure, Replayed};
@@ -170,6 +172,12 @@ fn watched(
     let left = move || limit.map(|it| Duration::from_nanos(it.0).saturating_sub(counter.elapsed()));
     let is_over = move || app.is_stopped() || left() == Some(Duration::ZERO);
     let stop = &AtomicBool::new(is_over());
+    if host::page().is_some() {
+        return shrink(task, stop, &|best, runs| {
+            stop.store(is_over(), Ordering::Relaxed);
+            counter.show(|| remains(best, runs));
+        });
+    }
     let (sender, states) = mpsc::channel();
     let watch = move || {
         let mut state = "repeating the failure".to_owned();
@@ -260,8 +268,9 @@ fn write_views(
 /// The file to write. In a directory, it gets the name of the failure.
 fn place(output: &Path, failure: &Failure) -> PathBuf {
     // `run` and `fuzz` look for a directory with this name. A file would be in its place.
-    let is_usual = output.ends_with("regressions") && !output.exists();
-    let is_folder = is_usual || output.is_dir() || output.to_string_lossy().ends_with(['/', '\\']);
+    let is_usual = output.ends_with("regressions") && !storage::exists(output);
+    let is_folder =
+        is_usual || storage::is_dir(output) || output.to_string_lossy().ends_with(['/', '\\']);
     if is_folder { output.join(format!("{}.toml", failure.file_stem())) } else { output.into() }
 }
 

@@ -7,6 +7,7 @@ use crate::cli::files;
 use crate::cli::output::invocation;
 use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::{overrides, protocol_names};
+use crate::storage;
 use scenarios::failure::{Failure, LARGEST};
 use scenarios::format::Scenario;
 use scenarios::near;
@@ -38,13 +39,13 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
     if files::is_standard(path) {
         return Ok(files::is_json(path).then(|| path.to_path_buf()));
     }
-    if path.is_dir() && scenario_files::shipped(what).is_none() {
+    if storage::is_dir(path) && scenario_files::shipped(what).is_none() {
         return newest(path).map(Some);
     }
-    if path.exists() {
+    if storage::exists(path) {
         // The story of a failure is a text file beside the failure file.
         let beside = path.with_extension("json");
-        if has_ending("txt") && beside.is_file() {
+        if has_ending("txt") && storage::is_file(&beside) {
             return Ok(Some(beside));
         }
         let is_failure = has_ending("json") || !has_ending("toml") && files::is_json(path);
@@ -54,11 +55,11 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
         return newest(failures).map(Some);
     }
     let file = what.rsplit_once('@').map_or(what, |(file, _)| file);
-    if scenario_files::is_known(file) || Path::new(&format!("{what}.toml")).is_file() {
+    if scenario_files::is_known(file) || storage::is_file(format!("{what}.toml")) {
         return Ok(None);
     }
     let names = [failures.join(what), failures.join(format!("{what}.json"))];
-    if let Some(found) = names.into_iter().find(|path| path.is_file()) {
+    if let Some(found) = names.into_iter().find(|path| storage::is_file(path)) {
         return Ok(Some(found));
     }
     let known = failure_files(failures);
@@ -169,33 +170,26 @@ impl FailureFile {
 
 /// The failure files of a directory, in no particular order.
 fn failure_files(folder: &Path) -> Vec<PathBuf> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let paths = entries.map(|entry| entry.path());
+    let paths = storage::list(folder).unwrap_or_default().into_iter();
     paths.filter(|path| path.extension().is_some_and(|ending| ending == "json")).collect()
 }
 
 /// Makes a file the one that `last` means. If this fails, `last` is the newest file.
-#[allow(clippy::disallowed_methods, clippy::disallowed_types)] // the times of files are real
 pub fn mark_as_last(path: &Path) {
-    let _ = std::fs::File::options()
-        .write(true)
-        .open(path)
-        .and_then(|file| file.set_modified(std::time::SystemTime::now()));
+    storage::touch(path);
 }
 
 /// The reduced scenario beside a failure file, if the last report has shown that.
 pub fn shown_reduction(failure: &Path) -> Option<String> {
     let scenario = failure.with_extension("toml");
-    let written = |path: &Path| path.metadata().and_then(|data| data.modified()).ok();
-    (written(&scenario)? >= written(failure)?).then(|| scenario.display().to_string())
+    let is_newer = storage::modified(&scenario)? >= storage::modified(failure)?;
+    is_newer.then(|| scenario.display().to_string())
 }
 
 /// The newest failure file of a directory.
 fn newest(folder: &Path) -> Result<PathBuf, String> {
-    let written = failure_files(folder).into_iter().filter_map(|path| {
-        let time = std::fs::metadata(&path).and_then(|data| data.modified()).ok()?;
-        Some((time, path))
-    });
+    let files = failure_files(folder).into_iter();
+    let written = files.filter_map(|path| Some((storage::modified(&path)?, path)));
     let newest = written.max().map(|(_, path)| path);
     newest.ok_or_else(|| format!("there are no failure files in {}", folder.display()))
 }

@@ -13,6 +13,7 @@ use crate::cli::runs::user_programs;
 use crate::cli::select::protocol_names;
 use crate::cli::select::scenario_files::{self, Source};
 use crate::failures::plants_others;
+use crate::storage;
 use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;
 use scenarios::fingerprint::is_known;
@@ -132,8 +133,9 @@ pub fn check_fix(
 
 /// Checks that a folder of regressions exists, unless it is the default one: a project starts without regressions.
 pub fn check_folder(app: &App, folder: &Path, is_strict: bool) -> Result<(), String> {
-    let absolute = |path: &Path| std::path::absolute(path).ok();
-    if folder.exists() || absolute(folder) == absolute(args::Regressions::DEFAULT.as_ref()) {
+    let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+    if storage::exists(folder) || absolute(folder) == absolute(args::Regressions::DEFAULT.as_ref())
+    {
         return Ok(());
     }
     let problem = format!("{} does not exist, so no regression runs", folder.display());
@@ -251,8 +253,8 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, Error> {
 
 /// The files of a directory with this ending, in order; none if there is no such directory.
 fn files(folder: &Path, ending: &str) -> Result<Vec<PathBuf>, String> {
-    let mut files: Vec<PathBuf> = match std::fs::read_dir(folder) {
-        Ok(entries) => entries.flatten().map(|entry| entry.path()).collect(),
+    let mut files: Vec<PathBuf> = match storage::list(folder) {
+        Ok(entries) => entries,
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => Vec::new(),
         Err(e) => return Err(format!("cannot read {}: {e}", folder.display())),
     };

@@ -1,16 +1,18 @@
-//! Progress of long work: a bar in a terminal, and elsewhere a line every ten seconds.
+//! Progress of long work: a bar in a terminal or a web page, and elsewhere a line every ten seconds.
 //!
 //! Progress goes to standard error, because it depends on the machine. Standard output does not.
 
-#![allow(clippy::disallowed_types, clippy::disallowed_methods)] // the command may look at the real clock
+#[cfg_attr(target_family = "wasm", path = "progress/no_bar.rs")]
+mod bar;
 
+use crate::cli::host::{self, Event};
 use crate::cli::output::terminal;
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
+use bar::Bar;
 use reports::words::count;
 use sim_core::Span;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The time between two lines if there is no terminal.
 const NOW_AND_THEN: Duration = Duration::from_secs(10);
@@ -55,15 +57,42 @@ impl Goal {
     }
 }
 
+/// Reports progress where no terminal shows it.
+struct Lines {
+    quiet: bool,
+    /// When the last line was printed.
+    said: Mutex<Duration>,
+}
+
+impl Lines {
+    fn new(quiet: bool) -> Lines {
+        Lines { quiet, said: Mutex::new(host::now()) }
+    }
+
+    /// Prints a line if the last one is long enough ago. A page also gets the name of the work and its counts.
+    fn say(&self, (what, done, all): (&str, u64, Option<u64>), words: impl FnOnce() -> String) {
+        let Ok(mut said) = self.said.try_lock() else { return };
+        let pause = if host::page().is_some() { REDRAW } else { NOW_AND_THEN };
+        if self.quiet || host::now() < *said + pause {
+            return;
+        }
+        *said = host::now();
+        match host::page() {
+            Some(page) => page.report(&Event::Progress { what, done, all, words: &words() }, &[]),
+            None => terminal::note(&words()),
+        }
+    }
+}
+
 /// Progress of work that has a known number of parts, or ends after some time.
 pub struct Progress {
-    bar: ProgressBar,
-    begun: Instant,
-    is_terminal: bool,
-    quiet: bool,
+    what: String,
+    /// Only a terminal has a bar.
+    bar: Option<Bar>,
+    lines: Lines,
+    begun: Duration,
     done: AtomicU64,
     failures: AtomicU64,
-    said: Mutex<Instant>,
     goal: Goal,
 }
 
@@ -79,99 +108,81 @@ impl Progress {
     }
 
     fn towards(goal: Goal, what: &str, quiet: bool) -> Progress {
-        let is_terminal = terminal::redraws() && !quiet;
-        let bar = ProgressBar::hidden().with_prefix(what.to_owned());
-        let template = match goal {
-            Goal::Parts(all) => {
-                bar.set_length(all);
-                "{prefix} {bar:20} {human_pos} of {human_len}  {outlook}  {msg}"
-            }
-            Goal::Time(_) => "{prefix} {spinner} {human_pos}  {outlook}  {msg}",
-        };
-        let outlook = move |state: &ProgressState, to: &mut dyn std::fmt::Write| {
-            let _ = to.write_str(&goal.outlook(state.pos(), state.elapsed()));
-        };
-        if let Ok(style) = ProgressStyle::with_template(template) {
-            bar.set_style(style.with_key("outlook", outlook));
-        }
-        if is_terminal {
-            bar.set_draw_target(ProgressDrawTarget::stderr_with_hz(10));
-            bar.enable_steady_tick(REDRAW);
-        }
-        let now = Instant::now();
         Progress {
-            bar,
-            begun: now,
-            is_terminal,
-            quiet,
+            what: what.to_owned(),
+            bar: if quiet { None } else { Bar::towards(goal, what) },
+            lines: Lines::new(quiet),
+            begun: host::now(),
             done: AtomicU64::new(0),
             failures: AtomicU64::new(0),
-            said: Mutex::new(now),
             goal,
         }
     }
 
     /// The time since the start.
     pub fn elapsed(&self) -> Span {
-        Span(u64::try_from(self.begun.elapsed().as_nanos()).unwrap_or(u64::MAX))
+        Span(u64::try_from((host::now() - self.begun).as_nanos()).unwrap_or(u64::MAX))
+    }
+
+    fn counts(&self) -> (&str, u64, Option<u64>) {
+        let all = match self.goal {
+            Goal::Parts(all) => Some(all),
+            Goal::Time(_) => None,
+        };
+        (&self.what, self.done.load(Ordering::Relaxed), all)
     }
 
     /// Counts one more finished part.
     pub fn step(&self, failed: bool) {
         let done = self.done.fetch_add(1, Ordering::Relaxed) + 1;
-        if done == 1 {
-            self.bar.set_message("");
+        let failures =
+            self.failures.fetch_add(failed.into(), Ordering::Relaxed) + u64::from(failed);
+        if let Some(bar) = &self.bar {
+            if failed {
+                bar.show(format!("{failures} failed"));
+            } else if done == 1 {
+                bar.show(String::new());
+            }
+            return bar.set_position(done);
         }
-        if failed {
-            let failures = self.failures.fetch_add(1, Ordering::Relaxed) + 1;
-            self.bar.set_message(format!("{failures} failed"));
-        }
-        if self.is_terminal {
-            return self.bar.set_position(done);
-        }
-        let Ok(mut said) = self.said.try_lock() else { return };
-        if !self.quiet && said.elapsed() >= NOW_AND_THEN {
-            *said = Instant::now();
-            let failures = self.failures.load(Ordering::Relaxed);
+        self.lines.say(self.counts(), || {
             let runs = match self.goal {
                 Goal::Parts(all) => format!("{} of {}", count(done), count(all)),
                 Goal::Time(_) => count(done),
             };
-            let outlook = self.goal.outlook(done, self.begun.elapsed());
-            terminal::note(&format!("{runs} runs, {failures} failed, {outlook}"));
-        }
+            let outlook = self.goal.outlook(done, host::now() - self.begun);
+            format!("{runs} runs, {failures} failed, {outlook}")
+        });
     }
 
     /// Shows how far a long part has come.
     pub fn within(&self, words: impl FnOnce() -> String) {
-        if self.is_terminal {
-            return self.bar.set_message(words());
-        }
-        let Ok(mut said) = self.said.try_lock() else { return };
-        if !self.quiet && said.elapsed() >= NOW_AND_THEN {
-            *said = Instant::now();
-            terminal::note(&words());
+        match &self.bar {
+            Some(bar) => bar.show(words()),
+            None => self.lines.say(self.counts(), words),
         }
     }
 
     /// Prints a line above the bar.
     pub fn note(&self, line: &str) {
-        if !self.quiet {
-            self.bar.suspend(|| terminal::note(line));
+        match &self.bar {
+            Some(bar) => bar.note(line),
+            None if self.lines.quiet => {}
+            None => terminal::note(line),
         }
     }
 
     /// Removes the bar.
     pub fn clear(&self) {
-        self.bar.finish_and_clear();
+        self.bar.iter().for_each(Bar::clear);
     }
 
     /// Prints the number of runs and their speed.
     pub fn tell_speed(&self, seeds: u64, jobs: usize, virtual_time: Span) {
-        if self.quiet {
+        if self.lines.quiet {
             return;
         }
-        let real = self.begun.elapsed();
+        let real = host::now() - self.begun;
         let times = virtual_time.0 as f64 / real.as_nanos().max(1) as f64;
         let speed = match times < 10.0 {
             true => format!("{times:.1} times as fast as real time"),
@@ -188,62 +199,43 @@ impl Progress {
     }
 }
 
-/// Progress of work of unknown length: a line that changes, only in a terminal.
+/// Progress of work of unknown length: a line that changes.
 pub struct Counter {
-    bar: ProgressBar,
-    begun: Instant,
-    quiet: bool,
-    /// How many lines it has printed without a terminal.
-    lines: AtomicU64,
+    /// Only a terminal has a bar.
+    bar: Option<Bar>,
+    lines: Lines,
+    begun: Duration,
 }
 
 impl Counter {
     /// Starts the work.
     pub fn new(quiet: bool) -> Counter {
-        let is_terminal = terminal::redraws() && !quiet;
-        let bar = if is_terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
-        if is_terminal {
-            bar.set_draw_target(ProgressDrawTarget::stderr_with_hz(10));
-        }
-        Counter { bar, begun: Instant::now(), quiet, lines: AtomicU64::new(0) }
-    }
-
-    /// Shows this text, if there is a terminal.
-    pub fn tell(&self, words: impl FnOnce() -> String) {
-        if !self.bar.is_hidden() {
-            self.bar.set_message(words());
-            self.bar.tick();
-        }
+        let bar = if quiet { None } else { Bar::spinner() };
+        Counter { bar, lines: Lines::new(quiet), begun: host::now() }
     }
 
     /// The time since the start.
     pub fn elapsed(&self) -> Duration {
-        self.begun.elapsed()
+        host::now() - self.begun
     }
 
     /// Shows this text in a terminal, and elsewhere prints it every ten seconds.
     pub fn show(&self, words: impl FnOnce() -> String) {
-        if !self.bar.is_hidden() {
-            if self.bar.is_finished() {
-                self.bar.reset();
-            }
-            return self.tell(words);
-        }
-        let due = self.begun.elapsed().as_secs() / NOW_AND_THEN.as_secs();
-        if !self.quiet && self.lines.swap(due, Ordering::Relaxed) < due {
-            terminal::note(&words());
+        match &self.bar {
+            Some(bar) => bar.show(words()),
+            None => self.lines.say(("", 0, None), words),
         }
     }
 
     /// Removes the line.
     pub fn clear(&self) {
-        self.bar.finish_and_clear();
+        self.bar.iter().for_each(Bar::clear);
     }
 
     /// Prints the number of runs and their time.
     pub fn tell_end(&self, runs: u64) {
-        if !self.quiet {
-            let real = self.begun.elapsed().as_secs_f64();
+        if !self.lines.quiet {
+            let real = self.elapsed().as_secs_f64();
             terminal::note(&format!("{} runs in {real:.1} s on 1 core", count(runs)));
         }
     }

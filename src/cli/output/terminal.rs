@@ -6,8 +6,9 @@
 #![allow(clippy::disallowed_methods)] // the command may look at its environment
 
 use crate::cli::args::Color;
+use crate::cli::host::{self, Event};
 use anstream::stream::RawStream;
-use std::io::{IsTerminal as _, Write as _};
+use std::io::{self, IsTerminal as _, Write as _};
 
 /// The width where no terminal has one, and the maximum: longer lines are hard to read.
 pub const WIDTH: usize = reports::words::WIDTH;
@@ -20,6 +21,7 @@ pub fn has_colours(wanted: Color, stream: &impl RawStream) -> bool {
     match wanted {
         Color::Always => true,
         Color::Never => false,
+        Color::Auto if host::page().is_some() => true,
         Color::Auto => anstream::AutoStream::choice(stream) != anstream::ColorChoice::Never,
     }
 }
@@ -43,11 +45,28 @@ fn width_of_terminal() -> usize {
 }
 
 /// Whether progress can redraw its line on standard error.
+#[cfg(not(target_family = "wasm"))]
 pub fn redraws() -> bool {
     std::io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|term| term != "dumb")
 }
 
+/// Prints to standard output. If the reader has closed the pipe, as `head` does, that is no error.
+pub fn print(text: &[u8]) -> io::Result<()> {
+    if let Some(page) = host::page() {
+        page.report(&Event::Output, text);
+        return Ok(());
+    }
+    let mut out = io::stdout().lock();
+    match out.write_all(text).and_then(|()| out.flush()) {
+        Err(e) if e.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+        written => written,
+    }
+}
+
 /// Prints a line for people to standard error. If this fails, the command goes on: its results matter more.
 pub fn note(line: &str) {
-    let _ = writeln!(std::io::stderr().lock(), "{line}");
+    match host::page() {
+        Some(page) => page.report(&Event::Note, format!("{line}\n").as_bytes()),
+        None => _ = writeln!(io::stderr().lock(), "{line}"),
+    }
 }

@@ -72,7 +72,8 @@ pub fn protocol(catalogue: Catalogue, name: &str) -> Result<&'static dyn Entry, 
     let found = found.or_else(|| catalogue.iter().find(|one| near::is_same(one.name(), name)));
     found.ok_or_else(|| {
         let known: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
-        let help = near::did_you_mean(name, known.iter().copied());
+        let help = scenarios::library::left_out(name);
+        let help = help.or_else(|| near::did_you_mean(name, known.iter().copied()));
         let help = help.unwrap_or_else(|| format!("there are {}", known.join(", ")));
         format!("there is no protocol `{name}`; {help}")
     })

@@ -5,6 +5,7 @@ use crate::cli::files;
 use crate::cli::output::{invocation, terminal};
 use crate::cli::runs::{campaign, user_programs};
 use crate::cli::select::{overrides, protocol_names};
+use crate::storage;
 use protocols::{Catalogue, Entry};
 use scenarios::format::{self, Scenario, limits};
 use scenarios::library::{self, LIBRARY, Shipped};
@@ -29,13 +30,13 @@ pub struct Source {
 /// All problems of the scenario.
 pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     let path = Path::new(what);
-    if files::is_standard(path) || path.exists() && !path.is_dir() {
+    if files::is_standard(path) || storage::exists(path) && !storage::is_dir(path) {
         return read_file(catalogue, what);
     }
     if let Some(shipped) = shipped(what) {
         return read(catalogue, shipped.name, shipped.text.as_bytes());
     }
-    if path.is_dir() {
+    if storage::is_dir(path) {
         let files = invocation::quoted(what.trim_end_matches('/'));
         let program = invocation::typed();
         return Err(format!(
@@ -44,7 +45,7 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
         .into());
     }
     if let Some((file, model)) = what.rsplit_once('+')
-        && Path::new(file).is_file()
+        && storage::is_file(file)
     {
         return super::model_of_file::source(
             catalogue,
@@ -56,7 +57,7 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
         return variant_of(catalogue, file, variant);
     }
     let with_ending = format!("{what}.toml");
-    if Path::new(&with_ending).is_file() {
+    if storage::is_file(&with_ending) {
         return read_file(catalogue, &with_ending);
     }
     if let Some(protocols) = protocols(catalogue, what).filter(|all| all.len() > 1) {
@@ -79,7 +80,7 @@ pub fn named(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
 
 /// The protocol with this name, unless a file or a shipped scenario has it.
 pub fn only_protocol(catalogue: Catalogue, what: &str) -> Option<&'static dyn Entry> {
-    let is_file = [what, &format!("{what}.toml")].iter().any(|path| Path::new(path).is_file());
+    let is_file = [what, &format!("{what}.toml")].iter().any(storage::is_file);
     let entry = protocol_names::protocol(catalogue, what)
         .ok()
         .filter(|_| !is_file && shipped(what).is_none());
@@ -197,7 +198,7 @@ pub fn comparable(
 /// Whether a file or a shipped scenario has this name.
 pub fn is_known(what: &str) -> bool {
     let file = what.rsplit_once('@').map_or(what, |(file, _)| file);
-    what.ends_with(".toml") && Path::new(what).is_file() || shipped(file).is_some()
+    what.ends_with(".toml") && storage::is_file(what) || shipped(file).is_some()
 }
 
 /// Released command lines can name these scenarios without their directory, although others now have the same name.
@@ -245,8 +246,15 @@ fn variant_of(catalogue: Catalogue, file: &str, variant: &str) -> Result<Source,
 /// All problems of the scenario.
 pub fn read(catalogue: Catalogue, name: &str, bytes: &[u8]) -> Result<Source, Error> {
     let shown = if name == files::STANDARD { "standard input" } else { name };
-    let scenario = format::read(bytes, shown, &catalogue).map_err(Error::Scenario)?;
     let text = format::text_of(bytes).into_owned();
+    let scenario = format::read(bytes, shown, &catalogue).map_err(|problems| {
+        match live::editor::protocol_of(&text).as_deref() {
+            Some("program" | "server") if !cfg!(feature = "programs") => Error::Message(format!(
+                "{shown} runs real programs; they need the installed splitbrain, with the feature `programs`"
+            )),
+            _ => Error::Scenario(problems),
+        }
+    })?;
     let (name, scenario) = scenario.called(name);
     Ok(Source { name: name.to_owned(), text, scenario })
 }
@@ -269,7 +277,7 @@ fn read_file(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
 /// The text of a scenario with the matrices that it names. Their paths start at its own folder.
 pub fn with_matrices(text: &str, name: &str) -> Result<String, String> {
     let folder =
-        Path::new(name).parent().filter(|_| Path::new(name).is_file()).unwrap_or(Path::new(""));
+        Path::new(name).parent().filter(|_| storage::is_file(name)).unwrap_or(Path::new(""));
     format::matrix::include(text, &|path| {
         let path = folder.join(path);
         files::read_whole(&path, format::matrix::MOST_BYTES).map_err(|why| {
@@ -300,6 +308,9 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
             ),
         };
     }
+    if let Some(advice) = library::left_out(what) {
+        return advice;
+    }
     let files = neighbours(what);
     let names = LIBRARY.iter().map(|shipped| shipped.name);
     let help = near::did_you_mean(what, names.chain(files.iter().map(String::as_str)));
@@ -311,8 +322,8 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
 fn neighbours(what: &str) -> Vec<String> {
     let folder = Path::new(what).parent().unwrap_or(Path::new(""));
     let listed = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
-    let entries = std::fs::read_dir(listed).into_iter().flatten().flatten();
-    let files = entries.map(|entry| folder.join(entry.file_name()));
+    let entries = storage::list(listed).unwrap_or_default();
+    let files = entries.iter().filter_map(|entry| Some(folder.join(entry.file_name()?)));
     let files = files.filter(|path| path.extension().is_some_and(|ending| ending == "toml"));
     files.map(|path| path.to_string_lossy().into_owned()).collect()
 }

@@ -1,4 +1,4 @@
-// A command to repeat a result, with a button that copies it.
+// What a user takes away from a page: a command with a button that copies it, or a file.
 
 import { button, make } from "./dom";
 import { shown } from "./words";
@@ -18,7 +18,14 @@ export function copyButton(text: string, what: string): HTMLButtonElement {
   return copy;
 }
 
-async function copied(text: string): Promise<boolean> {
+/** Lets the browser save a file. */
+export function download(name: string, content: BlobPart): void {
+  const url = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
+  make("a", { href: url, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(url), 1000);
+}
+
+export async function copied(text: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text);
     return true;

@@ -26,12 +26,12 @@ async function inflate<Data>(base64: string, what: string): Promise<Data> {
 }
 
 /** The content of deflated data in base64. */
-export function unpacked(base64: string): Response {
+function unpacked(base64: string): Response {
   const packed = new Blob([bytes(base64)]).stream();
   return new Response(packed.pipeThrough(new DecompressionStream("deflate-raw")));
 }
 
-function bytes(base64: string): Uint8Array<ArrayBuffer> {
+export function bytes(base64: string): Uint8Array<ArrayBuffer> {
   // Newer browsers have a function that takes a tenth of the time.
   const native = Uint8Array as unknown as { fromBase64?: (text: string) => Uint8Array<ArrayBuffer> };
   if (native.fromBase64 !== undefined) return native.fromBase64(base64);

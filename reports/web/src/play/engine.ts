@@ -3,7 +3,6 @@
 import { decode, type Run } from "../run/model/run";
 import type { Act } from "./acts";
 import type { Answer, Beside, Sentence, Timer } from "./format";
-import { inside } from "./inside";
 import { Statuses } from "./statuses";
 
 /** Everything that determines a run. */
@@ -44,10 +43,17 @@ export interface Reply {
 /** The scenario cannot run. The message is shown to the user. */
 export class Refused extends Error {}
 
+let engine = ask;
+
+/** Lets something other than the server of the page compute the runs. */
+export function useEngine(other: typeof ask): void {
+  engine = other;
+}
+
 /** Returns the run of a choice. With `until`, it stops at this time. */
 export async function compute(choice: Choice, signal?: AbortSignal, until: number | null = null): Promise<Scene> {
   const request = JSON.stringify({ ...choice, until });
-  const { isRun, text } = await (inside === null ? ask(request, signal) : inside(request));
+  const { isRun, text } = await engine(request, signal);
   if (!isRun) throw new Refused(text);
   const { beside, timers, statuses, run: page, ...others } = JSON.parse(text) as Answer;
   const run = decode(page);

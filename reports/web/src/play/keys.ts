@@ -32,7 +32,7 @@ export function playHelp(): Help {
 
 export function listenToKeys(session: Session, menu: Menu, cluster: Stage, ask: () => void, help: () => void): void {
   document.addEventListener("keydown", (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || cluster.element.closest("[hidden]") !== null) return;
     const target = event.target as HTMLElement;
     if (isTyped(target) || (document.querySelector("dialog[open]") !== null && !"?h".includes(event.key))) return;
     if (event.key === " " && target.matches("button, summary")) return;

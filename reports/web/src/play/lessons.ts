@@ -18,7 +18,7 @@ const SIGNS: [sign: string, meaning: string][] = [
 ];
 
 /** The address of a lesson on this page. */
-function linkTo(name: string, next = false): string {
+export function linkTo(name: string, next = false): string {
   return `#lesson=${name}${next ? "&next" : ""}`;
 }
 

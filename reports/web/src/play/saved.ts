@@ -2,7 +2,7 @@
 
 import { button, make } from "../page/dom";
 import { label, moment, visibleLines } from "../page/words";
-import { copyButton } from "../page/command";
+import { copyButton, download } from "../page/command";
 import { laneName } from "../run/describe";
 import { type Act, inWords, lasts } from "./acts";
 import { type Session, whatIfNot } from "./session";
@@ -36,7 +36,7 @@ export function saved(session: Session, program: string): { element: HTMLElement
     bug.hidden = scene.bugs.length === 0;
     text.textContent = visibleLines(scene.scenario);
     digest.textContent = scene.run.page.head.digest;
-    const save = button("Save the scenario", "Save the scenario as a file", () => download(scene.scenario));
+    const save = button("Save the scenario", "Save the scenario as a file", () => download("scenario.toml", scene.scenario));
     actions.replaceChildren(copyButton(scene.scenario, "the scenario"), save);
   };
   return { element, render };
@@ -75,10 +75,4 @@ function line(session: Session, at: number, words: string, ...buttons: HTMLEleme
   const go = make("button", { type: "button", class: "link", title: "Go to this moment" }, moment(at));
   go.addEventListener("click", () => session.goTo(at));
   return make("li", {}, go, make("span", {}, words), make("span", { class: "buttons" }, ...buttons));
-}
-
-function download(text: string): void {
-  const url = URL.createObjectURL(new Blob([text], { type: "application/toml" }));
-  make("a", { href: url, download: "scenario.toml" }).click();
-  setTimeout(() => URL.revokeObjectURL(url), 1000);
 }

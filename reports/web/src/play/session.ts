@@ -13,9 +13,6 @@ const LONGEST_FRAME = 60;
 /** The part of the run that is computed and shown first, from the current moment on, in nanoseconds. */
 const NEAR = 2e9;
 
-/** The time in which a browser draws, in milliseconds. */
-const FRAME = 16;
-
 /** The next microsecond, to which the times of a run are rounded. What is on the screen stays as it is. */
 function after(time: number): number {
   return (Math.floor(time / 1000) + 1) * 1000;
@@ -216,9 +213,6 @@ export class Session {
         if (asked.signal.aborted) return false;
         remember();
         this.show(choice, { ...part, end: this.scene.end }, time);
-        // An engine inside the page would keep the browser from drawing.
-        await new Promise((drawn) => setTimeout(drawn, FRAME));
-        if (asked.signal.aborted) return false;
       }
       const scene = await compute(choice, asked.signal);
       if (asked.signal.aborted) return false;

@@ -125,7 +125,8 @@ function node({ x, y, r }: Place, name: string, i: number, run: Run) {
     const words = is === "down" ? "crashed" : is === "paused" ? `paused${kind === "leader" ? ` ${wordingOf(run).leader}` : ""}` : kind === "follower" ? "" : wordingOf(run)[life?.role ?? "follower"];
     role.textContent = r > 18 && words !== given ? words : "";
     const number = age > 0 ? epochName(run, age) : "";
-    epoch.textContent = r > 22 ? number : "";
+    // The disc has room for `term 12`, but not for `ballot 2.n1`.
+    epoch.textContent = r <= 22 ? "" : number.length > 9 ? number.slice(number.indexOf(" ") + 1) : number;
     const waits = is === "up" && kind !== "leader" ? view.timer(lane) : null;
     const left = waits === null ? 0 : Math.min(1, Math.max(0, (waits.until - view.time) / (waits.until - waits.from)));
     timer.setAttribute("stroke-dasharray", `${(left * around).toFixed(1)} ${around.toFixed(1)}`);
