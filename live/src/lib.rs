@@ -12,13 +12,15 @@ pub mod lessons;
 
 use captions::Caption;
 use changes::Act;
-use common::{Catalogue, Entry, Job};
+use common::{Catalogue, Entry, Job, RunOutput};
 use reports::page::About;
 use reports::page::live;
 use scenarios::explicit::as_it_ran;
 use scenarios::format::{self, Scenario};
 use scenarios::run::{Case, Extras, Runner};
 use serde::{Deserialize, Serialize};
+use sim_core::judge::{Source, State};
+use sim_core::outcome::Outcome;
 use sim_core::{Span, Time};
 
 /// Maximum number of steps of a run. A longer run ends with the result "undecided".
@@ -61,6 +63,15 @@ struct Beside<'a> {
     /// Examples of what clients can ask.
     requests: Vec<String>,
     captions: Vec<Caption<'a>>,
+    requirements: Vec<Requirement>,
+}
+
+/// What the scenario requires of each run, and whether this run meets it. None if that is not known.
+#[derive(Serialize)]
+struct Requirement {
+    name: String,
+    met: Option<bool>,
+    why: String,
 }
 
 /// Runs what the page asks for. `go_on` is called from time to time; if it returns false, the run ends there.
@@ -98,8 +109,11 @@ pub fn answer(
     let job =
         Job { limit: STEPS, ..case.job(Extras { trace: true, show: true, ..Extras::default() }) };
     let until = asked.until.map_or(Time::NEVER, Time);
-    let ran = runner.entry().run_while(&job, &|now| now < until && go_on());
-    let trace = ran.trace.unwrap_or_default();
+    let mut ran = runner.entry().run_while(&job, &|now| now < until && go_on());
+    let trace = ran.trace.take().unwrap_or_default();
+    let is_whole = asked.until.is_none() && go_on();
+    // As in `run`, a control run decides whether a fault excuses a failure.
+    let RunOutput { outcome, .. } = if is_whole { runner.complete(&case, ran) } else { ran };
     let about = About {
         scenario: "scenario.toml",
         title: &scenario.title,
@@ -118,10 +132,11 @@ pub fn answer(
         bugs: runner.entry().bugs().iter().map(|bug| (bug.id, bug.about)).collect(),
         requests: requests(runner.entry(), &runner),
         captions: lesson.as_ref().map_or_else(Vec::new, |lesson| {
-            captions::of(lesson.captions(), &scenario, &trace, &ran.outcome)
+            captions::of(lesson.captions(), &scenario, &trace, &outcome)
         }),
+        requirements: if is_whole { requirements(&runner, &case, &outcome) } else { Vec::new() },
     };
-    Ok(live::run(&about, &ran.outcome, &trace, &beside))
+    Ok(live::run(&about, &outcome, &trace, &beside))
 }
 
 /// The scenario of one case, as the page starts with it: one seed, and all random choices that were made before its
@@ -135,7 +150,24 @@ pub fn first_scenario(
     runner: &Runner<'_>,
     case: &Case<'_>,
 ) -> Result<String, String> {
-    format::write(&as_it_ran(runner, case), &catalogue, &[])
+    let mut scenario = as_it_ran(runner, case);
+    scenario.expect.each.clone_from(&case.scenario.expect.each);
+    if let Some(variant) = &runner.scenario.variant {
+        scenario.title += &format!(" ({})", variant.name);
+    }
+    format::write(&scenario, &catalogue, &[])
+}
+
+fn requirements(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> Vec<Requirement> {
+    let expect = &case.scenario.expect;
+    if expect.holds.is_empty() && expect.each.is_empty() {
+        return Vec::new();
+    }
+    let claims = runner.sum_up_one(case, outcome).judgement().claims;
+    let own = claims.into_iter().filter(|claim| claim.source == Source::Expectation);
+    let met = |state| matches!(state, State::Met | State::Failed).then_some(state == State::Met);
+    own.map(|claim| Requirement { name: claim.name, met: met(claim.state), why: claim.why })
+        .collect()
 }
 
 /// A scenario without faults, for users who name none.

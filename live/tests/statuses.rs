@@ -104,3 +104,21 @@ fn the_false_suspicion_lasts_until_the_last_text_of_its_lesson() {
     };
     assert_eq!((suspects(end - 2_000), suspects(end)), (1, 0));
 }
+
+#[test]
+fn the_page_judges_the_requirements_of_a_run_as_the_command_does() {
+    let crash = "faults = [{ at = \"1s\", crash = \"leader\", for = \"1s\" }]\n";
+    let mut seen = Vec::new();
+    for limit in ["1ms", "100ms", "5s"] {
+        let text = scenario("raft", &format!("{crash}expect.each.failover.max = \"< {limit}\"\n"));
+        let read = scenarios::format::read(text.as_bytes(), "a", &protocols::all()).expect("valid");
+        let runner =
+            Runner::new(protocols::all(), "a", &read, &read.subjects[0], &[]).expect("Raft");
+        let summary = runner.run_all(1..2, &Default::default(), &|_, _| ());
+        let shown = answer(&json!({ "scenario": text }));
+        let met = &list(&shown["beside"]["requirements"])[0]["met"];
+        assert_eq!(*met, json!(summary.expectations[0].met), "{limit}");
+        seen.push(met.clone());
+    }
+    assert!(seen.contains(&json!(true)) && seen.contains(&json!(false)));
+}

@@ -3,7 +3,7 @@
 use crate::cli::app::Exit;
 use crate::cli::error::Error;
 use crate::cli::host::{self, Event};
-use crate::cli::output::terminal;
+use crate::cli::output::{invocation, terminal};
 use crate::cli::select::scenario_files;
 use crate::cli::{args, commands, files};
 use crate::storage;
@@ -53,7 +53,7 @@ pub fn command(catalogue: Catalogue, words: &[String]) -> u8 {
 struct Checked {
     text: String,
     problems: Vec<Problem>,
-    contenders: Vec<String>,
+    contenders: Vec<(String, String)>,
     seeds: String,
     first_seed: String,
     bugs: Vec<(&'static str, &'static str)>,
@@ -63,7 +63,7 @@ struct Checked {
 pub fn check(catalogue: Catalogue, file: &str) -> String {
     let bytes = files::read_whole(Path::new(file), limits::FILE).unwrap_or_default();
     let found = match scenario_files::find(catalogue, file) {
-        Ok(source) => describe(catalogue, &source.scenario),
+        Ok(source) => describe(catalogue, file, &source.scenario),
         Err(Error::Scenario(found)) => Checked { problems: found.problems, ..Checked::default() },
         Err(Error::Message(message)) => {
             let whole = Problem { file: file.into(), at: None, message, also: None, help: None };
@@ -74,7 +74,7 @@ pub fn check(catalogue: Catalogue, file: &str) -> String {
     serde_json::to_string(&checked).unwrap_or_default()
 }
 
-fn describe(catalogue: Catalogue, scenario: &Scenario) -> Checked {
+fn describe(catalogue: Catalogue, file: &str, scenario: &Scenario) -> Checked {
     let mut bugs: Vec<(&str, &str)> = Vec::new();
     for entry in scenario.members().filter_map(|(_, subject)| catalogue.get(&subject.protocol)) {
         for bug in entry.bugs() {
@@ -88,5 +88,14 @@ fn describe(catalogue: Catalogue, scenario: &Scenario) -> Checked {
         seeds => format!("{}..{}", seeds.start, seeds.end),
     };
     let first_seed = scenario.own_seeds().start.to_string();
-    Checked { contenders: scenario.names(), seeds, first_seed, bugs, ..Checked::default() }
+    let mut contenders = Vec::new();
+    for (name, (one, subject)) in scenario.names().into_iter().zip(scenario.members()) {
+        let variant = one.variant.as_ref().map(|it| format!("@{}", it.name)).unwrap_or_default();
+        let mut arguments = invocation::quoted(&format!("{file}{variant}"));
+        if one.subjects.len() > 1 {
+            arguments += &format!(" --protocol {}", subject.protocol);
+        }
+        contenders.push((name, arguments));
+    }
+    Checked { contenders, seeds, first_seed, bugs, ..Checked::default() }
 }

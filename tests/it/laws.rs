@@ -357,3 +357,22 @@ fn elections_count_with_and_without_epochs() {
         );
     }
 }
+
+#[test]
+fn a_protocol_after_the_file_runs_as_if_the_file_named_it() {
+    let room = Room::new();
+    for (rival, lines) in [
+        ("pbft", "operations = [{ at = '1s', do = 'put x 1' }]"),
+        ("pbft", "expect.each.messages-per-op = '< 15'"),
+        ("multi-paxos", "clients = { count = 2, keys = 1, gets = 30 }\nraft.pre-vote = false"),
+    ] {
+        let rest = format!("title = 'T'\nnodes = 4\nduration = '2s'\nseeds = 2\n{lines}");
+        room.write("one.toml", format!("protocol = 'raft'\n{rest}"));
+        room.write("both.toml", format!("protocols = ['raft', '{rival}']\n{rest}"));
+        let [added, named] = [format!("one.toml+{rival}"), format!("both.toml --protocol {rival}")]
+            .map(|what| room.run(&format!("run {what} --format json")).json());
+        for key in ["digest", "verdict", "expectations"] {
+            assert!(!added[key].is_null() && added[key] == named[key], "{key} with {lines}");
+        }
+    }
+}

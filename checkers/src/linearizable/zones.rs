@@ -13,7 +13,7 @@ use rustc_hash::FxHashMap;
 /// The result for one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Zones {
-    /// Zones do not apply: the key is no register, or a value was written twice.
+    /// Zones do not apply: the key is no register, a value was written twice, or a write has an unusual reply.
     DoNotApply,
     /// An order exists.
     Linearizable,
@@ -61,6 +61,7 @@ pub fn judge<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Zones {
         last_call: (call, position),
     };
     let mut initial_is_known = false;
+    let mut state = initial.clone();
     for (position, one) in seen.iter().enumerate() {
         match S::access(one.act.op) {
             Access::Read if !initial_is_known => {
@@ -73,7 +74,11 @@ pub fn judge<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Zones {
             }
             Access::Read => {}
             Access::Write(value) => {
-                if values.insert(value, zones.len() as u32).is_some() {
+                // Zones ignore the reply of a write. So it must be the right one, both before and after that write.
+                let is_wrong = |reply: &S::Reply| (0..2).any(|_| state.apply(one.act.op) != *reply);
+                if one.act.reply.is_some_and(is_wrong)
+                    || values.insert(value, zones.len() as u32).is_some()
+                {
                     return Zones::DoNotApply;
                 }
                 zones.push(write(Some(position), after(one.call), after(one.ret)));

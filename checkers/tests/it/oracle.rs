@@ -53,7 +53,7 @@ fn truth<S: Model>(history: &History<S>) -> Verdict {
 
 /// A small random history of several clients. One copy of the service gives the replies, each at a random instant
 /// between call and return. Now and then, another copy replies that missed some operations or executed some that were
-/// not requested yet. Operations can also fail or crash.
+/// not requested yet, or the reply is that of another operation. Operations can also fail or crash.
 fn random<S: Model>(rng: &mut Rng, draw: impl Fn(&mut Rng, u64) -> S::Op) -> History<S> {
     let (clients, count) = (2 + rng.index(3), 4 + rng.below(5));
     let (crash, lag) = ([0, 10, 40][rng.index(3)], [0, 40, 60][rng.index(3)]);
@@ -80,6 +80,9 @@ fn random<S: Model>(rng: &mut Rng, draw: impl Fn(&mut Rng, u64) -> S::Op) -> His
                     let mut early = copies[0].clone();
                     early.apply(&draw(rng, invoked + 1));
                     Ending::Ok(early.apply(&op))
+                } else if rng.below(100) == 0 {
+                    take_effect(rng, &mut copies, &op, crash, lag);
+                    Ending::Ok(copies[0].clone().apply(&draw(rng, invoked + 1)))
                 } else {
                     take_effect(rng, &mut copies, &op, crash, lag)
                 };

@@ -132,7 +132,7 @@ for (const algorithm of ALGORITHMS) {
     installed(folder, "run", "scenario.toml", "--seeds", "5", "--bug", await page.inputValue("[name=bug]"), "--failures", "ci");
     const fromCi = join(folder, "ci", readdirSync(join(folder, "ci")).find((name) => name.endsWith(".json")));
     const opened = await done(page, () => page.setInputFiles("[type=file]", fromCi));
-    assert.equal(opened.code, 1);
+    assert.deepEqual([opened.code, await page.inputValue("[name=seed]")], [1, String(JSON.parse(readFileSync(fromCi, "utf8")).seed)]);
     assert.ok(opened.text.includes(JSON.parse(readFileSync(fromCi, "utf8")).digest));
   });
 }
@@ -168,6 +168,21 @@ onPage("each algorithm has a lesson, and the user's faults reach the editor", as
   await button(page.locator(".commands"), "Watch").click();
   await page.getByRole("heading", { name: "Small" }).waitFor();
 }, {});
+
+onPage("watching a variant names it, shows a missed requirement, and keeps the report", async (page) => {
+  await example(page, "placements");
+  await editor(page).fill(`expect.each.unavailable.max = "< 5s"\n${await editor(page).inputValue()}`);
+  const report = await pressed(page, "Compare");
+  assert.equal(report.code, 1);
+  for (const [variant, sign] of [["three-regions", "✓"], ["two-regions", "✗"]]) {
+    await page.selectOption("[name=member]", { label: variant });
+    await button(page.locator(".commands"), "Watch").click();
+    await page.getByRole("heading", { name: `(${variant})` }).waitFor();
+    assert.equal((await page.textContent(".promises"))[0], sign);
+    await page.goBack();
+    assert.equal(await page.textContent(".output"), report.text);
+  }
+});
 
 onPage("a link to the page for Raft keeps its lesson", async (page) => {
   assert.match(page.url(), /playground\.html#lesson=minority$/);

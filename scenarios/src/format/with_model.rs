@@ -1,13 +1,22 @@
-//! The nodes and the faults of a scenario, for another protocol.
+//! A scenario for another protocol. Of real servers, only the nodes and the faults carry over.
 
 use super::{Count, Scenario};
 use common::Entry;
 use toml::{Table, Value};
 
-/// The keys that mean the same for each protocol.
-const KEPT: [&str; 10] = [
-    "title", "nodes", "duration", "seeds", "seed", "network", "clocks", "costs", "faults",
+/// The keys that mean the same for real servers and for a model.
+const KEPT: [&str; 11] = [
+    "title",
+    "nodes",
+    "duration",
+    "seeds",
+    "seed",
+    "network",
+    "clocks",
+    "costs",
+    "faults",
     "nemesis",
+    "operations",
 ];
 const OF_CLIENTS: [&str; 4] = ["count", "think", "interval", "timeout"];
 /// The faults of real servers that have an equal in a model.
@@ -21,14 +30,20 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
     }
     let mut table: Table = text.parse().ok()?;
     let mut clients = table.get("clients").and_then(Value::as_table).cloned().unwrap_or_default();
-    clients.retain(|key, _| OF_CLIENTS.contains(&key));
+    if scenario.subjects.iter().any(|one| one.protocol == "server") {
+        clients.retain(|key, _| OF_CLIENTS.contains(&key));
+        table.retain(|key, _| KEPT.contains(&key));
+    } else {
+        // Two models get the same requests and requirements. What the second one cannot take is an error.
+        let is_own = |key: &str| scenario.subjects.iter().any(|one| one.protocol == key);
+        table.retain(|key, _| !is_own(key) && key != "protocols" && key != "like");
+    }
     // Only an election has work without clients.
     if scenario.clients.count > 0 || entry.loads() == ["who-leads"] {
         clients.insert("count".into(), scenario.clients.count.into());
     } else {
         clients.remove("count");
     }
-    table.retain(|key, _| KEPT.contains(&key));
     table.insert("protocol".into(), entry.name().into());
     table.insert("clients".into(), clients.into());
     if let Count::N(nodes) = scenario.nodes {

@@ -1,4 +1,4 @@
-//! `mine.toml+bully`: a shipped protocol with the nodes and the faults of a file.
+//! `mine.toml+bully`: a shipped protocol in the scenario of a file.
 
 use super::scenario_files::{Source, read};
 use crate::cli::error::Error;
@@ -12,5 +12,9 @@ pub fn source(catalogue: Catalogue, file: &Source, entry: &dyn Entry) -> Result<
         )
         .into());
     };
-    read(catalogue, &name, text.as_bytes())
+    read(catalogue, &name, text.as_bytes()).map_err(|why| {
+        let (file, model) = (&file.name, entry.name());
+        format!("{file} does not fit {model}; remove these parts, or write a second file\n\n{why}")
+            .into()
+    })
 }

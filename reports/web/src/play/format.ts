@@ -71,6 +71,8 @@ export interface Beside {
   requests: string[];
   /** The texts of the lesson. */
   captions: Caption[];
+  /** What the scenario requires of each run. `met` is null if this run does not decide it. */
+  requirements: { name: string; met: boolean | null; why: string }[];
 }
 
 export interface Caption {

@@ -112,8 +112,8 @@ function mount(session: Session, data: Start, place: Place): void {
     if (hasNewRun) {
       first.hidden = session.other === null;
       scenario.render();
-      const { protocol, seed } = session.scene.run.page.head;
-      about.textContent = `${label(protocol)}, seed ${label(seed)}`;
+      const { protocol, seed, planted } = session.scene.run.page.head;
+      about.textContent = `${label(protocol)}, seed ${label(seed)}${planted.length === 0 ? "" : `, with the planted bug ${label(planted.join(", "), 80)}`}`;
     }
     notice.hidden = session.notice === "";
     notice.textContent = session.notice;

@@ -3,6 +3,7 @@
 import { button, make } from "../page/dom";
 import { counted, moment, shown } from "../page/words";
 import type { Run } from "../run/model/run";
+import type { Beside } from "./format";
 import type { Session } from "./session";
 import type { View } from "./view";
 
@@ -16,24 +17,28 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
   const words = make("span");
   const go = button("Go to the moment", "Show the cluster at the violation", () => {
     const [first] = brokenPromises(session.scene.run);
+    session.play(false);
     if (first !== undefined) session.goTo(first.at);
   });
   const element = make("div", { class: "promises", role: "status" }, words, go);
   const render = (view: View) => {
     const [first] = brokenPromises(view.run);
     const isBroken = first !== undefined && first.at <= view.time;
-    element.classList.toggle("broken", isBroken);
+    const { requirements } = session.scene;
+    const missed = first === undefined ? requirements.find(({ met }) => met === false) : undefined;
+    element.classList.toggle("broken", isBroken || missed !== undefined);
     go.hidden = first === undefined;
     if (isBroken) words.textContent = `✗ ${first.property} is broken: ${shown(first.why, 240)}`;
     else if (session.scene.isPart) return;
     else if (first !== undefined) words.textContent = `No promise is broken yet. At ${moment(first.at)}, one will be.`;
-    else words.textContent = kept(view.run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict));
+    else if (missed !== undefined) words.textContent = `✗ This run does not meet a requirement of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`;
+    else words.textContent = kept(view.run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict), requirements);
   };
   return { element, render };
 }
 
-function kept(verdicts: string[]): string {
+function kept(verdicts: string[], requirements: Beside["requirements"]): string {
   const held = verdicts.filter((verdict) => verdict === "holds").length;
-  const open = verdicts.length - held;
+  const open = verdicts.length - held + requirements.filter(({ met }) => met === null).length;
   return `✓ ${counted(held, "promise")} kept in this run${open === 0 ? "" : `, ${open} not judged`}`;
 }

@@ -5,8 +5,8 @@ import { button, make } from "../page/dom";
 import { count, label } from "../page/words";
 import { Commands, quoted, REPORT, SCENARIO } from "./commands";
 import { Editor } from "./editor";
-import { askForText, textOf } from "./engine";
-import { Files, isPage } from "./files";
+import { ask, askForText, textOf } from "./engine";
+import { failureIn, Files, isPage } from "./files";
 import type { Checked, Data, Event, Request } from "./format";
 import { keep, kept } from "./kept";
 import { type Draft, LARGEST, linkTo } from "./link";
@@ -132,9 +132,12 @@ export class Bench {
       if (event.event === "file") this.files.set(event.path, event.body);
       if (event.event === "file" && isPage(event.path)) pages.push(event.path);
     };
+    // Watching keeps the report on the screen. Only an error takes its place.
+    const request: Request = { kind: "command", text: line, files: this.files.forEngine(text) };
+    if (line.startsWith("play ") && (await ask(request, other).catch(() => 1)) === 0) return;
     this.reported = null;
     this.report.hide();
-    if (!(await this.terminal.run(line, this.files.forEngine(text), other))) return;
+    if (!(await this.terminal.run(line, request.files, other))) return;
     if (pages[0] !== undefined) this.report.show(pages[0], this.files.get(pages[0])!);
     this.reported = line.includes(SCENARIO) ? text : null;
     this.markIfOld();
@@ -148,7 +151,7 @@ export class Bench {
     field.select();
   }
 
-  /** A scenario goes into the editor, and a failure is replayed. Other files wait for a scenario that names them. */
+  /** A scenario goes into the editor, also that of a failure, which is replayed. Other files wait for a scenario that names them. */
   private async open(chosen: File[]): Promise<void> {
     for (const file of chosen) {
       const [name, most] = [label(file.name, 80), /\.json$/i.test(file.name) ? LARGEST_FAILURE : LARGEST];
@@ -157,6 +160,8 @@ export class Bench {
       if (/\.json$/i.test(file.name) || /^\s*\{/.test(textOf(content.slice(0, 64)))) {
         const path = `failures/${file.name}`;
         this.files.set(path, content);
+        const failure = failureIn(content);
+        if (failure !== null) this.replace(failure.draft);
         void this.start(() => `replay ${quoted(path)} ${REPORT}`);
       } else if (/\.[ct]sv$/i.test(file.name)) {
         this.files.set(file.name, content);

@@ -22,6 +22,8 @@ export class Commands {
   private readonly seedField = make("input", { name: "seed", autocomplete: "off", inputmode: "numeric" });
   private readonly bugs = make("select", { name: "bug" });
   private readonly rival = make("select", { name: "rival" });
+  private readonly member = make("select", { name: "member" });
+  private readonly ofMember = make("label", { class: "wide", hidden: "" }, "of", this.member);
   private wantedBug = "";
   readonly element: HTMLElement;
 
@@ -33,19 +35,19 @@ export class Commands {
   ) {
     const bug = () => option("bug", this.bugs.value);
     const many = () => option("seeds", this.seeds.value) + bug();
-    const one = () => option("seed", this.seed || this.seedField.placeholder) + bug();
+    const one = () => (this.member.value || SCENARIO) + option("seed", this.seed || this.seedField.placeholder) + bug();
     const action = (name: string, title: string, command: () => string) => button(name, title, () => start(command));
     const run = action("Run", "Run the scenario with many seeds, and check each run", () => `run ${SCENARIO}${many()} ${REPORT}`);
     run.classList.add("main");
     const fuzz = action("Fuzz", "Search many seeds for failures, and reduce each failure to a small scenario", () => `fuzz ${SCENARIO}${many()} ${REPORT}`);
     const compare = action("Compare", "Run several protocols or variants on the same seeds", () => `compare ${`${SCENARIO} ${this.rival.value}`.trim()}${many()} ${REPORT}`);
-    const replay = action("Replay", "Run one seed again, and show what happened", () => `replay ${SCENARIO}${one()} ${REPORT}`);
-    const watch = action("Watch", "Watch one seed in the cluster, and inject faults with a click", () => `play ${SCENARIO}${one()}`);
+    const replay = action("Replay", "Run one seed again, and show what happened", () => `replay ${one()} ${REPORT}`);
+    const watch = action("Watch", "Watch one seed in the cluster, and inject faults with a click", () => `play ${one()}`);
     this.element = make(
       "div",
       { class: "commands" },
-      make("p", { class: "bar" }, make("label", {}, "Seeds", this.seeds), run, fuzz, compare, make("label", {}, "with", this.rival)),
-      make("p", { class: "bar" }, make("label", {}, "One seed", this.seedField), replay, watch, make("label", { class: "wide" }, "Planted bug", this.bugs)),
+      make("p", { class: "bar" }, make("label", {}, "Seeds", this.seeds), run, fuzz, compare, make("label", { class: "wide" }, "with", this.rival)),
+      make("p", { class: "bar" }, make("label", {}, "One seed", this.seedField), replay, watch, this.ofMember, make("label", { class: "wide" }, "Planted bug", this.bugs)),
     );
     this.seedField.addEventListener("input", changed);
     this.bugs.addEventListener("change", () => {
@@ -72,8 +74,11 @@ export class Commands {
     [this.seeds.placeholder, this.seedField.placeholder] = [seeds, first_seed];
     if (!bugs.some(([id]) => id === this.wantedBug)) this.wantedBug = "";
     fill(this.bugs, [["", "none"], ...bugs.map(([id, about]): Choice => [id, `${id}: ${about}`])], this.wantedBug);
-    const others = this.data.algorithms.filter(([name]) => !contenders.includes(name));
-    fill(this.rival, contenders.length > 1 ? [["", `each other: ${contenders.join(", ")}`]] : others, this.rival.value);
+    const names = contenders.map(([name]) => name);
+    const others = this.data.algorithms.filter(([name]) => !names.includes(name));
+    fill(this.rival, names.length > 1 ? [["", `each other: ${names.join(", ")}`]] : others, this.rival.value);
+    fill(this.member, contenders.map(([name, words]): Choice => [words, name]), this.member.value);
+    this.ofMember.hidden = names.length < 2;
   }
 }
 

@@ -6,6 +6,7 @@ import { label } from "../page/words";
 import { quoted, REPORT, SCENARIO } from "./commands";
 import { textOf } from "./engine";
 import type { Bytes, Request } from "./format";
+import type { Draft } from "./link";
 
 /** What the buttons of a file can do. */
 export interface Uses {
@@ -51,7 +52,7 @@ export class Files {
   private row(path: string, content: Bytes): HTMLElement {
     const action = (name: string, press: () => void) => button(name, `${name} ${label(path, 80)}`, press);
     const ending = path.split(".").at(-1)!.toLowerCase();
-    const failure = ending === "json" ? aboutFailure(content) : null;
+    const failure = ending === "json" ? (failureIn(content)?.about ?? null) : null;
     const buttons: HTMLElement[] = [];
     if (failure !== null || (ending === "toml" && path.startsWith("failures/"))) {
       buttons.push(action("Replay", () => this.uses.command(`replay ${quoted(path)} ${REPORT}`)), action("Watch", () => this.uses.command(`play ${quoted(path)}`)));
@@ -65,11 +66,12 @@ export class Files {
   }
 }
 
-/** Null if this is no failure file. */
-function aboutFailure(content: Bytes): string | null {
+/** What the page needs of a failure file. Null if this is none. */
+export function failureIn(content: Bytes): { about: string; draft: Draft } | null {
   try {
-    const { protocol, verdict } = JSON.parse(textOf(content));
-    return `${label(protocol, 40)} fails ${label(verdict.property, 40)}`;
+    const { protocol, verdict, scenario, seed, overrides } = JSON.parse(textOf(content));
+    const draft = { text: String(scenario), seed: Number.isSafeInteger(seed) ? String(seed) : "", bug: String(overrides?.bugs?.[0] ?? "") };
+    return { about: `${label(protocol, 40)} fails ${label(verdict.property, 40)}`, draft };
   } catch {
     return null;
   }

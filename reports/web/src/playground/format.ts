@@ -50,8 +50,8 @@ export interface Checked {
   /** The file, whatever its encoding was. */
   text: string;
   problems: Problem[];
-  /** Its protocols and variants, which `compare` compares. */
-  contenders: string[];
+  /** Its protocols and variants, which `compare` compares, and the arguments that choose each of them. */
+  contenders: [name: string, words: string][];
   /** Its own seeds, as `--seeds` takes them, and the first of them. */
   seeds: string;
   first_seed: string;

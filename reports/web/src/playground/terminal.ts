@@ -91,6 +91,7 @@ export class Terminal {
     clearInterval(timer);
     if (this.running !== own) return false;
     this.note(problem);
+    if (own.signal.aborted && this.text === "") this.output.append(this.words.textContent ?? "");
     [this.running, this.progress.hidden, this.code] = [null, true, code];
     this.ended++;
     return code !== null;
