@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `sys` | all unsafe code |
 //! | `launch` `filter` | starts a program behind the seccomp filter, and replaces what the kernel has told it |
+//! | `refusal` | explains why a program did not start |
 //! | `addresses` | moves a new program to fixed addresses |
 //! | `tracee` `memory` `stack` | a traced thread; the memory of its process; the first stack of a program |
 //! | `shared` `vdso` | the memory that guests share with us; the code in it, with the clock functions |
@@ -19,6 +20,7 @@ mod core;
 mod filter;
 mod launch;
 mod memory;
+mod refusal;
 mod regions;
 mod shared;
 mod spin;

@@ -1,14 +1,13 @@
 //! Starts a program, and replaces all that the real kernel has told it.
 
 use super::memory::{Memory, words};
+use super::refusal::{Barrier, explain};
 use super::shared::{CLOCK, END, SCRATCH, SHARED_FD, Shared, VDSO};
-use super::sys::{self, Step};
 use super::tracee::{Registers, Stop, Tracee, with_call};
-use super::{addresses, filter};
+use super::{addresses, filter, sys};
 use crate::Command;
 use crate::abi::{Address, Error, encode};
 use libc::*;
-use nix::errno::Errno;
 use nix::sys::ptrace::{self, Options};
 use std::ffi::{CString, OsStr};
 use std::os::fd::AsFd as _;
@@ -19,8 +18,6 @@ pub const USER: u32 = 1000;
 
 /// A guest stops with `SIGSTOP` each time that it has really worked for this many nanoseconds.
 pub const TICK: u64 = 10_000_000;
-
-const IN_DOCKER: &str = "In Docker, add `--security-opt seccomp=unconfined`";
 
 /// Starts a program, and returns it before its first instruction. `random` is for its `AT_RANDOM`. Linux loads
 /// the file `real`, if there is one.
@@ -38,9 +35,10 @@ pub fn launch(
     let args = Result::<Vec<_>, _>::from_iter([Ok(path.clone())].into_iter().chain(args))?;
     let env = Result::<Vec<_>, _>::from_iter(command.env.iter().map(|it| text(it)))?;
     let path = real.map_or(Ok(path), |real| text(real.as_ref()))?;
+    let refusal = |failed| explain(failed, &command.path, Barrier::here());
     let tracee = sys::spawn((&path, &args, &env), shared.file.as_fd(), &filter::program())
         .map(Tracee)
-        .map_err(|(step, why)| explain(step, why, command))?;
+        .map_err(|failed| refusal(Some(failed)))?;
     let options = Options::PTRACE_O_EXITKILL
         | Options::PTRACE_O_TRACESECCOMP
         | Options::PTRACE_O_TRACESYSGOOD
@@ -53,36 +51,8 @@ pub fn launch(
         Some(registers) => Ok((tracee, registers)),
         None => {
             tracee.kill(&[]);
-            Err(format!(
-                "cannot take control of {}. It must be a program for x86-64, /proc must be mounted, and `ptrace` and \
-                 `process_vm_readv` must be allowed. {IN_DOCKER}",
-                command.path.display()
-            ))
+            Err(refusal(None))
         }
-    }
-}
-
-fn explain(step: Step, why: Errno, command: &Command) -> String {
-    let path = command.path.display();
-    let cause = why.desc().to_lowercase();
-    match step {
-        Step::Process => format!("cannot start a process: {cause}"),
-        Step::FixAddresses => format!(
-            "this system forbids fixed addresses ({cause}). Run `ulimit -v unlimited`, or allow the call \
-             `personality` with ADDR_NO_RANDOMIZE. {IN_DOCKER}"
-        ),
-        Step::Trace => format!(
-            "this system forbids tracing ({cause}). Allow the call `ptrace`, set kernel.yama.ptrace_scope to 0 or 1, \
-             and use no debugger that follows children. {IN_DOCKER}"
-        ),
-        Step::TrapCounter | Step::Filter => format!(
-            "this system forbids seccomp filters or PR_SET_TSC ({cause}). Allow the calls `seccomp` and `prctl`. \
-             {IN_DOCKER}"
-        ),
-        Step::Execute if why == Errno::ENOENT => {
-            format!("the interpreter in the first line of {path}, or its loader, does not exist")
-        }
-        Step::Execute => format!("cannot execute {path}: {cause}"),
     }
 }
 
