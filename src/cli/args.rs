@@ -10,6 +10,7 @@ mod shared;
 mod test;
 mod unused;
 mod values;
+pub mod wildcards;
 
 pub use advice::instead;
 pub use check::Check;
@@ -43,6 +44,7 @@ const STYLES: Styles = Styles::styled()
 /// Simulate distributed systems under faults, check every run, and replay each failure from its seed
 #[derive(Debug, Parser)]
 #[command(name = "splitbrain", version, styles = STYLES)]
+#[command(bin_name = crate::cli::output::invocation::name())] // without `.exe`
 pub struct Cli {
     /// The command to run.
     #[command(subcommand)]

@@ -81,8 +81,10 @@ fn standard_input_can_be_named_twice() {
 fn limits_leave_a_history_undecided() {
     let room = Room::new();
     room.write("hard", hard());
+    // Wine reads the whole program into memory, which takes 60 MB before the search starts.
+    let memory = if cfg!(windows) { "120MB" } else { "60MB" };
     for level in ["linearizable", "sequential"] {
-        for (option, limit) in [("--max-time", "20ms"), ("--max-memory", "60MB")] {
+        for (option, limit) in [("--max-time", "20ms"), ("--max-memory", memory)] {
             let out =
                 room.run(&format!("check hard --level {level} {option} {limit}")).ended(3).out;
             assert!(out.contains(option) && out.contains("an order was found for"), "{out}");

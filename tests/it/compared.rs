@@ -121,7 +121,13 @@ fn sized_what_was_swept_grows_as_it_should() {
 
 #[test]
 fn a_family_is_compared_by_its_name() {
-    insta::assert_snapshot!(Room::new().run("compare elections --seeds 6").ended(0).out);
+    let text = Room::new().run("compare elections --seeds 6").ended(0).out;
+    // On Windows, the two kinds of quotes change places in a command.
+    let as_on_unix = |line: &str| match cfg!(windows) && line.starts_with("Replay it:") {
+        true => Vec::from_iter(line.split('"').map(|part| part.replace('\'', "\""))).join("'"),
+        false => line.to_owned(),
+    };
+    insta::assert_snapshot!(String::from_iter(text.split_inclusive('\n').map(as_on_unix)));
 }
 
 #[test]

@@ -260,7 +260,8 @@ fn failures_that_cannot_be_kept_are_told_all_the_same() {
     room.write("failures", "this is a file");
     let said = room.run(PLANTED).ended(1);
     assert!(said.out.starts_with("BROKEN"));
-    assert!(said.err.contains("cannot write failures/"), "{}", said.err);
+    let error = format!("cannot write failures{}", std::path::MAIN_SEPARATOR);
+    assert!(said.err.contains(&error), "{}", said.err);
 }
 
 #[test]

@@ -8,8 +8,7 @@ fn a_failed_guarantee_has_a_command_that_shows_it() {
     let all = compare("bully raft --seeds 2");
     let name = "at most one leader in a partition";
     assert_eq!(texts(&all, name), ["no", "yes"]);
-    let command = row(&all, name)[0].replay.replace("splitbrain ", "").replace('\'', "");
-    assert!(Room::new().run(&command).ended(0).out.contains("one-leader"));
+    assert!(Room::new().paste(&row(&all, name)[0].replay).ended(0).out.contains("one-leader"));
     let stubborn = compare("bully raft --seeds 1 --set raft-election.check-quorum=false");
     assert_eq!(texts(&stubborn, name), ["no", "no"]);
 }

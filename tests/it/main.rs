@@ -21,6 +21,7 @@
 //! | [`causes`] | the causes that a report names; planted bugs and settings without an effect |
 //! | [`interrupts`] | signals and time limits during a long run |
 //! | [`own_service`] | a service with its own specification; undecided checks, panics |
+//! | [`shells`] | printed commands in the shell of each platform; refusals outside of Linux |
 //! | [`shrinking`] | failures reduced to scenarios |
 //! | [`smallest`] | a search shrinks its failures, and tells the reduced runs |
 //! | [`measures`] | files with measurements |
@@ -82,6 +83,7 @@ mod released;
 mod retries;
 mod room;
 mod shares;
+mod shells;
 mod shrinking;
 mod slips;
 mod smallest;

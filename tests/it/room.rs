@@ -174,17 +174,42 @@ impl Room {
         self.run_with(Path::new(SPLITBRAIN), words, &[])
     }
 
+    /// Runs a printed command in the shell that each platform has.
+    #[track_caller]
+    pub fn paste(&self, line: &str) -> Said {
+        let folder = Path::new(SPLITBRAIN).parent().expect("a folder").display();
+        let separator = if cfg!(windows) { ';' } else { ':' };
+        let path = format!("{folder}{separator}{}", std::env::var("PATH").unwrap_or_default());
+        let mut shell = Command::new(if cfg!(windows) { "cmd" } else { "sh" });
+        #[cfg(windows)]
+        std::os::windows::process::CommandExt::raw_arg(&mut shell, format!("/d /c {line}"));
+        #[cfg(not(windows))]
+        shell.args(["-c", line]);
+        self.finish(shell, &[("PATH", &path)])
+    }
+
     /// Runs any program. Variables that would change its output are removed from the environment.
     #[track_caller]
     pub fn run_with(&self, program: &Path, words: &[&str], env: &[(&str, &str)]) -> Said {
         let mut command = Command::new(program);
+        command.args(words);
+        self.finish(command, env)
+    }
+
+    #[track_caller]
+    fn finish(&self, mut command: Command, env: &[(&str, &str)]) -> Said {
+        let words = Vec::from_iter(command.get_args().map(ToOwned::to_owned));
         for (name, _) in std::env::vars().filter(|(name, _)| name.starts_with("SPLITBRAIN_")) {
             command.env_remove(name);
         }
         for name in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "COLUMNS", "RUST_BACKTRACE"] {
             command.env_remove(name);
         }
-        command.args(words).current_dir(self.0.path()).stdin(Stdio::null());
+        // On Windows, the program then prints its commands for cmd.
+        if cfg!(windows) {
+            command.env_remove("MSYSTEM").env("PROMPT", "$P$G");
+        }
+        command.current_dir(self.0.path()).stdin(Stdio::null());
         command.env("SPLITBRAIN_CACHE", self.path("cache"));
         command.envs(env.iter().copied());
         let begun = Instant::now();

@@ -68,10 +68,14 @@ impl Shell {
 }
 
 /// Whether a test is skipped because one of these programs is missing. With `SPLITBRAIN_ALL_PROGRAMS`, none is.
+///
+/// The commands of the manual use GNU's tools and the engine `native`, so they need Linux on x86-64.
 pub fn lacks(programs: &[&str]) -> bool {
     let starts = |name: &&str| Command::new(name).arg("--version").output().is_ok();
     std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_none()
-        && !(cfg!(unix) && starts(&"bash") && programs.iter().all(starts))
+        && !(cfg!(all(target_os = "linux", target_arch = "x86_64"))
+            && starts(&"bash")
+            && programs.iter().all(starts))
 }
 
 /// Whether a test with a real Redis is skipped. It runs only with `SPLITBRAIN_ALL_PROGRAMS`.

@@ -7,7 +7,7 @@ use pcap_file::pcap::PcapParser;
 
 pub fn all() -> Vec<Test> {
     tests![
-        Python a_capture_has_handshakes_retransmissions_resets_and_datagrams,
+        NativePython a_capture_has_handshakes_retransmissions_resets_and_datagrams,
         Nothing only_servers_have_a_capture,
     ]
 }
@@ -54,9 +54,6 @@ fn read(file: &[u8]) -> (Vec<(TcpHeader, Vec<u8>)>, Vec<usize>) {
 }
 
 fn a_capture_has_handshakes_retransmissions_resets_and_datagrams() {
-    if !programs::runs_natively() {
-        return;
-    }
     let room = room_with("tests/programs/loads");
     room.write("s.toml", SCENARIO);
     let said = room.run("--allow traffic.py run s.toml --export pcap=run.pcap");

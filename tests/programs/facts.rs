@@ -4,15 +4,12 @@ use crate::room::Room;
 use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {
-    if !programs::runs_natively() {
-        return Vec::new();
-    }
     tests![
-            Python an_election_must_end_with_one_leader,
-            Python long_a_commit_must_keep_its_votes_and_its_answers,
-            Python long_servers_lead_one_epoch_only_in_different_shards,
-    Python long_some_seeds_deliver_messages_in_bursts,
-        ]
+        NativePython an_election_must_end_with_one_leader,
+        NativePython long_a_commit_must_keep_its_votes_and_its_answers,
+        NativePython long_servers_lead_one_epoch_only_in_different_shards,
+        NativePython long_some_seeds_deliver_messages_in_bursts,
+    ]
 }
 
 /// Runs a start with one changed piece of text.

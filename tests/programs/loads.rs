@@ -3,18 +3,15 @@
 use crate::{Test, has, room_with, tests};
 
 pub fn all() -> Vec<Test> {
-    if !programs::runs_natively() {
-        return Vec::new();
-    }
     tests![
-        Python a_lost_job_is_found,
-        Python long_a_right_queue_and_a_right_bank_hold_under_random_faults,
-        Python long_invented_jobs_are_found_and_repeated_ones_if_they_are_forbidden,
-        Python long_a_late_job_is_not_lost,
-        Python long_the_quiet_time_after_a_late_timeout_is_no_outage,
-        Python long_an_unknown_dequeue_excuses_one_job_and_with_acks_none,
-        Python long_a_failed_ack_is_no_repeat,
-        Python long_a_bank_needs_its_total_and_no_negative_balance,
+        NativePython a_lost_job_is_found,
+        NativePython long_a_right_queue_and_a_right_bank_hold_under_random_faults,
+        NativePython long_invented_jobs_are_found_and_repeated_ones_if_they_are_forbidden,
+        NativePython long_a_late_job_is_not_lost,
+        NativePython long_the_quiet_time_after_a_late_timeout_is_no_outage,
+        NativePython long_an_unknown_dequeue_excuses_one_job_and_with_acks_none,
+        NativePython long_a_failed_ack_is_no_repeat,
+        NativePython long_a_bank_needs_its_total_and_no_negative_balance,
     ]
 }
 

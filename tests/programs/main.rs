@@ -85,7 +85,9 @@ enum Needs {
     Go,
     /// Linux on x86-64, where tracing is allowed.
     Native,
-    /// The same, with Redis and its library for the Python of the system.
+    /// The same, with Python.
+    NativePython,
+    /// `Native`, with Redis and its library for the Python of the system.
     Redis,
     /// `Native`, with a C compiler and the Python of the system.
     Collection,
@@ -105,6 +107,7 @@ impl Needs {
             Needs::Nothing => true,
             Needs::Shell => cfg!(target_os = "linux"),
             Needs::Native => programs::runs_natively(),
+            Needs::NativePython => Needs::Native.is_met() && Needs::Python.is_met(),
             Needs::Redis => {
                 Needs::Native.is_met()
                     && runs(&["redis-server", "--version"])
@@ -169,6 +172,7 @@ fn main() -> ExitCode {
         Needs::Node,
         Needs::Go,
         Needs::Native,
+        Needs::NativePython,
         Needs::Redis,
         Needs::Collection,
         Needs::Gdb,

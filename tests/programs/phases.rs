@@ -18,7 +18,7 @@ pub fn all() -> Vec<Test> {
         Native long_an_exit_at_the_start_can_be_followed_by_a_restart,
         Native long_random_faults_wait_for_the_first_answer,
         Native seeds_that_are_left_out_are_named,
-        Python long_new_writes_servers_and_programs_that_run,
+        NativePython long_new_writes_servers_and_programs_that_run,
     ]
 }
 
@@ -126,7 +126,7 @@ fn seeds_that_are_left_out_are_named() {
 }
 
 fn long_new_writes_servers_and_programs_that_run() {
-    for protocol in ["server", "program"].iter().filter(|_| programs::runs_natively()) {
+    for protocol in ["server", "program"] {
         let room = Room::new();
         has(&room.run("list protocols").ended(0).out, &[protocol]);
         let said = room.run(&format!("new {protocol}")).ended(0).out;

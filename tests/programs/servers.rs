@@ -21,7 +21,7 @@ pub fn all() -> Vec<Test> {
         Native random_faults_wait_for_no_leader_that_no_log_line_reports,
         Native mistakes_in_the_section_are_named_once,
         Native servers_start_only_if_allowed_and_never_in_real_time,
-        Python long_the_module_for_python_tells_a_failure_from_an_unknown_result,
+        NativePython long_the_module_for_python_tells_a_failure_from_an_unknown_result,
     ]
 }
 
@@ -260,9 +260,6 @@ splitbrain.run(Client, definite=PermissionError)
 "#;
 
 fn long_the_module_for_python_tells_a_failure_from_an_unknown_result() {
-    if !programs::runs_natively() {
-        return;
-    }
     let room = room();
     for (afterwards, code, shown) in [
         ("raise TimeoutError", 0, "HOLDS"),

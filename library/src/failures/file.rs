@@ -1,6 +1,6 @@
 //! Writes files safely.
 
-pub use super::command::{quoted, replay_command};
+pub use super::command::{Shell, quoted, replay_command};
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;

@@ -198,11 +198,7 @@ where
         };
         let mut breach = breach_of(&failure, 0);
         if let Ok(path) = write_alone(&mut failure, &places.failures, "splitbrain") {
-            breach.replay = format!(
-                "SPLITBRAIN_REPLAY={} cargo test {} -- --exact",
-                path.display(),
-                places.test
-            );
+            breach.replay = places.replay_command(&path);
         }
         Ok(Some(report(&story::for_file(&runner, &breach, &story::trace(&runner, &failure)))))
     }

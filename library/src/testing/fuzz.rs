@@ -435,10 +435,7 @@ where
                 story.push_str(&format!("Commit this regression test: {}\n", kept.display()));
             }
         }
-        let (path, test) = (path.display(), &places.test);
-        story.push_str(&format!(
-            "\nReplay it:  SPLITBRAIN_REPLAY={path} cargo test {test} -- --exact\n"
-        ));
+        story.push_str(&format!("\nReplay it:  {}\n", places.replay_command(&path)));
         story
     }
 }

@@ -93,10 +93,10 @@ where
         };
         let path = write_alone(&mut failure, &places.failures.join("nearby"), "splitbrain")?;
         let story = self.replay(places, &path).err().unwrap_or_default();
-        let (path, test) = (path.display(), &places.test);
+        let replay = places.replay_command(&path);
         Err(format!(
             "{what} fails again: its own run passes, but {counts}\n\n{story}\n\
-             Replay it:  SPLITBRAIN_REPLAY={path} cargo test {test} -- --exact\n"
+             Replay it:  {replay}\n"
         ))
     }
 

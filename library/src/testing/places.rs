@@ -2,6 +2,7 @@
 
 #![allow(clippy::disallowed_methods)] // Cargo sets the environment
 
+use crate::failures::file::Shell;
 use std::path::{Path, PathBuf};
 
 /// The directories of a test.
@@ -30,5 +31,10 @@ impl Places {
             failures: target.join("splitbrain").join(&folder),
             regressions: package.join("tests").join("regressions").join(&folder),
         }
+    }
+
+    /// The command with which this test replays a failure file.
+    pub fn replay_command(&self, file: &Path) -> String {
+        Shell::here().replay_in_test(file, &self.test)
     }
 }

@@ -37,7 +37,7 @@ const INSTEAD: [(&str, &str, &str); 32] = [
     ("protocol workload", "check", "`--model` names the data type, and `--level` the consistency"),
     ("nodes set seeds bug", "new", "edit the file that it writes, or give the option to `run`"),
     ("nodes set", "mutants", "change the key in a scenario file, or plant one bug with `fuzz --bug`, which has it"),
-    ("nemesis", "run fuzz compare", "`--set 'nemesis.kinds=[\"crash\", \"cut\"]'` chooses random faults"),
+    ("nemesis", "run fuzz compare", "`--set \"nemesis.kinds=['crash', 'cut']\"` chooses random faults"),
     ("shard corpus search", "run", "`fuzz SCENARIO` has it, and takes the same scenarios and seeds"),
 ];
 

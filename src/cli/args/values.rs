@@ -110,7 +110,7 @@ pub fn bytes(text: &str) -> Result<u64, &'static str> {
 pub fn nodes(text: &str) -> Result<u32, &'static str> {
     text.trim()
         .parse()
-        .map_err(|_| "write one number; for several sizes, write --set 'sweep.nodes=[3, 5, 7]'")
+        .map_err(|_| "write one number; for several sizes, write --set \"sweep.nodes=[3, 5, 7]\"")
 }
 
 #[cfg(test)]

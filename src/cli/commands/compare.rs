@@ -119,7 +119,8 @@ impl Host for Probes<'_> {
         self.sources.iter().find(|source| is_of(runner, source)).map_or("", |source| &source.text)
     }
     fn replay(&self, runner: &Runner<'_>, seed: u64, settings: &[String]) -> String {
-        let options = settings.iter().map(|one| format!(" --set {}", invocation::quoted(one)));
+        let options =
+            settings.iter().map(|one| format!(" --set {}", invocation::Shell::here().setting(one)));
         single_run::by_seed(runner, seed) + &String::from_iter(options)
     }
     fn is_stopped(&self) -> bool {

@@ -257,6 +257,12 @@ fn files(folder: &Path, ending: &str) -> Result<Vec<PathBuf>, String> {
         Err(e) => return Err(format!("cannot read {}: {e}", folder.display())),
     };
     files.retain(|path| path.extension().is_some_and(|its| its.eq_ignore_ascii_case(ending)));
+    if cfg!(windows) {
+        // These paths become the names of tests in JSON and JUnit, which are the same on each platform.
+        for path in &mut files {
+            *path = path.to_str().map_or(path.clone(), |text| text.replace('\\', "/").into());
+        }
+    }
     files.sort();
     Ok(files)
 }

@@ -11,7 +11,7 @@ use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-pub use crate::failures::file::quoted;
+pub use crate::failures::file::{Shell, quoted};
 
 static STARTED: OnceLock<Started> = OnceLock::new();
 
@@ -57,17 +57,23 @@ pub fn seed_command(seed: u64) -> Option<String> {
 pub fn repeat_seeds_with_this_command() {
     let mut words = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned());
     let mut command = STARTED.get().map_or("splitbrain", |started| &started.typed).to_owned();
+    let shell = Shell::here();
+    let mut is_setting = false;
     while let Some(word) = words.next().filter(|word| word != "--") {
         let (option, value) =
             word.split_once('=').map_or((word.as_str(), None), |(a, b)| (a, Some(b)));
         match ["--seed", "--seeds", "--test-count", "--report"].contains(&option) {
             true if value.is_none() => drop(words.next()),
             true => {}
-            false => command += &format!(" {}", quoted(&word)),
+            false if is_setting || option == "--set" => {
+                command += &format!(" {}", shell.setting(&word));
+            }
+            false => command += &format!(" {}", shell.word(&word)),
         }
+        is_setting = word == "--set";
     }
     // Hints add options at the end, so `--` cannot stay.
-    command.extend(words.map(|word| format!(" --arg {}", quoted(&word))));
+    command.extend(words.map(|word| format!(" --arg {}", shell.word(&word))));
     let _ = SEED_COMMAND.set(command);
 }
 
@@ -114,7 +120,7 @@ fn typed_for(path: &Path, cargo: Option<&Cargo>) -> String {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     let Some(mut folder) = folder else { return name };
     // `cargo run` always gives a path; a program that was found in PATH is none of its.
-    let Some(cargo) = cargo else { return quoted(&path.to_string_lossy()) };
+    let Some(cargo) = cargo else { return Shell::here().program(&path.to_string_lossy()) };
     let mut words = vec!["cargo run".to_owned()];
     let is_example = folder.ends_with("examples");
     if is_example {
@@ -145,7 +151,10 @@ mod tests {
     fn hints_repeat_how_the_program_was_started() {
         let typed = |path: &str, cargo: Option<&Cargo>| typed_for(Path::new(path), cargo);
         assert_eq!(typed("splitbrain", None), "splitbrain");
-        assert_eq!(typed("./target/release/failover", None), "./target/release/failover");
+        let path = "./target/release/failover";
+        let expected =
+            if Shell::here() == Shell::Cmd { r".\target\release\failover" } else { path };
+        assert_eq!(typed(path, None), expected);
         let mut cargo = Cargo { package: "failover".into(), is_here: true };
         assert_eq!(typed("target/debug/failover", Some(&cargo)), "cargo run --");
         assert_eq!(typed("/x/release/failover", Some(&cargo)), "cargo run --release --");

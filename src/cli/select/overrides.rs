@@ -3,7 +3,7 @@
 use crate::cli::app::App;
 use crate::cli::args::Command;
 use crate::cli::error::Error;
-use crate::cli::output::invocation;
+use crate::cli::output::invocation::{self, Shell};
 use crate::cli::select::scenario_files::Source;
 use protocols::Catalogue;
 use scenarios::format::{self, Scenario, Setting};
@@ -41,7 +41,7 @@ fn all() -> &'static [Setting] {
 
 /// The options, for a command that repeats a run. Each starts with a blank.
 pub fn typed() -> String {
-    all().iter().map(|one| format!(" --set {}", invocation::quoted(&one.text))).collect()
+    all().iter().map(|one| format!(" --set {}", Shell::here().setting(&one.text))).collect()
 }
 
 /// The scenario with the settings.

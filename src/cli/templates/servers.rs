@@ -2,7 +2,7 @@
 
 use crate::cli::app::{App, Exit};
 use crate::cli::files::write_whole;
-use crate::cli::output::invocation;
+use crate::cli::output::invocation::{self, Shell};
 use std::path::Path;
 
 pub struct Example {
@@ -72,7 +72,9 @@ impl Example {
         );
         let allowed =
             String::from_iter(self.programs.split(' ').map(|it| format!(" --allow {it}")));
-        app.say(&format!("Wrote the folder {shown}\n{needs}Run it:  cd {shown} && {program}{allowed} run {scenario}"));
+        let run = format!("{program}{allowed} run {scenario}");
+        let run = Shell::here().in_folder("Run it:  ", folder, &run);
+        app.say(&format!("Wrote the folder {shown}\n{needs}{run}"));
         Ok(Exit::Held)
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::cli::app::{App, Exit};
 use crate::cli::files::write_whole;
-use crate::cli::output::invocation;
+use crate::cli::output::invocation::{self, Shell};
 use clap::ValueEnum;
 use std::path::Path;
 
@@ -92,10 +92,14 @@ pub fn write(
             ]
         }
     };
+    let test = Shell::here().in_folder("Test it:  ", folder, &test);
     app.say(&format!(
-        "Wrote the folder {shown}\nTest it:  cd {shown} && {test}\nCompare it with {}:  {compare}",
+        "Wrote the folder {shown}\n{test}\nCompare it with {}:  {compare}",
         files.ours
     ));
+    if cfg!(not(unix)) && matches!(language, Language::Python) {
+        app.warn("Python cannot run on this operating system; use Linux, or `--language rust`");
+    }
     Ok(Exit::Held)
 }
 

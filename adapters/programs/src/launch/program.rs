@@ -187,15 +187,18 @@ impl Program {
     fn new(options: &Options, wanted: Engine) -> Result<Program, String> {
         let bin = &options.bin;
         let kind = Kind::of(Path::new(bin))?;
+        let chosen = choose(&kind, options, wanted);
+        // No permission would help, so the user is not asked for one.
+        if cfg!(not(unix)) && chosen.as_ref().is_ok_and(|it| it.0 != Some(Engine::Wasi)) {
+            return Err(format!(
+                "cannot run {bin}: on this operating system, only Go packages and WASI modules can run. Use Linux on \
+                 x86-64 for other programs"
+            ));
+        }
         if kind != Kind::Wasi {
             permission::check(options)?;
         }
-        let (engine, fallback) = choose(&kind, options, wanted)?;
-        if cfg!(not(unix)) && engine != Some(Engine::Wasi) {
-            return Err(format!(
-                "cannot run {bin}: on this operating system, only Go packages and WASI modules can run"
-            ));
-        }
+        let (engine, fallback) = chosen?;
         let path = std::path::absolute(bin).map_err(|why| format!("cannot find {bin}: {why}"))?;
         let unbuilt = |why| format!("cannot build {bin}: {why}");
         let path = match kind {

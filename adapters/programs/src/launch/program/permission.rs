@@ -56,7 +56,14 @@ pub(crate) fn locate(name: &Path) -> PathBuf {
 /// A path as one word of a shell.
 pub(crate) fn as_word(path: &str) -> String {
     let is_plain = path.chars().all(|c| c.is_alphanumeric() || "-_./:@".contains(c));
-    if is_plain { path.to_owned() } else { format!("'{}'", shown(path).replace('\'', r"'\''")) }
+    match is_plain {
+        true => path.to_owned(),
+        // In double quotes, a shell of Windows would still expand these signs.
+        false if cfg!(windows) && !path.contains(['"', '“', '”', '„', '$', '`', '!', '%']) => {
+            format!("\"{}\"", shown(&path.replace('\\', "/")))
+        }
+        false => format!("'{}'", shown(path).replace('\'', r"'\''")),
+    }
 }
 
 /// From now on, only the programs that are already prepared can start, and only with the same arguments.
