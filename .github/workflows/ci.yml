@@ -11,8 +11,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: rust:1.95-bookworm
-      # Executables and servers need fixed addresses, which Docker forbids by default. --init collects ended processes.
-      options: --init --security-opt seccomp=unconfined
+      options: --init # collects ended processes
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -26,3 +25,15 @@ jobs:
       - run: .ci/run
       - uses: actions/upload-artifact@v7
         with: { name: book, path: target/book/ }
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup default 1.95
+      - run: cargo run --release -- run raft/minority-leader
+      - run: cargo test --release

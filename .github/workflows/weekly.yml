@@ -9,7 +9,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: rust:1.95-bookworm
-      options: --init --security-opt seccomp=unconfined # for real servers
+      options: --init # collects ended processes
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v7

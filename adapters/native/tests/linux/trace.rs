@@ -32,7 +32,8 @@ listed!(ALL:
     }
 
     fn probes() {
-        for number in [SYS_keyctl, SYS_pkey_alloc, SYS_msgget] {
+        // Docker's default profile lets these calls reach the tracer.
+        for number in [SYS_landlock_create_ruleset, SYS_pkey_alloc, SYS_msgget] {
             assert_eq!(raw!(number, 0, 0), i64::from(-ENOSYS));
         }
     }
