@@ -1,4 +1,4 @@
-// Puts the engine and its data into the playground. `scripts/page` calls it with the engine and a folder for the page.
+// Puts the engine and its data into the playground. `scripts/page` calls it with the engine, the licences and a folder for the page.
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -17,14 +17,14 @@ const FORWARD = `<!doctype html>
 </html>
 `;
 
-const [file, folder] = process.argv.slice(2);
+const [file, licences, folder] = process.argv.slice(2);
 const code = readFileSync(file);
 let start;
 const event = (_head, _size, body, size) => (start = Buffer.from(new Uint8Array(engine.memory.buffer, body, size)));
 const { exports: engine } = new WebAssembly.Instance(new WebAssembly.Module(code), { page: { event, milliseconds: () => 0 } });
 engine.start();
 const page = readFileSync(new URL("playground.html", import.meta.url), "utf8")
-  .replace("@@PLAYGROUND@@", () => deflateRawSync(start, { level: 9 }).toString("base64"))
+  .replace("@@PLAYGROUND@@", () => deflateRawSync(JSON.stringify({ ...JSON.parse(start), licences: readFileSync(licences, "utf8") }), { level: 9 }).toString("base64"))
   .replace("@@ENGINE@@", () => execFileSync("zstd", ["-19", "--stdout", file], { maxBuffer: 2 * MOST_BYTES }).toString("base64"));
 const size = Buffer.byteLength(page);
 if (size > MOST_BYTES) throw new Error(`the page has ${size} bytes; the maximum is ${MOST_BYTES}`);

@@ -10,7 +10,7 @@ import { deflateRawSync } from "node:zlib";
 import { decompress } from "fzstd";
 import { Browser, complaints, frames, press } from "./browser.mjs";
 
-const file = resolve(process.env.SPLITBRAIN_PLAYGROUND ?? "../../target/page/playground.html");
+const file = resolve(process.env.SPLITBRAIN_PLAYGROUND ?? "../../target/playground/playground.html");
 const command = resolve(process.env.SPLITBRAIN_COMMAND ?? "../../target/release/splitbrain");
 const ALGORITHMS = ["raft", "multi-paxos", "paxos", "pbft", "bully", "ring", "two-phase-commit", "saga"];
 const SMALL = 'title = "Small"\nprotocol = "raft"\nnodes = 3\nduration = "2s"\nseeds = 2\n';

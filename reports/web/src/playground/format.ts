@@ -10,6 +10,8 @@ export interface Data {
   /** The protocols that the page offers first: name and title. It also has their other forms. */
   algorithms: [name: string, title: string][];
   examples: Example[];
+  /** The licences of splitbrain and of the libraries in the page. */
+  licences: string;
 }
 
 export interface Example {

@@ -4,6 +4,7 @@ import "../page/style.css";
 import "../play/style.css";
 import "./style.css";
 import { toggleTheme } from "../page/colours";
+import { download } from "../page/command";
 import { button, make } from "../page/dom";
 import { load } from "../page/load";
 import { page, start } from "../page/start";
@@ -30,7 +31,8 @@ start("simulator", async () => {
   });
   const [watching, editing] = [make("a", { href: "#" }, "Watch and learn"), make("a", { href: EDIT }, "Edit and test")];
   const name = make("span", {}, make("strong", {}, "splitbrain"), " ", make("span", { class: "quiet" }, data.version));
-  const top = make("nav", { class: "top", "aria-label": "Parts of the page" }, name, watching, editing, button("Light or dark", "Change the colours", toggleTheme));
+  const licences = button("Licences", "Save the licences of the code in this page", () => download("licences.txt", data.licences));
+  const top = make("nav", { class: "top", "aria-label": "Parts of the page" }, name, watching, editing, licences, button("Light or dark", "Change the colours", toggleTheme));
 
   const follow = async () => {
     let { hash } = location;
