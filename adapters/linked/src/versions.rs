@@ -18,9 +18,12 @@ pub static VERSIONS: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
 /// panics, such as `registry/src/REGISTRY/tokio-1.55.0/src/lib.rs`.
 fn libraries(program: &[u8]) -> BTreeMap<&str, BTreeSet<&str>> {
     let mut found: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    let marker = if cfg!(windows) { r"registry\src\" } else { "registry/src/" };
-    for place in memmem::find_iter(program, marker) {
-        let rest = &program[place + marker.len()..];
+    // The paths are those of the machine that has built the program, which can have another platform.
+    let markers = ["registry/src/", r"registry\src\"];
+    let ends =
+        |marker: &'static str| memmem::find_iter(program, marker).map(|at| at + marker.len());
+    for end in markers.into_iter().flat_map(ends) {
+        let rest = &program[end..];
         let mut parts = rest[..rest.len().min(200)].split(|byte| b"/\\".contains(byte));
         if let Some((name, version)) = parts.nth(1).and_then(name_and_version) {
             found.entry(name).or_default().insert(version);
@@ -45,6 +48,14 @@ mod tests {
     fn a_folder_has_a_name_and_a_version() {
         assert_eq!(name_and_version(b"sha-1-0.10.0-rc.1"), Some(("sha-1", "0.10.0-rc.1")));
         assert_eq!(name_and_version(b"lib.rs"), None);
+    }
+
+    #[test]
+    fn paths_can_have_either_separator() {
+        // Whole paths would make this program seem to have these libraries.
+        let program =
+            "registry|src|r|a-1.0|x registry#src#r#b-2.0#x".replace('|', "/").replace('#', "\\");
+        assert_eq!(Vec::from_iter(libraries(program.as_bytes()).into_keys()), ["a", "b"]);
     }
 
     #[test]

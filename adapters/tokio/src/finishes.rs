@@ -31,6 +31,8 @@ pub(crate) struct Progress {
     pub runs_forever: bool,
     pub has_returned: bool,
     pub has_tasks: bool,
+    /// Whether it has used `spawn_blocking` without the shims. The run cannot know when such a thread ends.
+    pub had_real_threads: bool,
     /// Whether only a message can let one of its tasks continue.
     pub is_idle: bool,
 }
@@ -97,6 +99,10 @@ impl Finishes {
         late.or_else(|| {
             let nodes = self.unclear()?;
             Some(format!("tasks of {nodes} did not finish, and may not have reached their assertions; {ADVICE}"))
+        })
+        .or_else(|| {
+            let nodes = self.names(|it| it.had_real_threads && !it.runs_forever)?;
+            Some(format!("`spawn_blocking` of {nodes} may not have finished; it needs the shims, and Linux with glibc"))
         })
     }
 }

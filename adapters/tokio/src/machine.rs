@@ -82,9 +82,11 @@ impl Machine {
         let (id, has_tasks) =
             (self.kernel().id, self.runtime.as_ref().is_some_and(Runtime::has_tasks));
         let is_idle = self.next_due() == Time::NEVER && self.kernel().syncs.is_empty();
+        let has_real_threads = self.runtime.as_ref().is_some_and(Runtime::has_real_threads);
         run::with(|run| {
             let progress = run.finishes.of(id);
             (progress.has_tasks, progress.is_idle) = (has_tasks, is_idle);
+            progress.had_real_threads |= has_real_threads;
         });
     }
 

@@ -55,6 +55,11 @@ impl Runtime {
         self.tasks.handle().metrics().num_alive_tasks() > 0 || self.blocking.has_threads()
     }
 
+    /// Whether `spawn_blocking` has started a thread that is not simulated. One more thread only holds the clock.
+    pub fn has_real_threads(&self) -> bool {
+        self.holds_clock.is_some() && self.tasks.handle().metrics().num_blocking_threads() > 1
+    }
+
     /// Drops the tasks, and ends the threads.
     pub fn stop(mut self, clocks: Virtual) {
         self.tasks.shutdown_background();

@@ -21,6 +21,10 @@ impl Runtime {
         false
     }
 
+    pub fn has_real_threads(&self) -> bool {
+        false
+    }
+
     pub fn stop(self, _clocks: Virtual) {}
 
     pub fn run(

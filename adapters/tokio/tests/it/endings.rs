@@ -1,6 +1,6 @@
 //! Tests without clients: nodes that must finish, and deadlines on published values.
 
-use crate::runs::{run, sleep};
+use crate::runs::{in_new_process, run, sleep};
 use crate::{Options, Probe};
 use checkers::model::parley::NoService;
 use common::Description;
@@ -86,6 +86,17 @@ fn a_test_that_hangs_does_not_hold() {
     ] {
         assert_eq!(finding("finishes", changes).map(|found| found.0), verdict, "{changes}");
     }
+}
+
+#[test]
+fn a_thread_that_hangs_does_not_hold_without_the_shims() {
+    let test = "endings::a_thread_that_hangs_does_not_hold_without_the_shims";
+    if let Some(child) = in_new_process(test, ("SPLITBRAIN_SHIMS", "off")) {
+        return assert!(child.status.success(), "{}", String::from_utf8_lossy(&child.stderr));
+    }
+    assert_eq!(finding("finishes", 0).unwrap().0, Holds);
+    let (verdict, why) = finding("finishes", LEAVES_THREAD).unwrap();
+    assert!(verdict == NotJudged && why.contains("needs the shims"), "{why}");
 }
 
 #[test]
