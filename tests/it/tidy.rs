@@ -289,8 +289,13 @@ fn dependencies_run_one_way() {
             }
         }
         let is_for_linux = ["native", "inspect"].contains(&name);
+        // Only the command line does without a terminal and signals in a web page.
+        let is_for_page = |target: &toml::Value| {
+            let mut names = target.as_table().into_iter().flat_map(toml::Table::keys);
+            folder.is_empty() && names.all(|name| name == "cfg(not(target_family = \"wasm\"))")
+        };
         assert!(
-            is_for_linux || manifest.get("target").is_none(),
+            is_for_linux || manifest.get("target").is_none_or(is_for_page),
             "{name} must be the same on every platform"
         );
         seen.insert(folder);

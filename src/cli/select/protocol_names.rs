@@ -4,6 +4,7 @@
 //! so. An unknown name is an error that suggests the nearest names.
 
 use crate::cli::args::{Command, Subjects};
+use crate::cli::host;
 use crate::cli::output::invocation;
 use protocols::{Catalogue, Entry};
 use scenarios::format::{Statistic, Subject};
@@ -72,7 +73,7 @@ pub fn protocol(catalogue: Catalogue, name: &str) -> Result<&'static dyn Entry, 
     let found = found.or_else(|| catalogue.iter().find(|one| near::is_same(one.name(), name)));
     found.ok_or_else(|| {
         let known: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
-        let help = scenarios::library::left_out(name);
+        let help = scenarios::library::left_out(name).filter(|_| host::page().is_some());
         let help = help.or_else(|| near::did_you_mean(name, known.iter().copied()));
         let help = help.unwrap_or_else(|| format!("there are {}", known.join(", ")));
         format!("there is no protocol `{name}`; {help}")

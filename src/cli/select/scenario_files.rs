@@ -1,10 +1,10 @@
 //! Finds scenarios: files, shipped ones, and standard input.
 
 use crate::cli::error::Error;
-use crate::cli::files;
 use crate::cli::output::{invocation, terminal};
 use crate::cli::runs::{campaign, user_programs};
 use crate::cli::select::{overrides, protocol_names};
+use crate::cli::{files, host};
 use crate::storage;
 use protocols::{Catalogue, Entry};
 use scenarios::format::{self, Scenario, limits};
@@ -308,7 +308,7 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
             ),
         };
     }
-    if let Some(advice) = library::left_out(what) {
+    if let Some(advice) = library::left_out(what).filter(|_| host::page().is_some()) {
         return advice;
     }
     let files = neighbours(what);
