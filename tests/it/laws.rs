@@ -375,4 +375,10 @@ fn a_protocol_after_the_file_runs_as_if_the_file_named_it() {
             assert!(!added[key].is_null() && added[key] == named[key], "{key} with {lines}");
         }
     }
+    let names = room.run("compare one.toml pbft --seeds 1 --format json").json();
+    assert_eq!(
+        [&names["contenders"][0]["name"], &names["contenders"][1]["name"]],
+        ["raft", "pbft"]
+    );
+    assert_eq!(overview(&names).tables[0].heads, ["raft", "pbft"]);
 }

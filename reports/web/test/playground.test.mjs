@@ -109,7 +109,9 @@ onPage("it runs, fuzzes, replays and compares as the installed command does", as
   assert.equal((await typed(page, "run small.toml")).code, 1);
   await example(page, "first");
   await page.selectOption("[name=rival]", "pbft");
-  assert.match((await asInstalled(page, folder, "Compare")).text, /pbft/);
+  assert.match((await asInstalled(page, folder, "Compare")).text, /raft +pbft/);
+  await page.selectOption("[name=member]", { label: "pbft" });
+  assert.match((await asInstalled(page, folder, "Replay")).text, /· pbft · seed 0/);
 });
 
 for (const algorithm of ALGORITHMS) {

@@ -8,7 +8,7 @@ use crate::cli::error::Error;
 use crate::cli::files::{is_standard, write_whole};
 use crate::cli::output::progress::Progress;
 use crate::cli::output::{expect_between, invocation, single_run};
-use crate::cli::runs::campaign;
+use crate::cli::runs::{campaign, user_programs};
 use crate::cli::select::protocol_names::{self, bugs_of};
 use crate::cli::select::scenario_files::{self, Source};
 use crate::cli::select::variants::{self, Member};
@@ -263,6 +263,7 @@ fn runners<'a>(
     sources: &'a [Source],
 ) -> Result<Vec<(String, Runner<'a>)>, String> {
     let mut found: Vec<(String, Runner<'a>)> = Vec::new();
+    let differ_in_model = differ_in_model(app, sources);
     for source in sources {
         let mut names = source.scenario.names().into_iter();
         let is_alone = source.scenario.members().count() == 1;
@@ -275,6 +276,7 @@ fn runners<'a>(
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let name = match sources.len() {
                 1 => own,
+                _ if differ_in_model => own,
                 _ if is_alone => runner.name.clone(),
                 _ => format!("{} {own}", source.name),
             };
@@ -299,6 +301,15 @@ fn runners<'a>(
             }
         }
     }
+}
+
+/// Whether these are the file of a model, and the same file with other models. Their protocols then name them.
+fn differ_in_model(app: &App, sources: &[Source]) -> bool {
+    let [first, others @ ..] = sources else { return false };
+    let mut entries =
+        first.scenario.subjects.iter().flat_map(|one| app.catalogue.get(&one.protocol));
+    others.iter().all(|one| one.name.rsplit_once('+').is_some_and(|(file, _)| file == first.name))
+        && !entries.any(user_programs::needs_path)
 }
 
 /// The seeds of `--seeds`, or those of the scenario that has the fewest.

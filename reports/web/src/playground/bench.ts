@@ -146,7 +146,7 @@ export class Bench {
   private async share(): Promise<void> {
     const link = await linkTo(this.draft);
     const field = make("input", { readonly: "", "aria-label": "The link", value: link });
-    const where = location.protocol === "file:" ? " It names this file. On another computer, put its part from # on behind the address of the page." : "";
+    const where = location.protocol === "file:" ? " It leads to the file on this computer. For other users, open the page from a website, or save the scenario." : "";
     this.say(`${(await copied(link)) ? "The link is copied." : "Copy this link."}${where}`, field);
     field.select();
   }
@@ -187,5 +187,7 @@ function examples({ examples }: Data, choose: (text: string) => void): HTMLEleme
     const example = examples.find(({ name }) => name === select.value);
     if (example !== undefined) choose(example.text);
   });
+  // The text may change from now on.
+  select.addEventListener("blur", () => (select.value = ""));
   return select;
 }

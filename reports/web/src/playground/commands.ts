@@ -23,7 +23,7 @@ export class Commands {
   private readonly bugs = make("select", { name: "bug" });
   private readonly rival = make("select", { name: "rival" });
   private readonly member = make("select", { name: "member" });
-  private readonly ofMember = make("label", { class: "wide", hidden: "" }, "of", this.member);
+  private contenders: Checked["contenders"] = [];
   private wantedBug = "";
   readonly element: HTMLElement;
 
@@ -47,8 +47,9 @@ export class Commands {
       "div",
       { class: "commands" },
       make("p", { class: "bar" }, make("label", {}, "Seeds", this.seeds), run, fuzz, compare, make("label", { class: "wide" }, "with", this.rival)),
-      make("p", { class: "bar" }, make("label", {}, "One seed", this.seedField), replay, watch, this.ofMember, make("label", { class: "wide" }, "Planted bug", this.bugs)),
+      make("p", { class: "bar" }, make("label", {}, "One seed", this.seedField), replay, watch, make("label", {}, "of", this.member), make("label", { class: "wide" }, "Planted bug", this.bugs)),
     );
+    this.rival.addEventListener("change", () => this.offerMembers());
     this.seedField.addEventListener("input", changed);
     this.bugs.addEventListener("change", () => {
       this.wantedBug = this.bugs.value;
@@ -66,7 +67,7 @@ export class Commands {
 
   /** Sets the options for another scenario. */
   reset(seed: string, bug: string): void {
-    [this.seeds.value, this.seedField.value, this.wantedBug, this.rival.value] = ["", seed, bug, ""];
+    [this.seeds.value, this.seedField.value, this.wantedBug, this.rival.value, this.member.value] = ["", seed, bug, "", ""];
   }
 
   /** Offers what fits a scenario without problems. */
@@ -77,8 +78,15 @@ export class Commands {
     const names = contenders.map(([name]) => name);
     const others = this.data.algorithms.filter(([name]) => !names.includes(name));
     fill(this.rival, names.length > 1 ? [["", `each other: ${names.join(", ")}`]] : others, this.rival.value);
-    fill(this.member, contenders.map(([name, words]): Choice => [words, name]), this.member.value);
-    this.ofMember.hidden = names.length < 2;
+    this.contenders = contenders;
+    this.offerMembers();
+  }
+
+  /** Replay and Watch can show each side of the comparison. */
+  private offerMembers(): void {
+    const { value } = this.rival;
+    const rival: Choice[] = value === "" ? [] : [[`${SCENARIO}+${value}`, value]];
+    fill(this.member, [...this.contenders.map(([name, words]): Choice => [words, name]), ...rival], this.member.value);
   }
 }
 

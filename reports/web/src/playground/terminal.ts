@@ -16,7 +16,7 @@ Run       runs it with many seeds. A seed is the number of a run, and decides al
 Fuzz      searches the seeds for failures, and reduces each failure to a small scenario.
 Compare   runs several protocols or variants on the same seeds.
 Replay    runs one seed again, and shows what happened.
-Watch     shows one seed as a moving cluster.
+Watch     shows one seed as a moving cluster. Its command is play.
 
 A promise is what a protocol guarantees under these faults. If one fails, the verdict is BROKEN.
 
