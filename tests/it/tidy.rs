@@ -312,7 +312,7 @@ fn dependencies_run_one_way() {
     }
     assert_eq!(
         Vec::from_iter(seen),
-        ["examples/tikv-raft", "tests/peers"],
+        ["examples/tikv-raft", "live/in-page", "tests/peers"],
         "`cargo test` leaves out only these"
     );
 }
