@@ -165,7 +165,7 @@ onPage("each algorithm has a lesson, and the user's faults reach the editor", as
   const digest = await page.evaluate(() => window.splitbrain.digest());
   await button(page, "Edit and test this scenario").click();
   await saved(page, button(page.locator(".bar"), "Save"), folder);
-  assert.equal(JSON.parse(installed(folder, "run", "scenario.toml", "--format", "json").stdout).digest, digest);
+  assert.equal(JSON.parse(installed(folder, "run", "scenario.toml", "--format", "json").stdout).digest.slice(0, 12), digest);
   await editor(page).fill(SMALL);
   await button(page.locator(".commands"), "Watch").click();
   await page.getByRole("heading", { name: "Small" }).waitFor();
@@ -242,7 +242,7 @@ onPage("a damaged or huge link is refused, and the text stays", async (page) => 
 });
 
 onPage("an endless scenario shows its progress, and can be stopped", async (page) => {
-  const [long, many] = [SMALL.replace('"2s"', '"200h"'), SMALL.replace("seeds = 2", "seeds = 100000000")];
+  const [long, many] = [SMALL.replace('"2s"', '"20h"'), SMALL.replace("seeds = 2", "seeds = 100000000")];
   for (const [endless, name, progress] of [[long, "Run", /for [2-9] s/], [many, "Fuzz", /of 100\s000\s000 runs/]]) {
     await editor(page).fill(endless);
     await button(page, name).click();
