@@ -242,8 +242,8 @@ onPage("a damaged or huge link is refused, and the text stays", async (page) => 
 });
 
 onPage("an endless scenario shows its progress, and can be stopped", async (page) => {
-  const [long, many] = [SMALL.replace('"2s"', '"20h"'), SMALL.replace("seeds = 2", "seeds = 100000000")];
-  for (const [endless, name, progress] of [[long, "Run", /for [2-9] s/], [many, "Fuzz", /of 100\s000\s000 runs/]]) {
+  const [long, many] = [SMALL.replace('"2s"', '"20h"'), SMALL.replace("seeds = 2", "seeds = 10000000")];
+  for (const [endless, name, progress] of [[long, "Run", /for [2-9] s/], [many, "Fuzz", /of 10\s000\s000 runs/]]) {
     await editor(page).fill(endless);
     await button(page, name).click();
     await page.locator(".bench .progress").getByText(progress).waitFor();
