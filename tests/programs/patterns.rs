@@ -85,7 +85,7 @@ fn idle_room() -> Room {
 fn the_first_seeds_have_each_pattern_of_the_manual() {
     let room = idle_room();
     let seen = Vec::from_iter((0..16).flat_map(|seed| profile(&room, seed).0));
-    let manual = std::fs::read_to_string(root().join("docs/reference/swarm.md")).unwrap();
+    let manual = std::fs::read_to_string(root().join("docs/catalogue/swarm.md")).unwrap();
     let mut seeds = 0;
     for row in manual.lines().filter(|line| line.starts_with("| `")) {
         let cells = Vec::from_iter(row.split('|').map(|cell| cell.trim_matches([' ', '`'])));

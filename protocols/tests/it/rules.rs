@@ -1,4 +1,4 @@
-//! `docs/systems/raft-safety-rules.md` names scripts, bugs, properties, tests and places in the code. These tests check
+//! `tests/raft-safety-rules.md` names scripts, bugs, properties, tests and places in the code. These tests check
 //! that all of them exist.
 
 use crate::scripts;
@@ -20,7 +20,7 @@ fn here() -> PathBuf {
 
 fn rows() -> Vec<Row> {
     let text =
-        fs::read_to_string(here().join("../docs/systems/raft-safety-rules.md")).expect("the table");
+        fs::read_to_string(here().join("tests/raft-safety-rules.md")).expect("the table");
     let is_row = |line: &&str| {
         line.starts_with("| ") && !line.starts_with("| rule ") && !line.starts_with("|---")
     };

@@ -1,6 +1,6 @@
 //! All patterns of random faults. A seed has one main pattern, and any number of additions.
 //!
-//! The lists in `docs/reference/swarm.md` come from this table.
+//! The lists in `docs/catalogue/swarm.md` come from this table.
 
 use super::crash_points::{self, CrashPoints};
 use super::draft::{Draft, Setup};
@@ -431,7 +431,7 @@ mod tests {
 
     #[test]
     fn the_manual_lists_the_table() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/swarm.md");
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/catalogue/swarm.md");
         let old = std::fs::read_to_string(path).unwrap().replace('\r', "");
         let mut new = old.clone();
         for list in lists() {

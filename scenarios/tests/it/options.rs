@@ -1,4 +1,4 @@
-//! The manual's tables of options. They are written from the schema, so the manual says what an editor shows.
+//! The tables of options in `docs/catalogue`. They are written from the schema, so the manual says what an editor shows.
 //!
 //! A table stands between two comments. The first one names sections of a scenario file, and may select rows:
 //!
@@ -300,8 +300,7 @@ fn rewritten(page: &str, all: &Sections, covered: &mut BTreeSet<String>) -> Stri
 fn the_tables_of_the_manual_have_every_option_as_the_schema_describes_it() {
     let (all, mut covered, mut stale) = (sections(), BTreeSet::new(), String::new());
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
-    let folders = ["guides", "reference", "systems"].map(|folder| fs::read_dir(docs.join(folder)));
-    for page in folders.into_iter().flat_map(|pages| pages.expect("a folder")).flatten() {
+    for page in fs::read_dir(docs.join("catalogue")).expect("a folder").flatten() {
         let Ok(old) = fs::read_to_string(page.path()) else { continue };
         let new = rewritten(&old, &all, &mut covered);
         if new != old && std::env::var_os("SPLITBRAIN_UPDATE").is_some() {

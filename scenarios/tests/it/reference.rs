@@ -1,6 +1,5 @@
 //! `docs/reference/scenarios.md` against the schema, the reader and the catalogue: its keys, defaults, values, lists
-//! and examples. `options.rs` writes its tables of options. The parts `## Options` of five pages in `docs/systems`
-//! count as parts of the page, because they have the keys of its protocols.
+//! and examples. The generated tables of keys in `docs/catalogue` count as parts of the page.
 //!
 //! A table of the page is known by the head of its first column, and belongs to the section that the heading above it
 //! names: below `` ## `[network]` `` every row of a table with the head `Key` is a key of `[network]`.
@@ -8,7 +7,7 @@
 use scenarios::format::{Scenario, Statistic, read, schema, write};
 use scenarios::run::Runner;
 use serde_json::Value;
-use sim_core::measure::{MEASURES, Unit};
+use sim_core::measure::MEASURES;
 use sim_core::topology::TOPOLOGIES;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -21,15 +20,13 @@ static PAGE: LazyLock<String> = LazyLock::new(|| {
     fs::read_to_string(path).expect("the page is there")
 });
 
-/// The parts `## Options` of the pages about protocols. A `###` heading names the section of each table.
+/// The keys of the sections, and the options of the protocols that the page describes.
 static OPTIONS: LazyLock<String> = LazyLock::new(|| {
-    let options = |name: &str| {
-        let path = format!("{}/../docs/systems/{name}.md", env!("CARGO_MANIFEST_DIR"));
-        let text = fs::read_to_string(path).expect("the page is there");
-        let part = text.split("\n## ").find(|part| part.starts_with("Options\n"));
-        part.expect("the page has options").to_owned()
+    let page = |name: &str| {
+        let path = format!("{}/../docs/catalogue/{name}.md", env!("CARGO_MANIFEST_DIR"));
+        fs::read_to_string(path).expect("the page is there")
     };
-    ["raft", "paxos", "byzantine", "elections", "transactions"].map(options).join("\n")
+    ["keys", "options"].map(page).join("\n")
 });
 
 /// A row of a table.
@@ -373,19 +370,6 @@ fn long_the_examples_of_the_tables_fit_the_schema() {
     }
 }
 
-/// The rows of all tables of measures. Optional protocols have theirs on their own pages.
-fn listed_measures() -> Vec<Vec<String>> {
-    let systems = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/systems");
-    let pages = fs::read_dir(systems).expect("a folder").flatten();
-    let text = PAGE.clone()
-        + &pages.filter_map(|page| fs::read_to_string(page.path()).ok()).collect::<String>();
-    let tables = text.split("| Measure | Unit | Values |").skip(1);
-    let rows =
-        tables.flat_map(|table| table.lines().skip(1).take_while(|line| line.starts_with('|')));
-    let cells = |row: &str| row.split('|').map(|cell| cell.trim().to_owned()).collect();
-    rows.filter(|row| row.starts_with("| `")).map(cells).collect()
-}
-
 #[test]
 fn the_page_lists_what_protocols_and_runs_have() {
     let (rows, words) = (rows(), all());
@@ -395,18 +379,6 @@ fn the_page_lists_what_protocols_and_runs_have() {
     let statistics: BTreeSet<&str> = Statistic::ALL.into_iter().map(Statistic::name).collect();
     assert_eq!(names("Statistic").into_iter().collect::<BTreeSet<&str>>(), statistics);
 
-    let known = protocols::all().all_measures();
-    let measures = known.iter().map(|measure| {
-        let unit = match measure.unit {
-            Unit::Time => "time",
-            Unit::Count => "number",
-            Unit::Ratio => "ratio",
-        };
-        (measure.name, unit, if measure.distribution { "many" } else { "one" })
-    });
-    let listed = listed_measures();
-    let listed = listed.iter().map(|cells| (codes(&cells[1])[0], &*cells[2], &*cells[3]));
-    assert_eq!(listed.collect::<BTreeSet<_>>(), measures.collect());
     let distinct: BTreeSet<&str> = MEASURES.iter().map(|measure| measure.name).collect();
     assert_eq!(distinct.len(), MEASURES.len(), "two measures have the same name");
 

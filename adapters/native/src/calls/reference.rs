@@ -1,4 +1,4 @@
-//! Generates `docs/reference/system-calls.md` from the table, and compares the table with the seccomp filter.
+//! Generates `docs/catalogue/system-calls.md` from the table, and compares the table with the seccomp filter.
 
 use super::{Call, Support, TABLE};
 use crate::real::OWN_MEMORY;
@@ -74,7 +74,7 @@ fn page() -> String {
 
 #[test]
 fn the_reference_page_shows_the_table() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/system-calls.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/catalogue/system-calls.md");
     if std::env::var_os("SPLITBRAIN_UPDATE").is_some() {
         std::fs::write(path, page()).expect("the page can be written");
     }

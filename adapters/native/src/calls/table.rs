@@ -1,4 +1,4 @@
-//! The table of system calls. It drives the dispatch, the log of calls, and `docs/reference/system-calls.md`.
+//! The table of system calls. It drives the dispatch, the log of calls, and `docs/catalogue/system-calls.md`.
 //!
 //! A row has the name of a call, its [arguments](super::arguments), its [support](super::Support) and its handler.
 
