@@ -272,7 +272,8 @@ fn table(comment: &str, old: &str, all: &Sections, covered: &mut BTreeSet<String
         cells.extend(
             products.iter().map(|name| row.products.get(name).cloned().unwrap_or_default()),
         );
-        cells.push(row.meaning.clone());
+        // The links in doc comments start at `docs/reference`.
+        cells.push(row.meaning.replace("](", "](../reference/").replace("reference/../", ""));
         let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
         text += &format!("| {} |\n", cells.join(" | "));
     }
