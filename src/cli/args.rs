@@ -3,6 +3,7 @@
 mod advice;
 mod check;
 mod explore;
+mod groups;
 pub mod parse;
 mod replay;
 mod shared;
@@ -100,17 +101,17 @@ pub enum Format {
 pub enum Command {
     /// Run scenarios over many seeds and check every run
     Run(Run),
+    /// Run failures or one seed again and show how they happened
+    Replay(Replay),
+    /// Run several protocols or scenarios on the same seeds and show how they differ
+    Compare(Compare),
+    /// Search many seeds for failures and store each distinct failure once
+    Fuzz(Fuzz),
     /// Test your own program in any language, with the options of `maelstrom test`
     #[cfg(feature = "programs")]
     Test(Box<Test>),
-    /// Run several protocols or scenarios on the same seeds and show how they differ
-    Compare(Compare),
-    /// Run failures or one seed again and show how they happened
-    Replay(Replay),
     /// Watch a run in your browser and inject faults with a click
     Play(Play),
-    /// Search many seeds for failures and store each distinct failure once
-    Fuzz(Fuzz),
     /// Try every order of events of a small cluster, within bounds
     Explore(Explore),
     /// Combine the results of `fuzz --shard`
@@ -246,7 +247,7 @@ pub struct Fuzz {
     /// with real servers
     #[arg(long, value_enum, default_value_t, value_name = "HOW", ignore_case = true)]
     pub search: Searches,
-    /// Run part I of N, for example `1/4`; `merge` combines the results of all parts
+    /// Run shard I of N, for example `1/4`; `merge` combines the results of all shards
     #[arg(long, value_name = "I/N")]
     pub shard: Option<Shard>,
     #[command(flatten)]
@@ -275,7 +276,7 @@ pub struct Fuzz {
 #[derive(Debug, Args)]
 #[command(mut_arg("output", help("Write the combined result in the same format")))]
 pub struct Merge {
-    /// Result files of all parts, written by `fuzz --shard I/N --json FILE`
+    /// Result files of all shards, written by `fuzz --shard I/N --json FILE`
     #[arg(required = true, value_name = "SHARD.json")]
     pub shards: Vec<PathBuf>,
     #[command(flatten)]

@@ -12,7 +12,7 @@ use support::Peer;
 fn help_is_a_table_of_contents() {
     let room = Room::new();
     assert_snapshot!("help", room.run("--help").ended(0).out);
-    assert_snapshot!("help_of_run", room.run("run --help").ended(0).out);
+    assert_snapshot!("help_of_run", room.run("run -h").ended(0).out);
     assert_eq!(room.run("-h").ended(0).out, room.run("--help").out);
     let version = room.run("--version").ended(0).out;
     assert_eq!(version.trim_end(), concat!("splitbrain ", env!("CARGO_PKG_VERSION")));

@@ -192,7 +192,7 @@ fn a_share_without_seeds_is_no_result() {
     let room = with_swarm();
     for seeds in ["--seeds 1", "--seeds 40 --search guided"] {
         let said = room.run(&format!("fuzz swarm.toml {seeds} --shard 2/4")).ended(0);
-        assert!(said.err.contains("this part has no seeds"), "{}", said.err);
+        assert!(said.err.contains("this shard has no seeds"), "{}", said.err);
         room.run(&format!("fuzz swarm.toml {seeds} --shard 2/4 --strict")).ended(2);
     }
 }

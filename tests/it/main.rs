@@ -3,6 +3,7 @@
 //! | module | tests |
 //! |---|---|
 //! | [`cli`] | every command: text and JSON output, and exit codes |
+//! | [`catalogue`] | the generated lists of the manual |
 //! | [`answers`] | what the first lines of a comparison and of a run say |
 //! | [`laws`] | what every comparison must conclude: ties, orders, crippled contenders |
 //! | [`guarantees`] | what a comparison of algorithms says about faults and its set-up |
@@ -48,6 +49,7 @@
 
 mod answers;
 mod bad_input;
+mod catalogue;
 mod causes;
 mod checkout;
 mod cli;

@@ -101,7 +101,7 @@ fn other_names_of_an_input_are_recognised() {
         ("run s.toml fails.toml --export svg=out.toml", "out-s.toml.toml, which is a scenario"),
         ("run app.toml --measures data/users.csv", "which the scenario or its program uses"),
         ("merge --junit share.json other.json", "which is a result of"),
-        ("merge -o night-1.json night-2.json", "which is named like the other parts"),
+        ("merge -o night-1.json night-2.json", "which is named like the other shards"),
         ("replay --report failure.json last", "which is a failure file"),
         ("run s.toml --junit out --report ./out", "both write"),
         ("run --junit s.toml", "required arguments"),

@@ -85,7 +85,7 @@ fn a_share_that_a_signal_ended_says_so_and_its_merge_does_not_pass() {
         room.read("s.json").replace("\"interrupted\":false", "\"interrupted\":true"),
     );
     let said = room.run("merge s.json").ended(130);
-    assert!(said.err.contains("s.json: this part was interrupted"), "{}", said.err);
+    assert!(said.err.contains("s.json: this shard was interrupted"), "{}", said.err);
 }
 
 #[cfg(unix)]

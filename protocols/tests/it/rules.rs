@@ -19,8 +19,7 @@ fn here() -> PathBuf {
 }
 
 fn rows() -> Vec<Row> {
-    let text =
-        fs::read_to_string(here().join("tests/raft-safety-rules.md")).expect("the table");
+    let text = fs::read_to_string(here().join("tests/raft-safety-rules.md")).expect("the table");
     let is_row = |line: &&str| {
         line.starts_with("| ") && !line.starts_with("| rule ") && !line.starts_with("|---")
     };

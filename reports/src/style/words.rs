@@ -94,7 +94,7 @@ pub fn seed_range(summary: &Summary) -> String {
     let (first, run) = (summary.first_seed, summary.seeds.run);
     if let Some(hunt) = &summary.hunt {
         let (from, to) = (hunt.seeds.0, hunt.cut.unwrap_or(hunt.seeds.1));
-        let share = hunt.shard.map(|(one, of)| format!(", share {one} of {of}"));
+        let share = hunt.shard.map(|(one, of)| format!(", shard {one} of {of}"));
         return format!("seeds {from}..{to}{}", share.unwrap_or_default());
     }
     match run {
@@ -109,7 +109,7 @@ pub(crate) fn seeds_run(summary: &Summary) -> String {
     let (first, run) = (summary.first_seed, summary.seeds.run);
     if let Some(hunt) = &summary.hunt {
         let (from, to) = (hunt.seeds.0, hunt.cut.unwrap_or(hunt.seeds.1));
-        let share = hunt.shard.map(|(one, of)| format!(", part {one} of {of}"));
+        let share = hunt.shard.map(|(one, of)| format!(", shard {one} of {of}"));
         let last = to.saturating_sub(1);
         let seeds = match hunt.after_cut {
             0 => format!("Seeds {from} to {last}"),

@@ -123,20 +123,20 @@ impl Hunted {
             || self.bugs != other.bugs
         {
             return Err(format!(
-                "the shares of {} belong to different campaigns: run all with the same program, \
-                 seeds, number of shares, search, bugs and scenario",
+                "the shards of {} belong to different campaigns: run all with the same program, \
+                 seeds, number of shards, search, bugs and scenario",
                 self.name
             ));
         }
         if self.program != other.program {
             return Err(format!(
-                "the program of {} changed between the shares; run all shares again",
+                "the program of {} changed between the shards; run all shards again",
                 self.name
             ));
         }
         if let Some(twice) = other.shards.iter().find(|shard| self.shards.contains(shard)) {
             return Err(format!(
-                "share {} of {} of {} appears twice",
+                "shard {} of {} of {} appears twice",
                 twice + 1,
                 self.of,
                 self.name

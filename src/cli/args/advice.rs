@@ -32,7 +32,7 @@ const INSTEAD: [(&str, &str, &str); 32] = [
     ("junit strict", "shrink", "`--output FILE` writes the scenario, and `run FILE` has this option"),
     ("failures", "compare", "it prints a command that replays each failure; `run` stores failure files"),
     ("jobs", "replay shrink merge check play", "it uses one thread, so leave the option out"),
-    ("seed seeds protocol bug nodes set max-time", "merge", "give it to `fuzz`, for each part"),
+    ("seed seeds protocol bug nodes set max-time", "merge", "give it to `fuzz`, for each shard"),
     ("protocol", "test", "`--bin` names the program, and `--workload` its service"),
     ("protocol workload", "check", "`--model` names the data type, and `--level` the consistency"),
     ("nodes set seeds bug", "new", "edit the file that it writes, or give the option to `run`"),

@@ -101,7 +101,8 @@ pub fn command(catalogue: Catalogue) -> clap::Command {
     let files = "The file name `-` means standard input or standard output.";
     let start = format!("Start here:\n  {} {first}", invocation::typed());
     let after = format!("{EXIT_CODES}\n\n{files}\n\n{start}");
-    with_hints(with_allow(Cli::command())).after_help(after).term_width(terminal::width())
+    let command = super::groups::arrange(with_allow(Cli::command()), invocation::typed());
+    with_hints(command).after_help(after).term_width(terminal::width())
 }
 
 /// Lets the hints in help texts start with what the user types, and leaves out the values of the environment.

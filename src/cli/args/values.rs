@@ -27,10 +27,10 @@ impl FromStr for Shard {
             Some((one, of)) if (1..=of).contains(&one) && of <= MOST_SHARDS => {
                 Ok(Shard { one, of })
             }
-            Some((0, of)) if of > 0 => Err(format!("parts are numbered from 1: write 1/{of}")),
-            Some((one, of)) if one > of => Err(format!("there is no part {one} of {of}")),
-            Some((_, of)) if of > MOST_SHARDS => Err(format!("at most {MOST_SHARDS} parts")),
-            _ => Err("write 1/4 for the first of four parts".into()),
+            Some((0, of)) if of > 0 => Err(format!("shards are numbered from 1: write 1/{of}")),
+            Some((one, of)) if one > of => Err(format!("there is no shard {one} of {of}")),
+            Some((_, of)) if of > MOST_SHARDS => Err(format!("at most {MOST_SHARDS} shards")),
+            _ => Err("write 1/4 for the first of four shards".into()),
         }
     }
 }

@@ -31,7 +31,7 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
             .collect();
         if !missing.is_empty() {
             return Err(format!(
-                "{}: part {} is missing; name the result files of all parts",
+                "{}: shard {} is missing; name the result files of all shards",
                 one.name,
                 missing.join(", ")
             )
@@ -95,7 +95,7 @@ fn join(app: &App, paths: &[PathBuf]) -> Result<Share, String> {
         let file = path.display();
         if part.interrupted {
             app.warn(&format!(
-                "{file}: this part was interrupted; run it again for a complete result"
+                "{file}: this shard was interrupted; run it again for a complete result"
             ));
         }
         match &mut whole {
@@ -104,7 +104,7 @@ fn join(app: &App, paths: &[PathBuf]) -> Result<Share, String> {
         }
     }
     let whole = whole.filter(|whole| !whole.targets.is_empty());
-    whole.ok_or("these parts searched no scenario; run them again".into())
+    whole.ok_or("these shards searched no scenario; run them again".into())
 }
 
 fn add(app: &App, whole: &mut Share, part: Share, path: &Path) -> Result<(), String> {

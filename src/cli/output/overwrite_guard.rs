@@ -119,7 +119,7 @@ impl Outputs {
             Some(name) if Some(old) != *content => format!("which is {name}"),
             // As in `merge -o part-*.json`.
             Some(_) if old == Content::Share && self.inputs.has_sibling(file) => {
-                "which is named like the other parts".to_owned()
+                "which is named like the other shards".to_owned()
             }
             None if old == Content::Unknown && self.inputs.mention(file) => {
                 "which the scenario or its program uses".to_owned()

@@ -224,11 +224,11 @@ pub fn between(app: &App, stores: &[FailureStore<'_>], told: &mut [Told], is_str
 /// Reports a part without seeds: it passes whatever the other parts find, so its result means nothing.
 fn nothing_to_do(app: &App, runner: &Runner<'_>, search: Search, is_strict: bool) -> Exit {
     let why = match search {
-        Search::Uniform => "there are more parts than seeds".into(),
+        Search::Uniform => "there are more shards than seeds".into(),
         Search::Guided => format!("guided search divides the seeds in ranges of {RANGE}"),
     };
     let words = format!(
-        "{}: this part has no seeds, because {why}; use fewer parts or more seeds",
+        "{}: this shard has no seeds, because {why}; use fewer shards or more seeds",
         runner.name
     );
     if is_strict {
