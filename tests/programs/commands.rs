@@ -116,7 +116,7 @@ fn slow_a_saved_test_runs_fuzzes_and_compares() {
         room.write("fixed.py", room.read("fixed.py") + "# changed\n");
     }
     let merged = room.run("--allow fixed.py merge 1.json 2.json").refused();
-    has(&merged.err, &["changed between the shares"]);
+    has(&merged.err, &["changed between the shards"]);
     let compared = room.run("--allow lossy.py --allow fixed.py compare fixed.toml lossy.toml");
     has(&compared.out, &["fixed.toml", "lossy.toml", "eventual"]);
     let unused =
