@@ -393,7 +393,7 @@ fn shells_and_manual_readers_are_served() {
     }
     let page = room.run("man fuzz").ended(0).out;
     assert!(page.contains(".TH splitbrain-fuzz 1") && page.contains("shard"), "{page}");
-    assert!(room.run("man fuz").refused().err.contains("fuzz, explore"));
+    assert!(room.run("man fuz").refused().err.contains("compare, fuzz"));
     let page = room.run("man").ended(0).out;
     for word in [".TH splitbrain 1", "mutants", "Exit codes"] {
         assert!(page.contains(word), "no {word} in the manual page");

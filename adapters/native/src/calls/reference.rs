@@ -10,7 +10,9 @@ const START: &str = "\
 <!-- Generated from adapters/native/src/calls/table.rs. See the last section. -->
 
 A simulated Linux kernel answers the system calls of [real servers](../guides/servers.md) and other
-native programs. Only `/data`, `/tmp` and `/dev/shm` are writable.
+native programs. Writes never change the host's files. A server changes
+[a copy on its simulated disk](../reference/machine.md#disk). A node of the protocol `program` can write only
+in `/data`, `/tmp` and `/dev/shm`.
 
 A call that is not on this page fails with `ENOSYS`, and the report of the run names it.
 ";
