@@ -1,13 +1,15 @@
-//! The links of all pages, and the contents of the book.
+//! The links of all pages, the contents of the book, and its length.
 
 use crate::page::{self, Page};
 use crate::{root, trial};
 use libtest_mimic::Trial;
+use std::fs;
 
 pub fn all() -> Vec<Trial> {
     vec![
         trial("links::each_leads_to_a_file_and_a_heading".into(), each_leads_somewhere),
         trial("links::the_book_lists_each_page".into(), the_book_lists_each_page),
+        trial("links::the_manual_is_short".into(), the_manual_is_short),
     ]
 }
 
@@ -33,4 +35,14 @@ fn the_book_lists_each_page() {
     let mut missing = page::below("docs");
     missing.retain(|name| !is_listed(name.trim_start_matches("docs/")));
     assert!(missing.is_empty(), "docs/SUMMARY.md has no link to {missing:?}");
+}
+
+fn the_manual_is_short() {
+    let words = |name: &str| {
+        fs::read_to_string(root().join(name)).expect("a page").split_whitespace().count()
+    };
+    let written = page::below("docs").into_iter().filter(|it| !it.starts_with("docs/catalogue/"));
+    let all: usize = written.map(|name| words(&name)).sum();
+    assert!(all <= 75_000, "docs/ has {all} written words; see CONTRIBUTING.md");
+    assert!(words("README.md") <= 900, "README.md has more than 900 words");
 }

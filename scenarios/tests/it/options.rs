@@ -272,11 +272,12 @@ fn table(comment: &str, old: &str, all: &Sections, covered: &mut BTreeSet<String
         cells.extend(
             products.iter().map(|name| row.products.get(name).cloned().unwrap_or_default()),
         );
-        // The links in doc comments start at `docs/reference`.
-        cells.push(row.meaning.replace("](", "](../reference/").replace("reference/../", ""));
+        cells.push(row.meaning.clone());
         let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();
         text += &format!("| {} |\n", cells.join(" | "));
     }
+    // The links in doc comments start at `docs/reference`.
+    let text = text.replace("](", "](../reference/").replace("reference/../", "");
     if rows.is_empty() { String::new() } else { text }
 }
 
