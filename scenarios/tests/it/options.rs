@@ -1,4 +1,4 @@
-//! The tables of options in `docs/catalogue`. They are written from the schema, so the manual says what an editor shows.
+//! The tables of options in `docs/catalogue`. They come from the schema, so they say what an editor shows.
 //!
 //! A table stands between two comments. The first one names sections of a scenario file, and may select rows:
 //!
