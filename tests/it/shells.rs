@@ -45,9 +45,8 @@ fn a_printed_pattern_names_the_scenarios_of_a_folder() {
     assert_eq!(room.paste(command).ended(0).out.matches("HOLDS  own/").count(), 2);
 }
 
-#[cfg(feature = "programs")]
+#[cfg(all(feature = "programs", not(unix)))]
 #[test]
-#[cfg_attr(unix, ignore = "only Windows cannot run Python")]
 fn python_is_refused_without_a_verdict() {
     let room = Room::new();
     let said = room.run("new own --start election --language python").ended(0);
@@ -61,9 +60,8 @@ fn python_is_refused_without_a_verdict() {
     }
 }
 
-#[cfg(feature = "programs")]
+#[cfg(all(feature = "programs", not(all(target_os = "linux", target_arch = "x86_64"))))]
 #[test]
-#[cfg_attr(all(target_os = "linux", target_arch = "x86_64"), ignore = "servers can run here")]
 fn servers_are_refused_without_a_verdict() {
     let room = Room::new();
     room.run("new --server redis").ended(0);
