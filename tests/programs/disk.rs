@@ -9,7 +9,7 @@ pub fn all() -> Vec<Test> {
         Native a_failure_says_what_was_lost_and_whether_ext4_loses_it,
         Native a_sync_after_a_failed_one_stores_nothing,
         Native damage_hits_a_file_of_its_pattern_and_shows_after_a_kill,
-        Native long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own,
+        Native slow_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own,
         Native a_repair_runs_before_each_later_start,
         Collection a_store_behind_a_mapped_file_and_unaligned_direct_writes_fail,
         Collection each_open_file_learns_of_a_failed_sync_once,
@@ -78,7 +78,7 @@ fn damage_hits_a_file_of_its_pattern_and_shows_after_a_kill() {
     }
 }
 
-fn long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own() {
+fn slow_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own() {
     let (room, changes) =
         (Room::new(), ["nemesis.crash-points = 'all'", "server.files.a = 'first'"]);
     let service = |mistake: &str| {

@@ -1,6 +1,6 @@
 //! The engine of the playground: the command line and the live page as WebAssembly.
 //!
-//! The page makes a new instance for each request. It calls [`room`] and writes a text there, once for each file and
+//! The page makes a new instance for each request. It calls `room` and writes a text there, once for each file and
 //! once for the request. All answers are events, which `reports/web/src/playground/format.ts` describes.
 
 #![cfg(target_family = "wasm")]
