@@ -98,7 +98,9 @@ class Book:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--page", type=Path, help="publish the files of `scripts/page` in this folder")
+    parser.add_argument(
+        "--page", type=Path, help="publish the files of `scripts/page` in this folder"
+    )
     page = parser.parse_args().page
     if not shutil.which("mdbook"):
         sys.exit("error: cannot find mdbook; install it with `cargo install mdbook`")
