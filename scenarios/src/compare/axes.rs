@@ -10,11 +10,11 @@ pub(super) fn of(runners: &[(String, Runner<'_>)]) -> Vec<Axis> {
     let variants = Vec::from_iter(
         runners.iter().map(|one| one.1.scenario.variant.clone().unwrap_or_default()),
     );
+    let axes = || runners.iter().map(|one| &one.1.scenario.keys.axes);
     let mut swept: Vec<Axis> = Vec::new();
-    for (key, _) in variants.iter().flat_map(|variant| &variant.axes) {
+    for (key, _) in axes().flatten() {
         if swept.iter().all(|axis| axis.0 != *key) {
-            let values =
-                variants.iter().map(|variant| variant.axes.iter().find(|one| one.0 == *key));
+            let values = axes().map(|own| own.iter().find(|one| one.0 == *key));
             swept.push((
                 key.clone(),
                 values.map(|it| it.map_or(String::new(), |it| it.1.clone())).collect(),

@@ -80,7 +80,8 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<S
             return None;
         }
     }
-    let first = variants.first()?.clone();
+    let mut first = variants.first()?.clone();
+    first.keys.axes.clear();
     // A variant may have a title of its own.
     let title = table.get("title").and_then(|title| title.get_ref().as_str());
     let title = title.map_or(first.title.clone(), str::to_owned);
@@ -177,7 +178,7 @@ fn document<'t>(
     let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
     let variants = Variants::take(&mut table, text, &names, found);
     let called: Vec<String> = variants.list().into_iter().map(|one| one.name).collect();
-    let variant = which.and_then(|which| variants.lay(which, &mut table));
+    let (variant, axes) = which.and_then(|which| variants.lay(which, &mut table)).unzip();
     let keys = if choices.is_empty() { Keys::of(&table, text) } else { Keys::default() };
     let laid = Laid::take(&mut table, &names, found);
     let swarm = if choices.is_empty() { laid.swarm(text, which) } else { Swarm::default() };
@@ -302,6 +303,7 @@ fn document<'t>(
             crash_points,
             explore,
             regression,
+            axes: axes.unwrap_or_default(),
             ..keys
         },
     })

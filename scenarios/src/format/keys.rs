@@ -15,6 +15,8 @@ pub struct Keys {
     pub(crate) set: BTreeMap<String, Option<String>>,
     /// Those that `[swarm]` draws.
     pub(crate) drawn: BTreeSet<String>,
+    /// Those of `[sweep]`.
+    pub(crate) axes: super::variants::Axes,
     /// The value of `nemesis.partitions`. `Nemesis` cannot get a field for it, because programs write it as a literal.
     pub(crate) partitions: Option<Span>,
     /// The value of `nemesis.aim`.

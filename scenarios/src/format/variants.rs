@@ -33,10 +33,10 @@ pub struct Variant {
     pub family: String,
     /// The keys that were swept over numbers, with the numbers of this variant.
     pub swept: Vec<(String, f64)>,
-    /// All keys that were swept, with the values of this variant as they are written.
-    #[doc(hidden)]
-    pub axes: Vec<(String, String)>,
 }
+
+/// All keys that were swept, with the values of one variant as they are written.
+pub(super) type Axes = Vec<(String, String)>;
 
 /// The keys that a variant may change, in addition to those of a sweep.
 pub(super) const ALSO: [&str; 7] =
@@ -52,6 +52,7 @@ pub(super) struct Variants<'t> {
 #[derive(Clone, Default)]
 struct Over<'t> {
     variant: Variant,
+    axes: Axes,
     values: Vec<Key<'t, Spanned<DeValue<'t>>>>,
 }
 
@@ -105,11 +106,11 @@ impl<'t> Variants<'t> {
     }
 
     /// Applies the changes of one variant to the file.
-    pub(super) fn lay(mut self, which: usize, table: &mut DeTable<'t>) -> Option<Variant> {
+    pub(super) fn lay(mut self, which: usize, table: &mut DeTable<'t>) -> Option<(Variant, Axes)> {
         if which >= self.all.len() {
             return None;
         }
-        let Over { variant, values } = self.all.swap_remove(which);
+        let Over { variant, axes, values } = self.all.swap_remove(which);
         for Key { path, at, value } in values {
             // A file has either `protocol` or `protocols`.
             match path.first().map(|first| first.as_ref()) {
@@ -129,7 +130,7 @@ impl<'t> Variants<'t> {
             }
             lay(&path, &at, value, table);
         }
-        Some(variant)
+        Some((variant, axes))
     }
 }
 
@@ -232,7 +233,7 @@ fn cross<'t>(
 ) -> Vec<Over<'t>> {
     let each = all.iter().flat_map(|one| values.iter().map(move |value| (one, value)));
     let with = each.map(|(one, value)| {
-        let Over { mut variant, values: mut laid } = one.clone();
+        let Over { mut variant, mut axes, values: mut laid } = one.clone();
         let (written, last) = (&text[value.span()], key.path.last().map_or("", |last| last));
         let name = format!("{last}-{}", plain(written));
         variant.name = match variant.name.as_str() {
@@ -240,14 +241,14 @@ fn cross<'t>(
             before => format!("{before}-{name}"),
         };
         variant.laid.push(format!("{} = {written}", key.name()));
-        variant.axes.push((key.name(), written.replace(['"', '\''], "")));
+        axes.push((key.name(), written.replace(['"', '\''], "")));
         let number = match value.get_ref() {
             DeValue::Integer(_) | DeValue::Float(_) => written.replace('_', "").parse().ok(),
             _ => None,
         };
         variant.swept.extend(number.map(|number: f64| (key.name(), number)));
         laid.push(Key { path: key.path.clone(), at: value.span(), value: value.clone() });
-        Over { variant, values: laid }
+        Over { variant, axes, values: laid }
     });
     with.take(limits::VARIANTS + 1).collect()
 }

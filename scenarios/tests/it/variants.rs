@@ -35,6 +35,18 @@ fn a_variant_is_the_scenario_with_other_values() {
 }
 
 #[test]
+fn a_released_literal_of_a_variant_is_complete() {
+    let scenario = good(&format!("{HEAD}sweep.clients.count = [1, 2]\n"));
+    let literal = format::Variant {
+        name: "count-1".into(),
+        laid: vec!["clients.count = 1".into()],
+        family: String::new(),
+        swept: vec![("clients.count".into(), 1.0)],
+    };
+    assert_eq!(scenario.variants[0].variant, Some(literal));
+}
+
+#[test]
 fn a_sweep_takes_each_value_in_turn_and_every_variant_is_swept() {
     let text = format!(
         "{}[variants.a]\nraft.heartbeat = \"10ms\"\n[variants.b]\nraft.heartbeat = \"20ms\"\n\
