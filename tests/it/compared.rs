@@ -211,6 +211,23 @@ fn slow_requests_hide_no_outage() {
 }
 
 #[test]
+fn an_operation_without_an_answer_has_no_cost_to_compare() {
+    let room = Room::new();
+    room.write(
+        "s.toml",
+        "title = 'A'\nprotocol = 'pbft'\nduration = '2s'\nseeds = 8\nsweep.nodes = [5, 6, 7]
+        faults = [{ at = '10ms', crash = 'n4 n5', for = 'forever' }]
+        operations = [{ at = '100ms', do = 'put x 1' }]",
+    );
+    let json = room.run("compare s.toml --format json").ended(0).json_lines().remove(0);
+    for measure in ["request-messages.p50", "request-syncs.p50"] {
+        let cells = row(&overview(&json), measure).to_vec();
+        assert_eq!(Vec::from_iter(cells.iter().map(|it| it.values.is_some())), [false, true, true]);
+        assert!(json["growth"].as_array().unwrap().iter().all(|it| it["measure"] != measure));
+    }
+}
+
+#[test]
 fn a_sweep_gives_a_curve_for_each_contender() {
     let growth = compare("elections/growth").plots.remove(0);
     let values =

@@ -186,7 +186,7 @@ fn caveats(Contender { summary, declared, .. }: &Contender) -> Vec<String> {
         && let Some(one) = run.operations.iter().find(|it| it.at.is_some() && it.answer.is_none())
     {
         all.push(format!(
-            "in seed {}, {} got no answer, so its costs are incomplete",
+            "in seed {}, {} got no answer, so the costs of this run are not compared",
             run.seed, one.id
         ));
     }

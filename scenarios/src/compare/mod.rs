@@ -283,6 +283,12 @@ fn of_one(outcome: &Outcome, wanted: &[(String, Statistic)]) -> Measured {
         let mean = sum.checked_div(samples.len() as u128);
         all.extend(mean.map(|mean| (format!("{name}.mean"), mean as u64)));
     }
+    // An operation that gets stuck would seem cheap.
+    let mut operations = outcome.small.iter().flat_map(|run| &run.operations);
+    if operations.any(|one| one.at.is_some() && one.answer.is_none()) {
+        let costs = ["request-messages.", "request-syncs."];
+        all.retain(|name, _| !costs.iter().any(|cost| name.starts_with(cost)));
+    }
     all
 }
 
