@@ -23,7 +23,7 @@ const LONG: [&str; 10] = [
 /// These pages need `ptrace`, and programs that CI installs.
 const WITH_SERVERS: [&str; 3] = ["/bugs-found.md", "/compose.md", "/debugging.md"];
 
-/// The runs of these pages depend on the host's compiler and libraries, so any number matches any other.
+/// The runs of these pages depend on the host's compiler and libraries, so only a count of 0 must match.
 const WITH_OTHER_NUMBERS: [&str; 2] = ["/compose.md", "/debugging.md"];
 
 /// Turns a line into the form in which it is compared.
@@ -151,7 +151,7 @@ fn words(line: &str) -> String {
 
 fn without_numbers(line: &str) -> String {
     let mut text = String::new();
-    for sign in words(line).chars() {
+    for sign in words(line).replace(" 0 of ", " none of ").chars() {
         if !sign.is_ascii_digit() {
             text.push(sign);
         } else if !text.ends_with('0') {
@@ -167,4 +167,5 @@ fn output_is_compared() {
     assert_eq!(first_missing(&["all 21 runs"], printed, words), Some("all 21 runs"));
     assert_eq!(first_missing(&["end", "HOLDS"], printed, words), Some("HOLDS"));
     assert_eq!(first_missing(&["all 7 runs", "took s"], printed, without_numbers), Some("took s"));
+    assert_ne!(without_numbers("and 0 of 32 fail"), without_numbers("and 3 of 32 fail"));
 }
