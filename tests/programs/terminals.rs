@@ -9,6 +9,7 @@ pub fn all() -> Vec<Test> {
         Collection sized_right_algorithms_hold_and_wrong_ones_fail,
         Collection nothing_holds_without_evidence,
         Collection a_participant_that_forgets_its_vote_does_not_hold,
+        Collection no_limit_holds_for_a_doubt_without_a_known_end,
         Collection long_a_mistyped_pattern_neither_holds_nor_fails,
         Collection an_election_is_judged_by_its_last_lines_however_its_nodes_end,
         Collection long_a_bully_is_judged_and_compared,
@@ -87,6 +88,39 @@ fn a_participant_that_forgets_its_vote_does_not_hold() {
     claim(&run(&room, 1, &limited, &stores), "holds", "all-end", "met");
     claim(&run(&room, 1, crash, &forgets), "not-judged", "votes survive a restart", "open");
     assert_eq!(run(&room, 1, &limited, &forgets)["verdict"], "broken");
+    // On a fast network, only a crash at the vote comes before the commit.
+    let fast = "network.delay = '100us'\nnemesis = { swarm = true, crash-points = 'none' }";
+    claim(&run(&room, 8, fast, &forgets), "not-judged", "votes survive a restart", "open");
+}
+
+/// n2 cannot hear the commit, and crashes before or after it.
+fn no_limit_holds_for_a_doubt_without_a_known_end() {
+    let room = with_program("commit");
+    let verdict = |crash: &str, after: &str, limit: &str, command: &str| {
+        let top = format!(
+            "faults = [\n\
+             {{ on = {{ event = 'votes', by = 'n2' }}, cut = 'n1 > n2', for = '1s' }},\n\
+             {{ on = {{ event = 'votes', by = 'n2', after = '{after}' }}, crash = {crash}, for = '1s' }},\n\
+             ]\n{limit}"
+        );
+        run(&room, 1, &top, &(three(command) + COMMIT))
+    };
+    for after in ["0ms", "1ms", "100ms"] {
+        for scope in ["each", "all"] {
+            let limit = format!("seeds = 1\nexpect.{scope}.in-doubt.max = '< 5s'");
+            let state = |command| {
+                let run = verdict("'n2'", after, &limit, command);
+                let mut claims = run["claims"].as_array().unwrap().iter();
+                claims.find(|it| it["name"].to_string().contains("in-doubt")).unwrap()["state"]
+                    .clone()
+            };
+            assert_eq!(state("./node #"), "met", "{after} {scope}");
+            assert_ne!(state(": > state-1000; ./node #"), "met", "{after} {scope}");
+        }
+    }
+    // No program can keep its vote without its disk.
+    let wiped = verdict("{ nodes = 'n2', disk = 'wiped' }", "0ms", "", "./node #");
+    assert!(!wiped["claims"].to_string().contains("votes survive"), "{wiped}");
 }
 
 fn nothing_holds_without_evidence() {

@@ -19,16 +19,19 @@ impl Draft<'_> {
         let earlier = SEEDS.iter().filter(|digit| **digit < self.seed % 10).count();
         let turn = (self.seed / 10 % 1_000) as usize * SEEDS.len() + earlier;
         let (fact, kind) = (&facts[turn % facts.len()], kinds[turn / facts.len() % kinds.len()]);
+        let round = turn / facts.len() / kinds.len();
         let is_long = self.has_default_times() && (turn < facts.len() || rng.below(2) == 0);
         self.faults.clear();
         self.next = self.first;
         // With `faults-at-start`, the first one meets an algorithm that runs only once.
         let mut at = Time::ZERO;
         while at.0 < self.cluster.duration.0 {
-            let after = if kind == OneWayCut {
-                Span::ZERO
-            } else {
-                rng.within(Span::ZERO, Span::millis(15))
+            // Half of the crashes come before another node can sync its decision. Only these show a lost vote.
+            let is_early = (self.faults.len() + round).is_multiple_of(2);
+            let after = match kind {
+                OneWayCut => Span::ZERO,
+                Kill | Crash if is_early => rng.within(Span::ZERO, Span::micros(500)),
+                _ => rng.within(Span::ZERO, Span::millis(15)),
             };
             let on = Some(Moment { after, nth: 1 + rng.below(2) as u32, ..moment(fact) });
             let lasts = self.nemesis.lasts.draw(rng);

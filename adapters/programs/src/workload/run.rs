@@ -169,12 +169,12 @@ fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
     }
 }
 
-/// A program can crash after it has stored an outcome, and before it states it. Only `all-end` allows for that.
+/// A program can crash after it has stored an outcome, and before it states it.
 fn judge_forgotten_votes(outcome: &mut Outcome, run: &Run) {
     let transactions = &run.facts.transactions;
     let Some(all_end) = outcome.finding(ALL_END.name).filter(|_| run.is_whole) else { return };
     let is_unstated = transactions.has_unstated_commit() && transactions.in_doubt().is_none();
-    if let Some(lost) = transactions.lost_vote() {
+    if let Some(lost) = transactions.lost_vote().filter(|_| all_end.promised) {
         let why = format!(
             "in seed {}, {lost}. Store each vote; after a restart, print it or its outcome again",
             run.seed
@@ -185,6 +185,10 @@ fn judge_forgotten_votes(outcome: &mut Outcome, run: &Run) {
         && let Some(all) = outcome.samples.get_mut("in-doubt")
     {
         all.0.retain(|wait| !open.0.contains(wait));
+    }
+    // Such a wait can have any length, so it is no sample, and no limit is known to hold.
+    if transactions.has_unstated_commit() {
+        outcome.abandoned.push(("in-doubt", vec![0]));
     }
 }
 

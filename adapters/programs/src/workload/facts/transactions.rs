@@ -132,7 +132,7 @@ impl Transactions {
         let is_lost = |one: &&Forgotten| !one.may_know_commit && self.is_committed(one.vote.1);
         let (node, transaction) = self.forgotten.iter().find(is_lost)?.vote;
         Some(format!(
-            "{node} voted yes on transaction {} and stopped. Another node then committed it, but {node} never did",
+            "{node} voted yes on transaction {} and stopped. Another node then committed it, but {node} never stated the commit",
             quoted(self.numbers.name(transaction))
         ))
     }
