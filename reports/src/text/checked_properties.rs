@@ -109,7 +109,7 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
             }
             0 => about,
             _ if runs.is_open() => format!("not judged: {}", tally.why_not),
-            some => format!("not judged in {}: {}", counted(some, "run"), tally.why_not),
+            some => not_judged_in(some, tally),
         };
         rows.push(Row { cells: [tally.property.clone(), about, result], style });
     }
@@ -130,9 +130,15 @@ fn rule(summary: &Summary, tally: &PropertyTally) -> Row {
     if runs.is_open() {
         about += &format!("; {}", tally.why_not);
     } else if runs.not_judged > 0 && is_for_each_run {
-        about += &format!("; not judged in {}: {}", counted(runs.not_judged, "run"), tally.why_not);
+        about += &format!("; {}", not_judged_in(runs.not_judged, tally));
     }
     Row { cells: [tally.property.clone(), about, result], style }
+}
+
+/// A tally keeps only the reason of its lowest seed.
+fn not_judged_in(runs: u64, tally: &PropertyTally) -> String {
+    let first = if runs > 1 { "; in the first" } else { "" };
+    format!("not judged in {}{first}: {}", counted(runs, "run"), tally.why_not)
 }
 
 /// One row for several rules inside the protocol, which all held or were all not judged.
