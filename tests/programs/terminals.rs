@@ -3,6 +3,7 @@
 use crate::room::Room;
 use crate::{Test, tests};
 use serde_json::Value;
+use sim_core::Span;
 
 pub fn all() -> Vec<Test> {
     tests![
@@ -88,9 +89,20 @@ fn a_participant_that_forgets_its_vote_does_not_hold() {
     claim(&run(&room, 1, &limited, &stores), "holds", "all-end", "met");
     claim(&run(&room, 1, crash, &forgets), "not-judged", "votes survive a restart", "open");
     assert_eq!(run(&room, 1, &limited, &forgets)["verdict"], "broken");
-    // On a fast network, only a crash at the vote comes before the commit.
-    let fast = "network.delay = '100us'\nnemesis = { swarm = true, crash-points = 'none' }";
-    claim(&run(&room, 8, fast, &forgets), "not-judged", "votes survive a restart", "open");
+    claim(&run(&room, 8, SWARM, &forgets), "not-judged", "votes survive a restart", "open");
+    // On a fast network, only a crash right at the vote comes before the commit.
+    let mut delays = Vec::new();
+    for seed in 0..16 {
+        let plan =
+            room.run(&format!("{ALLOW} run s.toml --seed {seed} --dry-run --format json")).json();
+        for one in plan["strikes"].as_array().unwrap() {
+            if one["on"]["event"] == "logs {votes}" && one["fault"].get("kill").is_some() {
+                delays.push(serde_json::from_value::<Span>(one["on"]["after"].clone()).unwrap());
+            }
+        }
+    }
+    let early = delays.iter().filter(|delay| **delay < Span::millis(1)).count();
+    assert!((delays.len() / 2..delays.len()).contains(&early), "{delays:?}");
 }
 
 /// n2 cannot hear the commit, and crashes before or after it.
@@ -106,6 +118,8 @@ fn no_limit_holds_for_a_doubt_without_a_known_end() {
         run(&room, 1, &top, &(three(command) + COMMIT))
     };
     for after in ["0ms", "1ms", "100ms"] {
+        let forgets = verdict("'n2'", after, "", ": > state-1000; ./node #");
+        claim(&forgets, "not-judged", "votes survive a restart", "open");
         for scope in ["each", "all"] {
             let limit = format!("seeds = 1\nexpect.{scope}.in-doubt.max = '< 5s'");
             let state = |command| {

@@ -234,7 +234,8 @@ impl Facts {
         let doubt =
             self.transactions.in_doubt().filter(|_| is_whole).map(|why| (ALL_END.name, why));
         // This names no property, so it only gives the node time to learn the outcome.
-        let lost = self.transactions.lost_vote().filter(|_| is_whole).map(|why| ("lost vote", why));
+        let lost =
+            self.transactions.missed_commit().filter(|_| is_whole).map(|why| ("lost vote", why));
         leader.into_iter().chain(doubt).chain(lost).collect()
     }
 

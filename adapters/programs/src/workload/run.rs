@@ -121,6 +121,7 @@ pub fn around(
     };
     run.recovery.must_all_serve = cluster.must_all_serve();
     run.facts.leaders.election = cluster.election();
+    run.facts.transactions.has_clients = job.clients.is_some();
     RUN.set(run);
     let mut output = simulate();
     let mut run = RUN.take();
@@ -138,7 +139,7 @@ pub fn around(
     if is_fixed && run.recovery.scope == Scope::Keys {
         run.recovery.uncount(&mut output.outcome.counts);
     }
-    judge_forgotten_votes(&mut output.outcome, &run);
+    judge_forgotten_votes(&mut output, &run);
     explain(&mut output.outcome, &run);
     if let Some(written) = &mut output.written {
         // Clients add the final reads and their other tasks by themselves, wherever a shorter run ends.
@@ -170,24 +171,30 @@ fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
 }
 
 /// A program can crash after it has stored an outcome, and before it states it.
-fn judge_forgotten_votes(outcome: &mut Outcome, run: &Run) {
+fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: &Run) {
     let transactions = &run.facts.transactions;
     let Some(all_end) = outcome.finding(ALL_END.name).filter(|_| run.is_whole) else { return };
     let is_unstated = transactions.has_unstated_commit() && transactions.in_doubt().is_none();
-    if let Some(lost) = transactions.lost_vote().filter(|_| all_end.promised) {
+    let may_all_know =
+        all_end.verdict == Verdict::Holds || is_unstated && !transactions.has_lost_vote();
+    if let Some(missed) = transactions.missed_commit().filter(|_| all_end.promised) {
         let why = format!(
-            "in seed {}, {lost}. Store each vote; after a restart, print it or its outcome again",
+            "in seed {}, {missed}. Store each vote; after a restart, print it or its outcome again",
             run.seed
         );
         outcome.open_claims.push(Claim::open(Source::Runs, "votes survive a restart", &why));
-    } else if (all_end.verdict == Verdict::Holds || is_unstated)
+    }
+    if may_all_know
         && let Some(open) = outcome.open_waits.remove("in-doubt")
         && let Some(all) = outcome.samples.get_mut("in-doubt")
     {
         all.0.retain(|wait| !open.0.contains(wait));
+        if let Some(trace) = trace {
+            trace.highlights.retain(|one| one.kind != "transactions in doubt");
+        }
     }
     // Such a wait can have any length, so it is no sample, and no limit is known to hold.
-    if transactions.has_unstated_commit() {
+    if transactions.has_unstated_commit() && !outcome.open_waits.contains_key("in-doubt") {
         outcome.abandoned.push(("in-doubt", vec![0]));
     }
 }

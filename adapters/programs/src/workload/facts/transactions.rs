@@ -21,6 +21,7 @@ pub struct Transactions {
     forgotten: Vec<Forgotten>,
     /// Whether all faults have healed.
     pub is_late: bool,
+    pub has_clients: bool,
     pub votes: u64,
     pub outcomes: u64,
     pub finished: usize,
@@ -127,12 +128,19 @@ impl Transactions {
         self.forgotten.iter().any(|one| self.is_committed(one.vote.1))
     }
 
-    /// Describes such a commit if it was first stated after the node had stopped. This is very likely a bug.
-    pub fn lost_vote(&self) -> Option<String> {
-        let is_lost = |one: &&Forgotten| !one.may_know_commit && self.is_committed(one.vote.1);
-        let (node, transaction) = self.forgotten.iter().find(is_lost)?.vote;
+    /// Whether such a commit was first stated after the node had stopped. This is very likely a bug.
+    pub fn has_lost_vote(&self) -> bool {
+        self.forgotten.iter().any(|one| !one.may_know_commit && self.is_committed(one.vote.1))
+    }
+
+    /// Describes a lost vote, or any unstated commit if no client checks the data.
+    pub fn missed_commit(&self) -> Option<String> {
+        let is_missed = |one: &&Forgotten| {
+            self.is_committed(one.vote.1) && !(one.may_know_commit && self.has_clients)
+        };
+        let (node, transaction) = self.forgotten.iter().find(is_missed)?.vote;
         Some(format!(
-            "{node} voted yes on transaction {} and stopped. Another node then committed it, but {node} never stated the commit",
+            "{node} voted yes on transaction {} and stopped. Another node committed it, but {node} never stated that",
             quoted(self.numbers.name(transaction))
         ))
     }
@@ -176,7 +184,10 @@ mod tests {
             let is_missed = commits && is_silent && events.contains('c') && after.contains('r');
             assert_eq!(all.has_unstated_commit(), is_missed, "{events}");
             let is_lost = is_missed && !before.contains('c') && after.starts_with('r');
-            assert_eq!(all.lost_vote().is_some(), is_lost, "{events}");
+            assert_eq!(all.has_lost_vote(), is_lost, "{events}");
+            assert_eq!(all.missed_commit().is_some(), is_missed, "{events}");
+            all.has_clients = true;
+            assert_eq!(all.missed_commit().is_some(), is_lost, "{events}");
         }
     }
 }
