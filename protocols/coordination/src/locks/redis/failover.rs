@@ -6,6 +6,7 @@ use super::host::Host;
 use super::{Message, Redis, View};
 use crate::locks::checks::{MAX_SHOWN, require};
 use crate::properties::{FAILOVER_RULES, MUTUAL_EXCLUSION, ONE_PRIMARY};
+use crate::session::application::stops_in_time;
 use sim_core::context::Target;
 use sim_core::fault::FaultKind;
 use sim_core::{
@@ -192,6 +193,8 @@ pub struct Failover {
     promotions: Vec<(Time, View)>,
     primary_restarted: bool,
     client_paused: bool,
+    /// Whether a holder works on when it cannot renew its lock.
+    holders_continue: bool,
     /// The last heartbeat of a primary that all live nodes followed.
     pub(super) agreed: Option<Time>,
 }
@@ -226,6 +229,9 @@ impl Invariant<Redis> for Failover {
 
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
         let Some(redis) = nodes.process(step.machine) else { return Ok(()) };
+        if matches!(step.cause, Cause::Boot) {
+            self.holders_continue = !stops_in_time(nodes.added());
+        }
         self.messages += u64::from(matches!(step.cause, Cause::Message { .. }));
         if let Some(host) = &redis.host {
             self.see_host(nodes, step, host);
@@ -259,9 +265,11 @@ impl Invariant<Redis> for Failover {
         is_own.then(|| Evidence::new(self.messages, "messages between the servers"))
     }
 
-    /// Faults of the servers and the network lose the lock only through a failover or a restart of the primary.
+    /// If holders stop in time, faults of the servers and the network lose the lock only through a failover or a
+    /// restart of the primary.
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
         let directly = match kind {
+            _ if self.holders_continue => true,
             FaultKind::ClockJump | FaultKind::ClockDrift => true,
             FaultKind::Pause => self.client_paused,
             _ => {
