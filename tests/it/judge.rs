@@ -25,6 +25,9 @@ use std::sync::atomic::AtomicBool;
 /// Whether the law applied to a scenario, or how it was violated.
 type Tried = Result<bool, String>;
 
+/// The streams and the numbers of scenarios that have once violated a law.
+const REGRESSIONS: [(u64, u64); 2] = [(3, 20_270_102_861), (5, 20_270_102_797)];
+
 /// Tries a law on generated scenarios. The full tests take ten times `quick`.
 fn for_all(stream: u64, quick: u64, law: fn(&mut Rng) -> Tried) {
     let mut numbers = 0..support::sized(quick, 10 * quick);
@@ -35,7 +38,9 @@ fn for_all(stream: u64, quick: u64, law: fn(&mut Rng) -> Tried) {
     let one = |number| {
         law(&mut Rng::named(stream, number)).map_err(|why| format!("number {number}: {why}"))
     };
-    let results: Vec<Tried> = numbers.into_par_iter().map(one).collect();
+    let kept = REGRESSIONS.iter().filter(|it| it.0 == stream).map(|it| it.1);
+    let results: Vec<Tried> =
+        Vec::from_iter(numbers.chain(kept)).into_par_iter().map(one).collect();
     let applied = results.iter().filter(|it| **it != Ok(false)).count();
     let violations = Vec::from_iter(results.iter().cloned().filter_map(Result::err));
     println!(

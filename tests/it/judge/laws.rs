@@ -146,8 +146,14 @@ fn sized_an_irrelevant_change_never_hides_a_failure() {
             json!({ "at": "1999ms", "for": "1ns", uncovered: "n1 n2" }),
             json!({ "at": "10ms", "for": "forever", "slow-disk": idle }),
             json!({ "at": "10ms", "every": "100ms", "for": "1ms", "slow-disk": idle }),
-            json!({ "at": "1999ms", "for": "forever", "loss": { "links": "all", "rate": "0.0001%" } }),
         ];
+        // Its draws shift those that the network makes for each message.
+        let loss = json!({ "at": "1999ms", "for": "forever", "loss": { "links": "all", "rate": "0.0001%" } });
+        if ["loss", "corrupt", "duplicate"].iter().all(|key| made["network"][key].is_null()) {
+            harmless.push(loss);
+        } else {
+            stays_broken(&before, &with_fault(&made, loss))?;
+        }
         if is_election(&made) {
             harmless.push(json!({ "at": "5ms", "every": "300ms", "clock-jump": { "nodes": "n1", "by": "1ms" } }));
             harmless.push(json!({ "at": "5ms", "every": "300ms", "for": "1ns", "pause": "n1" }));
@@ -207,7 +213,7 @@ fn sized_an_expectation_and_its_negation_are_never_both_met() {
             results.extend_from_slice(&all[0].expectations);
             // They may also give the first value.
             let has_no_value = made["expect"].to_string().contains("latency")
-                && all[0].measure("latency").is_none();
+                && all[0].measure("latency").is_none_or(|it| it.samples == 0);
             let is_waived = results[0].needs.is_some() && !has_no_value;
             passed += u8::from(results[0].met == Some(true) || is_waived);
         }
