@@ -87,16 +87,18 @@ fn a_holder_that_continues_overlaps_with_the_next_and_is_fenced() {
 fn no_lock_is_promised_to_a_holder_that_continues_without_renewals() {
     let room = Room::new();
     for protocol in ["etcd", "zookeeper", "keeper", "lock-service", "redis", "redlock"] {
-        for (on_lost, state) in [("stop", None), ("continue", Some("excused"))] {
+        for (on_lost, holds, state) in
+            [("stop", "'mutual-exclusion'", "met"), ("continue", "", "excused")]
+        {
             let lines = format!(
-                "protocol = '{protocol}'\nnodes = 3\nduration = '8s'\nseeds = 3\n\
+                "protocol = '{protocol}'\nnodes = 3\nduration = '8s'\nseeds = 3\nexpect.holds = [{holds}]\n\
                  faults = [{{ on = {{ event = 'enters', after = '50ms' }}, cut = 'doer | rest' }}]\n\
                  [clients]\nload = 'lock'\nexpiry = '2s'\nwork = '5s'\non-lost = '{on_lost}'"
             );
             let json = run(&room, &lines, "--format json").ended(0).json();
             let mut claims = json["claims"].as_array().unwrap().iter();
-            let claim = claims.find(|it| it["name"] == "mutual-exclusion" && it["state"] != "met");
-            assert_eq!(claim.and_then(|it| it["state"].as_str()), state, "{protocol}");
+            let claim = claims.find(|it| it["name"] == "mutual-exclusion");
+            assert_eq!(claim.expect(protocol)["state"], state, "{protocol}");
         }
     }
     room.run("run locks/soak --protocol redis --seed 12").ended(0);

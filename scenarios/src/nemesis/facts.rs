@@ -26,7 +26,7 @@ impl Draft<'_> {
         // With `faults-at-start`, the first one meets an algorithm that runs only once.
         let mut at = Time::ZERO;
         while at.0 < self.cluster.duration.0 {
-            // Half of the crashes come before another node can sync its decision. Only these show a lost vote.
+            // A doubt can be short, so half of the crashes come before another node can sync its decision.
             let is_early = (self.faults.len() + round).is_multiple_of(2);
             let after = match kind {
                 OneWayCut => Span::ZERO,
