@@ -34,6 +34,10 @@ export class Browser {
     rmSync(this.folder, { recursive: true });
   }
 
+  async closePages() {
+    for (const context of this.browser.contexts()) await context.close();
+  }
+
   /** Opens a page by its content. */
   async show(content, options = {}) {
     const file = join(this.folder, `${(this.count = (this.count ?? 0) + 1)}.html`);

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import { after, before, describe, test } from "node:test";
+import { after, afterEach, before, describe, test } from "node:test";
 import { Browser, complaints, frames, press } from "./browser.mjs";
 
 const command = process.env.SPLITBRAIN_COMMAND;
@@ -39,6 +39,8 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     browser = await Browser.launch();
     address = await play();
   });
+  // A live page asks for frames as long as it is open, which slows down all later tests.
+  afterEach(() => browser.closePages());
   after(async () => {
     for (const command of playing) command.kill();
     await browser.close();
@@ -341,7 +343,6 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await press(page, "u");
     await page.waitForFunction((before) => window.splitbrain.digest() === before, before);
     isFine(page);
-    await page.context().close();
   });
 
   test("the saved scenario gives the same run, and no click changes the past", async () => {
@@ -378,7 +379,6 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await press(page, "1", "c", "2", "c");
     await page.waitForFunction(() => window.splitbrain.scenario().split("crash =").length === 3);
     isFine(page);
-    await page.context().close();
   });
 
   test("the page stops where a promise breaks, and steps lead away from there", async () => {
@@ -397,7 +397,6 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
       assert.ok(now < last, `step ${step}`);
       last = now;
     }
-    await page.context().close();
   });
 
   test("a lesson stops at each of its texts, and its proposal changes the run", async () => {
@@ -405,8 +404,8 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     const caption = () => page.textContent(".lesson .caption");
     const seen = [await caption()];
     for (let text = 1; text <= 5; text++) {
-      await page.click(".lesson .main");
-      await page.waitForFunction((text) => document.querySelector(".lesson").textContent.includes(`${text} of 5`), text);
+      await nextText(page, text);
+      assert.ok((await page.textContent(".lesson")).includes(`${text} of 5`));
       seen.push(await caption());
     }
     assert.equal(new Set(seen).size, 6);
@@ -418,7 +417,6 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await page.waitForFunction((before) => window.splitbrain.digest() !== before, before);
     assert.match(await page.evaluate(() => window.splitbrain.scenario()), /for\s+= "forever"/);
     isFine(page);
-    await page.context().close();
   });
 
   test("a message that the user loses does not arrive, and what is left out is shown beside the run", async () => {
@@ -443,7 +441,6 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     assert.notEqual(await digest(page), both);
     assert.doesNotMatch(await page.evaluate(() => window.splitbrain.scenario()), /lose = true/);
     isFine(page);
-    await page.context().close();
   });
 
   test("links and messages have menus for the keyboard, too", async () => {
@@ -457,7 +454,6 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
       assert.match(await scenario(), line);
     }
     isFine(page);
-    await page.context().close();
   });
 
   test("it is accessible, and fits a phone", async () => {
