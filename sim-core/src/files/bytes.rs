@@ -4,11 +4,12 @@
 //! written, and a database can preallocate its files.
 
 use std::collections::BTreeSet;
+use std::fmt;
 use std::ops::{Deref, Range};
 
 pub(super) const PAGE: usize = 4_096;
 
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub(super) struct Bytes {
     /// Whole pages. They are zero behind `length`, and outside of `written`.
     buffer: Vec<u8>,
@@ -82,6 +83,15 @@ impl Deref for Bytes {
 impl Clone for Bytes {
     fn clone(&self) -> Bytes {
         Bytes { buffer: self.copy(self.length), length: self.length, written: self.written.clone() }
+    }
+}
+
+/// Leaves out the holes, which can be gigabytes of zeros.
+impl fmt::Debug for Bytes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} bytes ", self.length)?;
+        let pages = self.written.iter().map(|page| (page, &self.buffer[bytes_of(*page)]));
+        f.debug_map().entries(pages).finish()
     }
 }
 
