@@ -47,10 +47,11 @@ fn the_matrix_takes_names() {
 #[test]
 fn each_protocol_gets_a_warning_for_a_timeout_below_the_round_trip() {
     let room = Room::new();
+    // Each timeout multiplies the messages of the ring, so a fifth node takes ten times as long.
     room.write(
         "s.toml",
         "title = 'a'\nprotocols = ['raft', 'paxos', 'pbft', 'bully', 'ring', '2pc', 'saga']\n\
-        nodes = 5\n\
+         nodes = 4\n\
          duration = '1s'\nsettle = '1ms'\nseeds = 1\nnetwork.delay = '2s'\noperations = []",
     );
     let notes = crate::compared::overview(&room.run("compare s.toml --format json").json()).notes;

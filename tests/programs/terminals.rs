@@ -8,6 +8,7 @@ use sim_core::Span;
 pub fn all() -> Vec<Test> {
     tests![
         Collection sized_right_algorithms_hold_and_wrong_ones_fail,
+        Collection slow_right_algorithms_hold_in_a_hundred_seeds,
         Collection nothing_holds_without_evidence,
         Collection a_participant_that_forgets_its_vote_does_not_hold,
         Collection no_limit_holds_for_a_doubt_without_a_known_end,
@@ -60,18 +61,22 @@ fn claim<'a>(run: &'a Value, verdict: &str, name: &str, state: &str) -> &'a Valu
 }
 
 fn sized_right_algorithms_hold_and_wrong_ones_fail() {
+    // 16 seeds have each pattern of the swarm.
+    judge_algorithms(support::sized(4, 16));
+}
+
+fn slow_right_algorithms_hold_in_a_hundred_seeds() {
+    judge_algorithms(100);
+}
+
+fn judge_algorithms(seeds: u32) {
     for (name, patterns, property) in [
         ("ring", RING, "leader-again"),
         ("paxos", PAXOS, "agreement"),
         ("commit", COMMIT, "outcomes-agree"),
     ] {
         let room = with_program(name);
-        claim(
-            &run(&room, support::sized(4, 100), SWARM, &(three("./node #") + patterns)),
-            "holds",
-            property,
-            "met",
-        );
+        claim(&run(&room, seeds, SWARM, &(three("./node #") + patterns)), "holds", property, "met");
         claim(
             &run(&room, 8, SWARM, &(three("./node # wrong") + patterns)),
             "broken",
