@@ -61,7 +61,7 @@ fn claim<'a>(run: &'a Value, verdict: &str, name: &str, state: &str) -> &'a Valu
 }
 
 fn sized_right_algorithms_hold_and_wrong_ones_fail() {
-    // 16 seeds have each pattern of the swarm.
+    // The first 16 seeds have each pattern of the swarm that applies, except `late-work`.
     judge_algorithms(support::sized(4, 16));
 }
 
