@@ -23,6 +23,7 @@
 //! | `bench` | runs candidates |
 //! | `lists` | fewer faults, operations and messages, alone and together |
 //! | `fewer` | fewer nodes and clients, and other seeds |
+//! | `search` `neighbours` | the same failure in similar scenarios, where it occurs earlier or needs less |
 //! | `simpler` | rounder numbers, fewer keys |
 //! | `servers` `crash_points` | fewer steps in another order, for real servers; a crash point for a lucky time |
 //! | `requests` | a request for the time of a fault |
@@ -34,7 +35,9 @@ mod bench;
 mod crash_points;
 mod fewer;
 mod lists;
+mod neighbours;
 mod requests;
+mod search;
 mod servers;
 mod simpler;
 mod work;
@@ -103,10 +106,7 @@ impl Size {
             operations: scenario.operations.as_ref().map_or(0, Vec::len),
             messages: scenario.messages.len(),
             chances: chances.count(),
-            nodes: match scenario.nodes {
-                Count::N(nodes) => nodes,
-                _ => 0,
-            },
+            nodes: scenario.node_count(),
             clients: scenario.clients.count,
             duration: scenario.duration,
         }
@@ -307,6 +307,7 @@ fn shrink_one(
         seen,
     );
     bench.work = steps.map(work::Work::of);
+    bench.spared.clone_from(&task.course.scenario.keys.spared);
     bench.said(&first)?;
     if !bench.begin(effort) {
         return Err(format!(
@@ -359,6 +360,9 @@ impl Bench<'_> {
         self.cut_time();
         self.write_operations();
         let wild = self.best.clone();
+        if !self.has_searched {
+            self.search_nearby(&wild);
+        }
         self.write_messages();
         self.soon_fewer();
         // If many elements depend on each other, another seed may need fewer.
@@ -502,6 +506,14 @@ impl Bench<'_> {
 }
 
 impl Scenario {
+    /// The number of nodes; 0 if a seed or the protocol decides it.
+    fn node_count(&self) -> u32 {
+        match self.nodes {
+            Count::N(nodes) => nodes,
+            _ => 0,
+        }
+    }
+
     /// Makes all faults heal at this time, and removes those that would start later.
     fn end_at(&mut self, end: Span) {
         self.duration = end;

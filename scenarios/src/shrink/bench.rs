@@ -9,7 +9,7 @@ use common::{Catalogue, Job, RunOutput};
 use rayon::prelude::*;
 use sim_core::drive::replay::hash_of;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::{Span, Time};
+use sim_core::{NodeId, Span, Time};
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -94,6 +94,10 @@ pub(super) struct Bench<'a> {
     pub budget: u64,
     /// If it is set, it determines that maximum.
     pub work: Option<Work>,
+    /// The nodes at which no fault may be aimed.
+    pub spared: Vec<NodeId>,
+    /// Whether the best scenario comes from a search for a short run.
+    pub has_searched: bool,
     /// The hashes of the candidates that were tried.
     tried: BTreeSet<u64>,
     stop: &'a AtomicBool,
@@ -121,21 +125,37 @@ fn strong_signs(outcome: &Outcome) -> Vec<u32> {
 impl Rig {
     /// Runs a candidate only until it is clear whether the violation remains.
     pub fn try_out(&self, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
+        self.try_within(self.limit, scenario, extras)
+    }
+
+    /// The same, for at most `limit` steps.
+    pub fn try_within(&self, limit: u64, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
         let Some(afterwards) = self.afterwards else {
-            return self.run_with(self.effort, scenario, Extras { brief: true, ..extras });
+            return self.run_with(self.effort, limit, scenario, Extras { brief: true, ..extras });
         };
         let settle = scenario.settle.map_or(afterwards, |settle| settle.min(afterwards));
         let short = Scenario { settle: Some(settle), ..scenario.clone() };
         // Only brief runs continue from copies of machines.
-        self.run_with(self.effort, &short, Extras { brief: self.code == Code::Servers, ..extras })
+        self.run_with(
+            self.effort,
+            limit,
+            &short,
+            Extras { brief: self.code == Code::Servers, ..extras },
+        )
     }
 
     /// Runs a scenario in full with its own seed.
     pub fn run(&self, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
-        self.run_with(run::BUDGET, scenario, extras)
+        self.run_with(run::BUDGET, self.limit, scenario, extras)
     }
 
-    fn run_with(&self, budget: u64, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
+    fn run_with(
+        &self,
+        budget: u64,
+        limit: u64,
+        scenario: &Scenario,
+        extras: Extras,
+    ) -> Option<RunOutput> {
         let subject = scenario.subjects.first()?;
         let runner = Runner::new(self.catalogue, "", scenario, subject, &[]).ok()?;
         let seed = scenario.own_seeds().start;
@@ -143,7 +163,7 @@ impl Rig {
         // A measure depends on the whole run.
         let job =
             case.job(Extras { brief: extras.brief && scenario.expect.each.is_empty(), ..extras });
-        let mut ran = runner.entry().run(&Job { digest: false, limit: self.limit, budget, ..job });
+        let mut ran = runner.entry().run(&Job { digest: false, limit, budget, ..job });
         runner.add_missed_limits(&mut ran.outcome);
         Some(ran)
     }
@@ -186,6 +206,8 @@ impl<'a> Bench<'a> {
             runs: 0,
             budget,
             work: None,
+            spared: Vec::new(),
+            has_searched: false,
             tried: BTreeSet::new(),
             stop,
             seen,
@@ -209,6 +231,15 @@ impl<'a> Bench<'a> {
     /// Returns to an earlier best scenario.
     pub fn restore(&mut self, kept: Kept) {
         (self.best, self.best_name, self.outcome) = (kept.best, kept.name, kept.outcome);
+        self.count_work();
+    }
+
+    /// Counts runs that have taken this much work together.
+    pub fn pay(&mut self, runs: u64, steps: u64) {
+        self.runs += runs;
+        if let Some(work) = &mut self.work {
+            work.pay(runs, steps);
+        }
         self.count_work();
     }
 
@@ -236,7 +267,12 @@ impl<'a> Bench<'a> {
 
     fn breaks_with(&mut self, effort: u64, brief: bool) -> bool {
         self.runs += 1;
-        let ran = self.rig.run_with(effort, &self.best, Extras { brief, ..Extras::default() });
+        let ran = self.rig.run_with(
+            effort,
+            self.rig.limit,
+            &self.best,
+            Extras { brief, ..Extras::default() },
+        );
         let Some(ran) = ran else { return false };
         self.outcome = ran.outcome;
         self.rig.is_wanted(&self.outcome)
@@ -294,11 +330,22 @@ impl<'a> Bench<'a> {
         }
         self.runs += 1;
         let Some(ran) = self.rig.try_out(&candidate, Extras::default()) else { return false };
-        if !self.rig.is_wanted(&ran.outcome) || !self.is_sound(&candidate) {
+        if !self.rig.is_wanted(&ran.outcome)
+            || self.is_only_longer(&candidate, &ran.outcome)
+            || !self.is_sound(&candidate)
+        {
             return false;
         }
         self.adopt(candidate, name, ran.outcome);
         true
+    }
+
+    /// Whether a candidate removes nothing and fails clearly later. A round number must not undo the search.
+    fn is_only_longer(&self, candidate: &Scenario, outcome: &Outcome) -> bool {
+        let steps = self.rig.steps_before(&self.outcome);
+        self.has_searched
+            && Size::of(candidate).elements() == self.size()
+            && self.rig.steps_before(outcome) > steps + steps / 8 + 4
     }
 
     fn adopt(&mut self, best: Scenario, name: u64, outcome: Outcome) {

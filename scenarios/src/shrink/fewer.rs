@@ -2,8 +2,9 @@
 //! smaller cluster has a different run, and other seeds are tried as well.
 
 use super::bench::{Bench, Code};
+use super::neighbours::named_nodes;
 use super::{HUGE, HUNT, SEEDS, chances};
-use crate::format::{Count, FaultLine, Scenario, What, numbered};
+use crate::format::{Count, FaultLine, Scenario, What};
 use sim_core::fault::{Target, Targets};
 use sim_core::{Chance, NodeId, ScriptedOperation, Span};
 use std::collections::BTreeMap;
@@ -213,10 +214,10 @@ impl Scenario {
     }
 
     /// The scenario with this number of nodes. Nodes that are named but would disappear get the names of others.
-    fn with_nodes(&self, nodes: u32) -> Option<Scenario> {
+    pub(super) fn with_nodes(&self, nodes: u32) -> Option<Scenario> {
         // Requests may name nodes as well, and keep them.
-        let words = self.operations.iter().flatten().flat_map(|written| written.op.split(' '));
-        let mut asked = words.filter_map(|word| numbered(word, 'n').flatten());
+        let mut asked =
+            self.operations.iter().flatten().flat_map(|written| named_nodes(&written.op));
         if asked.any(|number| number > nodes) {
             return None;
         }

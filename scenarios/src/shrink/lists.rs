@@ -16,7 +16,7 @@ const FEW: usize = 12;
 
 /// An element that a scenario may not need.
 #[derive(Clone)]
-enum Element {
+pub(super) enum Element {
     /// When it happens, and its name.
     Fault(Time, FaultId),
     Operation(ScriptedOperation),
@@ -128,7 +128,7 @@ impl Bench<'_> {
 
 impl Scenario {
     /// Faults, operations and affected messages in the order of time.
-    fn elements(&self) -> Vec<Element> {
+    pub(super) fn elements(&self) -> Vec<Element> {
         let name = |line: &FaultLine| FaultId { fault: line.id, nth: line.nth };
         let fault = |line: &FaultLine| Element::Fault(Time(line.at.from.0), name(line));
         let faults = self.faults.iter().map(fault);
@@ -140,7 +140,7 @@ impl Scenario {
     }
 
     /// Keeps only these elements. Faults stay in their order, because their places are their names.
-    fn set_elements(&mut self, elements: &[Element]) {
+    pub(super) fn set_elements(&mut self, elements: &[Element]) {
         self.messages.clear();
         self.operations.iter_mut().for_each(Vec::clear);
         let mut faults = BTreeSet::new();

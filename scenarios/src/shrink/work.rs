@@ -3,6 +3,13 @@
 /// Preparing a candidate takes about as long as this many steps, and some more for each of its elements.
 const OF_A_RUN: u64 = 1_500;
 const OF_AN_ELEMENT: u64 = 4;
+/// A neighbour needs less, because it is not compared with earlier candidates.
+const OF_A_NEIGHBOUR: u64 = 300;
+
+/// The work for one run of the search.
+pub(super) fn of_neighbour(steps: u64, elements: usize) -> u64 {
+    steps + OF_A_NEIGHBOUR + elements as u64
+}
 
 /// Each run counts like one of the best scenario at its time.
 pub(super) struct Work {
@@ -15,6 +22,16 @@ pub(super) struct Work {
 impl Work {
     pub fn of(steps: u64) -> Work {
         Work { left: steps, paid: 0, price: 0 }
+    }
+
+    pub fn left(&self) -> u64 {
+        self.left
+    }
+
+    /// Pays for runs whose work is known.
+    pub fn pay(&mut self, runs: u64, work: u64) {
+        self.paid += runs;
+        self.left = self.left.saturating_sub(work);
     }
 
     /// After these runs, the best scenario has this size. Returns the number of runs at which the work is used up.

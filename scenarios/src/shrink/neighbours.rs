@@ -1,0 +1,340 @@
+//! Draws the neighbours of a scenario: the same failure may occur there with fewer nodes, default settings, earlier
+//! faults or fewer elements. A neighbour gets only kinds of fault that the original run had.
+
+use super::fewer::each_list;
+use super::given;
+use crate::format::{FaultLine, LineLasts, Scenario, What, numbered, with_section};
+use common::Entry;
+use sim_core::fault::{Fault, Links, Target, Trouble};
+use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
+use std::collections::BTreeMap;
+
+/// Seeds stay short, because users read and type them.
+const SEEDS: u64 = 1_000;
+/// The shares of messages that a link fault disturbs: 3 %, 10 % and 30 %.
+const RATES: [Chance; 3] = [Chance(30_000_000), Chance(100_000_000), Chance(300_000_000)];
+
+/// The source of neighbours. Their sequence depends only on the scenarios that it gets.
+pub(super) struct Neighbours<'a> {
+    entry: &'static dyn Entry,
+    /// The failure before its reduction. It supplies other faults and operations.
+    original: &'a Scenario,
+    /// The nodes at which no fault may be aimed.
+    spared: &'a [NodeId],
+    rng: Rng,
+}
+
+impl<'a> Neighbours<'a> {
+    pub fn new(entry: &'static dyn Entry, original: &'a Scenario, spared: &'a [NodeId]) -> Self {
+        Neighbours { entry, original, spared, rng: Rng::named(0, 0) }
+    }
+
+    /// A period of the original run, moved to the start, usually in a smaller cluster. It is shorter than `longest`.
+    pub fn excerpt(&mut self, longest: Span) -> Scenario {
+        let mut scenario = self.original.clone();
+        scenario.seed = Some(self.rng.below(SEEDS));
+
+        let length = self.rng.within(Span(longest.0 / 8), longest).in_tenths();
+        let start = self.rng.below(scenario.duration.0.saturating_sub(length.0) + 1);
+        let sparseness = 1 << self.rng.below(4);
+        if let Some(operations) = &mut scenario.operations {
+            operations.retain(|operation| operation.at.0 >= start && self.one_in(sparseness));
+        }
+        scenario.messages.retain(|message| message.at.0 >= start);
+        scenario
+            .faults
+            .retain(|line| given(line.lasts).is_none_or(|lasts| line.at.from.0 + lasts.0 > start));
+
+        let speed = 1 + self.rng.below(2);
+        scenario.map_times(&|time| time.saturating_sub(start) / speed);
+        scenario.end_at(length.min(scenario.duration));
+
+        if !self.one_in(4) {
+            self.fewer_nodes(&mut scenario);
+        }
+        if self.one_in(3) {
+            self.default_options(&mut scenario);
+        }
+        scenario
+    }
+
+    /// The scenario after a few random changes.
+    pub fn near(&mut self, parent: &Scenario) -> Scenario {
+        let mut scenario = parent.clone();
+        if !self.one_in(3) {
+            scenario.seed = Some(self.rng.below(SEEDS));
+
+            // With another seed, the list would name other messages.
+            match self.rng.below(4) {
+                0 => {}
+                1 => scenario.messages.clear(),
+                _ => self.random_messages(&mut scenario),
+            }
+        }
+
+        for _ in 0..=self.rng.below(3) {
+            match self.rng.below(16) {
+                0..=1 => self.fewer_nodes(&mut scenario),
+                2..=5 => self.earlier(&mut scenario),
+                6..=7 => self.remove_fault(&mut scenario),
+                8 => self.remove_operations(&mut scenario),
+                9 => self.default_options(&mut scenario),
+                10 => self.default_settings(&mut scenario),
+                11 => self.other_target(&mut scenario),
+                12 => self.other_fault(&mut scenario),
+                13 => self.move_fault(&mut scenario),
+                14 => self.move_operation(&mut scenario),
+                _ => self.other_operation(&mut scenario),
+            }
+        }
+        scenario
+    }
+
+    fn one_in(&mut self, count: u64) -> bool {
+        self.rng.below(count) == 0
+    }
+
+    fn place_in<T>(&mut self, list: &[T]) -> Option<usize> {
+        (!list.is_empty()).then(|| self.rng.index(list.len()))
+    }
+
+    fn time_in(&mut self, scenario: &Scenario) -> Span {
+        Span(self.rng.below(scenario.duration.0 + 1))
+    }
+
+    fn fewer_nodes(&mut self, scenario: &mut Scenario) {
+        let least = *self.entry.sizes().start();
+        let nodes = scenario.node_count();
+        if nodes <= least {
+            return;
+        }
+
+        // Most failures need a cluster that tolerates one fault.
+        let usual = self.entry.tolerating(1);
+        let mut fewer = least + self.rng.below(u64::from(nodes - least)) as u32;
+        if (least..nodes).contains(&usual) && !self.one_in(3) {
+            fewer = usual;
+        }
+
+        if let Some(operations) = &mut scenario.operations {
+            operations.retain(|operation| fits(&operation.op, fewer));
+        }
+        if let Some(smaller) = scenario.with_nodes(fewer) {
+            *scenario = smaller;
+        }
+        scenario.faults.retain_mut(|line| has_targets_within(line, fewer, u32::MAX));
+    }
+
+    /// Speeds up the whole scenario, or cuts a period out of it.
+    fn earlier(&mut self, scenario: &mut Scenario) {
+        if self.one_in(4) {
+            let tenths = 1 + self.rng.below(9);
+            return scenario.map_times(&|time| time / 10 * tenths);
+        }
+
+        // A random time most likely lies in a long pause.
+        let times = scenario.times();
+        let inside = self.rng.below(times.iter().max().map_or(1, |last| last + 1));
+        let start = times.iter().copied().filter(|time| *time < inside).max().unwrap_or(0);
+        let end = times.iter().copied().filter(|time| *time >= inside).min().unwrap_or(start);
+        let kept = self.rng.below(end - start + 1) >> self.rng.below(4);
+        let removed = end - start - kept;
+        scenario.map_times(&|time| if time >= end { time - removed } else { time });
+    }
+
+    fn remove_fault(&mut self, scenario: &mut Scenario) {
+        if let Some(place) = self.place_in(&scenario.faults) {
+            scenario.faults.remove(place);
+        }
+    }
+
+    fn remove_operations(&mut self, scenario: &mut Scenario) {
+        let Some(operations) = &mut scenario.operations else { return };
+        let Some(start) = self.place_in(operations) else { return };
+
+        let count = 1 + self.rng.index(operations.len().div_ceil(2));
+        operations.drain(start..operations.len().min(start + count));
+    }
+
+    /// Resets all options of the protocol or some of them, except planted bugs.
+    fn default_options(&mut self, scenario: &mut Scenario) {
+        let mut keys = self.entry.write_options(&scenario.subjects[0].options);
+        let rarity = 1 + self.rng.below(3);
+        keys.retain(|key, _| key == "bugs" || !self.one_in(rarity));
+
+        if let Some(options) = with_section(&keys, |table| self.entry.read_options(table).ok()) {
+            scenario.subjects[0].options = options;
+        }
+    }
+
+    fn default_settings(&mut self, scenario: &mut Scenario) {
+        scenario.clocks = Default::default();
+        if self.one_in(2) {
+            scenario.costs = Default::default();
+        }
+        if self.one_in(2) && scenario.network.topology.is_none() {
+            scenario.network = Default::default();
+        }
+    }
+
+    /// Aims one list of targets at a single node.
+    fn other_target(&mut self, scenario: &mut Scenario) {
+        let Some(place) = self.place_in(&scenario.faults) else { return };
+        let node = NodeId(self.rng.below(scenario.node_count().into()) as u32);
+        let What::Fixed(fault) = &mut scenario.faults[place].what else { return };
+        if self.spared.contains(&node) {
+            return;
+        }
+
+        if let Fault::Cut { sides } = fault {
+            sides.groups = vec![vec![Target::Node(node)], vec![Target::Rest]];
+        } else if let Some(targets) = fault.nodes() {
+            *targets = vec![Target::Node(node)];
+        }
+    }
+
+    /// One fault of the original run may do the work of several faults or messages.
+    fn other_fault(&mut self, scenario: &mut Scenario) {
+        let Some(place) = self.place_in(&self.original.faults) else { return };
+        let mut line = self.original.faults[place].clone();
+        if !has_targets_within(&mut line, scenario.node_count(), scenario.clients.count) {
+            return;
+        }
+
+        self.remove_fault(scenario);
+        line.at = SpanRange::exactly(self.time_in(scenario));
+        scenario.add_fault(line);
+    }
+
+    fn move_fault(&mut self, scenario: &mut Scenario) {
+        let Some(place) = self.place_in(&scenario.faults) else { return };
+        let time = self.time_in(scenario);
+
+        let line = &mut scenario.faults[place];
+        if given(line.lasts).is_some() && self.one_in(2) {
+            line.lasts = LineLasts::For(SpanRange::exactly(time.max(Span(1))));
+        } else {
+            line.at = SpanRange::exactly(time);
+        }
+    }
+
+    fn move_operation(&mut self, scenario: &mut Scenario) {
+        let time = self.time_in(scenario);
+        let Some(operations) = &mut scenario.operations else { return };
+        let Some(place) = self.place_in(operations) else { return };
+
+        operations[place].at = Time(time.0);
+        operations[place].draws = None;
+        operations.sort_by_key(|operation| operation.at);
+    }
+
+    /// A plain write can often replace a rare operation, such as a change of members.
+    fn other_operation(&mut self, scenario: &mut Scenario) {
+        let nodes = scenario.node_count();
+        let supply = self.original.operations.as_deref().unwrap_or_default();
+        let Some(operations) = &mut scenario.operations else { return };
+
+        if let Some(place) = self.place_in(operations)
+            && let Some(source) = self.place_in(supply)
+            && fits(&supply[source].op, nodes)
+        {
+            operations[place].op.clone_from(&supply[source].op);
+        }
+    }
+
+    /// Replaces the list of disturbed messages by link faults that do the same to random messages.
+    fn random_messages(&mut self, scenario: &mut Scenario) {
+        let mut troubles = BTreeMap::new();
+        for message in std::mem::take(&mut scenario.messages) {
+            troubles.insert(message.what.kind(), message.what);
+        }
+
+        for trouble in troubles.into_values() {
+            let of = Links::All.into();
+            let rate = RATES[self.rng.index(RATES.len())];
+            let by = SpanRange { from: Span(trouble.span().0 / 8), to: trouble.span() };
+            let fault = match trouble {
+                Trouble::Lost => Fault::Loss { of, rate },
+                Trouble::Damaged => Fault::Corrupt { of, rate },
+                Trouble::Late(_) => Fault::Delay { of, by },
+                Trouble::HeldBack(_) => Fault::Reorder { of, rate, by },
+                Trouble::Again(_) => Fault::Duplicate { of, rate, by: None },
+                Trouble::Stale(_) => Fault::Duplicate { of, rate, by: Some(by) },
+            };
+            scenario.add_fault(FaultLine {
+                id: 0,
+                nth: 1,
+                at: SpanRange::default(),
+                on: None,
+                what: What::Fixed(fault),
+                lasts: LineLasts::UntilHealed,
+                repeat: None,
+                name: None,
+            });
+        }
+    }
+}
+
+/// The numbers of the nodes that an operation names.
+pub(super) fn named_nodes(operation: &str) -> impl Iterator<Item = u32> {
+    operation.split(' ').filter_map(|word| numbered(word, 'n').flatten())
+}
+
+fn fits(operation: &str, nodes: u32) -> bool {
+    named_nodes(operation).all(|number| number <= nodes)
+}
+
+/// Whether all nodes and clients that a fault names exist.
+fn has_targets_within(line: &mut FaultLine, nodes: u32, clients: u32) -> bool {
+    let mut all_exist = true;
+    each_list(line, &mut |targets| {
+        for target in targets {
+            if let Target::Node(id) = target {
+                let count = if id.is_client() { clients } else { nodes };
+                all_exist &= id.index() < count as usize;
+            }
+        }
+    });
+    all_exist
+}
+
+impl Scenario {
+    /// Adds a fault with an id of its own.
+    fn add_fault(&mut self, line: FaultLine) {
+        let id = crate::plan::first_random(self);
+        self.faults.push(FaultLine { id, nth: 1, ..line });
+    }
+
+    /// The times at which something starts or ends, in nanoseconds.
+    fn times(&self) -> Vec<u64> {
+        let mut times = vec![self.duration.0];
+        for line in &self.faults {
+            times.push(line.at.from.0);
+            times
+                .extend(given(line.lasts).map(|lasts| (line.at.from + lasts).min(self.duration).0));
+        }
+        times.extend(self.messages.iter().map(|message| message.at.0));
+        times.extend(self.operations.iter().flatten().map(|operation| operation.at.0));
+        times
+    }
+
+    /// Moves all these times. The function must keep their order.
+    fn map_times(&mut self, moved: &dyn Fn(u64) -> u64) {
+        for line in &mut self.faults {
+            let start = moved(line.at.from.0);
+            if let Some(lasts) = given(line.lasts) {
+                let end = moved(line.at.from.0 + lasts.0);
+                line.lasts = LineLasts::For(SpanRange::exactly(Span((end - start).max(1))));
+            }
+            line.at = SpanRange::exactly(Span(start));
+        }
+
+        for message in &mut self.messages {
+            message.at = Time(moved(message.at.0));
+        }
+        for operation in self.operations.iter_mut().flatten() {
+            operation.at = Time(moved(operation.at.0));
+        }
+        self.duration = Span(moved(self.duration.0).max(1)).in_tenths();
+    }
+}
