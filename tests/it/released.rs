@@ -92,6 +92,38 @@ fn a_failure_of_the_sixth_version_and_its_reduced_scenario_fail_again() {
 }
 
 #[test]
+fn failures_of_an_own_saga_and_their_reduced_scenarios_fail_again() {
+    let room = room_with(&["d34c86ab/failures"]);
+    for (property, fingerprint) in [("steps-once", "f76045"), ("saga-atomicity", "d03982")] {
+        let name = format!("d34c86ab/failures/own-saga-trip-8555-{property}-{fingerprint}");
+        let replayed = room.run(&format!("replay {name}.json"));
+        assert!(matches!(replayed.code, Some(1 | 4)), "{}", replayed.err);
+        assert!(replayed.out.contains(property), "{}", replayed.out);
+
+        let run = room.run(&format!("run {name}.toml --format json")).ended(1).json();
+        let broken = run["broken"].as_array().expect("a list");
+        assert!(broken.iter().any(|found| found["fingerprint"] == fingerprint), "{broken:?}");
+    }
+}
+
+#[test]
+fn own_sites_own_sagas_and_starting_states_still_run() {
+    let room = room_with(&["d34c86ab/scenarios"]);
+    for name in ["given-figure-7", "given-figure-8", "matrix", "own-saga", "regions"] {
+        room.run(&format!("run d34c86ab/scenarios/{name}.toml --seeds 1")).ended(0);
+    }
+}
+
+#[test]
+fn the_table_of_a_comparison_keeps_its_columns() {
+    let room = room_with(&["d34c86ab/scenarios", "d34c86ab/compare.table.csv"]);
+    room.run("compare d34c86ab/scenarios/regions.toml --seeds 1 -o new.table.csv").ended(0);
+
+    let old = room.read("d34c86ab/compare.table.csv");
+    assert!(room.read("new.table.csv").starts_with(old.lines().next().expect("a header")));
+}
+
+#[test]
 fn a_stored_order_of_events_fails_again() {
     let file = "432139ae/failures/raft-explore-monotonicity-65edc3.json";
     let replayed = room_with(&[file]).run(&format!("replay {file}")).ended(1);
@@ -161,7 +193,7 @@ fn sized_every_scenario_that_shipped_is_still_valid() {
 #[test]
 #[ignore = "`.ci/run` runs it"]
 fn long_results_in_json_have_all_fields_that_they_had() {
-    let room = room_with(&["764ff8a/stale.jsonl", "2059e44e/scenarios"]);
+    let room = room_with(&["764ff8a/stale.jsonl", "2059e44e/scenarios", "d34c86ab"]);
     for (file, command, code) in [
         ("minority-leader-20.json", "run raft/minority-leader --seeds 20", 0),
         ("764ff8a/expiry-pause-3.json", "run locks/expiry-pause --seeds 3", 0),
@@ -174,6 +206,9 @@ fn long_results_in_json_have_all_fields_that_they_had() {
         ("2059e44e/run.json", "run 2059e44e/scenarios/rivals.toml", 0),
         ("2059e44e/fuzz.json", "fuzz raft/swarm --bug vote-not-persisted --seeds 2", 1),
         ("2059e44e/compare.json", "compare bully raft --seeds 0..3", 0),
+        ("d34c86ab/run.json", "run d34c86ab/scenarios/matrix.toml --seeds 2", 0),
+        ("d34c86ab/fuzz.json", "fuzz d34c86ab/trip.toml --seeds 20", 1),
+        ("d34c86ab/compare.json", "compare d34c86ab/scenarios/regions.toml --seeds 0..6", 0),
     ] {
         let old = fs::read_to_string(released().join(file)).expect("a file");
         let old = old.lines().next().expect("a line");

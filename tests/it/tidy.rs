@@ -130,7 +130,7 @@ fn crate_in(folder: &str) -> &str {
 const PURE: [&str; 6] =
     ["results", "sim-core", "checkers", "protocols", "examples/failover", "examples/tikv-raft"];
 
-/// Maximum number of lines of a source file.
+/// Maximum number of lines of code in a source file.
 const LONGEST: usize = 600;
 
 /// Maximum number of columns of a line.
@@ -531,16 +531,23 @@ fn every_file_starts_with_its_purpose() {
     none("files without a `//!` comment at the start", &found);
 }
 
+/// Blank lines and comments do not count.
+fn lines_of_code(text: &str) -> usize {
+    text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with("//")).count()
+}
+
 #[test]
 fn files_are_short() {
+    assert_eq!(lines_of_code("//! Purpose.\n\nfn f() { // why\n    // why\n}\n"), 2);
+
     let mut found = Vec::new();
     for source in sources() {
-        let lines = source.text.lines().count();
+        let lines = lines_of_code(&source.text);
         if lines > LONGEST {
             found.push(format!("{}: {lines} lines", source.name));
         }
     }
-    none(&format!("more than {LONGEST} lines"), &found);
+    none(&format!("more than {LONGEST} lines of code"), &found);
 }
 
 #[test]

@@ -10,12 +10,14 @@ pub fn all() -> Vec<Test> {
         Collection a_released_rule_still_fails_with_the_same_fields,
         Collection long_released_programs_run_at_their_crash_points,
         Python long_released_starts_in_python_still_hold,
+        Collection long_released_terminals_keep_their_verdicts,
     ]
 }
 
 const FOURTH: &str = "tests/released/432139ae";
 const FIFTH: &str = "tests/released/cb6a3f98";
 const SIXTH: &str = "tests/released/2059e44e";
+const SEVENTH: &str = "tests/released/d34c86ab";
 
 fn released_scenarios_of_servers_are_still_valid() {
     let fourth = ["etcd", "postgres", "redis", "zookeeper"].map(|name| (FOURTH, name));
@@ -86,5 +88,21 @@ fn long_released_starts_in_python_still_hold() {
         for file in ["mine", "ours", "swarm"] {
             room.run(&format!("--allow node.py run {file}.toml --seeds 2")).ended(0);
         }
+    }
+}
+
+fn long_released_terminals_keep_their_verdicts() {
+    let right = room_with(&format!("{SEVENTH}/bully"));
+    right.run("--allow python3 run bully.toml --seeds 2").ended(0);
+
+    let folder = format!("{SEVENTH}/wrong-bully");
+    let file = "failures/server-cluster-b300-leader-again-9ba78e.json";
+    let wrong = room_with(&folder);
+    wrong.write(file, std::fs::read(root().join(&folder).join(file)).expect("a file"));
+
+    // The recorded run depends on the interpreter and on the processor.
+    let said = wrong.run(&format!("--allow python3 replay {file}"));
+    if said.code != Some(4) {
+        has(&said.ended(1).out, &["leader-again failed"]);
     }
 }
