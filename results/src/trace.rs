@@ -4,12 +4,15 @@ mod causes;
 mod details;
 mod shown;
 mod status;
+mod stores;
 mod wording;
 
 pub use self::causes::Purpose;
 #[doc(hidden)]
 pub use self::causes::{Arrow, Sequence};
 pub use self::status::{Row, Status, StatusChange};
+#[doc(hidden)]
+pub use self::stores::{DiskState, LogEntry};
 pub use self::wording::Wording;
 #[doc(hidden)]
 pub use details::Recorded;

@@ -247,6 +247,16 @@ impl<R: Clone> Disk<R> {
         all
     }
 
+    /// The number of writes that a crash could lose.
+    pub fn unsynced(&self) -> usize {
+        self.buffer.len()
+    }
+
+    /// The readable records of each file.
+    pub fn readable_files(&self) -> impl Iterator<Item = &[R]> {
+        self.files.values().map(|file| &file.records[..file.rotten_from.min(file.records.len())])
+    }
+
     /// The records that the process would get at a restart, file by file.
     pub fn readable(&self) -> impl DoubleEndedIterator<Item = &R> + Clone {
         self.files.values().flat_map(|f| f.records.iter().take(f.rotten_from))

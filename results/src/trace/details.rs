@@ -2,6 +2,8 @@
 
 use super::Wording;
 use super::causes::{Causes, Sequence};
+use super::stores::{DiskState, LogEntry};
+use crate::fault::Trouble;
 use crate::id::{NodeId, RequestId};
 use crate::time::{Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
@@ -62,6 +64,22 @@ pub struct Details {
     pub threads: Vec<(NodeId, String)>,
     /// Only a small run has one.
     pub sequence: Option<Sequence>,
+    /// The changes of the disks, in order. Only a trace with states has them.
+    pub disks: Vec<DiskState>,
+    /// The end of each node's log, after each step that has changed it. Only a trace with states has them.
+    pub logs: BTreeMap<NodeId, Vec<(usize, Vec<LogEntry>)>>,
+    /// What the labels of their entries are, such as `term`.
+    pub log_label: &'static str,
+    /// What the network did to single messages, by the event of the arrival. A copy has the event before it.
+    pub troubles: BTreeMap<u64, Vec<Trouble>>,
+    /// The events and the receivers of the messages that the scenario disturbs one by one.
+    pub listed_troubles: Vec<(u64, NodeId)>,
+    /// The property that all outputs show first, because the run was stored or reduced for it.
+    pub lead: Option<String>,
+    /// The id and the description of each planted bug.
+    pub bugs: Vec<(String, String)>,
+    /// The place of the first step that the run without these bugs does not have.
+    pub first_difference: Option<usize>,
 }
 
 /// An operation in a history.

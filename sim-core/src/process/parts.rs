@@ -4,6 +4,7 @@ use super::{NodeId, Process};
 use crate::Status;
 use crate::seal::Liar;
 use crate::time::Span;
+use crate::trace::LogEntry;
 use crate::{NodeSet, Purpose, Wording};
 
 /// The messages that a Byzantine node sends to a node instead of a message: none, the message itself, or others in the
@@ -72,6 +73,9 @@ type Reason<P> =
 /// Whether a step sends such a message.
 type Sent<'a, M> = dyn Fn(&dyn Fn(&M) -> bool) -> bool + 'a;
 
+/// The end of a node's log.
+type LogEnd<P> = fn(&P) -> Vec<LogEntry>;
+
 /// What reports and the live page show of a process, for [`Process::REPORTING`].
 pub struct Reporting<P: Process> {
     pub(super) status: fn(&P) -> Option<Status>,
@@ -86,6 +90,7 @@ pub struct Reporting<P: Process> {
     pub(crate) steps: Option<fn(&P) -> &'static [&'static str]>,
     pub(crate) answers: Option<fn(&P::Record) -> bool>,
     pub(crate) successor: fn(&P) -> Option<NodeId>,
+    pub(crate) log: Option<(&'static str, LogEnd<P>)>,
 }
 
 impl<P: Process> Reporting<P> {
@@ -102,6 +107,7 @@ impl<P: Process> Reporting<P> {
         successor: |_| None,
         steps: None,
         answers: None,
+        log: None,
     };
 
     /// The protocol's words for its roles and rounds.
@@ -158,6 +164,13 @@ impl<P: Process> Reporting<P> {
     #[doc(hidden)]
     pub const fn answers(self, is_answer: fn(&P::Record) -> bool) -> Self {
         Reporting { answers: Some(is_answer), ..self }
+    }
+
+    /// The last [`LogEntry::KEPT`] entries of a node's log, and what their labels are. Without this, the page of a
+    /// failure shows the values that each node has decided.
+    #[doc(hidden)]
+    pub const fn log(self, label: &'static str, entries: LogEnd<P>) -> Self {
+        Reporting { log: Some((label, entries)), ..self }
     }
 
     /// The next node on a ring. Pages then draw the ring.

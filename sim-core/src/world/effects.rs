@@ -6,9 +6,9 @@ use crate::fact::Fact;
 use crate::fault::Role;
 use crate::foreign::{describes_later, hooks, is_foreign, is_local, kind_of};
 use crate::injection::Pattern;
-use crate::network::{Fate, Sent};
+use crate::network::{Fate, Network, Sent};
 use crate::nodes::{Alarm, Barrier, NodeExtras};
-use crate::observe::{Cause, Lost, Machine, Observer, Step};
+use crate::observe::{Cause, Detail, Lost, Machine, Observer, Step};
 use crate::process::{NodeId, Process};
 use crate::settings::Transport;
 use crate::time::{Span, Time};
@@ -214,8 +214,11 @@ impl<P: Process> World<P> {
             return;
         }
         extras.disk.end_sync();
+        observer.detail(&self.nodes, &Detail::Synced { at: self.env.now, machine });
+
         if is_paused {
             // The disk has finished, but the process notices this only when it continues.
+            let extras = self.nodes.list[machine as usize].extras();
             extras.inbox.push_back((event, Event::Released { node: machine }));
             return;
         }
@@ -417,6 +420,14 @@ impl<P: Process> World<P> {
                 self.env.event_id += 1;
                 observer.lost(&Lost { at: self.env.now, event: self.env.event_id, from, to, why });
             }
+        }
+
+        let Network { troubles, is_listed, .. } = &mut self.env.network;
+        if !troubles.is_empty() {
+            let event = self.env.event_id;
+            let detail = Detail::Disturbed { event, to, troubles, is_listed: *is_listed };
+            observer.detail(&self.nodes, &detail);
+            troubles.clear();
         }
     }
 }

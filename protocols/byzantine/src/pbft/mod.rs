@@ -151,12 +151,7 @@ impl<S: Service> Process for Pbft<S> {
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
-        .reason(|replica, _, message, sends| match *message {
-            Message::Prepare(vote) if sends(&|it| *it == Message::Commit(vote)) => {
-                show::prepared(replica, vote)
-            }
-            _ => None,
-        })
+        .reason(|replica, _, message, sends| show::prepared(replica, message, sends))
         .wording(
             Wording::DEFAULT
                 .roles("primary", "backup")
@@ -165,6 +160,7 @@ impl<S: Service> Process for Pbft<S> {
                 .campaign("leaves its view and asks for")
                 .slot("sequence number"),
         )
+        .log("request", show::log_end)
         .purpose(Message::purpose);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
         .election_timer(|it| it.active.then_some((Timer::Request, it.config.timeout)));

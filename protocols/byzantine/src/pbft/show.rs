@@ -9,6 +9,7 @@ use super::message::{
     SealedViewChange, Status, ViewChange, Vote,
 };
 use sim_core::Service;
+use sim_core::trace::LogEntry;
 use std::fmt::{Debug, Formatter, Result};
 
 impl Debug for Digest {
@@ -141,15 +142,47 @@ impl<S: Service> Debug for Record<S> {
     }
 }
 
-/// The votes with which a replica has prepared a batch.
-pub(super) fn prepared<S: Service>(replica: &Pbft<S>, vote: Vote) -> Option<String> {
+type Sends<'a, S> = &'a dyn Fn(&dyn Fn(&Message<S>) -> bool) -> bool;
+
+/// The prepares that a replica has, if this message makes it send its commit.
+pub(super) fn prepared<S: Service>(
+    replica: &Pbft<S>,
+    message: &Message<S>,
+    sends: Sends<'_, S>,
+) -> Option<String> {
+    let seq = match message {
+        Message::Prepare(vote) => vote.seq,
+        Message::PrePrepare(pre_prepare) => pre_prepare.seq,
+        _ => return None,
+    };
+    let slot = replica.log.get(&seq)?;
+    let vote = Vote { view: replica.view, seq, digest: slot.accepted? };
+    if !sends(&|sent| *sent == Message::Commit(vote)) {
+        return None;
+    }
+
+    // Two digests can have the same name, so the texts of the messages need not show a difference.
     let mut voters = Vec::new();
-    for (node, theirs) in &replica.log.get(&vote.seq)?.prepares {
-        if *theirs == (vote.view, vote.digest) {
-            voters.push(node.to_string());
+    for (node, (view, digest)) in &slot.prepares {
+        voters.push(match (*view == vote.view, *digest == vote.digest) {
+            (true, true) => node.to_string(),
+            (true, false) => format!("{node} (another digest)"),
+            (false, _) => format!("{node} (v{view})"),
+        });
+    }
+    Some(format!("is prepared, and has the prepare of {}", sim_core::words::join(&voters)))
+}
+
+/// The last batches that a replica has accepted or committed.
+pub(super) fn log_end<S: Service>(replica: &Pbft<S>) -> Vec<LogEntry> {
+    let mut entries = Vec::new();
+    for (seq, slot) in replica.log.iter().skip(replica.log.len().saturating_sub(LogEntry::KEPT)) {
+        let committed = slot.committed.map(|(_, digest)| digest);
+        if let Some(digest) = committed.or(slot.accepted) {
+            entries.push(LogEntry::new(*seq, &digest, committed.is_some()));
         }
     }
-    Some(format!("is prepared, with the prepare of {}", sim_core::words::join(&voters)))
+    entries
 }
 
 /// A replica's state on one line.

@@ -12,7 +12,7 @@ use sim_core::drive::replay::{Digest, Recording};
 use sim_core::foreign::describes_later;
 use sim_core::history::History;
 use sim_core::measure::Measures;
-use sim_core::observe::{ClientState, Lost, Partition};
+use sim_core::observe::{ClientState, Detail, Lost, Partition};
 use sim_core::outcome::Outcome;
 use sim_core::reach::Reach;
 use sim_core::trace::{Trace, Undescribed};
@@ -180,6 +180,10 @@ impl<P: Protocol> Observer<P> for Observers<P> {
 
     fn sent_late(&mut self, events: std::ops::Range<u64>, step: u64) {
         Observer::<P>::sent_late(&mut self.general.records, events, step);
+    }
+
+    fn detail(&mut self, nodes: &Nodes<P>, detail: &Detail<'_>) {
+        self.general.records.detail(nodes, detail);
     }
 
     fn partition(&mut self, cut: &Partition<'_>) {

@@ -143,6 +143,7 @@ impl<S: Service> Process for Raft<S> {
         .voters(Self::electors)
         .status(show::status)
         .reason(show::reason)
+        .log("term", show::log_end)
         .revision(|raft| Some(show::revision(raft)))
         .election_messages(elects)
         .purpose(Message::purpose);

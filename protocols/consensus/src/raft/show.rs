@@ -6,6 +6,7 @@ use super::message::{AppendEntries, AppendResult, Candidacy, Message, Record};
 use super::snapshot::{Snapshot, SnapshotId};
 use super::{Raft, Role};
 use sim_core::drive::replay::stable_hash;
+use sim_core::trace::LogEntry;
 use sim_core::words::newest;
 use sim_core::{NodeId, Service};
 use std::fmt::{Debug, Formatter, Result};
@@ -144,7 +145,7 @@ pub(super) fn term_and_vote(term: Term, vote: Option<NodeId>) -> String {
 
 type Sends<'a, S> = &'a dyn Fn(&dyn Fn(&Message<S>) -> bool) -> bool;
 
-/// Why a server has refused its vote.
+/// Why a server has refused its vote, or with which log it has granted it.
 pub(super) fn reason<S: Service>(
     raft: &Raft<S>,
     from: NodeId,
@@ -152,6 +153,11 @@ pub(super) fn reason<S: Service>(
     sends: Sends<'_, S>,
 ) -> Option<String> {
     let (Message::PreVote(ask) | Message::RequestVote(ask)) = message else { return None };
+    let (last_term, last_index) = raft.position();
+    if last_index > 0 && sends(&|sent| matches!(sent, Message::Vote { granted: true, .. })) {
+        return Some(format!("votes for {from} (its own last entry is {last_index}@{last_term})"));
+    }
+
     let refuses = |it: &_| {
         matches!(
             it,
@@ -177,6 +183,18 @@ fn refusal(
         _ => return None,
     };
     Some(format!("refuses {from}, because {why}"))
+}
+
+/// The last entries of a server's log, with their terms.
+pub(super) fn log_end<S: Service>(raft: &Raft<S>) -> Vec<LogEntry> {
+    let log = &raft.log;
+    let before = log.base().max(log.last_index().saturating_sub(LogEntry::KEPT as u64));
+
+    let mut entries = Vec::new();
+    for (index, entry) in log.after(before) {
+        entries.push(LogEntry::new(index, &entry.term, index <= raft.commit_index));
+    }
+    entries
 }
 
 /// The state of a server in one line.
