@@ -8,28 +8,34 @@
 //! |---|---|
 //! | `texts` | every text once, as a template and its numbers |
 //! | `columns` | steps, lost messages, roles and states of nodes, operations of clients |
+//! | `failure` `logs` | the story of a violation, with the states and the logs at each of its steps |
 //! | `moments` | what happened, in sentences |
 //! | `replicas` | which node has which value of a key |
 //! | `requests` | the faults that were tried at each kind of request |
 //! | `live` | the same data for the page on which users change a run |
 
 mod columns;
+mod failure;
 pub mod live;
+mod logs;
 mod moments;
 mod replicas;
 mod request_coverage;
 mod statuses;
 mod text_table;
 
-use self::columns::{Columns, Faults, Lanes, Lives};
+use self::columns::{Columns, Disks, Faults, Lanes, Lives};
+use self::failure::Failure;
 use self::moments::Moments;
 use self::replicas::Replicas;
 use crate::small::tables::{self, Table};
 use crate::steps::senders::Senders;
+use crate::story::lead;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use results::judge::{Judgement, Source, State};
 use results::outcome::{Finding, Outcome, Verdict};
+use results::summary::{PropertyTally, SeedViolation};
 use results::trace::{Trace, Wording};
 use results::{CompactSort, NodeId, Time};
 use serde::Serialize;
@@ -88,21 +94,65 @@ pub fn judged(
     trace: &Trace,
     judgement: &Judgement,
 ) -> String {
+    in_context(about, outcome, trace, judgement, &Context::new("", &[]))
+}
+
+/// What the story of a failure needs to know about its scenario.
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct Context<'a> {
+    setup: &'a str,
+    properties: &'a [PropertyTally],
+}
+
+impl<'a> Context<'a> {
+    /// `setup` has the size and the options of the run. The `properties` say what clients can see.
+    pub fn new(setup: &'a str, properties: &'a [PropertyTally]) -> Self {
+        Context { setup, properties }
+    }
+}
+
+/// The same as [`judged`], with this context.
+#[doc(hidden)]
+pub fn in_context(
+    about: &About<'_>,
+    outcome: &Outcome,
+    trace: &Trace,
+    judgement: &Judgement,
+    context: &Context<'_>,
+) -> String {
     let outcome = &with_failed_claims(outcome, judgement);
-    let around = around(outcome, trace);
+    let violation = lead(outcome, trace).map(|finding| SeedViolation {
+        property: finding.property.clone(),
+        why: finding.why.clone(),
+        at: finding.at,
+        step: finding.step,
+        ..SeedViolation::default()
+    });
+    let violation = violation.as_ref();
+    let around = violation.map_or(0, |violation| place_of(violation, trace));
+
     let senders = Senders::of(trace, trace.steps.len());
     let lanes = Lanes::new(outcome.nodes, about.clients, trace);
-    let moments = Moments::of(trace, outcome, &lanes);
+    let moments = Moments::of(trace, outcome, violation);
+
+    // A missed limit has no time, and no single step causes it.
+    let timed = violation.filter(|violation| violation.at.is_some() || violation.step.is_some());
+    let failure =
+        timed.and_then(|violation| Failure::of(violation, outcome, trace, context, &lanes));
+
     let small = outcome.small.as_ref().zip(trace.details.sequence.as_ref());
     let small =
         small.map(|(run, sequence)| Small { tables: tables::of(run), steps: &sequence.steps });
     let requests = request_coverage::grid(&outcome.notes);
+
     let packed = |steps: usize, words: usize| {
         let part = Part::around(around, trace.steps.len(), steps, words);
         let run = Run::of(about, (outcome, judgement), &senders, &part);
         let json = serde_json::to_vec(&Report {
             run,
             moments: &moments,
+            failure: failure.as_ref(),
             small: small.as_ref(),
             requests: requests.as_ref(),
         })
@@ -112,6 +162,7 @@ pub fn judged(
     let size = |packed: &[u8]| TEMPLATE.len() + packed.len().div_ceil(3) * 4;
     let [largest, most_bare] =
         [LARGEST, BARE].map(|size| size * if trace.is_of_servers { WITH_LOGS } else { 1 });
+
     let mut steps = trace.steps.len().min(MOST);
     let mut words = steps;
     let mut best = packed(steps, words);
@@ -142,15 +193,13 @@ pub(crate) fn filled(template: &str, place: &str, json: &[u8]) -> String {
     template.replacen(place, &BASE64_STANDARD.encode(packed), 1)
 }
 
-/// The place of the step with the first violation, or 0 if nothing failed.
-fn around(outcome: &Outcome, trace: &Trace) -> usize {
-    let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
-    let place = |finding: &Finding| match (finding.step, finding.at) {
-        (Some(step), _) => Some(trace.steps.partition_point(|one| one.number < step)),
-        (None, Some(at)) => Some(trace.steps.partition_point(|one| one.at < at)),
-        (None, None) => None,
-    };
-    broken.filter_map(place).min().unwrap_or(0)
+/// The place of the step with a violation, or 0 if it has no time.
+fn place_of(violation: &SeedViolation, trace: &Trace) -> usize {
+    match (violation.step, violation.at) {
+        (Some(number), _) => trace.steps.partition_point(|step| step.number < number),
+        (None, Some(at)) => trace.steps.partition_point(|step| step.at < at),
+        (None, None) => 0,
+    }
 }
 
 /// The part of a trace that is shown, as places of steps.
@@ -180,6 +229,8 @@ struct Report<'a> {
     #[serde(flatten)]
     run: Run<'a>,
     moments: &'a Moments,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    failure: Option<&'a Failure<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     small: Option<&'a Small<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -211,6 +262,7 @@ struct Run<'a> {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     ring: Vec<NodeId>,
     lives: Lives,
+    disks: Disks,
     /// Only the live page shows them.
     holds: Vec<live::Hold>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -297,7 +349,7 @@ impl<'a> Run<'a> {
             },
             story: about.story,
             wording: trace.details.wording,
-            findings: findings(outcome, about.property),
+            findings: findings(outcome, trace, about.property),
             holds: Vec::new(),
             sites: trace
                 .details
@@ -308,6 +360,7 @@ impl<'a> Run<'a> {
             names: names(trace, outcome.nodes),
             ring: ring(trace),
             lives: Lives::of(trace, &lanes),
+            disks: Disks::of(trace, &lanes, &part.steps),
             replicas: Replicas::of(trace, &lanes),
             faults,
             lanes,
@@ -358,11 +411,20 @@ fn ring(trace: &Trace) -> Vec<NodeId> {
     if ring.len() == successors.len() { ring } else { Vec::new() }
 }
 
-/// Sorted: failures first, and promises before other properties.
-fn findings<'a>(outcome: &'a Outcome, about: &dyn Fn(&str) -> String) -> Vec<ShownFinding<'a>> {
+/// Sorted: the violation with the story first, then other failures, and promises before other properties.
+fn findings<'a>(
+    outcome: &'a Outcome,
+    trace: &Trace,
+    about: &dyn Fn(&str) -> String,
+) -> Vec<ShownFinding<'a>> {
+    let lead = lead(outcome, trace);
     let mut found: Vec<&Finding> = outcome.findings.iter().collect();
     found.compact_sort_by_key(|finding| {
-        (std::cmp::Reverse((finding.verdict, finding.promised)), finding.at, finding.step)
+        (
+            std::cmp::Reverse((Some(*finding) == lead, finding.verdict, finding.promised)),
+            finding.at,
+            finding.step,
+        )
     });
     let found_of = |finding: &'a Finding| ShownFinding {
         property: &finding.property,

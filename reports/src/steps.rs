@@ -1,11 +1,14 @@
 //! A plain list of all steps in a part of a run.
 
+pub(crate) mod acts;
 pub(crate) mod debug_text;
+pub(crate) mod disks;
 pub(crate) mod fault_sentences;
 pub(crate) mod json_body;
 pub(crate) mod node_states;
 pub(crate) mod senders;
 pub(crate) mod sentences;
+pub(crate) mod state_fields;
 
 use crate::collect_btree::tree;
 use crate::colour::{BAD, DIM, NAME};

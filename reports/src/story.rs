@@ -1,21 +1,28 @@
 //! How a violation happened: the property, the reason, the operations involved, and the steps that led to it.
 
+pub(crate) mod caption;
 pub(crate) mod causal_past;
 mod follow_value;
-mod nodes;
+pub(crate) mod nodes;
+pub(crate) mod outline;
+pub(crate) mod properties;
 pub(crate) mod server_timeline;
 mod services;
 pub(crate) mod space_time_diagram;
 
-use crate::colour::{BAD, DIM, NAME};
+#[doc(hidden)]
+pub use properties::{further, further_text, lead};
+
+use self::causal_past::involved;
+use self::nodes::States;
+use self::outline::Outline;
+use self::space_time_diagram::{Words, draw};
+use crate::colour::{BAD, DIM, NAME, WARN};
 use crate::layout::Layout;
-use crate::steps::sentences::Explainer;
-use crate::story::causal_past::{involved, relevant_steps};
-use crate::story::space_time_diagram::draw;
 use crate::words::{self, count, counted, cut, instant, width, wrap};
 use results::stored_text;
 use results::summary::SeedViolation;
-use results::trace::{Trace, TraceEffect, TraceStep};
+use results::trace::{Highlight, Trace, TraceEffect, TraceStep};
 use results::{CompactSort, NodeId, Time};
 use std::fmt::Write;
 
@@ -47,70 +54,72 @@ pub fn tale(
     trace: &Trace,
     layout: impl Into<Layout>,
 ) -> String {
-    let layout = layout.into();
-    let mut out = head(breach, about_property, trace, layout);
-    let relevant = relevant_steps(trace, breach);
-    let Some(end) = relevant.end else {
-        out.push_str("\nNo steps were recorded.\n");
-        return out;
+    text(breach, about_property, trace, false, layout.into())
+}
+
+/// The same. If it `is_verbose`, each step has its full sentence instead of its caption.
+#[doc(hidden)]
+pub fn text(
+    violation: &SeedViolation,
+    about: &str,
+    trace: &Trace,
+    is_verbose: bool,
+    layout: Layout,
+) -> String {
+    let mut out = head(violation, about, trace, layout);
+    if trace.is_of_servers && !trace.steps.is_empty() {
+        return out + &of_servers(violation, trace, layout);
+    }
+    let Some(outline) = Outline::of(violation, trace) else {
+        return out + "\nNo steps were recorded.\n";
     };
+
+    let heading = layout.colour.paint(NAME, "How it happened:");
     if let Some(until) = trace.details.ordered_until {
-        let heading = layout.colour.paint(NAME, "How it happened:");
-        let _ = write!(
-            out,
-            "\n{heading} every event, by its number\n{}",
-            events(breach, trace, layout)
-        );
+        out += &format!("\n{heading} every event, by its number\n");
+        out += &draw(&outline, &violation.property, Words::Sentences, layout);
         out.extend((until != Time::NEVER).then(|| wrap(LATER, layout.width).join("\n") + "\n"));
         return out;
     }
-    let operations = operations(breach, trace, layout);
-    if !operations.is_empty() {
-        let _ = writeln!(out, "\n{}", layout.colour.paint(NAME, "Operations involved"));
-        out.push_str(&operations);
-        out.push_str(&order(breach, trace, layout));
-    }
-    if trace.is_of_servers {
-        out += &server_timeline::text(breach, trace, layout);
-        out += &services::text(breach, trace, layout);
-        for (_, sentence) in trace.details.needs.iter().filter(|it| it.0 == breach.property) {
-            let _ = writeln!(out, "\n{}", wrap(sentence, layout.width).join("\n"));
-        }
-        return out;
-    }
-    let (shown, steps) = (relevant.rows.len() as u64, trace.steps[end].number);
-    let heading = layout.colour.paint(NAME, "How it happened:");
+
     // Where something has failed to happen, no step is its cause.
-    let how = if breach.step.is_some() || !involved(trace, breach).is_empty() {
-        "led to"
-    } else {
-        "before"
-    };
-    let _ = writeln!(
-        out,
-        "\n{heading} {} of {} {how} the violation",
-        count(shown),
-        counted(steps, "step")
-    );
-    let explainer = Explainer::new(trace);
-    let explain = |row: &crate::story::causal_past::Row,
-                   lives: &crate::steps::node_states::Lives| {
-        let words = explainer.row(row, lives);
-        match row.step == end && breach.step.is_some() {
-            true if !crate::story::causal_past::is_own_step(breach, &trace.steps[end]) => {
-                format!("{words}\n{} fails at this time", breach.property)
-            }
-            true => format!("{words}\nthis violates {}", breach.property),
-            false => words,
+    let has_cause = violation.step.is_some() || !involved(trace, violation).is_empty();
+    let how = if has_cause { "led to" } else { "before" };
+    let past = &trace.steps[..=outline.acts.end];
+    let shown = count(outline.steps.len() as u64);
+    let all = counted(past[outline.acts.end].number, "step");
+    out += &format!("\n{heading} {shown} of {all} {how} the violation\n");
+
+    let words = if is_verbose { Words::Sentences } else { Words::Captions };
+    out += &draw(&outline, &violation.property, words, layout);
+    if let Some(difference) = outline.difference.as_ref().filter(|found| found.index.is_none()) {
+        for line in wrap(&difference.text, layout.width - 4) {
+            out += &format!("  {}\n", layout.colour.paint(WARN, &line));
         }
-    };
-    out.push_str(&draw(trace, &relevant, explain, layout));
-    out += &nodes::text(breach, trace, end, layout);
-    if trace.details.causes.is_none() {
-        out += &services::text(breach, trace, layout);
     }
-    out += &clues(breach, trace, layout);
-    out + &highlights(breach, trace, layout) + &log(&trace.steps[..=end], &relevant.columns, layout)
+
+    // The states that matter: of the clients, and of the nodes.
+    out += &operations_text(violation, trace, layout);
+    out += &States::of(violation, &outline, words).text(layout);
+    if trace.details.causes.is_none() {
+        out += &services::text(violation, trace, layout);
+    }
+
+    out += &clues(violation, trace, layout);
+    out += &events("Earlier in this run", &highlights(violation, trace), layout);
+    out + &log(past, &outline.columns, layout)
+}
+
+/// The packets of real servers explain little, so their story comes from their logs.
+fn of_servers(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let mut out = operations_text(violation, trace, layout);
+    out += &server_timeline::text(violation, trace, layout);
+    out += &services::text(violation, trace, layout);
+
+    for (_, sentence) in trace.details.needs.iter().filter(|need| need.0 == violation.property) {
+        let _ = writeln!(out, "\n{}", wrap(sentence, layout.width).join("\n"));
+    }
+    out
 }
 
 const LATER: &str = "After the last event, the messages that have not arrived are lost, a node that is down stays \
@@ -120,22 +129,19 @@ const LATER: &str = "After the last event, the messages that have not arrived ar
 #[doc(hidden)]
 pub fn reached(fact: &str, trace: &Trace, layout: Layout) -> String {
     let heading = layout.colour.paint(NAME, &format!("How `{fact}` can happen:"));
-    format!(
-        "{heading} every event, by its number\n{}",
-        events(&SeedViolation::default(), trace, layout)
-    )
+    let outline = Outline::of(&SeedViolation::default(), trace);
+    let diagram = outline.map(|outline| draw(&outline, "", Words::Sentences, layout));
+    format!("{heading} every event, by its number\n{}", diagram.unwrap_or_default())
 }
 
-fn events(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
-    let explainer = Explainer::new(trace);
-    let explain = |row: &crate::story::causal_past::Row,
-                   lives: &crate::steps::node_states::Lives| match breach.step
-        == Some(trace.steps[row.step].number)
-    {
-        true => format!("{}\nthis violates {}", explainer.row(row, lives), breach.property),
-        false => explainer.row(row, lives),
-    };
-    draw(trace, &relevant_steps(trace, breach), explain, layout)
+/// Events under a heading. Empty if there are none.
+fn events(heading: &str, events: &[&Highlight], layout: Layout) -> String {
+    if events.is_empty() {
+        return String::new();
+    }
+
+    let lines = events.iter().map(|event| crate::typical::line(event.at, &event.text, layout));
+    format!("\n{}\n{}", layout.colour.paint(NAME, heading), String::from_iter(lines))
 }
 
 /// The events that explain a wrong history, if the violation is about it.
@@ -143,8 +149,7 @@ fn clues(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let is_about =
         trace.blame.as_ref().is_some_and(|blame| stored_text::quotes(&breach.why, &blame.sentence));
     let Some(first) = trace.clues.first().filter(|_| is_about) else { return String::new() };
-    let lines = trace.clues.iter().map(|one| crate::typical::line(one.at, &one.text, layout));
-    format!("\n{}\n{}", layout.colour.paint(NAME, first.kind), lines.collect::<String>())
+    events(first.kind, &Vec::from_iter(&trace.clues), layout)
 }
 
 /// The last lines that these nodes and clients have logged.
@@ -165,27 +170,18 @@ fn log(steps: &[TraceStep], nodes: &[NodeId], layout: Layout) -> String {
 }
 
 /// The last main events before the violation. If it names nodes or clients, only those about them.
-fn highlights(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+pub(crate) fn highlights<'a>(breach: &SeedViolation, trace: &'a Trace) -> Vec<&'a Highlight> {
     let named = stored_text::nodes(&breach.why);
     let concerns = |text: &str| {
         named.is_empty()
             || trace.details.is_reduced
             || stored_text::nodes(text).iter().any(|node| named.contains(node))
     };
-    let before =
-        trace.highlights.iter().rev().filter(|one| breach.at.is_none_or(|at| one.at <= at));
-    let mut out = String::new();
-    for one in before
-        .filter(|one| concerns(&one.text) && !stored_text::quotes(&breach.why, &one.text))
-        .take(MAX_HIGHLIGHTS)
-    {
-        out.insert_str(0, &crate::typical::line(one.at, &one.text, layout));
-    }
-    if out.is_empty() {
-        out
-    } else {
-        format!("\n{}\n{out}", layout.colour.paint(NAME, "Earlier in this run"))
-    }
+
+    let mut all = Vec::from_iter(&trace.highlights);
+    all.retain(|event| breach.at.is_none_or(|at| event.at <= at));
+    all.retain(|event| concerns(&event.text) && !stored_text::quotes(&breach.why, &event.text));
+    all.split_off(all.len().saturating_sub(MAX_HIGHLIGHTS))
 }
 
 /// The property that failed, where, why, and what the property means.
@@ -214,9 +210,7 @@ fn head(breach: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -> S
         false => out.push_str(&place),
     }
     out.push('\n');
-    if trace.details.needs_no_fault.contains(&breach.property) {
-        let _ = writeln!(out, "  {}", layout.colour.paint(NAME, "This failure needs no fault."));
-    }
+
     for line in wrap(&breach.why, layout.width - 4) {
         let _ = writeln!(out, "{}", format!("  {line}").trim_end());
     }
@@ -225,15 +219,39 @@ fn head(breach: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -> S
             let _ = writeln!(out, "  {}", layout.colour.paint(DIM, &line));
         }
     }
+
+    for (id, about) in &trace.details.bugs {
+        for line in wrap(&format!("Planted bug {id}: {about}"), layout.width - 4) {
+            let _ = writeln!(out, "  {}", layout.colour.paint(WARN, &line));
+        }
+    }
+    if trace.details.needs_no_fault.contains(&breach.property) {
+        let _ = writeln!(out, "  {}", layout.colour.paint(NAME, "This failure needs no fault."));
+    }
     out
 }
 
+fn operations_text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let lines = operations(violation, trace, layout);
+    if lines.is_empty() {
+        return lines;
+    }
+
+    let heading = layout.colour.paint(NAME, "Operations involved");
+    format!("\n{heading}\n{lines}{}", order(violation, trace, layout))
+}
+
 /// The operations that a violation names: when each started and ended, and its result.
-fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+pub(crate) fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let mut named = involved(trace, breach);
-    let mut others = causal_past::kept_operations(trace);
-    others.retain(|one| !named.contains(one));
-    named.append(&mut others);
+
+    // The story of real servers has no row for a request.
+    if trace.is_of_servers {
+        let mut others = causal_past::kept_operations(trace);
+        others.retain(|request| !named.contains(request));
+        named.append(&mut others);
+    }
+
     let mut out = String::new();
     for request in named.iter().take(MAX_OPERATIONS) {
         let (mut begun, mut ended) = (None, None);

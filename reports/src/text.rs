@@ -66,38 +66,31 @@ pub fn brief(summary: &Summary, details: &Details<'_>, layout: Layout) -> String
 
 fn write(mut report: Report<'_>) -> String {
     let Report { summary, details, .. } = report;
+    if !details.stories.is_empty() && summary.seeds.run > 0 {
+        report.failure();
+        return report.out;
+    }
+
     report.out += &headline::text(summary, details.planted, report.layout);
     if summary.seeds.run == 0 {
         summary.hunt.iter().for_each(|hunt| report.stopped(hunt));
         return report.out;
     }
-    report.warnings();
+    report.remarks(Vec::new(), has_bugs(summary));
     if crate::verdict::has_not_started(summary) && summary.seeds.unknown == summary.seeds.run {
         report.undecided();
         return report.out;
     }
     report.missing_evidence();
-    for part in details.stories.iter().map(String::as_str).chain([details.typical]) {
-        if !part.is_empty() {
-            report.out.push('\n');
-            report.out.push_str(part);
-        }
-    }
-    let has_story = !details.stories.is_empty();
+    report.part(details.typical);
     if let Some(run) = &summary.small {
-        let tables = if has_story { vec![tables::operations(run)] } else { tables::of(run) };
-        report.out += &tables::text(&tables, report.layout);
+        report.out += &tables::text(&tables::of(run), report.layout);
     }
-    if has_story && !details.verbose {
-        report.checked(true);
-        report.others(true);
-        report.missed();
-    } else {
-        report.checked(false);
-        report.faults();
-        report.measured();
-        report.others(has_story);
-    }
+
+    report.checked(false);
+    report.faults();
+    report.measured();
+    report.others(false);
     report.undecided();
     report.replay();
     report.closing();
@@ -181,6 +174,52 @@ struct Report<'a> {
 }
 
 impl Report<'_> {
+    /// A report with a story: the violation, how it happened, what else has failed, and the next commands.
+    fn failure(&mut self) {
+        let Report { summary, details, layout, .. } = *self;
+        self.out += &headline::short(summary, layout);
+        for story in details.stories {
+            self.part(story);
+        }
+
+        self.part(details.typical);
+        if let Some(run) = &summary.small {
+            self.out += &tables::text(&[tables::operations(run)], layout);
+        }
+
+        // Real programs are not reduced. Their seeds, causes and load show which failure to look at.
+        let is_whole =
+            details.verbose || ["server", "program"].contains(&summary.protocol.as_str());
+        self.checked(!details.verbose);
+        if details.verbose {
+            self.faults();
+            self.measured();
+        }
+        match is_whole {
+            true => self.others(true),
+            false => self.out += &violations::in_lines(summary, layout),
+        }
+        if !details.verbose {
+            self.missed();
+        }
+
+        self.remarks(headline::remarks(summary, details.planted), false);
+        self.missing_evidence();
+        self.undecided();
+        if is_whole {
+            self.closing();
+        }
+        self.replay();
+    }
+
+    /// A finished text after a blank line.
+    fn part(&mut self, text: &str) {
+        if !text.is_empty() {
+            self.out.push('\n');
+            self.out.push_str(text);
+        }
+    }
+
     fn line(&mut self, text: &str) {
         self.out.push_str(text.trim_end());
         self.out.push('\n');
@@ -200,10 +239,10 @@ impl Report<'_> {
         self.paragraph(text, NAME);
     }
 
-    /// The settings that the runs did not use as they are written.
-    fn warnings(&mut self) {
-        let all = warnings(self.summary, self.details.verbose || has_bugs(self.summary));
-        let mut notes = self.summary.notes.sentences();
+    /// These notes, those of the runs, and the settings that the runs did not use as they are written.
+    fn remarks(&mut self, mut notes: Vec<String>, with_defaults: bool) {
+        let all = warnings(self.summary, self.details.verbose || with_defaults);
+        notes.extend(self.summary.notes.sentences());
         notes.extend(unlike_product(self.summary));
         if !all.is_empty() || !notes.is_empty() {
             self.out.push('\n');

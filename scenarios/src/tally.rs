@@ -446,6 +446,8 @@ impl Collector {
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         let mut broken = self.broken.clone();
         trim(&mut broken);
+        // A reduced scenario is about one property, so its report starts with that.
+        broken.sort_by_key(|found| (found.seed, runner.regression() != Some(&found.property)));
         broken.extend(self.missed.iter().cloned());
         let is_promised = |property: &str| {
             runner.entry().promises(runner.options()).iter().any(|one| one.property == property)

@@ -7,6 +7,7 @@ pub mod junit;
 pub mod measures_file;
 pub mod overwrite_guard;
 pub mod progress;
+pub mod replayed;
 pub mod single_run;
 pub mod site_layout;
 pub mod summary;

@@ -20,17 +20,30 @@ pub fn shows_states(runner: &Runner<'_>, steps: u64) -> bool {
     steps <= 50_000 && !runner.entry().is_foreign()
 }
 
-/// Runs a failure again and records its steps. A huge run has none.
+/// Runs a failure again and records all that its story shows. A huge run has no steps.
 pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
     let case = failure.case(runner);
-    if is_huge(&case) {
-        return Trace::default();
-    }
+    let show = failure.order.is_some() || shows_states(runner, failure.steps);
+    let Some((outcome, mut trace)) = record(runner, &case, show) else { return Trace::default() };
+
+    runner.mark_bugs(&case, &outcome, &mut trace);
+    trace
+}
+
+/// The same for a story that only goes to a file. It saves the time for states, unless the failure is a stall.
+#[doc(hidden)]
+pub fn quick_trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
     let is_stall = runner.entry().endings().contains(&failure.verdict.property.as_str());
-    let show = failure.order.is_some()
-        || (is_stall || runner.regression().is_some()) && shows_states(runner, failure.steps);
-    let extras = Extras { trace: true, show, ..Extras::default() };
-    runner.run_case(&case, extras).trace.unwrap_or_default()
+    let show = failure.order.is_some() || is_stall && shows_states(runner, failure.steps);
+    record(runner, &failure.case(runner), show).map(|(_, trace)| trace).unwrap_or_default()
+}
+
+fn record(runner: &Runner<'_>, case: &Case<'_>, show: bool) -> Option<(Outcome, Trace)> {
+    if is_huge(case) {
+        return None;
+    }
+    let ran = runner.run_case(case, Extras { trace: true, show, ..Extras::default() });
+    Some((ran.outcome, ran.trace?))
 }
 
 /// Executes a case once, so that a debugger can stop before a step. Returns its outcome, and the nodes at that step.
@@ -54,7 +67,7 @@ pub fn at_step(
     Ok((outcome, text))
 }
 
-/// A story for a file. It names the planted bugs, because nothing else in the file does.
+/// A story for a file. It starts with the planted bugs, because a file has no headline.
 pub fn for_file(runner: &Runner<'_>, breach: &SeedViolation, trace: &Trace) -> String {
     let about = about_property(runner, &breach.property);
     let story = reports::story::story(breach, about, trace, reports::Colour::Never);

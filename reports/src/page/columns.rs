@@ -170,6 +170,40 @@ impl Lives {
     }
 }
 
+/// The changes of the disks of all nodes.
+#[derive(Default, Serialize)]
+pub(super) struct Disks {
+    lane: Vec<usize>,
+    step: Vec<u64>,
+    at: Vec<u64>,
+    unsynced: Vec<usize>,
+    records: Vec<usize>,
+}
+
+impl Disks {
+    /// The changes during these steps, and the last one of each node before them.
+    pub fn of(trace: &Trace, lanes: &Lanes, shown: &Range<usize>) -> Disks {
+        let all = &trace.details.disks;
+        let mut first = BTreeMap::new();
+        for (number, state) in all.iter().take_while(|state| state.place < shown.start).enumerate()
+        {
+            first.insert(state.node, number);
+        }
+
+        let mut disks = Disks::default();
+        for (number, state) in all.iter().enumerate() {
+            if shown.contains(&state.place) || first.get(&state.node) == Some(&number) {
+                disks.lane.push(lanes.of(state.node));
+                disks.step.push(trace.steps[state.place].number);
+                disks.at.push(rounded(state.at));
+                disks.unsynced.push(state.unsynced);
+                disks.records.push(state.records);
+            }
+        }
+        disks
+    }
+}
+
 /// The steps that are shown, and all columns that share their texts.
 #[derive(Default, Serialize)]
 pub(super) struct Columns {

@@ -71,9 +71,14 @@ impl<'a> Senders<'a> {
         self.before(node, place).find(waits).unwrap_or(place)
     }
 
-    /// Whether the end of a sync continues the work of several steps.
-    pub(crate) fn has_several_origins(&self, place: usize) -> bool {
-        self.origins.get(&place).is_some_and(|all| all.first() != all.last())
+    /// For the end of a sync: the step that requested each of its effects. Empty for other steps, and for foreign code.
+    pub(crate) fn origins(&self, place: usize) -> &[usize] {
+        self.origins.get(&place).map_or(&[], Vec::as_slice)
+    }
+
+    /// The nodes that have taken a step, without the clients.
+    pub(crate) fn nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.of_node.keys().copied().filter(|node| !node.is_client())
     }
 
     /// The step that started the sync of a file which ends at this place, or the first of a series of such syncs.

@@ -10,6 +10,7 @@ use crate::steps::node_states::{Lives, is_crash};
 use crate::steps::{fault_sentences, json_body};
 use crate::story::causal_past::{Row, facts};
 use crate::words::{cut, join};
+use results::fact::Number;
 use results::fault::Role;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep, Wording};
 use results::{CompactSort, Fact, NodeId, ReadPath};
@@ -20,6 +21,13 @@ const QUOTED: usize = 100;
 const RESTARTS: usize = 3;
 /// Voters are named if there are at most this many.
 const NAMED: usize = 8;
+
+/// Whether words are for a caption or for a full sentence.
+#[derive(Clone, Copy)]
+pub(crate) enum Length {
+    Short,
+    Full,
+}
 
 /// Describes the steps of one trace.
 pub(crate) struct Explainer<'a> {
@@ -32,96 +40,96 @@ impl<'a> Explainer<'a> {
         Explainer { trace, wording: trace.details.wording }
     }
 
-    /// What happened in a step. `lives` is the state of the nodes before it.
+    /// All that happened in a row of a story. `lives` is the state of the nodes before it.
     pub(crate) fn row(&self, row: &Row, lives: &Lives) -> String {
-        let step = &self.trace.steps[row.step];
+        let step = &row.whole;
         let Some(node) = step.node else { return self.fault(row.step, lives) };
         if row.event.is_some() {
             return self.complete(node, row, lives);
         }
-        let origin = &self.trace.steps[row.origin];
+
+        // What has caused it, and what it writes.
         let mut says: Vec<String> = Vec::new();
-        if step.cause == TraceCause::Boot {
-            let is_first = !lives.knows(node);
-            says.push(if is_first { "starts" } else { "restarts" }.to_owned());
+        match step.cause {
+            TraceCause::Boot if lives.knows(node) => says.push("restarts".to_owned()),
+            _ if node.is_client() => {}
+            _ => says.push(cause(&step.cause)),
         }
-        says.extend(step.effects.iter().filter_map(|effect| match effect {
-            TraceEffect::File { text, lost: true } => Some(text.clone()),
-            _ => None,
-        }));
-        if row.is_detailed && !node.is_client() {
-            says.extend((step.cause != TraceCause::Boot).then(|| cause(&origin.cause)));
-            says.extend(crate::small::rows::reason(self.trace, row.origin).cloned());
-            says.extend(writes(origin, row.origin != row.step));
-        }
-        // A node that restarts claims its old work again. That is no news, unless it is the violation.
-        let is_new = |fact: &&Fact| {
-            step.cause != TraceCause::Boot
-                || row.is_detailed && !self.trace.details.is_reduced && facts(step).count() <= 4
-                || matches!(
-                    fact,
-                    Fact::Campaigns { .. }
-                        | Fact::Leads { .. }
-                        | Fact::Follows { .. }
-                        | Fact::Recovers { .. }
-                )
-        };
-        let mut claims = Vec::from_iter(
-            facts(step).filter(is_new).filter_map(|fact| self.fact_in(fact, row, origin)),
-        );
-        claims.dedup();
+        says.extend(lost_files(step));
+        says.extend(crate::small::rows::reason(self.trace, row.origin).cloned());
+        says.extend(writes(step, row.places.len() > 1));
+
+        // What it claims.
+        let mut claims = self.claims(row, Length::Full, &|_| true);
         if let more @ 2.. = claims.len().saturating_sub(3) {
             claims.splice(3.., [format!("does {more} other things")]);
         }
         says.extend(claims);
+
+        // What it sends.
         says.extend(step.effects.iter().filter_map(client_act));
-        let is_campaign = facts(step).any(|fact| matches!(fact, Fact::Campaigns { .. }));
         match &row.arrow {
-            Some((to, kind)) if row.is_detailed && !node.is_client() && !to.is_client() => {
-                says.extend(all_sent(step, Some((*to, kind))))
-            }
-            Some((to, kind)) if !is_campaign || row.is_detailed => {
+            Some((to, kind)) if node.is_client() || to.is_client() => {
                 says.push(sends(step, *to, kind))
             }
-            None if row.is_detailed => says.extend(all_sent(step, None)),
-            _ => {}
-        }
-        if row.is_detailed
-            && step.effects.is_empty()
-            && !self
-                .trace
-                .details
-                .causes
-                .as_ref()
-                .is_some_and(|causes| causes.held.contains_key(&row.step))
-            && matches!(step.cause, TraceCause::Message { .. })
-            && !says.is_empty()
-        {
-            says.push("sends nothing".to_owned());
+            arrow => {
+                says.extend(all_sent(step, arrow.as_ref().map(|(to, kind)| (*to, kind.as_str()))))
+            }
         }
         if says.is_empty() {
-            says.push(cause(&origin.cause));
+            says.push(cause(&step.cause));
         }
+
         let down = step.effects.iter().find_map(|effect| match effect {
-            TraceEffect::Send { to: Some(to), .. } if row.is_detailed && lives.of(*to).is_down => {
-                Some(to)
-            }
+            TraceEffect::Send { to: Some(to), .. } if lives.of(*to).is_down => Some(to),
             _ => None,
         });
         let down = down.map_or(String::new(), |to| format!("; {to} is down"));
         format!("{node} {}{down}{}", join(&says), self.evidence(row))
     }
 
+    /// The wanted facts of a row, in words.
+    pub(crate) fn claims(
+        &self,
+        row: &Row,
+        length: Length,
+        is_wanted: &dyn Fn(&Fact) -> bool,
+    ) -> Vec<String> {
+        // A node that restarts claims its old work again. Much of it is no news.
+        let is_old = row.whole.cause == TraceCause::Boot && facts(&row.whole).count() > 4;
+        let is_news = |fact: &Fact| {
+            use Fact::{Campaigns, Follows, Leads, Recovers};
+            !is_old
+                || matches!(
+                    fact,
+                    Campaigns { .. } | Leads { .. } | Follows { .. } | Recovers { .. }
+                )
+        };
+
+        let with_voters =
+            row.places.iter().find(|place| self.trace.details.voters.contains_key(place));
+        let place = *with_voters.unwrap_or(&row.step);
+
+        let wanted = facts(&row.whole).filter(|fact| is_news(fact) && is_wanted(fact));
+        let mut claims = Vec::from_iter(wanted.filter_map(|fact| match length {
+            Length::Short => self.short_fact(fact, place),
+            Length::Full => self.fact(fact, place),
+        }));
+        claims.dedup();
+        claims
+    }
+
     /// In a reduced run: which messages of a step are lost or forged, and the state before and after a restart.
     fn evidence(&self, row: &Row) -> String {
-        let (trace, step, mut out) = (self.trace, &self.trace.steps[row.step], String::new());
+        let trace = self.trace;
+        let step = &row.whole;
+        let maker = |event| trace.maker(event).filter(|maker| row.places.contains(maker));
+
+        let mut out = String::new();
         if !trace.details.is_reduced {
             return out;
         }
-        let lost = trace
-            .lost
-            .iter()
-            .filter(|one| one.why != "crash" && trace.maker(one.event) == Some(row.step));
+        let lost = trace.lost.iter().filter(|one| one.why != "crash" && maker(one.event).is_some());
         let mut lost = Vec::from_iter(lost.map(|one| one.to));
         lost.compact_sort_by(Ord::cmp);
         lost.dedup();
@@ -130,15 +138,17 @@ impl<'a> Explainer<'a> {
         }
         let is_changed = |later: &&TraceStep| {
             matches!(later.cause, TraceCause::Message { from, .. } if Some(from) == step.node)
-                && trace.maker(later.event) == Some(row.step)
-                && !crate::story::causal_past::sends(step, later)
+                && maker(later.event).is_some_and(|maker| {
+                    !crate::story::causal_past::sends(&trace.steps[maker], later)
+                })
         };
         if let Some(TraceStep { node: Some(to), cause: got, .. }) =
             trace.steps[row.step..].iter().find(is_changed)
         {
             out += &format!("; changed or added on the way: {to} {}", cause(got));
         }
-        let mut earlier = trace.steps[..row.step].iter().rev().filter(|one| one.node == step.node);
+        let mut earlier =
+            trace.steps[..row.origin].iter().rev().filter(|one| one.node == step.node);
         if let (TraceCause::Boot, Some(now)) = (&step.cause, &step.state)
             && trace
                 .steps
@@ -173,11 +183,26 @@ impl<'a> Explainer<'a> {
         words
     }
 
-    fn fact_in(&self, fact: &Fact, row: &Row, origin: &TraceStep) -> Option<String> {
-        let times_out =
-            matches!((fact, &origin.cause), (Fact::Campaigns { .. }, TraceCause::Timer { .. }));
-        let words = self.fact(fact, row.step)?;
-        Some(if times_out && !row.is_detailed { format!("times out and {words}") } else { words })
+    /// A fact in fewer words.
+    fn short_fact(&self, fact: &Fact, step: usize) -> Option<String> {
+        let Wording { slot: place, transaction: what, votes, .. } = self.wording;
+        Some(match (*fact, self.trace.details.voters.get(&step)) {
+            (Fact::Leads { epoch }, Some(voters)) if (1..=NAMED).contains(&voters.len()) => {
+                let voters = Vec::from_iter(voters.iter().map(NodeId::to_string));
+                format!("becomes {} ({votes}: {})", self.leader_of(epoch), voters.join(", "))
+            }
+            (Fact::Decides { slot, value, .. }, _) => {
+                format!("decides {} for {place} {slot}", short_hash(value))
+            }
+            (Fact::Votes { transaction, yes: true }, _) => {
+                format!("votes yes on {what} {}", Number(transaction))
+            }
+            (Fact::Shows { transaction }, _) => {
+                format!("shows data of {what} {}", Number(transaction))
+            }
+            (Fact::Leases { .. }, _) => "holds a lease".to_owned(),
+            _ => return self.fact(fact, step),
+        })
     }
 
     /// What a node claims in the step at this place.
@@ -256,7 +281,15 @@ impl<'a> Explainer<'a> {
     }
 }
 
-fn names(nodes: &[NodeId]) -> String {
+/// What the last crash has undone in the files of foreign code.
+pub(crate) fn lost_files(step: &TraceStep) -> impl Iterator<Item = String> {
+    step.effects.iter().filter_map(|effect| match effect {
+        TraceEffect::File { text, lost: true } => Some(text.clone()),
+        _ => None,
+    })
+}
+
+pub(crate) fn names(nodes: &[NodeId]) -> String {
     join(&Vec::from_iter(nodes.iter().map(NodeId::to_string)))
 }
 
@@ -308,7 +341,7 @@ fn all_sent(step: &TraceStep, wanted: Option<(NodeId, &str)>) -> Vec<String> {
     all.into_iter().map(words).chain((more > 0).then(|| format!("sends {more} more"))).collect()
 }
 
-fn in_brackets(text: &str) -> String {
+pub(crate) fn in_brackets(text: &str) -> String {
     if text.is_empty() { String::new() } else { format!(" ({text})") }
 }
 
@@ -329,7 +362,7 @@ fn read_path(by: ReadPath) -> &'static str {
     }
 }
 
-fn client_act(effect: &TraceEffect) -> Option<String> {
+pub(crate) fn client_act(effect: &TraceEffect) -> Option<String> {
     match effect {
         TraceEffect::Invoke { text } => {
             let (request, op) = text.split_once(' ').unwrap_or((text, ""));
@@ -370,12 +403,12 @@ fn sends(step: &TraceStep, to: NodeId, kind: &str) -> String {
 }
 
 /// The content of a message in a few words.
-fn quote(kind: &str, text: &str) -> String {
+pub(crate) fn quote(kind: &str, text: &str) -> String {
     json_body::fields(text).unwrap_or_else(|| cut(&content(kind, text), QUOTED))
 }
 
 /// Like [`quote`], for a text that starts with the name of a request.
-fn quote_with_id(text: &str) -> String {
+pub(crate) fn quote_with_id(text: &str) -> String {
     let fields = |(request, says)| Some(format!("{request} {}", json_body::with_type(says)?));
     text.split_once(' ').and_then(fields).unwrap_or_else(|| cut(&plain(text), QUOTED))
 }

@@ -4,6 +4,8 @@
 //! 1978): a step follows the previous step of its node, and the step that sent its message. For each node, the past
 //! contains all steps up to a certain one. One number for each node is therefore enough.
 
+mod changes;
+mod choice;
 mod faults;
 mod ordered;
 mod relate;
@@ -11,20 +13,17 @@ mod suspects;
 
 pub(crate) use relate::{facts, involved, kept_operations, sends};
 
+use crate::steps::acts::Acts;
 use crate::steps::json_body;
-use crate::steps::senders::Senders;
-use relate::{contradict, is_of, is_repeat};
+use relate::{contradict, is_of};
 use results::stored_text;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use results::{CompactSort, Fact, NodeId, Time};
-use std::cmp::Reverse;
+use results::{Fact, NodeId, Time};
 use std::collections::BTreeMap;
 
-/// The maximum number of steps in a story, without the ends of its faults.
+/// The maximum number of steps in a story, unless it has many faults.
 const MAX_ROWS: usize = 14;
-/// The maximum number of nodes and clients in a diagram.
-const MAX_COLUMNS: usize = 7;
 /// How many messages are followed back from an important step.
 const MAX_HOPS: usize = 6;
 /// How many restarts with lost files are more important than messages.
@@ -36,25 +35,54 @@ pub(crate) struct RelevantSteps {
     pub(crate) rows: Vec<Row>,
     /// Nodes by number, then clients.
     pub(crate) columns: Vec<NodeId>,
-    /// The place of the violation in the steps of the trace. None in an empty trace.
-    pub(crate) end: Option<usize>,
 }
 
 /// An important step.
 #[derive(Clone, Debug)]
 pub(crate) struct Row {
-    /// Its place in the steps of the trace.
+    /// The place of the step at which it stands in the story.
     pub(crate) step: usize,
-    /// The place of the step whose work it continues after a disk sync, unless that has its own row.
+    /// The place of the step that received its message or timer.
     pub(crate) origin: usize,
+    /// The places of the steps in which its effects happen. The first one names its act.
+    pub(crate) places: Vec<usize>,
+    /// Its cause with all its effects, also those that have waited for a sync.
+    pub(crate) whole: TraceStep,
     /// The important message that it sent: the receiver and the kind.
     pub(crate) arrow: Option<(NodeId, String)>,
-    /// How many less important steps are left out before it.
-    pub(crate) elided: usize,
-    /// Whether the story also says what it received, wrote and sent.
-    pub(crate) is_detailed: bool,
+    /// How often its node has done the same before, without a change and without a row.
+    pub(crate) repeats: usize,
+    pub(crate) part: Part,
     /// Set in an exact order of events. The story then leaves nothing out.
     pub(crate) event: Option<ordered::Event>,
+}
+
+/// Which part of an act matters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Part {
+    Whole,
+    /// Only that the node restarts.
+    Restart,
+    /// Only the messages that the scenario disturbs.
+    DisturbedMessages,
+    /// The violation, when a sync releases the effects of earlier rows.
+    EndOfSync,
+}
+
+impl Row {
+    /// The row of an act.
+    pub(crate) fn of(acts: &Acts<'_>, act: usize) -> Row {
+        Row {
+            step: act,
+            origin: acts.senders.origin(act),
+            places: acts.places(act),
+            whole: acts.whole(act),
+            arrow: None,
+            repeats: 0,
+            part: Part::Whole,
+            event: None,
+        }
+    }
 }
 
 /// Why a step is important. The most important reasons come first.
@@ -67,32 +95,54 @@ enum Weight {
     Struck,
     Role,
     Request,
+    Receipt,
+    Change,
     OtherRole,
     Besides,
 }
 
 /// Picks the steps that explain a violation.
 pub(crate) fn relevant_steps(trace: &Trace, breach: &SeedViolation) -> RelevantSteps {
-    let Some(end) = end_of(trace, breach) else {
-        return RelevantSteps { rows: Vec::new(), columns: Vec::new(), end: None };
-    };
-    if let Some(until) = trace.details.ordered_until {
-        return ordered::steps(trace, until, end);
+    match end_of(trace, breach) {
+        Some(end) => relevant_acts(&Acts::until(trace, end), breach),
+        None => RelevantSteps { rows: Vec::new(), columns: Vec::new() },
     }
-    let named = stored_text::nodes(&breach.why);
-    let mut past = Past::new(trace, end);
-    past.look_back(end, &named, breach.step.is_some());
-    past.violation(end, breach.step.is_some());
-    past.forgotten(end, &named, &breach.why);
-    past.operations(&involved(trace, breach));
-    past.transactions(&breach.why);
-    past.last_acts(&named);
+}
+
+/// The same, from the acts up to the violation. The choice knows nothing of planted bugs.
+pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> RelevantSteps {
+    let Acts { trace, end, .. } = *acts;
+    if let Some(until) = trace.details.ordered_until {
+        return ordered::steps(trace, until);
+    }
+
+    let named = stored_text::nodes(&violation.why);
+    let mut past = Past::new(acts);
+    past.look_back(end, &named, violation.step.is_some());
+
+    // What the violation is about.
+    let is_own_step = is_own_step(violation, &trace.steps[end]);
+    past.violation(end, is_own_step);
+    past.forgotten(end, &named, &violation.why);
+    past.operations(&involved(trace, violation));
+    past.transactions(&violation.why);
+    past.last_acts(&named, is_own_step);
     past.last_news(&named);
     past.roles(&named);
+
+    // What has gone wrong around it.
     past.faults();
     past.concerns_needed();
     past.losses();
     past.forget_early_roles();
+
+    // A reduced run has little that plays no part.
+    if trace.details.is_reduced {
+        past.victims();
+        past.last_changes(&named);
+        past.changes();
+    }
+
     past.pick(&named)
 }
 
@@ -105,7 +155,7 @@ pub(crate) fn is_own_step(breach: &SeedViolation, step: &TraceStep) -> bool {
 
 /// The step of the violation. If it is not known: the last step before the violation, if possible of a node or client
 /// that the violation names.
-fn end_of(trace: &Trace, breach: &SeedViolation) -> Option<usize> {
+pub(crate) fn end_of(trace: &Trace, breach: &SeedViolation) -> Option<usize> {
     let steps = &trace.steps;
     if let Some(number) = breach.step {
         let after = steps.partition_point(|step| step.number <= number);
@@ -123,26 +173,24 @@ struct Past<'a> {
     end: usize,
     /// The last step of each node that could influence the violation.
     known: BTreeMap<NodeId, usize>,
-    senders: Senders<'a>,
+    acts: &'a Acts<'a>,
+    /// The keys of both tables are acts.
     weights: BTreeMap<usize, Weight>,
     arrows: BTreeMap<usize, (NodeId, String)>,
     /// The nodes that the story is about, in the order in which they were found.
     about: Vec<NodeId>,
-    /// The steps that may be the wrong one.
-    detailed: Vec<usize>,
 }
 
 impl<'a> Past<'a> {
-    fn new(trace: &'a Trace, end: usize) -> Self {
+    fn new(acts: &'a Acts<'a>) -> Self {
         Past {
-            trace,
-            end,
+            trace: acts.trace,
+            end: acts.end,
             known: BTreeMap::new(),
-            senders: Senders::of(trace, end + 1),
+            acts,
             weights: BTreeMap::new(),
             arrows: BTreeMap::new(),
             about: Vec::new(),
-            detailed: Vec::new(),
         }
     }
 
@@ -150,13 +198,13 @@ impl<'a> Past<'a> {
         &self.trace.steps[place]
     }
 
-    /// In a reduced run, each step may be the wrong one.
-    fn is_detailed(&self, place: usize) -> bool {
-        self.trace.details.is_reduced || self.detailed.contains(&place)
+    /// Chooses the message that the row of a step shows, unless it has one.
+    fn point(&mut self, place: usize, to: NodeId, kind: &str) {
+        self.arrows.entry(self.acts.of_step(place)).or_insert_with(|| (to, kind.to_owned()));
     }
 
     fn weigh(&mut self, place: usize, weight: Weight) {
-        let known = self.weights.entry(place).or_insert(weight);
+        let known = self.weights.entry(self.acts.of_step(place)).or_insert(weight);
         *known = weight.min(*known);
         if weight <= Weight::Chain
             && let Some(node) = self.step(place).node
@@ -173,7 +221,7 @@ impl<'a> Past<'a> {
 
     /// The last step of a node before a place.
     fn before(&self, node: NodeId, place: usize) -> impl Iterator<Item = usize> + '_ {
-        self.senders.before(node, place)
+        self.acts.senders.before(node, place)
     }
 
     /// Marks all steps that could influence the violation. When the step of the violation is not known, these are the
@@ -192,7 +240,7 @@ impl<'a> Past<'a> {
         for place in (0..=end).rev() {
             let Some(node) = self.step(place).node else { continue };
             if self.knows(place)
-                && let Some((sender, _)) = self.sender(place)
+                && let Some(sender) = self.trace.sender(place)
                 && let Some(from) = self.step(sender).node
                 && from != node
             {
@@ -207,30 +255,58 @@ impl<'a> Past<'a> {
         node.and_then(|node| self.known.get(&node)).is_some_and(|last| place <= *last)
     }
 
-    /// The step that sent the message of this one, and the kind of message. None when there was no message.
+    /// The act that sent the message of a step, and the kind of message. None when there was no message.
     fn sender(&self, place: usize) -> Option<(usize, &'static str)> {
-        self.senders.sender(place)
+        let (step, kind) = self.acts.senders.sender(place)?;
+        Some((self.acts.received(place).map_or(step, |sent| sent.act), kind))
     }
 
     /// The step whose work a step continues.
     fn origin(&self, place: usize) -> usize {
-        self.senders.origin(place)
+        self.acts.senders.origin(place)
     }
 
-    /// Follows messages back from an important step.
-    fn chain(&mut self, place: usize, weight: Weight) {
+    /// Follows messages and timers back from an important step.
+    fn chain(&mut self, mut place: usize, weight: Weight) {
         self.weigh(place, weight);
-        self.detailed.push(place);
-        let mut place = place;
-        for hop in 0..MAX_HOPS {
-            let Some((sender, kind)) = self.sender(self.origin(place)) else { return };
-            if let Some(to) = self.step(place).node {
-                self.arrows.entry(sender).or_insert_with(|| (to, kind.to_owned()));
+
+        for _ in 0..MAX_HOPS {
+            let origin = self.origin(place);
+            if let (Some((sender, kind)), Some(to)) = (self.sender(origin), self.step(place).node) {
+                self.point(sender, to, kind);
+                place = sender;
+            } else if let Some(setter) =
+                self.acts.timer_setter(origin).filter(|act| self.starts_wait(*act))
+            {
+                place = setter;
+            } else {
+                return;
             }
-            self.weigh(sender, Weight::Chain);
-            self.detailed.extend((hop == 0).then_some(sender));
-            place = sender;
+            self.weigh(place, Weight::Chain);
         }
+    }
+
+    /// Whether an act sets a timer for new work. A heartbeat only renews one that has been running.
+    fn starts_wait(&self, act: usize) -> bool {
+        let step = self.step(act);
+        let Some(node) = step.node.filter(|_| step.cause != TraceCause::Boot) else { return false };
+        let timers = self.trace.details.timers_of(act);
+        let is_same =
+            |name: &String| timers.iter().any(|(_, own, length)| own == name && length.is_some());
+
+        for earlier in self.before(node, act + 1) {
+            let changes = self.trace.details.timers_of(earlier).iter();
+            match (
+                changes.rev().find(|(_, name, _)| earlier < act && is_same(name)),
+                &self.step(earlier).cause,
+            ) {
+                (Some((.., length)), _) => return length.is_none() || facts(step).next().is_some(),
+                (_, TraceCause::Timer { text }) if is_same(text) => return earlier < act,
+                (_, TraceCause::Boot) => break,
+                _ => {}
+            }
+        }
+        true
     }
 
     fn violation(&mut self, end: usize, is_exact: bool) {
@@ -240,7 +316,13 @@ impl<'a> Past<'a> {
         if !is_exact {
             return self.chain(end, Weight::Chain);
         }
+
+        // One sync can release the effects of several acts, and each of them may be the violation.
         self.chain(end, Weight::Violation);
+        for act in self.acts.senders.origins(end) {
+            self.weigh(*act, Weight::Chain);
+        }
+
         for rival in self.rivals(end) {
             self.chain(rival, Weight::Chain);
             self.votes(rival);
@@ -286,7 +368,7 @@ impl<'a> Past<'a> {
             let told_so = self.before(node, end).filter_map(told).find(is_named);
             let told = told_so.or_else(|| self.before(node, end).find_map(told));
             if let Some((place, kind)) = told {
-                self.arrows.entry(place).or_insert_with(|| (*other, kind.to_owned()));
+                self.point(place, *other, kind);
                 self.chain(place, Weight::Chain);
             }
         }
@@ -315,8 +397,8 @@ impl<'a> Past<'a> {
                 _ => None,
             });
             let replies = asks.is_some() && step.node.is_some_and(|node| !node.is_client());
-            if let Some(arrow) = asks {
-                self.arrows.entry(place).or_insert(arrow);
+            if let Some((to, kind)) = asks {
+                self.point(place, to, &kind);
             }
             if client_acts {
                 self.weigh(place, Weight::Chain);
@@ -346,7 +428,7 @@ impl<'a> Past<'a> {
         if let Some((sender, kind)) =
             self.sender(place).filter(|_| json_body::fields(text).is_some())
         {
-            self.arrows.entry(sender).or_insert_with(|| (*node, kind.to_owned()));
+            self.point(sender, *node, kind);
             self.weigh(sender, Weight::Request);
         }
     }
@@ -358,7 +440,7 @@ impl<'a> Past<'a> {
             && let (Some((sender, kind)), Some(client)) =
                 (self.sender(origin), self.step(place).node)
         {
-            self.arrows.entry(sender).or_insert_with(|| (client, kind.to_owned()));
+            self.point(sender, client, kind);
             self.weigh(sender, Weight::Request);
             self.step(sender).node.into_iter().for_each(|node| self.concerns(node));
         }
@@ -409,81 +491,5 @@ impl<'a> Past<'a> {
         for (_, weight) in self.weights.range_mut(..first) {
             *weight = Weight::Besides;
         }
-    }
-
-    /// The most important steps of the nodes that have a column. Of equally important steps, the latest are kept.
-    fn pick(self, named: &[NodeId]) -> RelevantSteps {
-        let mut ranked: Vec<(Weight, Reverse<usize>)> =
-            self.weights.iter().map(|(place, weight)| (*weight, Reverse(*place))).collect();
-        ranked.compact_sort_by(Ord::cmp);
-        let columns = self.columns(named, &ranked);
-        let has_column =
-            |place: usize| self.step(place).node.is_none_or(|node| columns.contains(&node));
-        ranked.retain(|(_, Reverse(place))| has_column(*place));
-        let shown = |(weight, _): &&(Weight, Reverse<usize>)| *weight < Weight::Besides;
-        let mut chosen: Vec<usize> = Vec::new();
-        for (weight, Reverse(place)) in ranked.iter().filter(shown) {
-            let repeats = |known: &usize| is_repeat(self.step(*known), self.step(*place));
-            if chosen.len() < MAX_ROWS
-                && (*weight <= Weight::Subject || !chosen.iter().any(repeats))
-            {
-                chosen.push(*place);
-            }
-        }
-        chosen.extend(self.needed().into_iter().filter(|place| has_column(*place)));
-        // Such a row names no cause, so its main cause gets a row of its own.
-        let mixed = chosen
-            .iter()
-            .filter(|place| self.is_detailed(**place) && self.senders.has_several_origins(**place));
-        let causes = Vec::from_iter(mixed.map(|place| self.origin(*place)));
-        chosen.extend(&causes);
-        // Without its end, a cut would seem to last until the violation.
-        chosen.extend(Vec::from_iter(chosen.iter().filter_map(|place| self.end_of_fault(*place))));
-        chosen.compact_sort_by(Ord::cmp);
-        chosen.dedup();
-        let left_out: Vec<usize> =
-            self.weights.keys().copied().filter(|p| has_column(*p)).collect();
-        let mut rows = Vec::new();
-        let mut last = 0;
-        for &place in &chosen {
-            let between = left_out.iter().filter(|p| (last..place).contains(*p)).count();
-            let arrow = self.arrows.get(&place).filter(|(to, _)| columns.contains(to)).cloned();
-            let is_detailed = self.is_detailed(place) || causes.contains(&place);
-            let is_shown = |origin: &usize| {
-                chosen.contains(origin) && (self.is_detailed(*origin) || causes.contains(origin))
-                    || rows.iter().any(|row: &Row| row.origin == *origin && row.is_detailed)
-            };
-            let origin = Some(self.origin(place))
-                .filter(|it| !is_shown(it) && !self.senders.has_several_origins(place));
-            rows.push(Row {
-                step: place,
-                origin: origin.unwrap_or(place),
-                arrow,
-                elided: between,
-                is_detailed,
-                event: None,
-            });
-            last = place + 1;
-        }
-        RelevantSteps { rows, columns, end: Some(self.end) }
-    }
-
-    fn columns(&self, named: &[NodeId], ranked: &[(Weight, Reverse<usize>)]) -> Vec<NodeId> {
-        let mut columns: Vec<NodeId> = Vec::new();
-        let of_steps = ranked.iter().take(MAX_ROWS).flat_map(|(weight, Reverse(place))| {
-            let arrow = self.arrows.get(place).map(|(to, _)| *to);
-            let counts = *weight < Weight::OtherRole;
-            self.step(*place).node.into_iter().chain(arrow).filter(move |_| counts)
-        });
-        let end = self.step(self.end).node;
-        let acted = named.iter().copied().filter(|node| self.senders.has_acted(*node));
-        let about = self.about.iter().copied();
-        for node in end.into_iter().chain(acted).chain(about).chain(of_steps) {
-            if columns.len() < MAX_COLUMNS && !columns.contains(&node) {
-                columns.push(node);
-            }
-        }
-        columns.compact_sort_by(Ord::cmp);
-        columns
     }
 }

@@ -1,66 +1,116 @@
 //! The nodes at the time of a violation: their states, and in a stall what each of them waits for.
 
+use super::outline::Outline;
+use super::space_time_diagram::Words;
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::small::tables::STATE;
 use crate::steps::debug_text::{self, plain};
 use crate::steps::node_states::Lives;
+use crate::steps::state_fields;
 use crate::words::{cut, wrap};
 use results::stored_text;
 use results::summary::SeedViolation;
-use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
+use results::trace::{Trace, TraceBlame, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, NodeId, Span, Time};
 
+/// The maximum number of nodes beside captions, the same in a stall, and beside full sentences.
+const FEW_NODES: usize = 4;
+const FEW_STALLED_NODES: usize = 3;
 const MOST_NODES: usize = 9;
-/// The kinds of message that are listed for a node, and the length of each.
+/// The kinds of message that are quoted for a node, and the length of each.
 const MOST_KINDS: usize = 3;
 const QUOTED: usize = 80;
 /// What a node has done for this long before a stall was found shows what it waits for.
 const RECENT: Span = Span::secs(2);
 
-/// `end` is the place of the violation. Foreign code has no states and timers that explain anything.
-pub(super) fn text(breach: &SeedViolation, trace: &Trace, end: usize, layout: Layout) -> String {
-    let is_of_history =
-        trace.blame.as_ref().is_some_and(|blame| stored_text::quotes(&breach.why, &blame.sentence));
-    let stalled = breach.at.filter(|_| breach.step.is_none() && !is_of_history);
-    if trace.details.causes.is_none()
-        || stalled.is_none() && !(trace.details.is_reduced && trace.is_showing())
-    {
-        return String::new();
-    }
-    let until = stalled.map_or(end + 1, |at| trace.steps.partition_point(|step| step.at <= at));
-    let (steps, mut lives) = (&trace.steps[..until], Lives::default());
-    steps.iter().for_each(|step| lives.advance(step));
-    let heading =
-        if stalled.is_some() { "What each node waits for" } else { "The nodes at this time" };
-    let mut out = format!("\n{}\n", layout.colour.paint(NAME, heading));
-    for node in shown(breach, &lives) {
-        let state = steps
-            .iter()
-            .rev()
-            .find_map(|step| step.state.as_ref().filter(|_| step.node == Some(node)));
-        let mut parts = Vec::from_iter(state.map(|state| cut(&plain(state), STATE)));
-        match stalled {
-            _ if lives.of(node).is_down => parts = vec!["is down".to_owned()],
-            Some(at) => parts.extend([timers(trace, until, node), traffic(steps, node, at)]),
-            None => {}
-        }
-        let mut name = node.to_string();
-        for line in parts.iter().flat_map(|part| wrap(part, layout.width - 8)) {
-            out += &format!("  {:<4} {line}\n", std::mem::take(&mut name));
-        }
-    }
-    out
+/// The nodes that matter, at the time of a violation.
+pub(crate) struct States {
+    pub title: &'static str,
+    pub rows: Vec<(NodeId, String)>,
 }
 
-/// The nodes that the violation names, and as many others as fit.
-fn shown(breach: &SeedViolation, lives: &Lives) -> Vec<NodeId> {
+impl States {
+    pub fn of(violation: &SeedViolation, outline: &Outline<'_>, words: Words) -> States {
+        let trace = outline.acts.trace;
+        let is_blamed = |blame: &TraceBlame| stored_text::quotes(&violation.why, &blame.sentence);
+        let is_of_history =
+            violation.property == "serializable" || trace.blame.iter().any(is_blamed);
+        let stalled = violation.at.filter(|_| violation.step.is_none() && !is_of_history);
+        let title =
+            if stalled.is_some() { "What each node waits for" } else { "The nodes at this time" };
+
+        // Foreign code has no states and timers that explain anything.
+        let mut rows: Vec<(NodeId, String)> = Vec::new();
+        if trace.details.causes.is_none() || stalled.is_none() && !trace.is_showing() {
+            return States { title, rows };
+        }
+
+        let until = stalled
+            .map_or(outline.acts.end + 1, |at| trace.steps.partition_point(|step| step.at <= at));
+        let steps = &trace.steps[..until];
+        let mut lives = Lives::default();
+        steps.iter().for_each(|step| lives.advance(step));
+
+        let most = match (words, stalled) {
+            (Words::Sentences, _) => MOST_NODES,
+            (Words::Captions, None) => FEW_NODES,
+            (Words::Captions, Some(_)) => FEW_STALLED_NODES,
+        };
+        for node in shown(violation, outline, &lives, most) {
+            let mut own = steps.iter().rev().filter(|step| step.node == Some(node));
+            let state = own.find_map(|step| step.state.as_ref());
+            let mut parts =
+                Vec::from_iter(state.map(|state| cut(&state_fields::in_words(state), STATE)));
+
+            match stalled {
+                _ if lives.of(node).is_down => parts = vec!["is down".to_owned()],
+                Some(at) => {
+                    parts.extend([timers(trace, until, node), traffic(steps, node, at, words)])
+                }
+                None => {}
+            }
+
+            let text = parts.join("; ");
+            match rows.iter().find(|(_, known)| *known == text && text.len() > QUOTED / 2) {
+                Some((other, _)) => rows.push((node, format!("the same as {other}"))),
+                None if text.is_empty() => {}
+                None => rows.push((node, text)),
+            }
+        }
+        States { title, rows }
+    }
+
+    pub fn text(&self, layout: Layout) -> String {
+        if self.rows.is_empty() {
+            return String::new();
+        }
+
+        let mut out = format!("\n{}\n", layout.colour.paint(NAME, self.title));
+        for (node, text) in &self.rows {
+            let mut name = node.to_string();
+            for line in wrap(text, layout.width - 8) {
+                out += &format!("  {:<4} {line}\n", std::mem::take(&mut name));
+            }
+        }
+        out
+    }
+}
+
+/// The nodes that the violation names, then those of the last steps, then any others.
+fn shown(
+    violation: &SeedViolation,
+    outline: &Outline<'_>,
+    lives: &Lives,
+    most: usize,
+) -> Vec<NodeId> {
+    let mut wanted = stored_text::nodes(&violation.why);
+    wanted.extend(outline.steps.iter().rev().filter_map(|step| step.row.whole.node));
+    wanted.extend((0..most as u32).map(NodeId));
+
     let mut all = Vec::new();
-    for node in
-        stored_text::nodes(&breach.why).into_iter().chain((0..MOST_NODES as u32).map(NodeId))
-    {
-        if all.len() < MOST_NODES && !node.is_client() && lives.knows(node) && !all.contains(&node)
-        {
+    for node in wanted {
+        if all.len() < most && !node.is_client() && lives.knows(node) && !all.contains(&node) {
             all.push(node);
         }
     }
@@ -95,7 +145,7 @@ fn timers(trace: &Trace, until: usize, node: NodeId) -> String {
 }
 
 /// The last message of each kind that a node has sent and received shortly before this time.
-fn traffic(steps: &[TraceStep], node: NodeId, at: Time) -> String {
+fn traffic(steps: &[TraceStep], node: NodeId, at: Time, words: Words) -> String {
     let (mut sent, mut received) = (Last::default(), Last::default());
     for step in steps
         .iter()
@@ -125,7 +175,15 @@ fn traffic(steps: &[TraceStep], node: NodeId, at: Time) -> String {
             }
         }
     }
-    format!("in the last {RECENT}, it sent {}; it received {}", sent.text(), received.text())
+
+    match sent.kinds.is_empty() && received.kinds.is_empty() {
+        true => format!("no messages in the last {RECENT}"),
+        false => format!(
+            "in the last {RECENT}, it sent {}; it received {}",
+            sent.text(words),
+            received.text(words)
+        ),
+    }
 }
 
 /// One message of each kind.
@@ -148,7 +206,11 @@ impl Last {
         }
     }
 
-    fn text(&self) -> String {
-        if self.texts.is_empty() { "nothing".to_owned() } else { self.texts.join(", ") }
+    fn text(&self, words: Words) -> String {
+        match words {
+            _ if self.kinds.is_empty() => "nothing".to_owned(),
+            Words::Captions => self.kinds.join(", "),
+            Words::Sentences => self.texts.join(", "),
+        }
     }
 }

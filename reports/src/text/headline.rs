@@ -32,6 +32,21 @@ pub(super) fn text(summary: &Summary, planted: &[String], layout: Layout) -> Str
     out
 }
 
+/// Only the verdict and the title, so that a violation can follow at once.
+pub(super) fn short(summary: &Summary, layout: Layout) -> String {
+    let headline = Headline::of(summary);
+    let mut out = verdict(word(headline.verdict), &summary.scenario, &headline.text, layout);
+    lines(&mut out, &summary.title, layout);
+    out
+}
+
+/// What [`short`] leaves out, in sentences without a full stop.
+pub(super) fn remarks(summary: &Summary, planted: &[String]) -> Vec<String> {
+    let mut all = Headline::of(summary).caveats;
+    all.extend(lesson(summary, &meant(summary), planted).strip_suffix('.').map(str::to_owned));
+    all
+}
+
 /// The verdict on what protocols or variants have in common or not.
 pub(super) fn between(
     scenario: &str,

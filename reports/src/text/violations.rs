@@ -1,6 +1,8 @@
 //! The violations of many runs in sentences. Violations with the same fingerprint are one group.
 
 use crate::collect_btree::tree;
+use crate::layout::Layout;
+use crate::story::properties::{self, depth};
 use crate::text::{Runs, in_runs, is_general, is_seen, of_runs};
 use crate::verdict::named;
 use crate::words::{self, count, join};
@@ -28,6 +30,24 @@ pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
         groups[place].push(breach);
     }
     groups
+}
+
+/// One line for each property that has failed in another way than the story shows. What clients can see comes first.
+pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
+    let mut firsts: Vec<&SeedViolation> = Vec::new();
+    for group in fingerprints(summary).iter().skip(1) {
+        let is_new = firsts.iter().all(|known| known.property != group[0].property);
+        if is_new && !summary.is_limit(group[0]) {
+            firsts.push(group[0]);
+        }
+    }
+    firsts.compact_sort_by_key(|violation| depth(&violation.property, &summary.properties));
+
+    let mut lines = Vec::new();
+    for SeedViolation { property, seed, why, .. } in firsts {
+        lines.push(properties::line(property, &format!(" in seed {seed}"), why));
+    }
+    properties::list("Other violations (--verbose shows their stories)", &lines, layout)
 }
 
 /// A sentence for each group of violations. When the first violation `has_story` already, only its other seeds are

@@ -51,6 +51,26 @@ fn heartbeats_do_not_crowd_out_what_matters() {
 }
 
 #[test]
+fn a_planted_bug_changes_only_the_mark() {
+    let (mut trace, violation) = forgotten_vote();
+    let blind = story::story(&violation, "", &trace, Colour::Never);
+    let steps = |text: &str| {
+        let diagram = text.lines().take_while(|line| !line.contains("╳ crash"));
+        String::from_iter(diagram.filter(|line| !line.contains("first differs")))
+    };
+
+    for place in (0..trace.steps.len()).step_by(7) {
+        trace.details.first_difference = Some(place);
+        let marked = story::story(&violation, "", &trace, Colour::Never);
+        assert_eq!(steps(&marked), steps(&blind));
+        assert_eq!(
+            marked.contains("first differs"),
+            Some(trace.steps[place].number) <= violation.step
+        );
+    }
+}
+
+#[test]
 fn colour_changes_no_word() {
     let (trace, breach) = forgotten_vote();
     let plain = story::story(&breach, "a property", &trace, Colour::Never);

@@ -6,9 +6,9 @@ use super::{Case, Extras, Runner};
 use crate::format::with_section;
 use common::run::ordered::{order_of, with_order};
 use common::{Entry, Options};
-use sim_core::Fact;
-use sim_core::outcome::{Finding, Outcome};
-use sim_core::trace::{TraceEffect, TraceStep};
+use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::trace::{Trace, TraceEffect, TraceStep};
+use sim_core::{Fact, Time};
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
@@ -39,6 +39,34 @@ impl Runner<'_> {
         let idle_bugs = self.idle_bugs((case, outcome), &|| false);
         collector.add_run(outcome.clone(), idle_bugs, &self.expect(outcome.nodes));
         collector.sum_up(self, case.seed)
+    }
+
+    /// Adds the planted bugs to the trace of a failed run, and the first step that the run without them does not have.
+    #[doc(hidden)]
+    pub fn mark_bugs(&self, case: &Case<'_>, outcome: &Outcome, trace: &mut Trace) {
+        let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
+        let Some(until) = failed.map(|finding| finding.at.unwrap_or(Time::NEVER)).max() else {
+            return;
+        };
+
+        let known = self.entry.plantable_bugs();
+        let mut options = Some(case.options.clone());
+        for id in self.entry.planted(&case.options) {
+            options = options.and_then(|options| without(self.entry, &options, &id));
+            if let Some(bug) = known.iter().find(|bug| bug.id == id) {
+                trace.details.bugs.push((id, bug.about.to_owned()));
+            }
+        }
+        let Some(mut options) = options.filter(|_| !trace.details.bugs.is_empty()) else { return };
+        if let Some(order) = order_of(&case.options) {
+            options = with_order(&options, order);
+        }
+
+        let sound = Case { options, ..case.clone() };
+        let extras = Extras { trace: true, show: trace.is_showing(), ..Extras::default() };
+        let other = self.entry.run_while(&sound.job(extras), &|now| now <= until);
+        trace.details.first_difference =
+            other.trace.and_then(|other| first_difference(trace, &other));
     }
 
     /// The planted bugs that have acted neither in this run nor in an earlier one.
@@ -95,6 +123,23 @@ impl Runner<'_> {
         };
         Some(steps(case)?.eq(steps(&sound)?))
     }
+}
+
+/// The place of the first step in which two runs differ.
+fn first_difference(trace: &Trace, other: &Trace) -> Option<usize> {
+    // A state that lists the options differs from the start, whatever the bugs do.
+    let has_states = plain(trace.steps.first()?.clone()) == plain(other.steps.first()?.clone());
+    let text = |step: &TraceStep| {
+        plain(TraceStep { state: step.state.clone().filter(|_| has_states), ..step.clone() })
+    };
+
+    // Effects that wait for a sync appear later, but their number shows the step that has caused them.
+    let held = |trace: &Trace, place| trace.details.causes.as_ref()?.held.get(&place).copied();
+
+    let mut pairs = trace.steps.iter().zip(&other.steps).enumerate();
+    pairs.position(|(place, (own, theirs))| {
+        held(trace, place) != held(other, place) || own != theirs && text(own) != text(theirs)
+    })
 }
 
 /// A step without the sets of bugs in its texts, and without the hashes of states, which include these sets.

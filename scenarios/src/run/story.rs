@@ -16,6 +16,21 @@ pub(super) fn add_details(
     if details.is_reduced {
         details.kept_operations = case.scenario.operations.as_ref().map_or(0, Vec::len);
     }
+
+    // A run that was reduced for a property can violate others before it.
+    let mut failures = runner.failures(outcome);
+    failures.retain(|finding| finding.verdict == Verdict::Broken);
+    let first = failures.iter().min_by_key(|finding| {
+        let is_other = runner.regression() != Some(&finding.property);
+        (
+            is_other,
+            finding.at.unwrap_or(Time::NEVER),
+            finding.step.unwrap_or(u64::MAX),
+            &finding.property,
+        )
+    });
+    details.lead = first.map(|finding| finding.property.clone());
+
     let had_faults = details.is_reduced || !case.plan.strikes.is_empty();
     if had_faults && !case.scenario.has_wrong_clocks() && details.ordered_until.is_none() {
         for finding in outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken) {
@@ -23,5 +38,42 @@ pub(super) fn add_details(
                 details.needs_no_fault.push(finding.property.clone());
             }
         }
+    }
+}
+
+impl Runner<'_> {
+    /// The size of a case, and the options that are not the defaults: `3 nodes, 1 fault; reads = "lease"`.
+    #[doc(hidden)]
+    pub fn setup(&self, case: &Case<'_>) -> String {
+        /// A longer value, such as the steps of a saga, would not fit the line.
+        const LONGEST: usize = 30;
+
+        let scenario = &case.scenario;
+        let sizes = [
+            (case.nodes as usize, "node"),
+            (case.plan.strikes.len(), "fault"),
+            (case.plan.messages.len(), "disturbed message"),
+            (scenario.operations.as_ref().map_or(0, Vec::len), "operation"),
+        ];
+        let mut parts = Vec::new();
+        for (count, what) in sizes.into_iter().filter(|(count, _)| *count > 0) {
+            parts.push(format!("{count} {what}{}", if count == 1 { "" } else { "s" }));
+        }
+        if scenario.has_wrong_clocks() {
+            parts.push("wrong clocks".to_owned());
+        }
+
+        let mut text = parts.join(", ");
+        let mut separator = ';';
+        for (key, value) in self.entry.write_options(&case.options) {
+            if !key.ends_with("bugs")
+                && self.external().is_none()
+                && value.to_string().len() <= LONGEST
+            {
+                text += &format!("{separator} {key} = {value}");
+                separator = ',';
+            }
+        }
+        text
     }
 }

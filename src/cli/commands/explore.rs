@@ -159,6 +159,7 @@ fn stories(
             wanted.write(
                 app,
                 &One {
+                    properties: &[],
                     judgement: &outcome.judgement(),
                     runner,
                     case: &case,

@@ -8,25 +8,23 @@ use crate::cli::failures::divergence::departs;
 use crate::cli::failures::failure_file::{FailureFile, failure_file, shown_reduction};
 use crate::cli::failures::nearby_runs::Nearby;
 use crate::cli::failures::regressions;
-use crate::cli::output::dry_run::profile;
+use crate::cli::output::replayed::Replayed;
 use crate::cli::output::single_run::{self, One};
 use crate::cli::output::{invocation, warnings};
 use crate::cli::runs::user_programs;
 use crate::cli::select::variants::{self, Member};
 use crate::cli::select::{protocol_names, scenario_files};
-use crate::failures::story::{about_property, at_step};
+use crate::failures::story::at_step;
 use protocols::RunOutput;
 use reports::junit;
 use reports::known::Kind;
-use reports::{Colour, Layout, json, steps, story};
+use reports::{Colour, json, steps};
 use scenarios::run::{Case, Runner};
-use scenarios::tally;
 use sim_core::judge::{Claim, Judgement, Source, State};
 use sim_core::outcome::Verdict;
-use sim_core::summary::{SeedViolation, Summary};
+use sim_core::summary::Summary;
 use sim_core::trace::Trace;
 use sim_core::{Span, Time};
-use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 /// Replays each failure, or a seed of each scenario.
@@ -156,7 +154,7 @@ fn show(
         Some(look) => look.survey(runner, first, wanted.extras(), failure),
         None => runner.run_case(first, wanted.extras()),
     };
-    let trace = trace.unwrap_or_default();
+    let mut trace = trace.unwrap_or_default();
     if kept.is_some_and(|kept| departs(app, runner, case, &kept.failure, &outcome)) {
         wanted.write_trace(&trace, &path)?;
         task.add_case(
@@ -166,28 +164,46 @@ fn show(
         );
         return Ok(Exit::Unsteady);
     }
+
+    if let Some(kept) = kept {
+        trace.details.lead = Some(kept.failure.verdict.property.clone());
+    }
+    if !app.is_json() || !wanted.is_empty() {
+        runner.mark_bugs(first, &outcome, &mut trace);
+    }
+
     let reproduce =
         &kept.map_or_else(|| single_run::by_seed(runner, case.seed), FailureFile::replay_line);
     let summary = runner.sum_up_one(case, &outcome);
     let judgement = &judgement(runner, &summary, kept);
-    let one = One { runner, case, outcome: &outcome, trace: &trace, reproduce, judgement };
+    let properties = &summary.properties;
+    let one =
+        One { runner, case, outcome: &outcome, trace: &trace, reproduce, judgement, properties };
     wanted.write(app, &one, &path)?;
     if let Some((from, until)) = window(args, &trace)? {
         app.say(&steps::list(&trace, from, until, app.manner.verbose, single_run::layout(app)));
     }
     let unused = reports::text::without_effect(&summary);
     let (verdict, missed) = (judgement.verdict, beside_properties(judgement));
+    let file = kept.map(|kept| kept.path.as_path());
+    let report = Replayed {
+        run: one,
+        file,
+        unused: &unused,
+        missed: &missed,
+        is_verbose: app.manner.verbose,
+    };
     if app.is_json() {
         unused.iter().chain(&missed).for_each(|text| app.warn(text));
         app.say(&json::judged(&outcome, judgement));
     } else if args.inside.exec.is_none() && args.inside.gdb.is_none() {
         let hints = if look.is_none() { inspection::hints(&one) } else { "\n".into() };
-        app.say(&(findings(&one, kept, &unused, &missed, single_run::layout(app)) + &hints));
+        app.say(&(report.text(single_run::layout(app)) + &hints));
     }
     if args.junit.path.is_some() {
         let worst = judgement.with(State::Failed).chain(judgement.with(State::Undecided)).next();
         let why = worst.map_or(String::new(), |one| format!("{}: {}\n", one.name, one.why));
-        let text = why + &findings(&one, kept, &unused, &missed, Colour::Never.into());
+        let text = why + &report.text(Colour::Never.into());
         let result = match verdict {
             Verdict::Holds => junit::Case::Passed,
             Verdict::NotJudged => junit::Case::Skipped(text),
@@ -275,80 +291,6 @@ fn show_step(
     let judgement = &judgement(runner, &runner.sum_up_one(case, &outcome), kept);
     app.say(&if app.is_json() { json::judged(&outcome, judgement) } else { nodes });
     Ok(judgement.verdict.into())
-}
-
-/// Everything that failed or was not decided. The property of the failure file comes first.
-fn findings(
-    one: &One<'_>,
-    kept: Option<&FailureFile>,
-    unused: &[String],
-    missed: &[String],
-    layout: Layout,
-) -> String {
-    let One { runner, outcome, trace, .. } = *one;
-    let mut text = String::new();
-    let (open, judged): (Vec<_>, Vec<_>) =
-        outcome.findings.iter().partition(|finding| finding.verdict == Verdict::NotJudged);
-    let passed = judged.iter().filter(|finding| finding.verdict == Verdict::Holds).count();
-    let broken = judged.into_iter().filter(|finding| finding.verdict != Verdict::Holds);
-    let wanted = kept.map(|kept| kept.failure.verdict.property.as_str());
-    let mut broken: Vec<_> = broken.collect();
-    broken.sort_by_key(|finding| Some(finding.property.as_str()) != wanted);
-    let _ = writeln!(
-        text,
-        "{} · {} · seed {} · {} steps · digest {}",
-        runner.name,
-        runner.entry().name(),
-        outcome.seed,
-        outcome.steps,
-        scenarios::failure::hex(outcome.digest)
-    );
-    text += &profile(runner, one.case, false);
-    let caveats = reports::verdict::caveats_under(outcome, one.judgement);
-    if !caveats.is_empty() {
-        let _ = writeln!(text, "{caveats}");
-    }
-    for limit in missed {
-        let _ = writeln!(text, "{limit}");
-    }
-    for note in outcome.notes.sentences() {
-        let _ = writeln!(text, "Note: {note}.");
-    }
-    for warning in unused {
-        let _ = writeln!(text, "Warning: {warning}.");
-    }
-    if broken.is_empty() {
-        let (operations, other) = (
-            outcome.operations,
-            if caveats.is_empty() && missed.is_empty() { "" } else { " other" },
-        );
-        let _ = writeln!(
-            text,
-            "all{other} checks passed: {passed} properties, {operations} operations in the checked history"
-        );
-    }
-    for finding in open
-        .iter()
-        .filter(|finding| one.judgement.with(State::Open).any(|it| it.name == finding.property))
-    {
-        let _ = writeln!(text, "{} was not judged: {}", finding.property, finding.why);
-    }
-    text += &reports::small::whole(outcome, trace, layout);
-    if broken.is_empty() && outcome.small.is_none() {
-        text += &format!("\n{}", reports::typical::text(outcome, trace, (1, ""), layout));
-    }
-    for finding in broken {
-        if finding.verdict == Verdict::Unknown {
-            let _ = writeln!(text, "{} is undecided: {}", finding.property, finding.why);
-            continue;
-        }
-        let replay = kept.map(FailureFile::replay_line).unwrap_or_default();
-        let breach = SeedViolation { replay, ..tally::breach(outcome, finding) };
-        let about = about_property(runner, &finding.property);
-        text.push('\n');
-        text.push_str(&story::story(&breach, about, trace, layout));
-    }
-    text
 }
 
 /// The period of which every step is listed.

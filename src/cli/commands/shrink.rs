@@ -223,7 +223,7 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
     let mut notes = vec![taken_away(shrunk)];
     notes.extend(why_not_minimal(shrunk, app.is_stopped()));
     notes.push(it_takes(shrunk));
-    let Reduced { text, scenario, ran } =
+    let Reduced { text, scenario, ran, .. } =
         Reduced::of(app, (&failure.name, failure.seed), shrunk, &notes)?;
     let Some(output) = &args.output.path else {
         app.say(&text);

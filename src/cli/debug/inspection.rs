@@ -204,9 +204,9 @@ fn cores(Seen { cores, .. }: &Seen, lists_all: bool) -> String {
 }
 
 /// The next commands after the story of a failure, if its programs have machines.
-pub fn hints(One { runner, outcome, reproduce, .. }: &One<'_>) -> String {
+pub fn hints(One { runner, outcome, trace, reproduce, .. }: &One<'_>) -> String {
     let has_machines = runner.versions().iter().any(|(name, _)| name == "the processor");
-    let Some(breach) = what_broke(outcome, "").filter(|_| has_machines) else {
+    let Some(breach) = what_broke(outcome, trace, "").filter(|_| has_machines) else {
         return String::new();
     };
     let names = Vec::from_iter((0..outcome.nodes).map(|node| NodeId(node).to_string()));

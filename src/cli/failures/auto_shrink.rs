@@ -44,13 +44,25 @@ pub struct Smallest {
     text: String,
     /// Where it comes from, and what it needs.
     note: String,
+    /// The same in short: its seed, its size and its options.
+    size: String,
 }
 
 impl Smallest {
-    /// The story, and the scenario if it is short.
-    pub fn story(&self, layout: Layout) -> String {
-        let mut out = story::tale(&self.breach, self.about, &self.trace, layout);
-        out += &format!("\n{}\n", fill(&self.note, layout.width, 0).trim_end());
+    /// Its story.
+    pub fn story(&self, is_verbose: bool, layout: Layout) -> String {
+        story::text(&self.breach, self.about, &self.trace, is_verbose, layout)
+    }
+
+    /// What is left of its seed.
+    pub fn size(&self, layout: Layout) -> String {
+        format!("\n{}\n", fill(&self.size, layout.width, 2).trim_end())
+    }
+
+    /// What the reduction has removed, and the scenario if it is short.
+    pub fn origin(&self, layout: Layout) -> String {
+        let mut out = format!("\n{}\n", fill(&self.note, layout.width, 0).trim_end());
+
         let is_setting =
             |line: &&str| !line.is_empty() && !line.starts_with('#') && !line.starts_with("title");
         let lines = Vec::from_iter(self.text.lines().filter(is_setting));
@@ -127,7 +139,7 @@ fn one(
         End::Minimal => it_takes(&shrunk),
         _ => format!("`shrink{file}` may reduce it further"),
     };
-    let Reduced { text, ran, scenario } =
+    let Reduced { text, ran, scenario, setup } =
         Reduced::of(app, (&runner.name, seed), &shrunk, &[taken_away(&shrunk), needs("")]).ok()?;
     write_whole(&path, text.as_bytes()).map_err(|why| app.warn(&why)).ok()?;
     let breach = tally::breach(&ran.outcome, ran.outcome.finding(&first.property)?);
@@ -138,6 +150,7 @@ fn one(
         path,
         scenario,
         text,
+        size: format!("This run is reduced from seed {seed} to {setup}."),
         note: format!(
             "This run is reduced from seed {seed} ({}); {}.",
             taken_away(&shrunk),

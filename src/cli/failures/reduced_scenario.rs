@@ -17,6 +17,8 @@ pub struct Reduced {
     pub text: String,
     pub scenario: Scenario,
     pub ran: RunOutput,
+    /// Its size and its options.
+    pub setup: String,
 }
 
 impl Reduced {
@@ -38,8 +40,8 @@ impl Reduced {
         let subject = scenario.subjects.first().ok_or("the scenario runs no protocol")?;
         let runner = Runner::new(app.catalogue, "", &scenario, subject, &[])?;
         let show = story::shows_states(&runner, shrunk.outcome.steps);
-        let mut ran = runner
-            .run(scenario.own_seeds().start, Extras { trace: true, show, ..Extras::default() });
+        let case = runner.case(scenario.own_seeds().start);
+        let mut ran = runner.run_case(&case, Extras { trace: true, show, ..Extras::default() });
         runner.add_missed_limits(&mut ran.outcome);
         if Breaks::of(&ran.outcome, property).as_ref() != Some(&shrunk.breaks) {
             return Err(format!(
@@ -48,7 +50,11 @@ impl Reduced {
             .into());
         }
 
-        Ok(Reduced { text, scenario, ran })
+        if let Some(trace) = &mut ran.trace {
+            runner.mark_bugs(&case, &ran.outcome, trace);
+        }
+        let setup = runner.setup(&case);
+        Ok(Reduced { text, scenario, ran, setup })
     }
 }
 

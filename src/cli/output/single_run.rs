@@ -15,8 +15,8 @@ use scenarios::format;
 use scenarios::run::{Case, Extras, Runner};
 use scenarios::tally;
 use sim_core::judge::Judgement;
-use sim_core::outcome::{Outcome, Verdict};
-use sim_core::summary::{SeedViolation, Summary};
+use sim_core::outcome::Outcome;
+use sim_core::summary::{PropertyTally, SeedViolation, Summary};
 use sim_core::trace::Trace;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -102,10 +102,18 @@ impl Views {
         let mut ran = runner.run_case(case, Extras { show, ..self.extras() });
         let summary = summary.cloned().unwrap_or_else(|| runner.sum_up_one(case, &ran.outcome));
         ran.outcome.notes.merge(&summary.notes);
-        let (outcome, trace) = (&ran.outcome, &ran.trace.unwrap_or_default());
+
+        let outcome = &ran.outcome;
+        let trace = &mut ran.trace.unwrap_or_default();
+        if show {
+            runner.mark_bugs(case, outcome, trace);
+        }
+
+        let judgement = &summary.judgement();
+        let properties = &summary.properties;
         self.write(
             app,
-            &One { runner, case, outcome, trace, reproduce, judgement: &summary.judgement() },
+            &One { runner, case, outcome, trace, reproduce, judgement, properties },
             name,
         )
     }
@@ -134,7 +142,7 @@ impl Views {
     ) -> Result<(), String> {
         let One { runner, case, outcome, trace, reproduce, .. } = *one;
         self.write_trace(trace, name)?;
-        let breach = what_broke(outcome, reproduce);
+        let breach = what_broke(outcome, trace, reproduce);
         if let Some(path) = &self.report.path {
             write_whole(&name(path), one.page(app, breach.as_ref()).as_bytes())?;
             terminal::note(&format!(
@@ -172,6 +180,8 @@ pub struct One<'a> {
     pub outcome: &'a Outcome,
     /// That of the command which shows it.
     pub judgement: &'a Judgement,
+    /// The properties that the command has checked.
+    pub properties: &'a [PropertyTally],
     /// All steps.
     pub trace: &'a Trace,
     /// The command that repeats the run.
@@ -183,7 +193,7 @@ impl One<'_> {
         let settings = format::write(&self.case.scenario, &app.catalogue, &[]);
         let settings: Vec<String> =
             settings.unwrap_or_else(|why| why).lines().map(str::to_owned).collect();
-        let One { runner, case, outcome, trace, reproduce, judgement } = *self;
+        let One { runner, case, outcome, trace, reproduce, judgement, properties } = *self;
         let story = breach.map_or_else(String::new, |breach| {
             let about = about_property(runner, &breach.property);
             story::story(breach, about, trace, Colour::Never)
@@ -206,14 +216,21 @@ impl One<'_> {
             self.outcome.findings.contains(one)
                 || judgement.claims.iter().any(|it| it.name == one.property)
         });
-        page::judged(&about, &outcome, trace, judgement)
+
+        let setup = runner.setup(case);
+        page::in_context(
+            &about,
+            &outcome,
+            trace,
+            judgement,
+            &page::Context::new(&setup, properties),
+        )
     }
 }
 
-/// The first violation; of a promise, if there is one. None when nothing failed.
-pub fn what_broke(outcome: &Outcome, reproduce: &str) -> Option<SeedViolation> {
-    let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
-    let first = broken.min_by_key(|finding| (!finding.promised, finding.at, finding.step))?;
+/// The violation with which each output of a run starts. None when nothing failed.
+pub fn what_broke(outcome: &Outcome, trace: &Trace, reproduce: &str) -> Option<SeedViolation> {
+    let first = story::lead(outcome, trace)?;
     Some(SeedViolation { replay: reproduce.to_owned(), ..tally::breach(outcome, first) })
 }
 
@@ -223,17 +240,27 @@ pub fn by_seed(runner: &Runner<'_>, seed: u64) -> String {
         [] => String::new(),
         bugs => format!(" --bug {}", bugs.join(",")),
     };
-    invocation::seed_command(seed).unwrap_or_else(|| format!("{}{seed}{bugs}", before_seed(runner)))
+
+    // A reduced scenario has its seed.
+    let is_own = runner.regression().is_some() && runner.scenario.seed == Some(seed);
+    invocation::seed_command(seed).unwrap_or_else(|| match is_own {
+        true => without_seed(runner) + &bugs,
+        false => format!("{}{seed}{bugs}", before_seed(runner)),
+    })
 }
 
 /// The command that repeats a run, without the seed at its end and without planted bugs.
 pub fn before_seed(runner: &Runner<'_>) -> String {
+    without_seed(runner) + " --seed "
+}
+
+fn without_seed(runner: &Runner<'_>) -> String {
     let protocol = match runner.scenario.subjects.as_slice() {
         [_] => String::new(),
         _ => format!(" --protocol {}", runner.entry().name()),
     };
     let (program, name) = (invocation::typed(), invocation::quoted(&runner.name));
-    format!("{program} replay {name}{protocol}{} --seed ", overrides::typed())
+    format!("{program} replay {name}{protocol}{}", overrides::typed())
 }
 
 /// The command that gives the same comparison.

@@ -67,7 +67,11 @@ pub fn print(
             about: &|property| about_property(runner, property),
             verbose: app.manner.verbose,
         };
-        let named = Summary { scenario: name, ..summary.clone() };
+        let mut named = Summary { scenario: name, ..summary.clone() };
+        // A reduced run is small, but it is no exercise.
+        if runner.regression().is_some() && !stories.is_empty() && !app.manner.verbose {
+            named.small = None;
+        }
         let report = if is_brief(app, &summary) { text::brief } else { text::report };
         app.say(&report(&named, &details, layout(app)));
     } else {
@@ -152,16 +156,28 @@ fn stories(
         if app.is_stopped() && (!stories.is_empty() || find.failure.steps > QUICK_STORY) {
             break;
         }
-        let trace = story::trace(store.runner, &find.failure);
+
+        let is_verbose = app.manner.verbose;
+        let is_shown = stories.is_empty() || is_verbose;
+        let smallest = auto_shrink::of(reduced, breach);
+        let trace = match is_shown && smallest.is_none() {
+            true => story::trace(store.runner, &find.failure),
+            false => story::quick_trace(store.runner, &find.failure),
+        };
         store.write_story(breach, &trace);
-        if stories.is_empty() || app.manner.verbose {
+
+        if is_shown {
             let about = about_property(store.runner, &breach.property);
-            stories.push(match auto_shrink::of(reduced, breach) {
-                Some(smallest) => smallest.story(layout(app)),
-                None => reports::story::tale(breach, about, &trace, layout(app)),
+            stories.push(match smallest {
+                Some(smallest) if is_verbose => {
+                    smallest.story(true, layout(app)) + &smallest.origin(layout(app))
+                }
+                Some(smallest) => smallest.story(false, layout(app)) + &smallest.size(layout(app)),
+                None => reports::story::text(breach, about, &trace, is_verbose, layout(app)),
             });
         }
     }
+
     // A cluster that does not start has no story, but its logs show why.
     if let Some(breach) =
         summary.undecided.first().filter(|one| one.property == "started" && !app.is_stopped())

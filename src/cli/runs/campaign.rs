@@ -253,8 +253,9 @@ pub fn add_suite(app: &App, summary: &Summary, store: &FailureStore<'_>, reduced
                 let Some(small) = auto_shrink::of(reduced, breach) else {
                     return Some((breach, store.story_of(breach, find)));
                 };
-                let (story, replay) =
-                    (small.story(reports::Colour::Never.into()), &small.breach.replay);
+                let layout = reports::Layout::default();
+                let story = small.story(false, layout) + &small.origin(layout);
+                let replay = &small.breach.replay;
                 Some((
                     breach,
                     format!("{story}\nThe reduced run:  {replay}\nReplay it:  {}\n", breach.replay),

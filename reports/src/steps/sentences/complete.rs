@@ -37,7 +37,7 @@ impl Explainer<'_> {
                     ))
                 }
                 TraceEffect::Reply { text, .. } => Some(format!("answers {text}")),
-                TraceEffect::Claim { fact } => self.fact_in(fact, row, step),
+                TraceEffect::Claim { fact } => self.fact(fact, row.step),
                 TraceEffect::Write { text } => {
                     Some(format!("writes `{}`", cut(&plain(text), LONGEST)))
                 }

@@ -1,8 +1,10 @@
 //! The faults of a story, with their ends and the restarts after them.
 
 use super::{Past, Weight};
+use crate::steps::acts::Delivery;
 use results::Time;
 use results::trace::TraceCause;
+use std::collections::BTreeMap;
 
 /// How many crashes, cuts and similar faults are more important than messages.
 const MAX_MAJOR: usize = 2;
@@ -12,11 +14,12 @@ const MAX_FAULTS: usize = 4;
 const MAX_BOOTS: usize = 2;
 /// A run with at most this many faults shows all of them, like a reduced one.
 const FEW: usize = 4;
-/// A reduced run shows the steps whose messages were lost at random, if there are at most this many.
-const MAX_LOST: usize = 8;
+/// How many of the messages that a fault has met are shown: the first one and the last ones.
+const MAX_VICTIMS: usize = 2;
 
 impl Past<'_> {
     /// In a run with few faults, or with only those that shrinking has kept: each fault, its end, and each restart.
+    /// In a reduced run also each message that the scenario disturbs, and its late or second arrival.
     pub(super) fn needed(&self) -> Vec<usize> {
         let (mut all, mut struck) = (Vec::new(), 0);
         for (place, step) in self.trace.steps[..=self.end].iter().enumerate() {
@@ -37,15 +40,57 @@ impl Past<'_> {
         if !self.trace.details.is_reduced {
             return if struck <= FEW { all } else { Vec::new() };
         }
-        let lost = || self.trace.lost.iter().filter(|one| one.why == "loss");
-        if lost().count() <= MAX_LOST {
-            all.extend(
-                lost()
-                    .filter_map(|one| self.trace.maker(one.event))
-                    .filter(|place| *place <= self.end),
-            );
+
+        for sent in self.acts.listed() {
+            all.push(sent.act);
+            all.extend(sent.receipts.last().filter(|place| **place <= self.end));
         }
         all
+    }
+
+    /// What the faults have met: the last change of a node before its crash, and a few messages of each kind of harm.
+    pub(super) fn victims(&mut self) {
+        let mut harmed: BTreeMap<&str, Vec<Delivery<'_>>> = BTreeMap::new();
+        for place in 0..=self.end {
+            if let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &self.step(place).cause
+                && crate::steps::node_states::is_crash(kind)
+            {
+                for node in hit {
+                    let last = self.before(*node, place).find(|act| self.is_change(*act));
+                    last.into_iter().for_each(|act| self.weigh(act, Weight::Role));
+                }
+            }
+
+            for sent in self.acts.sent_in_step(place) {
+                let harm = match (sent.forged, sent.loss, sent.troubles.first()) {
+                    _ if sent.is_listed => continue,
+                    (Some(receipt), ..) if receipt <= self.end => "forged",
+                    (_, Some(lost), _) if self.is_change(sent.act) => lost.why,
+                    (_, None, Some(trouble)) => trouble.kind().name(),
+                    _ => continue,
+                };
+                harmed.entry(harm).or_default().push(sent);
+            }
+        }
+
+        for mut all in harmed.into_values() {
+            // A message that has changed its receiver has done more harm than one that was ignored.
+            let has_changed = |sent: &Delivery<'_>| {
+                sent.receipts.iter().any(|act| *act <= self.end && self.is_change(*act))
+            };
+            if all.iter().any(has_changed) {
+                all.retain(has_changed);
+            }
+            all.dedup_by_key(|sent| sent.act);
+            all.drain(1..(all.len() + 1).saturating_sub(MAX_VICTIMS).max(1));
+
+            for sent in all {
+                let weight = if sent.forged.is_some() { Weight::Chain } else { Weight::Role };
+                self.point(sent.act, sent.to, sent.kind);
+                self.weigh(sent.act, weight);
+                sent.forged.into_iter().for_each(|receipt| self.weigh(receipt, weight));
+            }
+        }
     }
 
     /// Gives the nodes of these steps a column.

@@ -1,6 +1,6 @@
 //! The steps of an exact order of events. It is a shortest one, so each of them matters.
 
-use super::{RelevantSteps, Row};
+use super::{Part, RelevantSteps, Row};
 use crate::steps::node_states::is_crash;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, NodeId, Time};
@@ -18,7 +18,7 @@ pub(crate) struct Event {
 }
 
 /// All steps before `until`, and the first different ones from then on.
-pub(super) fn steps(trace: &Trace, until: Time, end: usize) -> RelevantSteps {
+pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
     let (mut rows, mut number, mut later) = (Vec::new(), 0, Vec::new());
     for (place, step) in trace.steps.iter().enumerate() {
         let before = &trace.steps[place.saturating_sub(1)];
@@ -50,8 +50,10 @@ pub(super) fn steps(trace: &Trace, until: Time, end: usize) -> RelevantSteps {
             step: place,
             origin: place,
             arrow: None,
-            elided: 0,
-            is_detailed: true,
+            places: vec![place],
+            whole: step.clone(),
+            repeats: 0,
+            part: Part::Whole,
             event,
         });
     }
@@ -60,7 +62,7 @@ pub(super) fn steps(trace: &Trace, until: Time, end: usize) -> RelevantSteps {
         Vec::from_iter(rows.iter().filter_map(|row| trace.steps[row.step].node).chain(senders));
     columns.compact_sort_by(Ord::cmp);
     columns.dedup();
-    RelevantSteps { rows, columns, end: Some(end) }
+    RelevantSteps { rows, columns }
 }
 
 fn restarts_at_once(before: &TraceStep, step: &TraceStep) -> bool {

@@ -50,18 +50,6 @@ pub(crate) fn sends(step: &TraceStep, caused: &TraceStep) -> bool {
     })
 }
 
-/// Whether a node does the same after two timeouts, as with heartbeats and retries.
-pub(super) fn is_repeat(one: &TraceStep, other: &TraceStep) -> bool {
-    let sends_alike = |effect: &TraceEffect| match effect {
-        TraceEffect::Send { .. } => one.effects.contains(effect),
-        _ => true,
-    };
-    matches!((&one.cause, &other.cause), (TraceCause::Timer { .. }, TraceCause::Timer { .. }))
-        && one.node == other.node
-        && facts(one).eq(facts(other))
-        && (facts(one).next().is_some() || other.effects.iter().all(sends_alike))
-}
-
 /// Whether two facts contradict each other. `by_two` says whether two different nodes claim them.
 pub(super) fn contradict(one: &Fact, other: &Fact, by_two: bool) -> bool {
     match (one, other) {

@@ -13,6 +13,9 @@ use std::collections::BTreeSet;
 const MAX_RECENT: usize = 40;
 /// With more transactions, their steps would fill the story.
 const MAX_KEPT: usize = 3;
+/// The last acts are shown for this many nodes, and for this many kinds of cause.
+const MAX_SUSPECTS: usize = 2;
+const MAX_CAUSES: usize = 3;
 
 impl Past<'_> {
     /// The last message from each voter of a new leader, if its protocol names them. For another step: the last ones of
@@ -35,35 +38,70 @@ impl Past<'_> {
                 && let Some((vote, _)) = self.sender(earlier)
             {
                 senders.push(*from);
-                self.arrows.entry(vote).or_insert((node, (*kind).to_owned()));
+                self.point(vote, node, kind);
                 self.weigh(vote, Weight::Role);
             }
             if facts(step).any(|fact| matches!(fact, Fact::Campaigns { .. })) {
-                self.detailed.push(earlier);
                 return self.weigh(earlier, Weight::Chain);
             }
         }
     }
 
-    /// If the violation is about a state, and not about its own step: how the first node that it names got there, and
-    /// what it did last.
-    pub(super) fn last_acts(&mut self, named: &[NodeId]) {
-        let Some(node) = named.first().copied().filter(|node| !node.is_client()) else { return };
+    /// If the violation is about a state, and not about its own step: how its nodes got there, and what they have
+    /// been doing since.
+    pub(super) fn last_acts(&mut self, named: &[NodeId], is_own_step: bool) {
         let end = self.step(self.end);
-        if facts(end).next().is_some() || end.node == Some(node) && end.cause == TraceCause::Boot {
+        let is_timer = matches!(end.cause, TraceCause::Timer { .. });
+        if is_own_step
+            && !is_timer
+            && (facts(end).next().is_some() || end.cause == TraceCause::Boot)
+        {
             return;
         }
-        let steps = || self.before(node, self.end).map(|place| (place, self.step(place)));
-        let changed = steps()
-            .find(|(_, step)| step.cause == TraceCause::Boot || facts(step).next().is_some());
-        let acts = steps().filter(|(_, step)| has_sent(step)).take(if end.node == Some(node) {
-            1
-        } else {
-            3
-        });
-        for (place, _) in Vec::from_iter(changed.into_iter().chain(acts)) {
-            self.weigh(place, Weight::Chain);
-            self.detailed.push(place);
+
+        // Without a name, it is about the cluster, and so about the nodes that clients have asked last.
+        let mut nodes = Vec::from_iter(named.iter().copied().filter(|node| !node.is_client()));
+        if named.is_empty() && !is_own_step {
+            let steps = self.trace.steps[..=self.end].iter().enumerate().rev();
+            let asked = steps.filter(|(_, step)| matches!(step.cause, TraceCause::Request { .. }));
+            for (place, step) in asked.take(MAX_RECENT) {
+                if let Some(node) =
+                    step.node.filter(|node| nodes.len() < MAX_SUSPECTS && !nodes.contains(node))
+                {
+                    nodes.push(node);
+                    self.weigh(place, Weight::Chain);
+                }
+            }
+        }
+
+        for node in nodes.into_iter().take(MAX_SUSPECTS) {
+            let is_turn = |place: &usize| {
+                self.step(*place).cause == TraceCause::Boot
+                    || facts(self.step(*place)).next().is_some()
+            };
+            let turn = self.before(node, self.end).find(is_turn);
+            turn.into_iter().for_each(|place| self.weigh(place, Weight::Chain));
+
+            // One act for each kind of cause shows the loop in which a node is stuck.
+            let most = if is_own_step && !is_timer { 1 } else { MAX_CAUSES };
+            let mut causes = Vec::new();
+            for place in Vec::from_iter(self.before(node, self.end).take(MAX_RECENT)) {
+                let cause = match &self.step(place).cause {
+                    TraceCause::Message { kind, .. } => *kind,
+                    TraceCause::Timer { text } => text,
+                    TraceCause::Request { .. } => "",
+                    TraceCause::Boot => break,
+                    _ => continue,
+                };
+                if causes.len() < most
+                    && !causes.contains(&cause)
+                    && (most > 1 || has_sent(&self.acts.whole(place)))
+                {
+                    causes.push(cause);
+                    self.concerns(node);
+                    self.weigh(place, Weight::Struck);
+                }
+            }
         }
     }
 
@@ -86,7 +124,6 @@ impl Past<'_> {
         let news = self.before(*node, self.end).take(MAX_RECENT).find(is_news);
         if let Some(place) = news {
             self.weigh(place, Weight::Chain);
-            self.detailed.push(place);
         }
     }
 
@@ -138,7 +175,6 @@ impl Past<'_> {
             (0..=self.end).filter(|place| of(*place).any(|one| wanted.contains(&one))),
         ) {
             self.weigh(place, Weight::Subject);
-            self.detailed.push(place);
         }
     }
 }

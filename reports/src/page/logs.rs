@@ -1,0 +1,84 @@
+//! The logs of the nodes at a step of a story, in common columns.
+
+use super::columns::Lanes;
+use crate::collect_btree::tree;
+use crate::steps::sentences::short_hash;
+use crate::story::causal_past::facts;
+use crate::story::outline::Outline;
+use results::trace::LogEntry;
+use results::{Fact, NodeId};
+use serde::Serialize;
+use std::collections::BTreeSet;
+
+#[derive(Serialize)]
+pub(super) struct Logs {
+    about: String,
+    columns: Vec<u64>,
+    rows: Vec<Row>,
+}
+
+#[derive(Serialize)]
+struct Row {
+    lane: usize,
+    cells: Vec<Option<Cell>>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Cell {
+    label: String,
+    is_committed: bool,
+}
+
+impl Logs {
+    /// The logs after the step at this place. None if all are empty.
+    pub fn after(place: usize, outline: &Outline<'_>, lanes: &Lanes) -> Option<Logs> {
+        let details = &outline.acts.trace.details;
+
+        let mut logs = Vec::new();
+        for node in outline.columns.iter().filter(|node| !node.is_client()) {
+            let log = match details.logs.get(node) {
+                Some(changes) => {
+                    let last = changes.iter().rfind(|(step, _)| *step <= place);
+                    last.map(|(_, log)| log.clone()).unwrap_or_default()
+                }
+                None => decisions(outline, *node, place),
+            };
+            logs.push((*node, log));
+        }
+
+        // Each log has its last entries, so a missing one in the highest columns is really missing.
+        let indexes: BTreeSet<u64> =
+            tree(logs.iter().flat_map(|(_, log)| log).map(|entry| entry.index));
+        let mut columns = Vec::from_iter(indexes);
+        columns.drain(..columns.len().saturating_sub(LogEntry::KEPT));
+
+        let mut rows = Vec::new();
+        for (node, log) in logs {
+            let cell = |index: &u64| {
+                let entry = log.iter().find(|entry| entry.index == *index)?;
+                Some(Cell { label: entry.label.clone(), is_committed: entry.is_committed })
+            };
+            rows.push(Row { lane: lanes.of(node), cells: columns.iter().map(cell).collect() });
+        }
+
+        let about = match details.log_label {
+            "" => "each cell has the value that the node has decided".to_owned(),
+            label => format!("each cell has its {label}"),
+        };
+        (!columns.is_empty()).then_some(Logs { about, columns, rows })
+    }
+}
+
+/// What a node has decided up to this place, the newest first. It stands for the log of a protocol that shows none.
+fn decisions(outline: &Outline<'_>, node: NodeId, place: usize) -> Vec<LogEntry> {
+    let mut all = Vec::new();
+    for step in outline.acts.senders.before(node, place + 1) {
+        for fact in facts(&outline.acts.trace.steps[step]) {
+            if let Fact::Decides { slot, value, .. } = *fact {
+                all.push(LogEntry::new(slot, &format_args!("{}", short_hash(value)), true));
+            }
+        }
+    }
+    all
+}

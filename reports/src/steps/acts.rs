@@ -1,0 +1,270 @@
+//! What a node does in reaction to one event, and what becomes of the messages that it sends.
+//!
+//! Effects that wait for a sync appear in a later step of the trace, mixed with those of other steps. An *act* gives
+//! them back to the step that requested them. It has the place of that step.
+
+use crate::steps::senders::Senders;
+use results::NodeId;
+use results::fault::Trouble;
+use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceStep};
+use std::collections::BTreeMap;
+
+/// The kinds of message from and to clients.
+pub(crate) const REQUEST: &str = "request";
+pub(crate) const ANSWER: &str = "answer";
+
+/// The acts of a run, up to one of its steps.
+pub(crate) struct Acts<'a> {
+    pub trace: &'a Trace,
+    pub senders: Senders<'a>,
+    /// The place of the last step.
+    pub end: usize,
+    /// By act: the effects that have waited for a sync, as the places of their step and of the effect in it.
+    released: BTreeMap<usize, Vec<(usize, usize)>>,
+    /// By sending step: the steps that receive its messages, and the messages that are lost.
+    receipts: BTreeMap<usize, Vec<usize>>,
+    losses: BTreeMap<usize, Vec<&'a TraceLost>>,
+}
+
+/// A message to one receiver.
+#[derive(Clone, Debug)]
+pub(crate) struct Delivery<'a> {
+    /// The act that sent it.
+    pub act: usize,
+    pub to: NodeId,
+    pub kind: &'static str,
+    pub text: &'a str,
+    /// The places of the steps that receive it or a copy. They can lie after the last step.
+    pub receipts: Vec<usize>,
+    pub loss: Option<&'a TraceLost>,
+    /// What the network did to it.
+    pub troubles: &'a [Trouble],
+    /// Whether the scenario names this message.
+    pub is_listed: bool,
+    /// The first step that receives something else in its place, from a Byzantine sender.
+    pub forged: Option<usize>,
+}
+
+impl<'a> Acts<'a> {
+    pub fn until(trace: &'a Trace, end: usize) -> Acts<'a> {
+        let senders = Senders::of(trace, end + 1);
+
+        let mut released: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for place in 0..=end {
+            for (effect, origin) in senders.origins(place).iter().enumerate() {
+                released.entry(*origin).or_default().push((place, effect));
+            }
+        }
+
+        let mut receipts: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for place in 0..trace.steps.len() {
+            if let Some(sender) = trace.sender(place).filter(|sender| *sender <= end) {
+                receipts.entry(sender).or_default().push(place);
+            }
+        }
+
+        let mut losses: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for lost in &trace.lost {
+            if let Some(sender) = sending_step(trace, lost.event) {
+                losses.entry(sender).or_default().push(lost);
+            }
+        }
+
+        Acts { trace, senders, end, released, receipts, losses }
+    }
+
+    /// The main act of the step at this place. Foreign code does not say what waits for a sync, so each of its steps
+    /// is an act.
+    pub fn of_step(&self, place: usize) -> usize {
+        if self.senders.origins(place).is_empty() { place } else { self.senders.origin(place) }
+    }
+
+    /// The places of the steps in which the effects of an act happen.
+    pub fn places(&self, act: usize) -> Vec<usize> {
+        let mut places = vec![act];
+        places.extend(self.released.get(&act).into_iter().flatten().map(|(place, _)| *place));
+        places.dedup();
+        places
+    }
+
+    /// An act as one step, with all its effects.
+    pub fn whole(&self, act: usize) -> TraceStep {
+        let mut whole = self.trace.steps[act].clone();
+        whole.cause = self.trace.steps[self.senders.origin(act)].cause.clone();
+
+        for (place, effect) in self.released.get(&act).into_iter().flatten() {
+            whole.effects.extend(self.trace.steps[*place].effects.get(*effect).cloned());
+        }
+        whole
+    }
+
+    /// The messages that an act has sent.
+    pub fn sent(&self, act: usize) -> Vec<Delivery<'a>> {
+        let mut all = Vec::new();
+        for place in self.places(act) {
+            all.extend(self.sent_in_step(place).into_iter().filter(|sent| sent.act == act));
+        }
+        all
+    }
+
+    /// The message that has caused an act.
+    pub fn received(&self, act: usize) -> Option<Delivery<'a>> {
+        let place = self.senders.origin(act);
+        let sender = self.trace.sender(place)?;
+        self.sent_in_step(sender).into_iter().find(|sent| sent.receipts.contains(&place))
+    }
+
+    /// The messages that the scenario disturbs one by one.
+    pub fn listed(&self) -> Vec<Delivery<'a>> {
+        let events = self.trace.details.listed_troubles.iter();
+        let mut places =
+            Vec::from_iter(events.filter_map(|(event, _)| sending_step(self.trace, *event)));
+        places.retain(|place| *place <= self.end);
+        places.dedup();
+
+        let all = places.into_iter().flat_map(|place| self.sent_in_step(place));
+        all.filter(|sent| sent.is_listed).collect()
+    }
+
+    /// The act that has set the timer which causes this act.
+    pub fn timer_setter(&self, act: usize) -> Option<usize> {
+        let step = &self.trace.steps[act];
+        let TraceCause::Timer { text } = &step.cause else { return None };
+
+        self.senders.before(step.node?, act).find(|earlier| {
+            self.trace.details.timers_of(*earlier).iter().any(|(_, name, _)| name == text)
+        })
+    }
+
+    /// The state of a node before the step at this place.
+    pub fn state_before(&self, node: NodeId, place: usize) -> Option<&'a str> {
+        self.senders.before(node, place).find_map(|step| self.trace.steps[step].state.as_deref())
+    }
+
+    /// The messages that leave a node in the step at this place.
+    pub fn sent_in_step(&self, place: usize) -> Vec<Delivery<'a>> {
+        let mut all = self.messages(place);
+
+        // Exact matches come first. What remains was changed by a Byzantine sender.
+        let mut changed = Vec::new();
+        for &receipt in self.receipts.get(&place).into_iter().flatten() {
+            let step = &self.trace.steps[receipt];
+            let same = all.iter_mut().filter(|sent| sent.arrives_in(step));
+            match same.min_by_key(|sent| sent.receipts.len()) {
+                Some(sent) => {
+                    sent.receipts.push(receipt);
+                    self.add_troubles(sent, step.event);
+                }
+                None => changed.push(receipt),
+            }
+        }
+
+        for receipt in changed {
+            let step = &self.trace.steps[receipt];
+            let kind =
+                if let TraceCause::Message { kind, .. } = step.cause { Some(kind) } else { None };
+            let on_link = all.iter_mut().filter(|sent| Some(sent.to) == step.node);
+            let nearest = on_link.min_by_key(|sent| (Some(sent.kind) != kind, sent.receipts.len()));
+            if let Some(sent) = nearest {
+                sent.receipts.push(receipt);
+                sent.forged = sent.forged.or(kind.map(|_| receipt));
+                self.add_troubles(sent, step.event);
+            }
+        }
+
+        for &lost in self.losses.get(&place).into_iter().flatten() {
+            if let Some(sent) = all.iter_mut().find(|sent| sent.to == lost.to && sent.is_missing())
+            {
+                sent.loss = Some(lost);
+                self.add_troubles(sent, lost.event);
+            }
+        }
+
+        // A delayed message can still be on its way when the run ends.
+        for &(event, to) in &self.trace.details.listed_troubles {
+            if sending_step(self.trace, event) == Some(place)
+                && !all.iter().any(|sent| sent.to == to && sent.is_listed)
+                && let Some(sent) = all.iter_mut().find(|sent| sent.to == to && sent.is_missing())
+            {
+                self.add_troubles(sent, event);
+            }
+        }
+        all
+    }
+
+    /// The messages of a step, before anything is known of their way.
+    fn messages(&self, place: usize) -> Vec<Delivery<'a>> {
+        let step = &self.trace.steps[place];
+        let peers = || self.senders.nodes().filter(|node| Some(*node) != step.node).collect();
+
+        let mut all = Vec::new();
+        for (number, effect) in step.effects.iter().enumerate() {
+            let (receivers, kind, text) = match effect {
+                TraceEffect::Send { to: None, kind, text } => (peers(), *kind, text),
+                TraceEffect::Send { to: Some(to), kind, text } => (vec![*to], *kind, text),
+                TraceEffect::Ask { to, text } => (vec![*to], REQUEST, text),
+                TraceEffect::Reply { client, text } if !client.names_a_leader() => {
+                    (vec![*client], ANSWER, text)
+                }
+                _ => continue,
+            };
+
+            let act = self.senders.origins(place).get(number).copied().unwrap_or(place);
+            all.extend(receivers.into_iter().map(|to| Delivery {
+                act,
+                to,
+                kind,
+                text,
+                receipts: Vec::new(),
+                loss: None,
+                troubles: &[],
+                is_listed: false,
+                forged: None,
+            }));
+        }
+        all
+    }
+
+    fn add_troubles(&self, sent: &mut Delivery<'a>, event: u64) {
+        let details = &self.trace.details;
+
+        // The copy of a message is the event before it, and can be the only one that arrives.
+        let has_copy =
+            |event| details.troubles.get(&event).is_some_and(|all| all.iter().any(is_copy));
+        let event = if has_copy(event + 1) { event + 1 } else { event };
+
+        if let Some(troubles) = details.troubles.get(&event) {
+            sent.troubles = troubles;
+            sent.is_listed |= details.listed_troubles.contains(&(event, sent.to));
+        }
+    }
+}
+
+impl Delivery<'_> {
+    /// Whether it has neither arrived nor been lost.
+    pub fn is_missing(&self) -> bool {
+        self.receipts.is_empty() && self.loss.is_none()
+    }
+
+    /// Whether a step receives exactly this message.
+    pub fn arrives_in(&self, step: &TraceStep) -> bool {
+        let is_same = match &step.cause {
+            TraceCause::Message { kind, text, .. } => *kind == self.kind && text == self.text,
+            TraceCause::Request { text, .. } => text == self.text,
+            // The client's step has only the name of the request.
+            TraceCause::Answer { text, .. } => self.text.split(' ').next() == Some(text),
+            _ => false,
+        };
+        is_same && step.node == Some(self.to)
+    }
+}
+
+/// Whether the network delivers a message twice.
+pub(crate) fn is_copy(trouble: &Trouble) -> bool {
+    matches!(trouble, Trouble::Again(_) | Trouble::Stale(_))
+}
+
+/// The step that sent the message of an event. A fault that the same step has caused can stand between them.
+fn sending_step(trace: &Trace, event: u64) -> Option<usize> {
+    trace.steps[..=trace.maker(event)?].iter().rposition(|step| step.node.is_some())
+}

@@ -1,0 +1,200 @@
+//! The state of a node in parts, so that two states can be compared. A protocol writes its state as JSON, as Rust's
+//! debug text, or as a list with commas.
+
+use crate::steps::debug_text::plain;
+use serde::Serialize;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+
+/// A state has at most this many parts. The last one takes the rest.
+const MOST_PARTS: usize = 40;
+
+/// A part of a state, before and after a step. It is empty in a state that lacks it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub(crate) struct Field {
+    /// The words with which both values start.
+    pub name: String,
+    pub before: String,
+    pub after: String,
+}
+
+impl Field {
+    fn new(before: &str, after: &str) -> Field {
+        let mut length = 0;
+        for (old, new) in before.split_inclusive(' ').zip(after.split_inclusive(' ')) {
+            let is_word =
+                old.chars().all(|letter| letter.is_alphabetic() || " -_".contains(letter));
+            if old != new
+                || !old.ends_with(' ')
+                || !is_word && before == after
+                || old.contains(['[', '(', '{'])
+            {
+                break;
+            }
+            length += old.len();
+        }
+
+        // In `no vote`, the last word is no value.
+        if before == after && before[length..].chars().all(char::is_alphabetic) {
+            length = 0;
+        }
+
+        let name = before[..length].trim_end().to_owned();
+        Field { name, before: before[length..].to_owned(), after: after[length..].to_owned() }
+    }
+
+    pub fn has_changed(&self) -> bool {
+        self.before != self.after
+    }
+
+    /// `commit 8 → 0`.
+    pub fn change(&self) -> String {
+        let Field { name, before, after } = self;
+        match (before.is_empty(), after.is_empty()) {
+            (true, _) => format!("now {after}"),
+            (_, true) => format!("drops `{before}`"),
+            _ => {
+                let (before, after) = without_long_end(before, after);
+                format!("{name} {before} → {after}").trim_start().to_owned()
+            }
+        }
+    }
+}
+
+/// Two values that differ only before their first colon lose what follows it.
+fn without_long_end<'a>(before: &'a str, after: &'a str) -> (&'a str, &'a str) {
+    match (before.split_once(": "), after.split_once(": ")) {
+        (Some((old, end)), Some((new, same))) if end == same && !old.contains(['[', '(', '{']) => {
+            (old, new)
+        }
+        _ => (before, after),
+    }
+}
+
+/// The parts of two states, side by side.
+pub(crate) fn compare(before: &str, after: &str) -> Vec<Field> {
+    let mut old = Vec::from_iter(parts(before).into_iter().map(Some));
+    let new = parts(after);
+
+    // Equal parts belong together, then those that start alike or share a word, then those at the same place.
+    let mut partners = vec![None; new.len()];
+    for likeness in [Likeness::Equal, Likeness::FirstWord, Likeness::AnyWord, Likeness::Place] {
+        for (place, part) in new.iter().enumerate() {
+            let fits = |other: &usize| {
+                old[*other].as_ref().is_some_and(|old| likeness.holds(old, part, *other == place))
+            };
+            if partners[place].is_none()
+                && let Some(other) = (0..old.len()).find(fits)
+            {
+                partners[place] = old[other].take();
+            }
+        }
+    }
+
+    let mut fields = Vec::new();
+    for (partner, part) in partners.into_iter().zip(&new) {
+        fields.push(Field::new(&partner.unwrap_or_default(), part));
+    }
+    fields.extend(old.iter().flatten().map(|part| Field::new(part, "")));
+    fields
+}
+
+#[derive(Clone, Copy)]
+enum Likeness {
+    Equal,
+    FirstWord,
+    AnyWord,
+    Place,
+}
+
+impl Likeness {
+    fn holds(self, old: &str, new: &str, is_same_place: bool) -> bool {
+        match self {
+            Likeness::Equal => old == new,
+            Likeness::FirstWord => {
+                old.split(' ').next() == new.split(' ').next() && !old.starts_with("no ")
+            }
+            Likeness::AnyWord => share_a_word(old, new),
+            Likeness::Place => is_same_place,
+        }
+    }
+}
+
+/// Whether two texts have a word in common. Only its first letters count, so that `voted` is like `vote`.
+pub(crate) fn share_a_word(text: &str, other: &str) -> bool {
+    fn stems(text: &str) -> impl Iterator<Item = &str> {
+        text.split(|letter: char| !letter.is_alphabetic()).filter_map(|word| word.get(..4))
+    }
+    stems(text).any(|stem| stems(other).any(|known| known == stem))
+}
+
+/// A state in plain words.
+pub(crate) fn in_words(state: &str) -> String {
+    if let Ok(fields) = serde_json::from_str::<BTreeMap<String, &RawValue>>(state) {
+        let fields = fields.iter().map(|(name, value)| format!("{name} {}", value.get()));
+        return Vec::from_iter(fields).join(", ");
+    }
+
+    // The name of the node's type says nothing.
+    let text = plain(state);
+    let is_struct = state.ends_with(" }") && state.split(' ').nth(1) == Some("{");
+    let fields = text.split_once('(').and_then(|(_, rest)| rest.strip_suffix(')'));
+    fields.filter(|_| is_struct).unwrap_or(&text).to_owned()
+}
+
+/// Divides a state at the commas and semicolons outside of brackets and quotes.
+fn parts(state: &str) -> Vec<String> {
+    let text = in_words(state);
+
+    let mut parts = Vec::new();
+    let mut start = 0;
+    let mut depth = 0_usize;
+    let mut is_quoted = false;
+    for (at, letter) in text.char_indices() {
+        match letter {
+            '"' => is_quoted = !is_quoted,
+            _ if is_quoted => {}
+            '(' | '[' | '{' => depth += 1,
+            ')' | ']' | '}' => depth = depth.saturating_sub(1),
+            ',' | ';' if depth == 0 && parts.len() + 1 < MOST_PARTS => {
+                parts.push(text[start..at].trim().to_owned());
+                start = at + 1;
+            }
+            _ => {}
+        }
+    }
+    parts.push(text[start..].trim().to_owned());
+
+    parts.retain(|part| !part.is_empty());
+    parts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn changes(before: &str, after: &str) -> Vec<String> {
+        compare(before, after)
+            .iter()
+            .filter(|field| field.has_changed())
+            .map(Field::change)
+            .collect()
+    }
+
+    #[test]
+    fn each_form_of_a_state_gives_the_same_change() {
+        assert_eq!(changes("term 1, log [1, 2]", "term 2, log [1, 2]"), ["term 1 → 2"]);
+        assert_eq!(
+            changes(r#"{"term":1,"id":"a, b"}"#, r#"{"term":2,"id":"a, b"}"#),
+            ["term 1 → 2"]
+        );
+        assert_eq!(changes("Node { term: 1, id: 7 }", "Node { term: 2, id: 7 }"), ["term 1 → 2"]);
+    }
+
+    #[test]
+    fn parts_can_come_and_go() {
+        let found = changes("vote n3, commit 8, matched [8, 0]", "no vote, commit 8");
+        assert_eq!(found, ["vote n3 → no vote", "drops `matched [8, 0]`"]);
+        assert_eq!(changes("", "größe 3"), ["now größe 3"]);
+    }
+}

@@ -1,0 +1,361 @@
+//! The caption of a step: who did what, and the values that it depended on, in about 15 words.
+//!
+//! A caption is a list of clauses. The cause and the main result are always there. Other clauses follow in the order
+//! of their importance, while there is room. All of them come from the trace, so a protocol needs no code for this.
+
+mod messages;
+
+pub(crate) use messages::{Arrow, Fate};
+
+use super::causal_past::{Part, Row, facts};
+use crate::steps::acts::Acts;
+use crate::steps::debug_text::plain;
+use crate::steps::disks::Disk;
+use crate::steps::node_states::{Lives, is_crash};
+use crate::steps::sentences::{Explainer, Length, client_act, lost_files};
+use crate::steps::state_fields::{self, Field, share_a_word};
+use crate::words::{counted, cut, join, width};
+use results::trace::{TraceCause, TraceEffect};
+use results::{CompactSort, Fact, NodeId, Span};
+
+/// A caption gets no further clause that would make it longer than this.
+const WORDS: usize = 16;
+/// The same for the violation, and for a restart. Their details are the most likely to show the mistake.
+const WORDS_OF_KEY_STEP: usize = 22;
+/// The name of the node and the last "and" are words, too.
+const FRAME: usize = 2;
+/// The maximum length of a quoted record, timer or change.
+const QUOTED: usize = 60;
+/// A wait for the disk is worth a clause from this length on.
+const SLOW_SYNC: Span = Span::millis(100);
+
+/// Writes the captions of one story, in the order of its rows.
+pub(crate) struct Captions<'a> {
+    acts: &'a Acts<'a>,
+    explainer: Explainer<'a>,
+    /// The sentence of the violation.
+    why: &'a str,
+    /// The sender, the kind and the content of each message that a caption has quoted.
+    quoted: Vec<(NodeId, &'static str, String)>,
+}
+
+/// How much a caption needs a clause.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Need {
+    Always,
+    High,
+    Low,
+}
+
+struct Clause {
+    need: Need,
+    text: String,
+    /// A change of the state stands behind the sentence.
+    is_change: bool,
+}
+
+impl Clause {
+    fn words(&self) -> usize {
+        self.text.split(' ').count()
+    }
+}
+
+impl Need {
+    fn clause(self, text: String) -> Clause {
+        Clause { need: self, text, is_change: false }
+    }
+}
+
+impl<'a> Captions<'a> {
+    pub fn new(acts: &'a Acts<'a>, why: &'a str) -> Self {
+        Captions { acts, explainer: Explainer::new(acts.trace), why, quoted: Vec::new() }
+    }
+
+    /// The caption of the next row, and its arrows. `lives` is the state of the nodes before it.
+    pub fn next(&mut self, row: &Row, lives: &Lives) -> (String, Vec<Arrow>) {
+        let Some(node) = row.whole.node else { return (self.fault(row, lives), Vec::new()) };
+        match row.part {
+            Part::Whole => {}
+            Part::Restart => return (format!("{node} restarts"), Vec::new()),
+            Part::DisturbedMessages => return self.disturbed(node, row),
+            Part::EndOfSync => {
+                return (
+                    format!("{node} finishes a disk sync, and its last steps take effect"),
+                    Vec::new(),
+                );
+            }
+        }
+
+        let is_last = row.step == self.acts.end;
+        let is_key = is_last || row.whole.cause == TraceCause::Boot;
+        let most = if is_key { WORDS_OF_KEY_STEP } else { WORDS };
+
+        let cause = self.cause(node, row, lives).map(|text| Need::Always.clause(text));
+        let mut results = Vec::from_iter(self.write(row, is_last));
+        results.extend(self.claims(row));
+        results.extend(self.slow_sync(row));
+
+        // If a message is the only result, its content is needed. Otherwise it must fit.
+        let has_result = results.iter().any(|clause| clause.need == Need::Always);
+        let needed = cause.iter().chain(&results).filter(|clause| clause.need == Need::Always);
+        let used = FRAME + needed.map(Clause::words).sum::<usize>();
+        let room = if has_result { most.saturating_sub(used) } else { usize::MAX };
+        let (sends, arrows) = self.sends(node, row, room);
+        results.extend(sends);
+        results.extend(self.timers(row).filter(|_| is_last && !results.is_empty()));
+        results.extend(self.changes(node, row));
+
+        // A caption says at least one result, or that there is none.
+        match results.iter_mut().min_by_key(|clause| clause.need) {
+            Some(main) => main.need = Need::Always,
+            None => results.extend(self.inaction(row).map(|text| Need::Always.clause(text))),
+        }
+
+        let mut text = sentence(node, cause.into_iter().chain(results).collect(), most);
+        if row.repeats > 1 {
+            text += &format!(" ({} so far)", counted(row.repeats as u64 + 1, "time"));
+        }
+        (text, arrows)
+    }
+
+    /// A fault, and the writes that a crash has lost.
+    fn fault(&self, row: &Row, lives: &Lives) -> String {
+        // The diagram shows who leads, unless the leader is down from here on.
+        let ends_role = matches!(row.whole.cause, TraceCause::Fault { kind, .. } if is_crash(kind));
+        let no_roles = Lives::default();
+        let mut text = self.explainer.fault(row.step, if ends_role { lives } else { &no_roles });
+
+        let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &row.whole.cause else {
+            return text;
+        };
+
+        for node in hit.iter().filter(|_| is_crash(kind)) {
+            if let Some(before) = Disk::before(self.acts, *node, row.step)
+                && let Some(after) = Disk::after(self.acts, *node, row.step)
+                && (before.records, &before.newest) == (after.records, &after.newest)
+                && let Some(last) = before.unsynced.last()
+            {
+                text += &format!(
+                    "; {node} loses the unsynced {}",
+                    records(last, before.unsynced.len())
+                );
+                break;
+            }
+        }
+        text
+    }
+
+    /// What has made the node act.
+    fn cause(&mut self, node: NodeId, row: &Row, lives: &Lives) -> Option<String> {
+        let has_operation = row.whole.effects.iter().any(|effect| client_act(effect).is_some());
+        Some(match &row.whole.cause {
+            TraceCause::Boot if lives.knows(node) && row.whole.at.0 > 0 => "restarts".to_owned(),
+            TraceCause::Boot
+                if facts(&row.whole).any(|fact| matches!(fact, Fact::Campaigns { .. })) =>
+            {
+                return None;
+            }
+            TraceCause::Boot => "starts".to_owned(),
+            _ if node.is_client() && has_operation => return None,
+            TraceCause::Timer { text } => format!("times out ({})", cut(&plain(text), QUOTED)),
+            TraceCause::Synced => "finishes a disk sync".to_owned(),
+            TraceCause::Killed => "is killed".to_owned(),
+            _ => return self.receipt(node, row),
+        })
+    }
+
+    /// The protocol's own reason, the facts, and the operations of a client.
+    fn claims(&self, row: &Row) -> Vec<Clause> {
+        let mut clauses =
+            Vec::from_iter(lost_files(&row.whole).map(|text| Need::Always.clause(text)));
+        if let Some(reason) = crate::small::rows::reason(self.acts.trace, row.origin) {
+            clauses.push(Need::Always.clause(reason.clone()));
+        }
+
+        let is_boot = row.whole.cause == TraceCause::Boot;
+        let executes = facts(&row.whole).any(|fact| matches!(fact, Fact::Executes { .. }));
+        let is_routine = |fact: &Fact| match fact {
+            Fact::Begins { .. }
+            | Fact::Ends { .. }
+            | Fact::Acquires { .. }
+            | Fact::Follows { .. } => true,
+            // The name of a request says more than its hash.
+            Fact::Decides { .. } => executes || is_boot,
+            Fact::Campaigns { .. } => {
+                facts(&row.whole).any(|fact| matches!(fact, Fact::Leads { .. }))
+            }
+            Fact::Leads { .. } => false,
+            _ => is_boot,
+        };
+
+        // The claim that the violation mentions is the main one.
+        let main = self.explainer.claims(row, Length::Short, &|fact| !is_routine(fact));
+        let first = main.iter().rposition(|text| share_a_word(text, self.why)).unwrap_or(0);
+        for (place, text) in main.into_iter().enumerate() {
+            clauses.push(if place == first { Need::Always } else { Need::High }.clause(text));
+        }
+
+        // A change of the state says more than routine.
+        if clauses.is_empty() && row.whole.state.is_none() {
+            let routine = self.explainer.claims(row, Length::Short, &is_routine);
+            clauses.extend(routine.into_iter().map(|text| Need::Low.clause(text)));
+        }
+
+        let operations = row.whole.effects.iter().filter_map(client_act);
+        clauses.extend(operations.map(|text| Need::Always.clause(text)));
+        clauses
+    }
+
+    /// The main write. It matters most if something leaves the node before the write is safe.
+    fn write(&self, row: &Row, is_last: bool) -> Option<Clause> {
+        let effects = &self.acts.trace.steps[row.origin].effects;
+        let all = Vec::from_iter(effects.iter().filter_map(|effect| match effect {
+            TraceEffect::Write { text } => Some(text),
+            _ => None,
+        }));
+        let main = all.iter().find(|text| share_a_word(text, self.why)).or(all.last())?;
+        let text = format!("writes {}", records(&plain(main), all.len()));
+
+        let sends_at_once = effects
+            .iter()
+            .any(|effect| matches!(effect, TraceEffect::Send { .. } | TraceEffect::Reply { .. }));
+        let is_about_disk = share_a_word("disk sync", self.why) || self.is_lost(row);
+        let need = if is_about_disk && sends_at_once { Need::Always } else { Need::High };
+
+        Some(match effects.contains(&TraceEffect::Sync) {
+            false => need.clause(text + " without a sync"),
+            true if is_about_disk && sends_at_once && row.places.len() == 1 => {
+                need.clause(text + " (not yet synced)")
+            }
+            true if is_last || row.places.len() == 1 => Need::High.clause(text),
+            true => Need::Low.clause(text),
+        })
+    }
+
+    /// Whether the node crashes before a sync has ended after this row.
+    fn is_lost(&self, row: &Row) -> bool {
+        let trace = self.acts.trace;
+        let later = trace
+            .details
+            .disks
+            .iter()
+            .filter(|disk| (row.origin..=self.acts.end).contains(&disk.place));
+        let mut own = later.filter(|disk| Some(disk.node) == row.whole.node);
+        own.find(|disk| disk.is_sync || disk.unsynced == 0).is_some_and(|disk| !disk.is_sync)
+    }
+
+    /// The last timer that an act sets or cancels, if the violation is about waiting.
+    fn timers(&self, row: &Row) -> Option<Clause> {
+        let (_, name, length) = self.acts.trace.details.timers_of(row.origin).last()?;
+        let name = cut(&plain(name), QUOTED);
+        let text = match length {
+            Some(length) => format!("sets a timer ({name}, {})", crate::words::brief(*length)),
+            None => format!("cancels a timer ({name})"),
+        };
+        share_a_word("wait", self.why).then(|| Need::High.clause(text))
+    }
+
+    /// A long wait between the start of an act and its effects.
+    fn slow_sync(&self, row: &Row) -> Option<Clause> {
+        let steps = &self.acts.trace.steps;
+        let wait = steps[*row.places.last()?].at.since(steps[row.origin].at);
+        (wait >= SLOW_SYNC).then(|| {
+            Need::Always.clause(format!("waits {} for its disk", crate::words::brief(wait)))
+        })
+    }
+
+    /// The parts of the state that have changed. Those that the violation mentions come first.
+    fn changes(&self, node: NodeId, row: &Row) -> Vec<Clause> {
+        let (Some(before), Some(after)) =
+            (self.acts.state_before(node, row.origin), &row.whole.state)
+        else {
+            return Vec::new();
+        };
+        let is_boot = row.whole.cause == TraceCause::Boot;
+        let is_said = facts(&row.whole)
+            .any(|fact| !matches!(fact, Fact::Follows { .. } | Fact::Ends { .. }))
+            || row.whole.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
+        let is_last = row.step == self.acts.end;
+
+        let fields = state_fields::compare(before, after);
+        let mut changes = Vec::from_iter(
+            fields.into_iter().filter(Field::has_changed).map(|field| field.change()),
+        );
+        changes.compact_sort_by_key(|text| (!share_a_word(text, self.why), width(text) > QUOTED));
+
+        let mut clauses = Vec::new();
+        for text in changes {
+            let is_violated = is_last && share_a_word(&text, self.why) && width(&text) <= QUOTED;
+            let need = match clauses.is_empty() {
+                true if is_boot || is_violated && !is_said => Need::Always,
+                _ if is_boot || is_violated || !is_said => Need::High,
+                _ => continue,
+            };
+            clauses.push(Clause { need, text: cut(&text, 2 * QUOTED), is_change: true });
+        }
+        clauses
+    }
+
+    /// What a node does in an act without a result.
+    fn inaction(&self, row: &Row) -> Option<String> {
+        let trace = self.acts.trace;
+        let timers = trace.details.timers_of(row.origin);
+        let set = timers.iter().rev().find_map(|(_, name, length)| Some((name, (*length)?)));
+
+        // Its effects may wait for a sync that does not end in time.
+        let may_wait = trace
+            .details
+            .causes
+            .as_ref()
+            .is_some_and(|causes| causes.held.contains_key(&row.origin));
+
+        Some(match (&row.whole.cause, set) {
+            (TraceCause::Boot | TraceCause::Killed, _) => return None,
+            (TraceCause::Client | TraceCause::Answer { .. }, _) => "waits".to_owned(),
+            (_, Some((name, length))) => {
+                format!(
+                    "only sets a timer ({}, {})",
+                    cut(&plain(name), QUOTED),
+                    crate::words::brief(length)
+                )
+            }
+            _ if may_wait || row.whole.effects.len() > timers.len() => return None,
+            _ => "sends nothing".to_owned(),
+        })
+    }
+}
+
+/// One of this many records.
+fn records(record: &str, count: usize) -> String {
+    match count {
+        1 => format!("`{}`", cut(record, QUOTED)),
+        _ => format!("`{}` and {} more", cut(record, QUOTED), count - 1),
+    }
+}
+
+/// Joins the clauses that fit into this many words.
+fn sentence(node: NodeId, clauses: Vec<Clause>, most: usize) -> String {
+    let mut order = Vec::from_iter(0..clauses.len());
+    order.compact_sort_by_key(|place| clauses[*place].need);
+
+    let mut words = FRAME;
+    order.retain(|place| {
+        let clause = &clauses[*place];
+        let fits = clause.need == Need::Always || words + clause.words() <= most;
+        words += if fits { clause.words() } else { 0 };
+        fits
+    });
+
+    let mut deeds = Vec::new();
+    let mut changes = Vec::new();
+    for (place, clause) in clauses.into_iter().enumerate() {
+        if order.contains(&place) {
+            if clause.is_change { &mut changes } else { &mut deeds }.push(clause.text);
+        }
+    }
+
+    match changes.is_empty() {
+        true => format!("{node} {}", join(&deeds)),
+        false => format!("{node} {}: {}", join(&deeds), changes.join("; ")),
+    }
+}

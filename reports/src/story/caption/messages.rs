@@ -1,0 +1,299 @@
+//! The messages in a caption and in its diagram: what a node gets, what it sends, and what happens on the way.
+
+use super::{Captions, Clause, Need, QUOTED};
+use crate::steps::acts::{ANSWER, Delivery, REQUEST, is_copy};
+use crate::steps::json_body;
+use crate::steps::sentences::{in_brackets, names, quote, quote_with_id};
+use crate::story::causal_past::Row;
+use crate::words::{brief, cut, join};
+use results::fault::Trouble;
+use results::trace::{TraceCause, TraceEffect};
+use results::{NodeId, Span};
+use serde::Serialize;
+
+/// More receivers are only counted.
+const NAMED: usize = 3;
+/// The maximum length of the content of a message.
+const CONTENT: usize = 76;
+/// A message that was sent less than this time before the end of the run may still be on its way.
+const OVERDUE: Span = Span::millis(400);
+
+/// A message in a diagram.
+#[derive(Clone, Debug)]
+pub(crate) struct Arrow {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub kind: &'static str,
+    pub fate: Fate,
+}
+
+/// What happens to a message on its way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Fate {
+    Arrives,
+    Lost,
+    Late,
+    Twice,
+    Changed,
+}
+
+impl Captions<'_> {
+    /// The message that has caused a row. Its content stands here, unless an earlier caption has quoted it.
+    pub(super) fn receipt(&self, node: NodeId, row: &Row) -> Option<String> {
+        let step = &self.acts.trace.steps[row.origin];
+        let sent = self.acts.received(row.places[0]);
+        let how = match &sent {
+            Some(sent) if sent.forged.is_some() && !sent.arrives_in(step) => "false ",
+            Some(sent) if sent.receipts[0] != row.origin => "duplicated ",
+            Some(sent) if delay(sent).is_some() => "late ",
+            _ => "",
+        };
+
+        Some(match &step.cause {
+            TraceCause::Message { from, kind, text } => {
+                let whose = if *from == node { "its own".to_owned() } else { format!("{from}'s") };
+                let is_last = row.step == self.acts.end;
+                match self.is_quoted(*from, kind, text) && how.is_empty() && !is_last {
+                    true => format!("gets {whose} {kind}"),
+                    false => format!("gets {whose} {how}{kind}{}", content(kind, text)),
+                }
+            }
+            TraceCause::Request { text, .. } => {
+                format!("gets {how}request {}", quote_with_id(text))
+            }
+            TraceCause::Answer { from, text } => {
+                format!(
+                    "gets {from}'s {how}answer ({})",
+                    quote_with_id(sent.map_or(text, |sent| sent.text))
+                )
+            }
+            _ => return None,
+        })
+    }
+
+    /// Whether a reader knows this message by its sender and its kind: it is the last quoted one, or the only such one.
+    fn is_quoted(&self, from: NodeId, kind: &str, text: &str) -> bool {
+        let is_alike =
+            |(sender, known, _): &&(NodeId, &str, String)| *sender == from && *known == kind;
+        let alike = Vec::from_iter(self.quoted.iter().filter(is_alike));
+
+        self.quoted.last().is_some_and(|last| is_alike(&last) && last.2 == text)
+            || !alike.is_empty() && alike.iter().all(|(.., known)| known == text)
+    }
+
+    /// The caption and the arrows of a row that has only the messages which the scenario disturbs.
+    pub(super) fn disturbed(&self, node: NodeId, row: &Row) -> (String, Vec<Arrow>) {
+        let mut parts = Vec::new();
+        let mut arrows = Vec::new();
+        for sent in self.acts.sent(row.places[0]).into_iter().filter(|sent| sent.is_listed) {
+            let Delivery { to, kind, .. } = sent;
+            parts.push(format!("{kind} to {to} [{}]", self.trouble(&sent).unwrap_or_default()));
+            arrows.push(Arrow { from: node, to, kind, fate: self.fate(&sent) });
+        }
+        (format!("{node} sends {}", join(&parts)), arrows)
+    }
+
+    /// A clause for each different message of a row, and the arrows of the main one. That one has its content if
+    /// there is `room` for its words.
+    pub(super) fn sends(
+        &mut self,
+        node: NodeId,
+        row: &Row,
+        room: usize,
+    ) -> (Vec<Clause>, Vec<Arrow>) {
+        let mut all = match row.event {
+            Some(_) => self.acts.sent_in_step(row.step),
+            None => self.acts.sent(row.places[0]),
+        };
+        let is_chosen = |sent: &Delivery<'_>| {
+            row.arrow.as_ref().is_some_and(|(to, kind)| *to == sent.to && kind == sent.kind)
+        };
+        all.retain(|sent| sent.to != node || is_chosen(sent));
+
+        let mut groups: Vec<Vec<Delivery<'_>>> = Vec::new();
+        for sent in all {
+            match groups
+                .iter_mut()
+                .find(|group| (group[0].kind, group[0].text) == (sent.kind, sent.text))
+            {
+                Some(group) => group.push(sent),
+                None => groups.push(vec![sent]),
+            }
+        }
+
+        // The main message is the one that the story follows. Otherwise it is the first that changes its
+        // receiver, or the longest.
+        let changes = |receipt: &usize| self.acts.trace.steps[*receipt].state.is_some();
+        let rank = |sent: &Delivery<'_>| {
+            let weight =
+                if sent.receipts.iter().any(changes) { usize::MAX } else { sent.text.len() };
+            (is_chosen(sent), sent.is_listed, sent.forged.is_some(), weight)
+        };
+        let Some(main) =
+            (0..groups.len()).rev().max_by_key(|place| groups[*place].iter().map(rank).max())
+        else {
+            return (Vec::new(), self.incoming(node, row));
+        };
+
+        let mut clauses = Vec::new();
+        for (place, group) in groups.iter().enumerate() {
+            let Delivery { kind, text, .. } = group[0];
+            let whole = self.send(node, row, group, &content(kind, text));
+            let is_needed = place == main || group.iter().any(|sent| sent.is_listed);
+
+            if is_needed && whole.split(' ').count() <= room {
+                clauses.push(Need::Always.clause(whole));
+                self.quoted.push((node, kind, text.to_owned()));
+            } else if is_needed {
+                clauses.push(Need::Always.clause(self.send(node, row, group, "")));
+            } else if kind != groups[main][0].kind {
+                clauses.push(if kind == ANSWER { Need::High } else { Need::Low }.clause(whole));
+            }
+        }
+
+        let arrow = |sent: &Delivery<'_>| Arrow {
+            from: node,
+            to: sent.to,
+            kind: sent.kind,
+            fate: self.fate(sent),
+        };
+        (clauses, groups[main].iter().filter(|sent| sent.to != node).map(arrow).collect())
+    }
+
+    /// The arrow of a row that sends nothing.
+    fn incoming(&self, to: NodeId, row: &Row) -> Vec<Arrow> {
+        let Some(sent) = self.acts.received(row.places[0]) else { return Vec::new() };
+        let from = self.acts.trace.steps[sent.act].node.filter(|from| *from != to);
+        Vec::from_iter(from.map(|from| Arrow { from, to, kind: sent.kind, fate: self.fate(&sent) }))
+    }
+
+    /// One message with its receivers.
+    fn send(&self, node: NodeId, row: &Row, group: &[Delivery<'_>], content: &str) -> String {
+        let Delivery { kind, text, to, .. } = group[0];
+        let receivers = Vec::from_iter(group.iter().map(|sent| sent.to));
+        let is_reply = matches!(row.whole.cause, TraceCause::Message { from, .. } if receivers == [from] && from != node);
+        let starts =
+            row.whole.effects.iter().any(|effect| matches!(effect, TraceEffect::Invoke { .. }));
+
+        let words = match kind {
+            ANSWER if to.is_client() => {
+                format!("answers {}", quote_with_id(text).replacen(' ', ": ", 1))
+            }
+            REQUEST if node.is_client() && starts => format!("asks {to}"),
+            REQUEST if node.is_client() => format!("sends request {} to {to}", quote_with_id(text)),
+            _ if is_reply => format!("sends back {kind}{content}"),
+            _ => format!("sends {kind}{content} to {}", self.receivers(node, &receivers)),
+        };
+        words + &self.troubles(node, group)
+    }
+
+    fn receivers(&self, sender: NodeId, receivers: &[NodeId]) -> String {
+        let mut others = self.acts.senders.nodes().filter(|node| *node != sender);
+        match receivers.len() {
+            1 if receivers[0] == sender => "itself".to_owned(),
+            2.. if others.all(|node| receivers.contains(&node)) => "all".to_owned(),
+            ..=NAMED => names(receivers),
+            many => format!("{many} nodes"),
+        }
+    }
+
+    /// What happens to a message on its ways: ` [to n2: lost]`.
+    fn troubles(&self, sender: NodeId, group: &[Delivery<'_>]) -> String {
+        let mut all: Vec<(String, Vec<NodeId>)> = Vec::new();
+        for sent in group {
+            // The diagram shows which of several receivers are down.
+            if group.len() > 1
+                && !sent.is_listed
+                && sent.loss.is_some_and(|lost| lost.why == "crash")
+            {
+                continue;
+            }
+
+            let Some(words) = self.trouble(sent) else { continue };
+            let has_room = all.is_empty() || sent.is_listed;
+            match all.iter_mut().find(|(known, _)| *known == words) {
+                Some((_, receivers)) => receivers.push(sent.to),
+                None if has_room => all.push((words, vec![sent.to])),
+                None => {}
+            }
+        }
+
+        let mut text = String::new();
+        for (words, receivers) in all {
+            text += &match receivers.len() == group.len() {
+                true => format!(" [{words}]"),
+                false => format!(" [to {}: {words}]", self.receivers(sender, &receivers)),
+            };
+        }
+        text
+    }
+
+    fn trouble(&self, sent: &Delivery<'_>) -> Option<String> {
+        let late = delay(sent).map(|delay| format!("{} late", brief(delay)));
+        Some(match self.fate(sent) {
+            Fate::Arrives => return None,
+            Fate::Lost if sent.loss.is_none() => "never arrives".to_owned(),
+            Fate::Lost if late.is_some() => late? + ", then lost",
+            Fate::Lost => match sent.loss?.why {
+                "cut" => "cut off".to_owned(),
+                "crash" => "lost in a crash".to_owned(),
+                "corrupt" => "damaged".to_owned(),
+                _ => "lost".to_owned(),
+            },
+            // Only a stream delivers a message that was lost.
+            Fate::Late => late.unwrap_or_else(|| "lost, and sent again".to_owned()),
+            Fate::Twice => late.map_or("duplicated".to_owned(), |late| late + ", duplicated"),
+            Fate::Changed => {
+                let TraceCause::Message { kind, text, .. } =
+                    &self.acts.trace.steps[sent.forged?].cause
+                else {
+                    return None;
+                };
+                let other = if *kind == sent.kind { String::new() } else { format!("{kind} ") };
+                let is_added = sent
+                    .receipts
+                    .iter()
+                    .any(|place| sent.arrives_in(&self.acts.trace.steps[*place]));
+                let how = if is_added { "with a false" } else { "forged as" };
+                format!("{how} {other}{}", cut(&quote(kind, text), QUOTED))
+            }
+        })
+    }
+
+    fn fate(&self, sent: &Delivery<'_>) -> Fate {
+        // A Byzantine sender can withhold a message, and a paused receiver can crash before it reads it.
+        let trace = self.acts.trace;
+        let is_overdue = sent.is_missing()
+            && sent.troubles.is_empty()
+            && trace.details.causes.is_some()
+            && self.acts.senders.has_acted(sent.to)
+            && trace.steps.last().is_some_and(|last| last.at > trace.steps[sent.act].at + OVERDUE);
+
+        if sent.loss.is_some() || is_overdue {
+            Fate::Lost
+        } else if sent.troubles.iter().any(is_copy) {
+            Fate::Twice
+        } else if !sent.troubles.is_empty() {
+            Fate::Late
+        } else if sent.forged.is_some() {
+            Fate::Changed
+        } else {
+            Fate::Arrives
+        }
+    }
+}
+
+/// The content of a message in brackets.
+fn content(kind: &str, text: &str) -> String {
+    in_brackets(&json_body::fields(text).unwrap_or_else(|| cut(&quote(kind, text), CONTENT)))
+}
+
+/// By how much the network has delayed a message.
+fn delay(sent: &Delivery<'_>) -> Option<Span> {
+    let delays = sent.troubles.iter().filter_map(|trouble| match trouble {
+        Trouble::Late(delay) | Trouble::HeldBack(delay) => Some(*delay),
+        _ => None,
+    });
+    delays.reduce(|sum, delay| sum + delay)
+}

@@ -1,0 +1,98 @@
+//! Acts that change a node, and acts that only repeat earlier ones. Neither needs any knowledge of the protocol.
+
+use super::{Past, Weight, facts};
+use results::trace::{TraceCause, TraceEffect};
+use results::{Fact, NodeId, Time};
+
+/// How many of its last changes are shown for the node to blame.
+const LAST_CHANGES: usize = 2;
+
+impl Past<'_> {
+    /// How the node to blame has reached its state, and what it did with the messages of the important acts. A node
+    /// that wrongly ignores a message leaves no other trace.
+    pub(super) fn last_changes(&mut self, named: &[NodeId]) {
+        let suspects = named.iter().copied().chain(self.step(self.end).node);
+        let Some(node) = suspects.into_iter().find(|node| !node.is_client()) else { return };
+
+        let important = self.weights.iter().filter(|(_, weight)| **weight <= Weight::Role);
+        let sent = important.flat_map(|(act, _)| self.acts.sent(*act));
+        let from_others =
+            sent.filter(|sent| sent.to == node && self.step(sent.act).node != Some(node));
+        for receipt in Vec::from_iter(from_others.flat_map(|sent| sent.receipts)) {
+            if receipt <= self.end {
+                self.weigh(receipt, Weight::Receipt);
+            }
+        }
+
+        let changes =
+            self.before(node, self.acts.of_step(self.end)).filter(|act| self.is_change(*act));
+        let mut last = Vec::from_iter(changes.take(LAST_CHANGES));
+
+        // A node that drops or replaces its log has the most to get wrong.
+        let replaces = |fact: &Fact| {
+            matches!(fact, Fact::Installs { .. } | Fact::Truncates { .. } | Fact::Compacts { .. })
+        };
+        last.extend(
+            self.before(node, self.end).find(|place| facts(self.step(*place)).any(replaces)),
+        );
+
+        for act in last {
+            self.weigh(act, Weight::Struck);
+        }
+    }
+
+    /// The changes of the nodes that the story is about. They fill the room that more important steps have left.
+    pub(super) fn changes(&mut self) {
+        for place in 0..=self.end {
+            let is_about = self.step(place).node.is_some_and(|node| self.about.contains(&node));
+            let is_own = matches!(self.step(place).cause, TraceCause::Message { from, .. } if Some(from) == self.step(place).node);
+            if is_about && !is_own && self.is_change(place) {
+                self.weigh(place, Weight::Change);
+            }
+        }
+    }
+
+    /// Whether a node changes its state or its disk in this step. Its first start is no change.
+    pub(super) fn is_change(&self, place: usize) -> bool {
+        let step = self.step(place);
+        let writes = step.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
+        step.at > Time::ZERO && (step.state.is_some() || writes)
+    }
+
+    /// Whether two acts of a node have the same cause, the same kinds of effects, and the same result. Heartbeats
+    /// and retries are like that.
+    pub(super) fn is_repeat(&self, act: usize, other: usize) -> bool {
+        let step = self.step(act);
+        let same_cause = match (&step.cause, &self.step(other).cause) {
+            (TraceCause::Timer { text }, TraceCause::Timer { text: other }) => text == other,
+            // Without states, two equal messages may have had different effects.
+            (message @ (TraceCause::Message { .. } | TraceCause::Request { .. }), other) => {
+                self.trace.is_showing() && self.trace.details.causes.is_some() && message == other
+            }
+            _ => false,
+        };
+
+        same_cause
+            && step.node == self.step(other).node
+            && step.state == self.step(other).state
+            && self.outline(act) == self.outline(other)
+    }
+
+    /// The effects of an act without its timers, the contents of its messages, and epochs that stories do not show.
+    fn outline(&self, act: usize) -> Vec<TraceEffect> {
+        let has_epochs = self.trace.details.wording.epoch.is_some();
+
+        let mut effects = Vec::new();
+        for effect in &self.acts.whole(act).effects {
+            match *effect {
+                TraceEffect::Timer { .. } => {}
+                TraceEffect::Claim { fact: Fact::Campaigns { .. } } if !has_epochs => {}
+                TraceEffect::Send { to, kind, .. } => {
+                    effects.push(TraceEffect::Send { to, kind, text: String::new() })
+                }
+                _ => effects.push(effect.clone()),
+            }
+        }
+        effects
+    }
+}

@@ -1,0 +1,139 @@
+//! A story as data. The text and the page both show this, so they have the same steps and the same words.
+
+use super::caption::{Arrow, Captions};
+use super::causal_past::{RelevantSteps, Row, end_of, facts, is_own_step, relevant_acts};
+use crate::steps::acts::Acts;
+use crate::steps::node_states::{Lives, is_crash};
+use crate::steps::sentences::Explainer;
+use results::summary::SeedViolation;
+use results::trace::{Trace, TraceCause, TraceStep};
+use results::{Fact, NodeId};
+use serde::Serialize;
+
+/// The mark of the step at which a planted bug first changes the run.
+const DIFFERS: &str = "the run without the planted bug first differs";
+
+/// The steps that explain a violation.
+pub(crate) struct Outline<'a> {
+    pub acts: Acts<'a>,
+    /// Nodes by number, then clients.
+    pub columns: Vec<NodeId>,
+    pub steps: Vec<Step>,
+    /// The index of the step that violates the property. None if a deadline has passed, or a history is wrong.
+    pub violation: Option<usize>,
+    pub difference: Option<Difference>,
+}
+
+/// One step of a story.
+pub(crate) struct Step {
+    pub row: Row,
+    pub sign: Sign,
+    pub caption: String,
+    /// The full sentence.
+    pub detail: String,
+    pub arrows: Vec<Arrow>,
+    /// The nodes after it.
+    pub lives: Lives,
+}
+
+/// What a diagram draws for a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Sign {
+    Step,
+    Crash,
+    Restart,
+    Pause,
+    Fault,
+    Heal,
+    Candidate,
+    Leader,
+}
+
+/// Where a run first differs from the run without its planted bugs.
+#[derive(Clone, Serialize)]
+pub(crate) struct Difference {
+    /// The index of that step. If the story does not have it, the text describes it.
+    pub index: Option<usize>,
+    pub text: String,
+}
+
+impl<'a> Outline<'a> {
+    /// None if the trace has no step up to the violation.
+    pub fn of(violation: &SeedViolation, trace: &'a Trace) -> Option<Outline<'a>> {
+        let end = end_of(trace, violation)?;
+
+        // An exact order of events is shown whole.
+        let is_ordered = trace.details.ordered_until.is_some();
+        let acts = Acts::until(trace, if is_ordered { trace.steps.len() - 1 } else { end });
+        let RelevantSteps { rows, columns } = relevant_acts(&acts, violation);
+        let steps = describe(&acts, rows, &violation.why);
+
+        // The steps are chosen by now, so the planted bug has no influence on them.
+        let difference = difference(&acts, &steps, &violation.why);
+
+        let is_own =
+            is_own_step(violation, &trace.steps[end]) || is_ordered && violation.step.is_some();
+        let violation = steps.iter().position(|step| is_own && step.row.step == end);
+        Some(Outline { acts, columns, steps, violation, difference })
+    }
+}
+
+impl Step {
+    /// The nodes that its fault hits.
+    pub fn hit(&self) -> &[NodeId] {
+        match &self.row.whole.cause {
+            TraceCause::Fault { hit, .. } => hit,
+            _ => &[],
+        }
+    }
+}
+
+fn describe(acts: &Acts<'_>, rows: Vec<Row>, why: &str) -> Vec<Step> {
+    let explainer = Explainer::new(acts.trace);
+    let mut captions = Captions::new(acts, why);
+    let mut lives = Lives::default();
+    let mut next = 0;
+
+    let mut steps = Vec::new();
+    for row in rows {
+        for step in &acts.trace.steps[next..row.step] {
+            lives.advance(step);
+        }
+        next = row.step + 1;
+
+        let (caption, arrows) = captions.next(&row, &lives);
+        let detail = explainer.row(&row, &lives);
+
+        // A row shows its new role at once, also if the claim waits for a sync.
+        lives.advance(&row.whole);
+        let lives = lives.clone();
+        steps.push(Step { sign: sign(&row.whole), row, caption, detail, arrows, lives });
+    }
+    steps
+}
+
+fn sign(step: &TraceStep) -> Sign {
+    match step.cause {
+        TraceCause::Fault { phase: "strikes", kind, .. } if is_crash(kind) => Sign::Crash,
+        TraceCause::Fault { phase: "strikes", kind: "pause", .. } => Sign::Pause,
+        TraceCause::Fault { phase: "heals", .. } => Sign::Heal,
+        TraceCause::Fault { .. } => Sign::Fault,
+        TraceCause::Boot if step.at.0 > 0 => Sign::Restart,
+        _ if facts(step).any(|fact| matches!(fact, Fact::Leads { .. })) => Sign::Leader,
+        _ if facts(step).any(|fact| matches!(fact, Fact::Campaigns { .. })) => Sign::Candidate,
+        _ => Sign::Step,
+    }
+}
+
+fn difference(acts: &Acts<'_>, steps: &[Step], why: &str) -> Option<Difference> {
+    let place = acts.trace.details.first_difference.filter(|place| *place <= acts.end)?;
+    let index = steps.iter().position(|step| step.row.places.contains(&place));
+    if index.is_some() {
+        return Some(Difference { index, text: format!("{DIFFERS} here") });
+    }
+
+    let step = describe(acts, vec![Row::of(acts, acts.of_step(place))], why).pop()?;
+    let text = format!("At {}, {DIFFERS}: {}", step.row.whole.at.short(), step.caption);
+    Some(Difference { index, text })
+}

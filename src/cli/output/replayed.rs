@@ -1,0 +1,160 @@
+//! The text of a replay. For a failure: the violation, its story, the states that matter, and the next commands.
+
+use crate::cli::output::dry_run::profile;
+use crate::cli::output::invocation;
+use crate::cli::output::single_run::One;
+use crate::failures::story::about_property;
+use reports::words::fill;
+use reports::{Layout, story};
+use scenarios::tally;
+use sim_core::judge::State;
+use sim_core::outcome::{Finding, Verdict};
+use std::path::Path;
+
+/// A run that was replayed.
+pub struct Replayed<'a> {
+    pub run: One<'a>,
+    /// Its failure file, if it has one.
+    pub file: Option<&'a Path>,
+    /// The settings and faults that had no effect.
+    pub unused: &'a [String],
+    /// The requirements that it has missed.
+    pub missed: &'a [String],
+    pub is_verbose: bool,
+}
+
+impl Replayed<'_> {
+    pub fn text(&self, layout: Layout) -> String {
+        let One { runner, outcome, trace, .. } = self.run;
+        let head = format!(
+            "{} · {} · seed {} · {} steps · digest {}\n",
+            runner.name,
+            runner.entry().name(),
+            outcome.seed,
+            outcome.steps,
+            scenarios::failure::hex(outcome.digest)
+        );
+
+        match story::lead(outcome, trace) {
+            Some(lead) => head + &self.failure(lead, layout),
+            None => head + &self.without_violation(layout),
+        }
+    }
+
+    fn failure(&self, lead: &Finding, layout: Layout) -> String {
+        let One { runner, case, outcome, trace, properties, .. } = self.run;
+        let story = |finding: &Finding| {
+            let about = about_property(runner, &finding.property);
+            let violation = tally::breach(outcome, finding);
+            format!("\n{}", story::text(&violation, about, trace, self.is_verbose, layout))
+        };
+
+        // A reader must know at once if the story is not the reason for the verdict.
+        let mut text = if lead.promised { String::new() } else { self.caveats() };
+        text += &story(lead);
+
+        let further = story::further(outcome, trace, properties);
+        match self.is_verbose {
+            true => text.extend(further.into_iter().map(story)),
+            false => text += &story::further_text(&further, layout),
+        }
+
+        // A reduced run is small, but it is no exercise. It also tests little besides its violation.
+        let is_whole = self.is_verbose || !trace.details.is_reduced;
+        if is_whole {
+            text += &reports::small::whole(outcome, trace, layout);
+        }
+
+        text.push('\n');
+        if trace.details.is_reduced {
+            text +=
+                &(fill(&format!("This run has {}.", runner.setup(case)), layout.width, 2) + "\n");
+        }
+        text += &profile(runner, case, false);
+        if lead.promised && (is_whole || !self.missed.is_empty()) {
+            text += &self.caveats();
+        }
+        text += &self.warnings();
+        if is_whole {
+            text += &self.open();
+        }
+        text + &self.undecided() + &self.next_commands()
+    }
+
+    fn without_violation(&self, layout: Layout) -> String {
+        let One { runner, case, outcome, trace, .. } = self.run;
+        let caveats = self.caveats();
+        let undecided = self.undecided();
+
+        let mut text = profile(runner, case, false) + &caveats + &self.warnings();
+        if undecided.is_empty() {
+            let other = if caveats.is_empty() { "" } else { " other" };
+            let passed = self.with(Verdict::Holds).count();
+            let operations = outcome.operations;
+            text += &format!(
+                "all{other} checks passed: {passed} properties, {operations} operations in the checked history\n"
+            );
+        }
+        text += &self.open();
+
+        text += &reports::small::whole(outcome, trace, layout);
+        if undecided.is_empty() && outcome.small.is_none() {
+            text += &format!("\n{}", reports::typical::text(outcome, trace, (1, ""), layout));
+        }
+        text + &undecided
+    }
+
+    /// What limits the verdict, and the requirements that were missed.
+    fn caveats(&self) -> String {
+        let caveats = reports::verdict::caveats_under(self.run.outcome, self.run.judgement);
+        let lines = std::iter::once(&caveats).chain(self.missed);
+        lines.filter(|line| !line.is_empty()).map(|line| format!("{line}\n")).collect()
+    }
+
+    fn warnings(&self) -> String {
+        let mut text = String::new();
+        for note in self.run.outcome.notes.sentences() {
+            text += &format!("Note: {note}.\n");
+        }
+        for warning in self.unused {
+            text += &format!("Warning: {warning}.\n");
+        }
+        text
+    }
+
+    fn open(&self) -> String {
+        let mut text = String::new();
+        for Finding { property, why, .. } in self.with(Verdict::NotJudged) {
+            if self.run.judgement.with(State::Open).any(|claim| claim.name == *property) {
+                text += &format!("{property} was not judged: {why}\n");
+            }
+        }
+        text
+    }
+
+    fn undecided(&self) -> String {
+        let line =
+            |finding: &Finding| format!("{} is undecided: {}\n", finding.property, finding.why);
+        self.with(Verdict::Unknown).map(line).collect()
+    }
+
+    fn next_commands(&self) -> String {
+        let One { runner, reproduce, trace, .. } = self.run;
+
+        let mut text = format!("As a page:  {reproduce} --report failure.html\n");
+        if !self.is_verbose {
+            text += &format!("In detail:  {reproduce} --verbose\n");
+        }
+
+        let is_smallest = trace.details.is_reduced || trace.details.ordered_until.is_some();
+        if let Some(file) = self.file.filter(|_| !is_smallest && !runner.is_real_time()) {
+            let file = invocation::quoted(&file.to_string_lossy());
+            text += &format!("Shrink it:  {} shrink {file}\n", invocation::typed());
+        }
+        text
+    }
+
+    fn with(&self, verdict: Verdict) -> impl Iterator<Item = &Finding> {
+        self.run.outcome.findings.iter().filter(move |finding| finding.verdict == verdict)
+    }
+}
