@@ -1,22 +1,22 @@
-//! The commands of a newcomer, for each main algorithm.
+//! The commands of a newcomer that the journeys leave out, for each main algorithm.
 
 use crate::conclusions::{has, says};
 use crate::room::Room;
 
-/// Each protocol with a bug, and one to compare it with.
-const MAIN: [(&str, &str, &str); 7] = [
-    ("two-phase-commit", "decide-before-force", "saga"),
-    ("bully", "bully-no-wait-timer", "ring"),
-    ("raft", "vote-ignores-log", "paxos"),
-    ("paxos", "own-value-despite-promises", "fast-paxos"),
-    ("pbft", "commit-quorum-f-plus-one", "raft"),
-    ("ring", "ring-list-duplicate", "raft"),
-    ("saga", "compensate-forward-order", "saga-choreographed"),
+/// Each protocol with a bug.
+const MAIN: [(&str, &str); 7] = [
+    ("two-phase-commit", "decide-before-force"),
+    ("bully", "bully-no-wait-timer"),
+    ("raft", "vote-ignores-log"),
+    ("paxos", "own-value-despite-promises"),
+    ("pbft", "commit-quorum-f-plus-one"),
+    ("ring", "ring-list-duplicate"),
+    ("saga", "compensate-forward-order"),
 ];
 
 #[test]
 fn sized_each_main_algorithm_works_in_each_command() {
-    for (name, bug, rival) in MAIN.into_iter().take(if support::is_full() { 7 } else { 2 }) {
+    for (name, bug) in MAIN.into_iter().take(if support::is_full() { 7 } else { 2 }) {
         let room = Room::new();
         let run = |words: String, code| room.run(&words).ended(code);
         for command in ["run", "fuzz"] {
@@ -25,13 +25,11 @@ fn sized_each_main_algorithm_works_in_each_command() {
                 &["^HOLDS", &format!("this runs {name}/")],
             );
         }
-        run(format!("compare {name} {rival} --seeds 2"), 0);
+
         run(format!("new {name}"), 0);
-        has(run(format!("run {name}.toml --seeds 2"), 0), &["kept every promise", "!promised"]);
         has(run(format!("explore {name}.toml"), 0), &["^HOLDS", "!had no effect"]);
-        let report = run(format!("fuzz {name}.toml --seeds 3 --bug {bug} --no-shrink"), 1).out;
-        let shown = report.lines().find(|line| line.starts_with("Replay it:")).unwrap();
-        assert!(run("replay last".into(), 1).out.contains(shown), "{report}");
+
+        run(format!("fuzz {name}.toml --seeds 3 --bug {bug} --no-shrink"), 1);
         run("shrink last --runs 100 --nearby 2 -o small.toml".into(), 0);
         run("replay small.toml".into(), 1);
     }

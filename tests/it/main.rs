@@ -11,7 +11,9 @@
 //! | [`conclusions`] | measures, stories and warnings that once misled |
 //! | [`determinism`] | the same output with any number of threads, and from every build |
 //! | [`explore`] | the search of all orders of events: its reductions, its failures and its limits |
-//! | [`first_steps`] | the commands of a newcomer, for each main algorithm; `--set` |
+//! | [`journeys`] | the whole output of the four uses, for each main algorithm |
+//! | [`stories`] | what every story has; the order of properties; the states and disks of a page |
+//! | [`first_steps`] | the further commands of a newcomer, for each main algorithm; `--set` |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
 //! | [`fuzz`] | searches: uniform, guided, with a time limit, in parts, killed |
 //! | [`shares`] | searches on several machines |
@@ -65,6 +67,7 @@ mod fuzz;
 mod guarantees;
 mod in_tests;
 mod interrupts;
+mod journeys;
 mod judge;
 mod junit;
 mod keeper;
@@ -90,6 +93,7 @@ mod shrinking;
 mod slips;
 mod smallest;
 mod starting_states;
+mod stories;
 mod targets;
 mod textbook;
 mod tidy;

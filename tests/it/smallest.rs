@@ -2,7 +2,6 @@
 
 use crate::room::Room;
 use crate::verdicts::flat;
-use base64::prelude::*;
 
 const SEARCH: &str = "fuzz raft/swarm --bug vote-not-persisted --seeds 6";
 
@@ -21,11 +20,6 @@ fn the_reduced_scenario_lies_beside_the_failure_and_does_not_depend_on_the_jobs(
         (text, room.read(&file))
     });
     assert_eq!(one, three);
-    assert!(
-        one.0.contains("failed in the reduced run") && one.0.contains("before the crash"),
-        "{}",
-        one.0
-    );
 }
 
 #[test]
@@ -37,19 +31,6 @@ fn without_shrinking_the_report_names_the_command() {
         text.contains("failed in seed") && text.contains(" shrink failures/raft-swarm-"),
         "{text}"
     );
-}
-
-#[test]
-fn a_story_has_each_fault_that_shrinking_has_kept() {
-    for search in ["bully --bug bully-recover-silently", "2pc --bug locks-not-rebuilt"] {
-        let text = Room::new().run(&format!("fuzz {search} --seeds 30")).ended(1).out;
-        let ids = text
-            .split(" fault ")
-            .filter_map(|rest| rest.split_once(": "))
-            .filter(|(id, _)| !id.contains(' '));
-        let told = std::collections::BTreeSet::from_iter(ids.map(|(id, _)| id));
-        assert!(!told.is_empty() && told.len() == text.matches("[[faults]]").count(), "{text}");
-    }
 }
 
 #[test]
@@ -85,9 +66,6 @@ fn the_text_the_page_and_the_last_failure_show_one_run() {
     assert_ne!(digest, replay(&file.replace(".toml", ".json"))["digest"]);
     assert_eq!(digest, replay("last")["digest"]);
     assert!(text.contains(&file), "{text}");
-    let (before, after) = include_str!("../../reports/web/run.html").split_once("@@RUN@@").unwrap();
-    let page = room.read("page.html");
-    let packed = BASE64_STANDARD.decode(&page[before.len()..page.len() - after.len()]).unwrap();
-    let run = std::io::read_to_string(flate2::read::DeflateDecoder::new(&packed[..])).unwrap();
-    assert!(run.contains(&digest.as_str().unwrap()[..12]));
+    let page = crate::stories::page(&room, "page.html");
+    assert_eq!(page["head"]["digest"], digest.as_str().unwrap()[..12]);
 }

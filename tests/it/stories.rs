@@ -1,0 +1,151 @@
+//! What every story has, whatever has failed: its faults, one order of properties, and the engine's states.
+
+use crate::room::Room;
+use base64::prelude::*;
+use serde_json::{Value, json};
+
+/// The data of a run's page.
+pub fn page(room: &Room, file: &str) -> Value {
+    let (before, after) = include_str!("../../reports/web/run.html").split_once("@@RUN@@").unwrap();
+    let page = room.read(file);
+    let packed = BASE64_STANDARD.decode(&page[before.len()..page.len() - after.len()]).unwrap();
+    serde_json::from_reader(flate2::read::DeflateDecoder::new(&packed[..])).unwrap()
+}
+
+fn steps(page: &Value) -> &[Value] {
+    page["failure"]["steps"].as_array().expect("a story")
+}
+
+fn caption(step: &Value) -> &str {
+    step["caption"].as_str().expect("a caption")
+}
+
+/// A room with a scenario of `tests/it/stories`, as `run.toml`.
+fn room_with(scenario: &str) -> Room {
+    let room = Room::new();
+    room.write("run.toml", scenario);
+    room
+}
+
+#[test]
+fn sized_a_story_has_all_that_its_reduction_has_kept_and_leads_each_output() {
+    let searches = [
+        "2pc --bug locks-not-rebuilt",
+        "bully --bug bully-recover-silently",
+        "paxos --bug duplicate-accepted-counted",
+        "saga --bug idem-key-per-attempt",
+        "raft --bug session-auto-recreate",
+        "ring --bug ring-lost-message-not-missed",
+    ];
+    for search in support::one_in(2, searches) {
+        let room = Room::new();
+        let found = room.run(&format!("fuzz {search} --seeds 20 --format json --report p.html"));
+        let found = found.ended(1).json();
+        let page = page(&room, "p.html");
+        let file = page["head"]["scenario"].as_str().unwrap();
+
+        // The search, its page, the replay and a run of the reduced file start with one property.
+        let property = page["findings"][0]["property"].as_str().unwrap();
+        let first =
+            found["broken"].as_array().unwrap().iter().find(|found| found["promised"] == true);
+        assert_eq!(first.unwrap()["property"], property);
+        for command in ["replay last".to_owned(), format!("run {file}")] {
+            let text = room.run(&command).ended(1).out;
+            let leads = |line: &str| line.starts_with(&format!("{property} failed in"));
+            assert!(text.lines().take(6).any(leads), "{text}");
+        }
+
+        // The file says what the story must have.
+        let scenario: toml::Table = room.read(file).parse().unwrap();
+        let list =
+            |key| scenario.get(key).and_then(toml::Value::as_array).cloned().unwrap_or_default();
+        let is_fault = |step: &&Value| step["lane"].is_null() && step["sign"] != "heal";
+        assert_eq!(steps(&page).iter().filter(is_fault).count(), list("faults").len(), "{search}");
+
+        for message in list("messages") {
+            let (from, _) = message["link"].as_str().unwrap().split_once('>').unwrap();
+            let marks = ["lost]", "late]", "duplicated]", "damaged]", "again]"];
+            let shows =
+                |text: &str| text.starts_with(from) && marks.iter().any(|mark| text.contains(mark));
+            assert!(steps(&page).iter().map(caption).any(shows), "{search}: {message}");
+        }
+    }
+}
+
+#[test]
+fn a_step_that_runs_twice_shows_the_late_reply_and_the_retry() {
+    let room = room_with(include_str!("stories/late-reply.toml"));
+    insta::assert_snapshot!(room.run("replay run.toml").ended(1).out);
+}
+
+#[test]
+fn only_an_exercise_keeps_its_tables() {
+    let reduced = include_str!("stories/late-reply.toml");
+    let room = room_with(reduced);
+    room.write(
+        "exercise.toml",
+        reduced.replace("steps-once fails: reduced from", "An exercise on"),
+    );
+
+    let tables = |words| {
+        let text = room.run(words).ended(1).out;
+        text.split_once("How it happened").expect("a story").1.contains("Cost by cause")
+    };
+    assert!(!tables("replay run.toml"));
+    assert!(tables("replay run.toml --verbose"));
+    assert!(tables("replay exercise.toml"));
+}
+
+#[test]
+fn the_page_has_the_states_the_logs_and_the_disks_of_the_engine() {
+    let room = room_with(include_str!("stories/stale-voter.toml"));
+    room.run("replay run.toml --report p.html").ended(1);
+    let page = page(&room, "p.html");
+
+    // No effect has waited for the sync of term 5, so no step shows its end.
+    let timeout =
+        steps(&page).iter().find(|step| caption(step).starts_with("n2 times out")).unwrap();
+    let disk = &timeout["node"]["disk"]["before"];
+    assert!(disk["newest"].as_array().unwrap().contains(&json!("term 5 no vote")), "{disk}");
+    assert_eq!(disk["unsynced"], json!([]));
+
+    // The crash has no length, but its node is down in its step.
+    let crash = steps(&page).iter().find(|step| step["sign"] == "crash").unwrap();
+    assert_eq!(crash["down"], json!([2]));
+
+    let vote = steps(&page)
+        .iter()
+        .find(|step| caption(step).starts_with("n1 gets n2's request-vote"))
+        .unwrap();
+    let change = json!({ "name": "vote", "before": "n3", "after": "n2" });
+    assert!(vote["node"]["fields"].as_array().unwrap().contains(&change), "{vote}");
+
+    let length = |row: usize| {
+        vote["logs"]["rows"][row]["cells"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .filter(|cell| !cell.is_null())
+            .count()
+    };
+    assert_eq!([0, 1, 2].map(length), [8, 5, 8]);
+}
+
+#[test]
+fn the_mark_is_the_first_step_that_the_run_without_the_bug_does_not_have() {
+    let scenario = include_str!("stories/stale-voter.toml");
+    let room = room_with(scenario);
+    room.write("sound.toml", scenario.replace("\"vote-ignores-log\"", ""));
+    room.run("replay run.toml --report p.html --trace wrong.jsonl").ended(1);
+    room.run("replay sound.toml --nearby 0 --trace right.jsonl").ended(0);
+
+    let wrong = room.read("wrong.jsonl");
+    let right = room.read("right.jsonl");
+    let (first, _) =
+        wrong.lines().zip(right.lines()).skip(1).find(|(wrong, right)| wrong != right).unwrap();
+    let first: Value = serde_json::from_str(first).unwrap();
+
+    let page = page(&room, "p.html");
+    let marked = page["failure"]["difference"]["index"].as_u64().expect("a step of the story");
+    assert_eq!(steps(&page)[marked as usize]["step"], first["step"], "{first}");
+}
