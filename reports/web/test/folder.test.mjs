@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { Browser, complaints, press } from "./browser.mjs";
+import { Browser, complaints, frames, press } from "./browser.mjs";
 
 const folder = process.env.SPLITBRAIN_REPORTS;
 const reports = folder ? readdirSync(folder).filter((file) => file.endsWith(".html")) : [];
@@ -29,7 +29,20 @@ for (const name of reports) {
   });
 }
 
+/** A story of up to 16 steps fits the first screen of a laptop. */
+async function failure(page) {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await frames(page);
+
+  const steps = await page.locator("button.storyrow").count();
+  const { y, height } = await page.locator(".storyline ol").boundingBox();
+  assert.ok(steps > 16 || y + height <= 768, `${steps} steps end at ${y + height}`);
+  assert.deepEqual(await complaints(page), []);
+}
+
 async function run(page) {
+  if (await page.isVisible("#failure")) await failure(page);
+
   const cursor = () => page.evaluate(() => window.splitbrain.cursor());
   await press(page, "ArrowRight", "f", "l", "+", "0");
   if ((await page.locator("header .verdict.broken").count()) === 0) return;

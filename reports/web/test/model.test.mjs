@@ -69,19 +69,17 @@ describe("a run", () => {
     assert.ok(past.includes(0));
   });
 
-  test("a write is synced once a sync that began after it has ended", async () => {
+  test("a disk changes when the engine says so, also between two steps", async () => {
     const { decode } = await load("run/model/run.ts");
     const { diskAt } = await load("run/model/disks.ts");
-    const run = decode(sample());
-    let unsynced = 0;
-    for (const disk of run.disks.slice(0, 5)) {
-      for (const place of disk.place) {
-        const { written, synced } = diskAt(disk, place);
-        assert.ok(synced < written);
-        unsynced += written - synced;
-      }
-    }
-    assert.ok(unsynced > 0);
+    const run = decode(forgetful());
+
+    assert.equal(diskAt(run, 0, 0, 1e6), null);
+    assert.deepEqual(diskAt(run, 0, 1, 2e6), { records: 0, unsynced: 1, newest: ["vote n1"] });
+    assert.deepEqual(diskAt(run, 0, 1, 2.5e6), { records: 1, unsynced: 0, newest: [] });
+    assert.deepEqual(diskAt(run, 0, 2, 3e6), { records: 1, unsynced: 1, newest: ["vote n3"] });
+    assert.deepEqual(diskAt(run, 0, 3, 3e6), { records: 1, unsynced: 0, newest: [] });
+    assert.equal(diskAt(run, 1, 3, 3e6), null);
   });
 
   test("the first cause of a reply is the request", async () => {
@@ -130,21 +128,12 @@ describe("a run", () => {
     assert.equal(moments[0].words, "n4 sends vote");
   });
 
-  test("a record that a crash can have lost is not shown as on disk", async () => {
+  test("a node is down after a crash of no length, until the step of its restart", async () => {
     const { decode } = await load("run/model/run.ts");
-    const { momentsOf } = await load("run/model/moments.ts");
-    const { memoryOf } = await load("run/panes/memory.ts");
-    for (const [isSynced, disk, kind] of [[false, "term 1, vote n1", "crash"], [true, "term 2, vote n3", "crash"], [true, "nothing", "wiped-crash"]]) {
-      const data = forgetful(isSynced);
-      data.faults[0].kind = kind;
-      const run = decode(data);
-      const moments = momentsOf(run, data.moments);
-      const states = ["term 2, vote n3", "", isSynced ? "term 2, vote n3" : "term 1, vote n1"];
-      const memory = memoryOf(run, moments, (_, place) => states[moments.findIndex((moment) => moment.place === place)]);
-      assert.equal(memory.lane, 0);
-      assert.deepEqual(moments.map((moment) => memory.known.get(moment).memory), ["vote n3", "lost in the crash", isSynced ? "vote n3" : "vote n1"]);
-      assert.equal(memory.known.get(moments[2]).disk, disk);
-    }
+    const { lifeAfter } = await load("run/model/lives.ts");
+    const run = decode(forgetful());
+
+    assert.deepEqual([2, 3, 4].map((place) => lifeAfter(run, 0, place, 3e6).is), ["up", "down", "up"]);
   });
 
   test("what a node was is found at every moment", async () => {
@@ -215,34 +204,21 @@ describe("comparisons", () => {
   });
 });
 
-/** A node that writes two votes, syncs the first and perhaps the second, crashes and starts again. */
-function forgetful(isSynced) {
+/** A node that starts and writes two votes. It syncs the first; at the time of the second, it crashes and restarts. */
+function forgetful() {
   const data = sample({ steps: 50, broken: false });
   const packer = new Packer();
-  // Each step: its cause, how far back the step that made it is, and its records.
-  const list = [[0, 0, []], [4, 1, ["term 1, vote n1"]], [5, 1, []], [4, 1, ["term 2, vote n3"]], ...(isSynced ? [[5, 1, []]] : []), [7, 0, []], [0, 1, []]];
-  const effects = { is: [], to: [], says: [] };
-  for (const [, , records] of list) {
-    for (const record of records) {
-      effects.is.push(3, 4);
-      effects.to.push(0, 0);
-      effects.says.push(packer.name(record), 0);
-    }
-  }
-  const column = (value) => list.map(value);
-  const none = column(() => 0);
-  const crash = list.length - 2;
-  const at = (place) => (place + 1) * 1e6;
-  data.steps = {
-    first: 1, words: [0, list.length], at: column(() => 1e6), lane: column((_, place) => (place === crash ? -1 : 0)), cause: column(([cause]) => cause),
-    by: column(([, by]) => by), what: none, says: none, count: column(([, , records]) => records.length * 2), state: none, effects,
+  const effects = { is: [3, 3], to: [0, 0], says: [packer.name("vote n1"), packer.name("vote n3")] };
+  const none = [0, 0, 0, 0, 0];
+
+  return {
+    ...data,
+    steps: { first: 1, at: [1e6, 1e6, 1e6, 0, 0], lane: [0, 0, 0, -1, 0], cause: [0, 4, 4, 7, 0], by: none, what: none, says: none, count: [0, 1, 1, 0, 0], state: none, effects },
+    texts: packer.texts,
+    lost: { by: [], to: [], at: [], why: [] },
+    operations: Object.fromEntries(Object.keys(data.operations).map((name) => [name, []])),
+    faults: [{ id: "1", kind: "crash", words: "crash n1", hit: [0], from: 3e6, until: 3e6 }],
+    lives: { lane: [0, 0, 0], at: [1e6, 3e6, 3e6], is: ["up", "down", "up"], role: Array(3).fill("follower"), epoch: [0, 0, 0] },
+    disks: { lane: [0, 0, 0, 0], step: [2, 2, 3, 4], at: [2e6, 2.5e6, 3e6, 3e6], unsynced: [1, 0, 1, 0], records: [0, 1, 1, 1] },
   };
-  data.texts = packer.texts;
-  data.lost = { by: [], to: [], at: [], why: [] };
-  data.operations = Object.fromEntries(Object.keys(data.operations).map((name) => [name, []]));
-  data.faults = [{ id: "1", kind: "crash", words: "crash n1", hit: [0], from: at(crash), until: at(crash + 1) }];
-  data.lives = { lane: [0, 0, 0], at: [at(0), at(crash), at(crash + 1)], is: ["up", "down", "up"], role: Array(3).fill("follower"), epoch: [0, 0, 0] };
-  data.findings = [{ property: "votes-stay", about: "", verdict: "broken", promised: true, why: "n1 lost its vote", at: at(crash + 1), step: crash + 2 }];
-  data.moments.causes = [3, crash, crash + 1].map((place) => ({ step: place + 1, at: at(place), words: `step ${place}`, to: null }));
-  return data;
 }

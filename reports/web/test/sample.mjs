@@ -374,6 +374,7 @@ class Cluster {
       steps: { ...steps, effects },
       lost: columns(this.lost, ["by", "to", "at", "why"]),
       lives: columns(this.lives, ["lane", "at", "is", "role", "epoch"]),
+      disks: { lane: [], step: [], at: [], unsynced: [], records: [] },
       operations,
       blame: blame && { key: blame.key, operations: blame.operations, at: blame.at, sentence: blame.sentence },
     };

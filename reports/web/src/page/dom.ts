@@ -32,6 +32,11 @@ export function scrolling(name: string, ...children: Child[]): HTMLElement {
   return make("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": name }, ...children);
 }
 
+/** Content that is closed until the reader opens it. */
+export function fold(name: string, ...content: Child[]): HTMLDetailsElement {
+  return make("details", {}, make("summary", {}, name), ...content);
+}
+
 /** An explanation, closed until the reader opens it. */
 export function howTo(paragraphs: string[]): HTMLElement {
   const reading = make("details", { class: "how" }, make("summary", {}, "How to read this"));

@@ -5,7 +5,6 @@ import { count, counted, label, shown, span } from "../page/words";
 import { diskAt } from "../run/model/disks";
 import { lifeAt } from "../run/model/lives";
 import { isCrowd } from "../run/model/replicas";
-import type { Run } from "../run/model/run";
 import { laneTitle } from "../run/panes/names";
 import { parts } from "../run/panes/state";
 import type { Session } from "./session";
@@ -29,7 +28,7 @@ export function states(session: Session): { element: HTMLElement; render: (view:
       const isDown = (lifeAt(view.run.lives, view.run.nodes[i]!, view.time)?.is ?? "down") === "down";
       const state = isDown ? "" : view.state(i);
       const status = isDown ? null : view.statuses.at(i, view.time);
-      const writes = isDown ? "" : unsynced(view.run, view.run.nodes[i]!, view.place, status !== null);
+      const writes = isDown ? "" : unsynced(view, view.run.nodes[i]!, status !== null);
       const expires = status?.expires ?? null;
       const left = expires === null ? "" : expires > view.time ? `${span(expires - view.time)} left` : "expired";
       const shows = [isDown, state, left, writes].join("\n");
@@ -67,23 +66,16 @@ function plain(state: string): string {
   return state.replace(/\b[A-Z]\w* \{ (\w+): ([^{}]*|\{[^{}]*\}) \}/g, "$1 $2");
 }
 
-/** The most writes that are listed. */
-const WRITES = 4;
-
 /** What a node has written since its start, and not synced yet. It loses this when it crashes. `isPlain`: without Rust's types. */
-function unsynced({ disks, lives, steps, texts }: Run, lane: number, place: number, isPlain: boolean): string {
-  const disk = disks[lane]!;
-  const { written, synced } = diskAt(disk, place);
-  const restarted = lives.ofLane[lane]!.filter((life) => life.is === "down" && life.until <= steps.at[place]!).at(-1)?.until ?? 0;
-  const found: string[] = [];
-  for (let i = written - 1; i >= synced; i--) {
-    // Older writes are lost, or were synced before a crash.
-    if (steps.at[disk.place[i]!]! < restarted) break;
-    found.unshift(texts.get(steps.effectSays[disk.effect[i]!]!));
-  }
-  if (isPlain && found.some(isDebugText)) return counted(found.length, "write");
-  const last = found.slice(-WRITES).map((text) => label(text, 40));
-  return (found.length <= WRITES ? last : [`${found.length - WRITES} more`, ...last]).join(", ");
+function unsynced({ run, place, time }: View, lane: number, isPlain: boolean): string {
+  const disk = diskAt(run, lane, place, time);
+  if (disk === null) return "";
+  if (isPlain && disk.newest.some(isDebugText)) return counted(disk.unsynced, "write");
+
+  const newest = disk.newest.map((text) => label(text, 40));
+  const more = disk.unsynced - newest.length;
+
+  return (more === 0 ? newest : [`${more} more`, ...newest]).join(", ");
 }
 
 /** The lists of a state as cells, and everything else as text. */

@@ -92,6 +92,12 @@ export class Cursor {
     this.set({ pinned: this.view.place });
   }
 
+  /** Pins a step or, if the page does not have it, moves to its time. */
+  pinOrGoTo({ at, place }: { at: number; place: number }): void {
+    if (place >= 0) this.pin(place);
+    else this.goTo(at);
+  }
+
   show(from: number, until: number): void {
     const end = this.run.end;
     const width = Math.min(Math.max(until - from, NARROWEST), end);

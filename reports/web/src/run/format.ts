@@ -4,6 +4,7 @@
 // same length. Neighbouring values are similar, so they compress well.
 
 import type { Table } from "../page/tables";
+import type { Failure } from "./failure/format";
 
 /** The data of a run, for this page and for the live page. */
 export interface Page {
@@ -13,7 +14,7 @@ export interface Page {
   story: string;
   /** Without it, the page speaks of leaders and epochs. */
   wording?: Wording;
-  /** The checked properties, failures first. */
+  /** The checked properties, failures first. All outputs lead with the first. */
   findings: Finding[];
   faults: Fault[];
   /** The rows of the diagram: first the nodes, then the clients. */
@@ -30,6 +31,7 @@ export interface Page {
   steps: Steps;
   lost: Lost;
   lives: Lives;
+  disks: Disks;
   /** Where clients take and leave locks. Only the live page has them. */
   holds?: [place: number, lane: number, takes: boolean, lock: string, token: string][];
   /** Left out if no node shows keys in its state. */
@@ -53,6 +55,8 @@ export interface Wording {
 /** The data of the report of one run. */
 export interface Report extends Page {
   moments: Moments;
+  /** Present if the run failed and its nodes are not real servers. */
+  failure?: Failure;
   small?: Small;
   requests?: Requests;
 }
@@ -75,7 +79,7 @@ export interface Small {
 export interface Moments {
   /** The protocol's word for an epoch, such as `term`. */
   epoch: string;
-  /** The steps that led to the first violation, in the order of time; empty if nothing failed. */
+  /** The steps that led to the first violation, in the order of time; empty if nothing failed, or if the report has a `failure`. */
   causes: CauseOfFailure[];
   /** The events of the run, in the order of time. */
   events: { at: number; words: string }[];
@@ -265,6 +269,19 @@ export interface Lives {
   role: ("follower" | "candidate" | "leader")[];
   /** Its term, view or ballot. */
   epoch: number[];
+}
+
+/** Each change of a disk, in order. A lane without an entry has no known disk. */
+export interface Disks {
+  lane: number[];
+  /** The number of the step after which it holds. For a sync that ends between two steps, it is the step before. */
+  step: number[];
+  /** The time from which it holds. */
+  at: number[];
+  /** This many of the lane's last Write effects up to that step are not on disk yet; 0 after a crash. */
+  unsynced: number[];
+  /** The number of stored records. */
+  records: number[];
 }
 
 /** Each change of the value of a key at a node, in order of time. It covers steps that are left out, too. */

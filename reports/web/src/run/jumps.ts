@@ -1,7 +1,7 @@
 // Jumps to violations, faults and leaders.
 
 import type { Cursor } from "./cursor";
-import type { Moment } from "./model/moments";
+import type { Mark } from "./model/moments";
 import { firstCause } from "./model/past";
 import { lowerBound, upperBound } from "./model/search";
 
@@ -17,8 +17,7 @@ export function visit(cursor: Cursor, at: number, place: number): void {
   const until = steps.at[Math.min(steps.length - 1, near + AFTER)] ?? end;
   const least = (until - from) * 0.1;
   cursor.show(Math.min(from, at - least), Math.max(until, at + least));
-  if (place >= 0) cursor.pin(place);
-  else cursor.goTo(at);
+  cursor.pinOrGoTo({ at, place });
   bringUp();
 }
 
@@ -26,8 +25,23 @@ export function visit(cursor: Cursor, at: number, place: number): void {
 function bringUp(): void {
   const drawing = document.getElementById("diagram") ?? document.getElementById("spread");
   if (drawing === null) return;
+
+  unfold(drawing);
   const { top, bottom } = drawing.getBoundingClientRect();
   if (bottom > innerHeight || top < 0) drawing.scrollIntoView();
+}
+
+export function toSearch(): void {
+  const search = document.getElementById("search");
+  if (search === null) return;
+
+  unfold(search);
+  search.focus();
+}
+
+/** The page of a failure has the whole run in a fold. */
+function unfold(part: HTMLElement): void {
+  part.closest("details")?.setAttribute("open", "");
 }
 
 export function toViolation(cursor: Cursor): boolean {
@@ -51,7 +65,7 @@ export function toPast(cursor: Cursor): void {
 }
 
 /** Moves to the next or previous moment that explains the run. */
-export function toMoment(cursor: Cursor, moments: Moment[], direction: 1 | -1): void {
+export function toMoment(cursor: Cursor, moments: Mark[], direction: 1 | -1): void {
   const { time } = cursor.view;
   const found = direction > 0 ? moments.find(({ at }) => at > time) : [...moments].reverse().find(({ at }) => at < time);
   if (found !== undefined) visit(cursor, found.at, found.place);

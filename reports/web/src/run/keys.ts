@@ -1,8 +1,7 @@
 // The keyboard commands, and the list of them.
 
 import type { Cursor } from "./cursor";
-import { alongLane, toFault, toLeader, toMoment, toPast, toViolation } from "./jumps";
-import type { Moment } from "./model/moments";
+import { alongLane, toFault, toLeader, toPast, toSearch, toViolation } from "./jumps";
 import { type Help, helpDialog, isTyped } from "../page/help";
 import { togglePast } from "./panes/toolbar";
 
@@ -24,37 +23,44 @@ const HELP: [string, string][] = [
   ["? h", "show this list"],
 ];
 
-export function runHelp(): Help {
+/** The actions that depend on the form of the page. */
+interface Actions {
+  step: (by: number) => void;
+  moment: (by: 1 | -1) => void;
+  help: () => void;
+}
+
+export function runHelp(more: typeof HELP = []): Help {
   return helpDialog(
-    HELP,
+    [...more, ...HELP],
     "In the drawings: Ctrl or ⌘ with the mouse wheel zooms, dragging moves the window, a double click zooms in, and a click moves the cursor.",
   );
 }
 
-export function listenToKeys(cursor: Cursor, moments: Moment[], help: () => void): void {
+export function listenToKeys(cursor: Cursor, actions: Actions): void {
   document.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const target = event.target as HTMLElement;
     if (event.key === "Escape") return escape(cursor, target);
     if (isTyped(target) || (document.querySelector("dialog[open]") !== null && !"?h".includes(event.key))) return;
     if (event.key === "Enter" && !target.matches("canvas, .list, .sequence .scroll")) return;
-    const act = action(cursor, moments, event, help);
+    const act = action(cursor, actions, event);
     if (act === undefined) return;
     event.preventDefault();
     act();
   });
 }
 
-function action(cursor: Cursor, moments: Moment[], event: KeyboardEvent, help: () => void): (() => void) | undefined {
+function action(cursor: Cursor, { step, moment, help }: Actions, event: KeyboardEvent): (() => void) | undefined {
   const { place } = cursor.view;
   const many = event.shiftKey ? 10 : 1;
   switch (event.key) {
-    case "ArrowLeft": return () => cursor.step(place - many);
-    case "ArrowRight": return () => cursor.step(place + many);
+    case "ArrowLeft": return () => step(-many);
+    case "ArrowRight": return () => step(many);
     case "[": return () => alongLane(cursor, -1);
     case "]": return () => alongLane(cursor, 1);
-    case "s": return () => toMoment(cursor, moments, 1);
-    case "S": return () => toMoment(cursor, moments, -1);
+    case "s": return () => moment(1);
+    case "S": return () => moment(-1);
     case "v": return () => toViolation(cursor);
     case "f": return () => toFault(cursor, 1);
     case "F": return () => toFault(cursor, -1);
@@ -70,7 +76,7 @@ function action(cursor: Cursor, moments: Moment[], event: KeyboardEvent, help: (
     case "_": return () => cursor.zoom(2);
     case "0": return () => cursor.show(0, cursor.run.end);
     case "Enter": return () => cursor.pin(place);
-    case "/": return () => document.getElementById("search")?.focus();
+    case "/": return toSearch;
     case "?":
     case "h": return help;
     default: return undefined;

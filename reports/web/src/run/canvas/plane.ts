@@ -42,7 +42,8 @@ export class Plane {
     this.body.append(this.canvas, this.line);
     this.element = make("div", { class: "plane" }, this.gutter, this.body);
     cursor.listen((_, changed) => this.changed(changed));
-    onColours(() => this.redraw());
+    // At once, and at the new width: no frame passes before a page is printed.
+    onColours(() => this.resize());
     new ResizeObserver(() => this.resize()).observe(this.body);
     new IntersectionObserver((seen) => {
       this.inSight = seen.at(-1)!.isIntersecting;

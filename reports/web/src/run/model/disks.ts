@@ -1,49 +1,56 @@
-// The disk writes of each node, and how many of them are synced.
+// Looks up the disk of a node in the changes that the engine recorded.
 
-import { Cause, Effect } from "../format";
+import { type Disks, Effect } from "../format";
+import type { Run } from "./run";
 import { upperBound } from "./search";
-import type { Steps } from "./steps";
 
-export interface Disk {
-  /** The place of the step of each write, and its effect. */
-  place: number[];
-  effect: number[];
-  /** The places at which a sync ended, and how many writes were covered from then on. */
-  synced: number[];
-  covered: number[];
+/** The changes of one disk, in order. */
+export type Disk = Omit<Disks, "lane">;
+
+export function decodeDisks(packed: Disks, lanes: number): Disk[] {
+  const disks = Array.from({ length: lanes }, (): Disk => ({ step: [], at: [], unsynced: [], records: [] }));
+
+  packed.lane.forEach((lane, i) => {
+    for (const column of ["step", "at", "unsynced", "records"] as const) disks[lane]?.[column].push(packed[column][i]!);
+  });
+
+  return disks;
 }
 
-export function decodeDisks(steps: Steps, lanes: number): Disk[] {
-  return Array.from({ length: lanes }, (_, lane) => decodeDisk(steps, steps.ofLane[lane]!));
+export interface DiskState {
+  records: number;
+  /** The number of writes that are not on disk yet. */
+  unsynced: number;
+  /** The texts of the newest of them, oldest first, as far as the page has their steps. */
+  newest: string[];
 }
 
-function decodeDisk(steps: Steps, places: Int32Array): Disk {
-  const disk: Disk = { place: [], effect: [], synced: [], covered: [] };
-  for (const place of places) {
-    const begun = steps.by[place]!;
-    if (steps.cause[place] === Cause.Synced && begun >= 0) {
-      const covered = upperBound(disk.effect, lastSync(steps, begun));
-      disk.synced.push(place);
-      disk.covered.push(Math.max(covered, disk.covered.at(-1) ?? 0));
-    }
-    for (let effect = steps.effects[place]!; effect < steps.effects[place + 1]!; effect++) {
-      if (steps.effect[effect] !== Effect.Write) continue;
-      disk.place.push(place);
-      disk.effect.push(effect);
+/** The most writes whose texts are looked up. */
+const NEWEST = 4;
+
+/** The disk after a step and at a time: a sync can end between two steps. Null if it is not known. */
+export function diskAt(run: Run, lane: number, place: number, time: number): DiskState | null {
+  const { first } = run.steps;
+  const disk = run.disks[lane]!;
+  const change = Math.min(upperBound(disk.step, first + place), upperBound(disk.at, time)) - 1;
+  if (change < 0) return null;
+
+  const unsynced = disk.unsynced[change]!;
+  const newest = lastWrites(run, lane, disk.step[change]! - first, Math.min(unsynced, NEWEST));
+
+  return { records: disk.records[change]!, unsynced, newest };
+}
+
+function lastWrites({ steps, texts }: Run, lane: number, until: number, wanted: number): string[] {
+  const places = steps.ofLane[lane]!;
+  const found: string[] = [];
+
+  for (let i = upperBound(places, until) - 1; i >= 0 && found.length < wanted; i--) {
+    const place = places[i]!;
+    for (let effect = steps.effects[place + 1]! - 1; effect >= steps.effects[place]! && found.length < wanted; effect--) {
+      if (steps.effect[effect] === Effect.Write) found.unshift(texts.get(steps.effectSays[effect]!) || "a record");
     }
   }
-  return disk;
-}
 
-function lastSync(steps: Steps, place: number): number {
-  for (let effect = steps.effects[place + 1]! - 1; effect >= steps.effects[place]!; effect--) {
-    if (steps.effect[effect] === Effect.Sync) return effect;
-  }
-  return steps.effects[place + 1]! - 1;
-}
-
-/** How many writes the node had made by this step, and how many of them were synced. */
-export function diskAt(disk: Disk, place: number): { written: number; synced: number } {
-  const syncs = upperBound(disk.synced, place);
-  return { written: upperBound(disk.place, place), synced: disk.covered[syncs - 1] ?? 0 };
+  return found;
 }

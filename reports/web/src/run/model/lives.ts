@@ -1,6 +1,7 @@
 // The state of each node over time: up, down or paused; follower, candidate or leader; and its epoch.
 
-import type { Lives as Packed } from "../format";
+import { Cause, type Lives as Packed } from "../format";
+import type { Run } from "./run";
 import { upperBound } from "./search";
 
 export interface Life {
@@ -51,4 +52,14 @@ function leaders(ofLane: Life[][]): Lives["leaders"] {
 /** The state of a lane at this time, or null before its first state. */
 export function lifeAt(lives: Lives, lane: number, time: number): Life | null {
   return lives.ofLane[lane]![upperBound(lives.starts[lane]!, time) - 1] ?? null;
+}
+
+/** The state of a lane after a step. A crash of no length has the time of its restart, so only the order of steps separates them. */
+export function lifeAfter({ lives, steps }: Run, lane: number, place: number, time: number): Life | null {
+  const own = steps.ofLane[lane]!;
+  const next = own[upperBound(own, place)] ?? -1;
+  const awaitsRestart = place >= 0 && steps.lane[place] !== lane && steps.cause[next] === Cause.Boot && steps.at[next]! <= time;
+  const crash = awaitsRestart ? lives.ofLane[lane]!.filter(({ is, from }) => is === "down" && from <= time).at(-1) : undefined;
+
+  return crash ?? lifeAt(lives, lane, time);
 }

@@ -4,13 +4,17 @@ import { Cause, type CauseOfFailure, type Fault, type Moments } from "../format"
 import { cutWays } from "./cuts";
 import { lifeAt } from "./lives";
 import { type Run, violated } from "./run";
-import { arrives, placeAt } from "./steps";
+import { arrives, placeAt, placeOfStep } from "./steps";
 
-export interface Moment {
+/** A numbered step of the explanation. */
+export interface Mark {
   at: number;
   /** The place of its step; -1 if it is not here. */
   place: number;
   words: string;
+}
+
+export interface Moment extends Mark {
   /** The messages that matter: the one that caused the step, then the one that the step sent. */
   messages: number[];
   /** The lanes that take part; empty if all do. */
@@ -32,18 +36,13 @@ export function momentsOf(run: Run, { causes, events }: Moments): Moment[] {
   return causes.length > 0 ? decisive(run, causes) : mainEvents(run, events);
 }
 
-/** The place of the step of a cause; -1 if it is not here. */
-export function placeOfCause({ steps }: Run, { step }: CauseOfFailure): number {
-  return step - steps.first < steps.length ? Math.max(step - steps.first, -1) : -1;
-}
-
 function decisive(run: Run, all: CauseOfFailure[]): Moment[] {
   const finding = violated(run);
   const why = finding?.why ?? "";
   // The last event of an explored order can have more steps after the violation.
   const end = all.map(({ step }) => step).lastIndexOf(finding?.step ?? -1);
   const causes = end < 0 ? all : all.slice(0, end + 1);
-  const moments = causes.map((cause, i) => momentOf(run, cause.at, placeOfCause(run, cause), cause.words.split("\n")[0]!, cause.to, i === causes.length - 1));
+  const moments = causes.map((cause, i) => momentOf(run, cause.at, placeOfStep(run.steps, cause.step), cause.words.split("\n")[0]!, cause.to, i === causes.length - 1));
   const faults = mainFaults(run, causes, why);
   const weights = moments.map((moment, i) => (moment.isEnd ? Infinity : faults.includes(causes[i]!) ? Number.MAX_VALUE : weigh(run, moment, why) + i / moments.length));
   return best(moments, weights);

@@ -5,7 +5,7 @@ import { decodeDisks, type Disk } from "./disks";
 import { decodeLives, type Lives } from "./lives";
 import { decodeMessages, type Messages } from "./messages";
 import { decodeOperations, type Operations } from "./operations";
-import { decodeSteps, placeAt, type Steps } from "./steps";
+import { decodeSteps, placeAt, placeOfStep, type Steps } from "./steps";
 import { TextReader, Texts } from "./texts";
 
 export interface Run {
@@ -20,7 +20,7 @@ export interface Run {
   nodes: number[];
   clients: number[];
   end: number;
-  /** The first violation; that of a promise, if a promise was broken. */
+  /** The violation of the property that leads the findings. */
   violation: Violation | null;
   /** The properties that this scenario expects to fail. */
   expected: ReadonlySet<string>;
@@ -47,7 +47,7 @@ export function decode(page: Page): Run {
     steps,
     messages: decodeMessages(steps, page.lost, page.kinds, texts),
     lives: decodeLives(page.lives, lanes, end),
-    disks: decodeDisks(steps, lanes),
+    disks: decodeDisks(page.disks, lanes),
     operations,
     blamed: new Set(page.blame?.operations ?? []),
     nodes: which("node"),
@@ -59,22 +59,21 @@ export function decode(page: Page): Run {
 }
 
 function firstViolation(page: Page, steps: Steps): Violation | null {
-  const broken = page.findings.filter((finding) => finding.verdict === "broken" && finding.at !== null);
-  broken.sort((a, b) => Number(b.promised) - Number(a.promised) || a.at! - b.at!);
-  const first = broken[0];
-  if (first !== undefined) return { at: first.at!, place: placeOf(steps, first), what: first.property };
+  const [first] = page.findings;
+  if (first?.verdict === "broken" && first.at !== null) return { at: first.at, place: placeOf(steps, first), what: first.property };
+
   if (page.blame === null) return null;
   return { at: page.blame.at, place: placeAt(steps, page.blame.at), what: "linearizable" };
 }
 
-/** The property of the first violation, with its reason. */
-export function violated({ page, violation }: Run): Finding | undefined {
-  return page.findings.find(({ property, verdict }) => verdict === "broken" && property === violation?.what);
+/** The failed property that leads the findings, with its reason. */
+export function violated({ page }: Run): Finding | undefined {
+  const [first] = page.findings;
+  return first?.verdict === "broken" ? first : undefined;
 }
 
 /** The place of the step at which something was found; -1 if it is not here. */
 export function placeOf(steps: Steps, finding: Finding): number {
   if (finding.step === null) return finding.at === null ? -1 : placeAt(steps, finding.at);
-  const place = finding.step - steps.first;
-  return place >= 0 && place < steps.length ? place : -1;
+  return placeOfStep(steps, finding.step);
 }

@@ -84,6 +84,12 @@ export function placeAt(steps: Steps, time: number): number {
   return upperBound(steps.at, time) - 1;
 }
 
+/** The place of the step with this number in the run; -1 if it is not here. */
+export function placeOfStep(steps: Steps, number: number): number {
+  const place = number - steps.first;
+  return place >= 0 && place < steps.length ? place : -1;
+}
+
 /** Whether the step was caused by something that another lane sent. */
 export function arrives(cause: Cause): boolean {
   return cause === Cause.Message || cause === Cause.Request || cause === Cause.Answer;

@@ -4,10 +4,9 @@ import type { Finding, Moments } from "../format";
 import type { Cursor } from "../cursor";
 import { sentence } from "../describe";
 import { visit } from "../jumps";
-import { placeOfCause } from "../model/moments";
 import { placeOf } from "../model/run";
-import { placeAt } from "../model/steps";
-import { button, make } from "../../page/dom";
+import { placeAt, placeOfStep } from "../model/steps";
+import { button, fold, make } from "../../page/dom";
 import { verdictSign } from "../../page/verdicts";
 import { count, counted, exactly, label, moment, shown, span, tail } from "../../page/words";
 
@@ -24,32 +23,28 @@ const GROUPS = [
   ["not-judged", "–", "property was not judged", "properties were not judged"],
 ] as const;
 
-export function about(cursor: Cursor, { causes, events, more }: Moments): HTMLElement[] {
+export function about(cursor: Cursor, { causes, events, more }: Moments): HTMLElement {
   const { head, findings } = cursor.run.page;
   const found = GROUPS.map(([verdict, sign, one, many]) => {
     const group = findings.filter((finding) => finding.verdict === verdict);
     return group.length === 0 ? null : fold(`${sign} ${counted(group.length, one, many)}`, properties(cursor, group));
   });
   const all = events.length === 0 ? null : fold(more === 0 ? counted(events.length, "event") : `The first ${count(events.length)} of ${count(events.length + more)} events`, eventList(cursor, events));
-  const steps = causes.map((cause) => ({ ...cause, place: placeOfCause(cursor.run, cause) }));
+  const steps = causes.map((cause) => ({ ...cause, place: placeOfStep(cursor.run.steps, cause.step) }));
   const story = steps.length < 2 ? null : fold(`All ${count(steps.length)} steps of the failure`, eventList(cursor, steps));
   const run = fold(`About this run: ${tail(head.scenario, 60)}, seed ${label(head.seed)}`, facts(cursor), settings(head.settings));
-  return [make("div", { class: "folds" }, story, ...found, all, run, fold("How this page works", ...HOW.map((words) => make("p", {}, words)))), ...truncated(cursor)];
-}
-
-function fold(name: string, ...content: HTMLElement[]): HTMLElement {
-  return make("details", {}, make("summary", {}, name), ...content);
+  return make("div", { class: "folds" }, story, ...found, all, run, fold("How this page works", ...HOW.map((words) => make("p", {}, words))));
 }
 
 function facts(cursor: Cursor): HTMLElement {
   const { head } = cursor.run.page;
   const list = make("dl", { class: "facts" });
-  const fact = (name: string, value: string) => list.append(make("div", {}, make("dt", {}, name), make("dd", {}, shown(value, 200))));
+  const fact = (name: string, value: string, attributes = {}) => list.append(make("div", attributes, make("dt", {}, name), make("dd", {}, shown(value, 200))));
   if (head.title !== "") fact("Title", head.title);
   fact("Scenario", head.scenario);
   fact("Protocol", head.protocol);
   fact("Seed", head.seed);
-  if (head.planted.length > 0) fact(head.planted.length === 1 ? "Planted bug" : "Planted bugs", head.planted.join(", "));
+  if (head.planted.length > 0) fact(head.planted.length === 1 ? "Planted bug" : "Planted bugs", head.planted.join(", "), { class: "planted" });
   fact("Simulated time", `${span(head.end)}; all faults are over (healed) at ${span(head.heal)}`);
   fact("Steps", count(head.steps));
   fact("splitbrain version", head.engine);
@@ -100,7 +95,7 @@ function item(cursor: Cursor, finding: Finding): HTMLElement {
 }
 
 /** Says which steps of the run are not in the page. */
-function truncated(cursor: Cursor): HTMLElement[] {
+export function truncated(cursor: Cursor): HTMLElement[] {
   const { steps, page } = cursor.run;
   const all = page.head.steps;
   const found: string[] = [];

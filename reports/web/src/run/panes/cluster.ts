@@ -8,10 +8,12 @@ import { grounds, siteOrder } from "../../play/sites";
 import { draw, textWidth } from "../../page/svg";
 import { givenName, kindName, laneName } from "../describe";
 import { cutWays } from "../model/cuts";
-import { type Life, lifeAt } from "../model/lives";
+import { type Life, lifeAfter } from "../model/lives";
 import { MICROSECOND, type Moment } from "../model/moments";
 import type { Run } from "../model/run";
-import type { StateReader } from "./memory";
+
+/** Gives the state of a node after a step, as text. */
+type StateReader = (lane: number, place: number) => string;
 
 /** The part of the ring's plane that is drawn, with its nodes closer together, so that names are large. */
 const CENTRE = { x: 300, y: 190 };
@@ -46,7 +48,7 @@ export function clusters(run: Run, epoch: string, state: StateReader): (moment: 
     const parts = [...grounds(run, [...places.values()]), ...links(run, [...places.values()], time)];
     const [words, labels]: [string[], Label[]] = [[], []];
     for (const lane of run.nodes) {
-      const life = lifeAt(run.lives, lane, time);
+      const life = lifeAfter(run, lane, moment.place, time);
       const isAside = moment.lanes.size > 0 && !moment.lanes.has(lane);
       const role = roleOf(run, life, epoch);
       const classes = [kindOf(life), isAside ? "aside" : "", blamed.has(lane) ? "blamed" : ""].join(" ");

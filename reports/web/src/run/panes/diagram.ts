@@ -6,7 +6,7 @@ import type { Cursor } from "../cursor";
 import { laneName, messageTip, stepNumber, stepTip } from "../describe";
 import { lowerBound, upperBound } from "../model/search";
 import { lifeAt } from "../model/lives";
-import type { Moment } from "../model/moments";
+import type { Mark } from "../model/moments";
 import { colours } from "../../page/colours";
 import { make, section } from "../../page/dom";
 import { attachGestures } from "../canvas/gestures";
@@ -34,7 +34,7 @@ const NEAR = 7;
 type Found = { message: number } | { step: number } | { words: string[] } | null;
 
 /** `small` has the places of the steps of a small run; it is empty for other runs. */
-export function diagram(cursor: Cursor, moments: Moment[], small: number[]): HTMLElement {
+export function diagram(cursor: Cursor, moments: Mark[], small: number[]): HTMLElement {
   const switches = legend(cursor);
   const pane = new Diagram(cursor, moments, switches.querySelector(".hint")!);
   const part = section(
@@ -72,7 +72,7 @@ class Diagram {
 
   constructor(
     private readonly cursor: Cursor,
-    moments: Moment[],
+    moments: Mark[],
     private readonly hint: HTMLElement,
   ) {
     this.rows = new Rows(cursor);
@@ -243,7 +243,7 @@ class Diagram {
 
   private click(x: number, y: number): void {
     const moment = this.marks.at(this.plane, x, y, AXIS);
-    if (moment !== null) return moment.place < 0 ? this.cursor.goTo(moment.at) : this.cursor.pin(moment.place);
+    if (moment !== null) return this.cursor.pinOrGoTo(moment);
     const found = this.find(x, y);
     const { messages } = this.cursor.run;
     if (found !== null && "step" in found) return this.cursor.pin(found.step);

@@ -29,21 +29,40 @@ export function header(cursor: Cursor, ...more: (HTMLElement | null)[]): HTMLEle
   const broken = violated(run);
   const name = shown(head.title || head.scenario, 300);
   // The title of a scenario that demonstrates a failure says best what the failure means.
-  const isShown = failsAsExpected(run) || head.verdict !== "broken";
+  const isShown = isDemonstration(run);
   const [title, rest] = broken === undefined ? [name, result(run)] : isShown ? [name, sentence(run, shown(broken.why, 1000))] : reason(run, broken);
-  const before = head.verdict === "holds" ? "But: " : head.verdict === "not-judged" ? "Note: " : undefined;
-  const theme = button("Light or dark", "Switch between light and dark", toggleTheme);
+
   return make(
     "header",
     {},
-    make("div", { class: "verdictline" }, verdict(run), broken === undefined ? null : meaning(broken, head.verdict === "broken"), theme),
+    verdictLine(run),
     make("h1", {}, title),
-    before !== undefined && head.caveats ? make("p", { class: "lead" }, before, foreign(head.caveats, 300), ".") : null,
+    caveats(run),
     rest === "" ? null : make("p", { class: "lead" }, rest),
     head.planted.length === 0 ? null : make("p", { class: "quiet planted" }, "Planted in this run: ", foreign(head.planted.join(", "), 300), "."),
     command(head.reproduce, "repeats this run", "Repeat this run:"),
     ...more,
   );
+}
+
+/** The verdict, the property that failed, and the switch of the theme. */
+export function verdictLine(run: Run, note: HTMLElement | null = null): HTMLElement {
+  const broken = violated(run);
+  const property = broken === undefined ? null : meaning(broken, run.page.head.verdict === "broken");
+  const theme = button("Light or dark", "Switch between light and dark", toggleTheme);
+
+  return make("div", { class: "verdictline" }, verdict(run), property, note, theme);
+}
+
+/** What limits the worth of the verdict. */
+export function caveats({ page: { head } }: Run): HTMLElement | null {
+  const before = head.verdict === "holds" ? "But: " : head.verdict === "not-judged" ? "Note: " : undefined;
+  return before !== undefined && head.caveats ? make("p", { class: "lead" }, before, foreign(head.caveats, 300), ".") : null;
+}
+
+/** Whether the failures of the run are expected, or break no promise. */
+export function isDemonstration(run: Run): boolean {
+  return failsAsExpected(run) || run.page.head.verdict !== "broken";
 }
 
 /** The verdict. A failure that the scenario expects counts as a success. */
@@ -65,7 +84,7 @@ function meaning({ property, about }: Finding, isBroken: boolean): HTMLElement {
 }
 
 /** The reason of a failure in its own words: a sentence for the headline, and what follows it. */
-function reason(run: Run, { why, property }: Finding): [string, string] {
+export function reason(run: Run, { why, property }: Finding): [string, string] {
   const text = sentence(run, why === "" ? `${property} failed` : why);
   if (text.length <= HEADLINE && !text.includes("\n")) return [shown(text), ""];
   const ends = [...text.slice(0, HEADLINE).matchAll(/\n|[;:.](?= )/g)];

@@ -1,6 +1,6 @@
 // The numbers of the moments that explain the run, above the space-time diagram.
 
-import type { Moment } from "../model/moments";
+import type { Mark } from "../model/moments";
 import { colours } from "../../page/colours";
 import type { Plane } from "../canvas/plane";
 
@@ -11,7 +11,7 @@ const APART = 20;
 export class Marks {
   readonly height: number;
 
-  constructor(private readonly moments: Moment[]) {
+  constructor(private readonly moments: Mark[]) {
     this.height = moments.length > 0 ? 26 : 0;
   }
 
@@ -43,7 +43,7 @@ export class Marks {
   }
 
   /** The moment whose number is here. */
-  at(plane: Plane, x: number, y: number, top: number): Moment | null {
+  at(plane: Plane, x: number, y: number, top: number): Mark | null {
     if (y < top || y > top + 2 * RADIUS) return null;
     const found = this.places(plane).find(({ middle }) => Math.abs(middle - x) <= RADIUS + 1);
     return found === undefined ? null : this.moments[found.i]!;

@@ -1,16 +1,15 @@
-// The moments that explain the run, side by side: a picture of the cluster, a sentence, and what the node to blame knew.
+// The moments that explain the run, side by side: a picture of the cluster and a sentence.
 
 import { changesOf, stateAt } from "../../play/moment";
-import { Effect, type Moments } from "../format";
+import type { Moments } from "../format";
 import type { Cursor } from "../cursor";
-import { laneName, sentence } from "../describe";
+import { sentence } from "../describe";
 import { visit } from "../jumps";
 import { type Moment, namedLanes } from "../model/moments";
 import { type Run, violated } from "../model/run";
 import { button, make, section } from "../../page/dom";
 import { count, counted, label, moment as timeOf, shown } from "../../page/words";
 import { clusters } from "./cluster";
-import { type Memory, memoryOf } from "./memory";
 
 const MOST_BLAMED = 3;
 
@@ -19,7 +18,7 @@ const HOW = [
   "A bent arrow is a message; the one with a name is the one that matters. A short orange line across a link marks a cut: in the middle, or close to the node that no longer receives messages if only one direction is cut. After a violation, a red ring marks the nodes that the violation names.",
 ];
 const HOW_FAILED =
-  "The steps are chosen by their importance: faults and messages that concern the nodes of the violation, elections, crashes and restarts. The box below a step shows what the node to blame had in memory, and the last record that it had synced to its disk.";
+  "The steps are chosen by their importance: faults and messages that concern the nodes of the violation, elections, crashes and restarts.";
 const HOW_HELD =
   "Faults, new leaders and long outages are the most important events. Of many, the page shows those around the longest time in which no client received an answer.";
 
@@ -33,10 +32,8 @@ export function moments(cursor: Cursor, chosen: Moment[], { epoch, causes, event
   const changes = changesOf(run);
   const state = (lane: number, place: number) => stateAt(run, changes[lane]!, place);
   const picture = clusters(run, epoch, state);
-  // Real servers write files instead of records, so their disks would look empty.
-  const memory = run.steps.effect.includes(Effect.File) ? null : memoryOf(run, chosen, state);
   const blamed = hasFailed ? blamedNodes(run) : new Set<number>();
-  const cards = chosen.map((moment, i) => card(cursor, moment, i, picture(moment, moment.isEnd ? blamed : new Set()), memory));
+  const cards = chosen.map((moment, i) => card(cursor, moment, i, picture(moment, moment.isEnd ? blamed : new Set())));
   part.append(make("ol", { class: "moments" }, ...cards.map(({ element }) => element)));
   const point = () => cards.forEach(({ go }, i) => go.setAttribute("aria-current", cursor.view.place === chosen[i]!.place ? "step" : "false"));
   cursor.listen((_, changed) => {
@@ -46,11 +43,11 @@ export function moments(cursor: Cursor, chosen: Moment[], { epoch, causes, event
   return part;
 }
 
-function card(cursor: Cursor, moment: Moment, i: number, picture: SVGSVGElement, memory: Memory | null) {
+function card(cursor: Cursor, moment: Moment, i: number, picture: SVGSVGElement) {
   const when = make("p", { class: "when" }, make("b", {}, String(i + 1)), ` ${timeOf(moment.at)}`);
   const go = button(sentence(cursor.run, tidy(shown(moment.words, 300))), "Show this step in the diagram", () => visit(cursor, moment.at, moment.place));
   const end = moment.isEnd ? make("p", { class: "sign broken" }, violation(cursor.run)) : null;
-  return { go, element: make("li", {}, when, picture, make("div", { class: "told" }, go, end, memory === null ? null : known(cursor.run, memory, moment))) };
+  return { go, element: make("li", {}, when, picture, make("div", { class: "told" }, go, end)) };
 }
 
 /** Some properties fail by their deadline, and not in a step. */
@@ -59,15 +56,6 @@ function violation(run: Run): string {
   const name = label(finding?.property ?? "a property", 40);
   const at = finding?.step === null ? finding.at : null;
   return at === null ? `✗ This violates ${name}` : `✗ ${name} fails at ${timeOf(at)}`;
-}
-
-function known(run: Run, memory: Memory, moment: Moment): HTMLElement {
-  const name = laneName(run, memory.lane);
-  const list = make("dl");
-  for (const [where, what] of Object.entries(memory.known.get(moment) ?? {})) {
-    if (what !== "") list.append(make("div", {}, make("dt", {}, `${name}’s ${where}: `), make("dd", {}, what)));
-  }
-  return list;
 }
 
 /** The nodes that the violation names, unless it names too many to single them out. */

@@ -3,13 +3,12 @@
 import { epochName, wordingOf } from "../model/wording";
 import type { Cursor } from "../cursor";
 import { laneTitle } from "./names";
-import { diskAt } from "../model/disks";
-import { lifeAt } from "../model/lives";
+import { diskAt, type DiskState } from "../model/disks";
+import { lifeAfter } from "../model/lives";
 import { upperBound } from "../model/search";
 import { make, section } from "../../page/dom";
-import { count, exactly, shown, span } from "../../page/words";
+import { count, counted, exactly, shown, span } from "../../page/words";
 
-const LAST_WRITES = 3;
 /** Maximum length of a state, in characters. */
 const MOST = 700;
 
@@ -20,7 +19,7 @@ export function state(cursor: Cursor): HTMLElement {
     "The role and the state of each node at the time of the cursor. The latest changes are bold and underlined. After a crash, a node has lost its memory, but keeps the records that it had written and synced to disk.",
   );
   const body = make("tbody");
-  const heads = ["Node", "Role", "State", "Disk records", "Latest records"];
+  const heads = ["Node", "Role", "State", "On disk", "Not yet on disk"];
   const head = make("tr", {}, ...heads.map((name) => make("th", { scope: "col" }, name)));
   const when = make("span", { class: "quiet" });
   const table = make("table", {}, make("caption", {}, "Nodes ", when), make("thead", {}, head), body);
@@ -42,12 +41,14 @@ function row(cursor: Cursor, lane: number): HTMLTableRowElement {
   const name = make("th", { scope: "row" }, laneTitle(cursor.run, lane));
   const here = steps.lane[place] === lane;
   if (here) name.append(make("span", { class: "here" }, " ◂ this step"));
-  const cells = [is(cursor, lane), shows(cursor, lane), writes(cursor, lane), lastWritten(cursor, lane)];
+
+  const disk = diskAt(cursor.run, lane, place, cursor.view.time);
+  const cells = [is(cursor, lane), shows(cursor, lane), [disk === null ? "–" : counted(disk.records, "record")], unsynced(disk)];
   return make("tr", here ? { class: "now" } : {}, name, ...cells.map((cell) => make("td", {}, ...cell)));
 }
 
 function is(cursor: Cursor, lane: number): (Node | string)[] {
-  const life = lifeAt(cursor.run.lives, lane, cursor.view.time);
+  const life = lifeAfter(cursor.run, lane, cursor.view.place, cursor.view.time);
   if (life === null || life.is === "down") return [make("span", { class: "tag down" }, "down")];
   const epoch = life.role === "follower" ? [] : [make("span", { class: "quiet" }, epochName(cursor.run, life.epoch, " "))];
   const tag = make("span", { class: `tag ${life.role}` }, wordingOf(cursor.run)[life.role]);
@@ -59,7 +60,7 @@ function is(cursor: Cursor, lane: number): (Node | string)[] {
 function shows(cursor: Cursor, lane: number): (Node | string)[] {
   const { steps, texts } = cursor.run;
   const { place, time } = cursor.view;
-  const life = lifeAt(cursor.run.lives, lane, time);
+  const life = lifeAfter(cursor.run, lane, place, time);
   if (life?.is === "down") return [make("span", { class: "quiet" }, "none, because it is down")];
   const own = steps.ofLane[lane]!;
   const found: number[] = [];
@@ -93,21 +94,11 @@ export function parts(text: string): string[] {
   return [...found, text.slice(from)];
 }
 
-function writes(cursor: Cursor, lane: number): (Node | string)[] {
-  const { written, synced } = diskAt(cursor.run.disks[lane]!, cursor.view.place);
-  if (written === 0) return [make("span", { class: "quiet" }, "none")];
-  const words = `${count(written)} written, ${count(synced)} synced`;
-  return written > synced ? [words, make("span", { class: "tag warn" }, `${count(written - synced)} not synced`)] : [words];
-}
+function unsynced(disk: DiskState | null): Node[] {
+  if (disk === null || disk.unsynced === 0) return [];
 
-function lastWritten(cursor: Cursor, lane: number): (Node | string)[] {
-  const { steps, texts, disks } = cursor.run;
-  const disk = disks[lane]!;
-  const { written, synced } = diskAt(disk, cursor.view.place);
-  const list = make("ol", { class: "writes" });
-  for (let i = written - 1; i >= Math.max(0, written - LAST_WRITES); i--) {
-    const text = shown(texts.get(steps.effectSays[disk.effect[i]!]!), 100) || "a record";
-    list.append(make("li", {}, text, i >= synced ? make("span", { class: "quiet" }, " (not synced)") : null));
-  }
-  return written === 0 ? [] : [list];
+  const tag = make("span", { class: "tag warn" }, `${count(disk.unsynced)} not synced`);
+  const writes = disk.newest.map((text) => make("li", {}, shown(text, 100)));
+
+  return [tag, make("ol", { class: "writes" }, ...writes)];
 }

@@ -30,8 +30,11 @@ export function lifeline({ lives, steps, page }: Run, places: number[], layout: 
   const starts = all.map(startOf);
   return all.flatMap((life, i): SVGElement[] => {
     const [left, right] = [starts[i]!, starts[i + 1] ?? Infinity];
+
+    // A crash of no length has a cross too.
+    if (life.is === "down") return left === 0 || left === Infinity || all[i - 1]?.is === "down" ? [] : [draw("path", { class: "crash", d: cross(left, y, 6) })];
     if (right <= left) return [];
-    if (life.is === "down") return left === 0 || all[i - 1]?.is === "down" ? [] : [draw("path", { class: "crash", d: cross(left, y, 6) })];
+
     const line = draw("line", { class: `life ${life.role} ${life.is}`, x1: left, x2: right === Infinity ? "100%" : right, y1: y, y2: y });
     line.style.setProperty("--epoch", `var(--hue-${life.epoch % 5})`);
     return [line];

@@ -11,6 +11,9 @@ import { pinnedPast } from "../pinned";
 import { Drawing } from "./drawing";
 import { ofSmallRun, ofWindow, type Shown } from "./shown";
 
+/** The width that the drawing has on A4 or Letter paper, in pixels. */
+const PAPER = 520;
+
 export class Sequence {
   private readonly about = make("p", { class: "quiet about" });
   private readonly missing = make("p", { class: "notice", hidden: "" });
@@ -32,6 +35,9 @@ export class Sequence {
       showTip(event, message === undefined ? stepTip(cursor.run, Number(place)) : messageTip(cursor.run, Number(message)));
     });
     this.scroller.addEventListener("pointerleave", hideTip);
+
+    // In a closed fold, the diagram has no width and cannot scroll.
+    new ResizeObserver(() => this.drawn !== null && this.follow(this.drawn.drawing)).observe(this.scroller);
   }
 
   show(isShown: boolean): void {
@@ -59,6 +65,7 @@ export class Sequence {
     const shown = this.small === null ? ofWindow(run, view) : ofSmallRun(run, view, this.small);
     const drawing = new Drawing(run, shown);
     this.scroller.replaceChildren(drawing.element);
+    this.element.style.setProperty("--on-paper", String(Math.min(1, PAPER / drawing.element.width.baseVal.value)));
     const name = ([lane, y]: [number, number]) => make("div", { class: `lane ${run.page.lanes[lane]!.is}`, style: `top: ${y - 10}px` }, laneTitle(run, lane));
     this.gutter.replaceChildren(...[...drawing.y].map(name));
     const which = this.small === null ? `from ${moment(view.from)} to ${moment(view.until)}` : "of operations, elections and faults";

@@ -1,0 +1,90 @@
+// The data of a failure. Times are in nanoseconds, and a lane is an index into the `lanes` of the run.
+
+/** The story of the first finding. */
+export interface Failure {
+  isReduced: boolean;
+  /** `3 nodes, 1 fault, 2 operations` */
+  size: string;
+  /** The planted bugs. `about` is a sentence without a full stop. */
+  bugs: { id: string; about: string }[];
+  /** The columns of the diagram. */
+  lanes: number[];
+  steps: StoryStep[];
+  /** The index of the step that violates the property; null if it fails after the last step, as at a deadline. */
+  violation: number | null;
+  /** Where the run first differs from the run without the planted bug. The index is null outside the story. */
+  difference: { index: number | null; text: string } | null;
+  /** Lines about the operations that the violation is about. */
+  operations: string[];
+  /** The states at the violation. */
+  states: { title: string; rows: { lane: number; text: string }[] };
+  /** The other properties that failed, in the order to show. */
+  others: { property: string; why: string }[];
+}
+
+export interface StoryStep {
+  /** The number of the step in the run. */
+  step: number;
+  at: number;
+  /** Null for a fault. It can be a lane without a column. */
+  lane: number | null;
+  /** The lanes that a fault hits. */
+  hit: number[];
+  sign: "step" | "crash" | "restart" | "pause" | "fault" | "heal" | "candidate" | "leader";
+  /** About 15 words. */
+  caption: string;
+  /** The full sentence. It can have several lines. */
+  detail: string;
+  /** What the step sent, or else what it received. All are of one kind and from one lane. */
+  arrows: Arrow[];
+  /** The lanes that are down after the step, and those that lead. */
+  down: number[];
+  leaders: number[];
+  /** Null if the node shows no state. */
+  node: NodeChange | null;
+  /** The logs after the step. */
+  logs: Logs | null;
+}
+
+export interface Arrow {
+  from: number;
+  to: number;
+  kind: string;
+  fate: "arrives" | "lost" | "late" | "twice" | "changed";
+}
+
+/** A node before and after a step. */
+export interface NodeChange {
+  lane: number;
+  /** Includes the fields that did not change. */
+  fields: Field[];
+  disk: { before: Disk; after: Disk } | null;
+}
+
+export interface Field {
+  /** Can be empty. */
+  name: string;
+  before: string;
+  after: string;
+}
+
+export interface Disk {
+  /** The number of stored records, and the newest few. */
+  records: number;
+  newest: string[];
+  /** The writes that are not synced yet. */
+  unsynced: string[];
+}
+
+export interface Logs {
+  /** `each cell has its term` */
+  about: string;
+  /** At most 10 indexes. */
+  columns: number[];
+  rows: { lane: number; cells: (Entry | null)[] }[];
+}
+
+export interface Entry {
+  label: string;
+  isCommitted: boolean;
+}

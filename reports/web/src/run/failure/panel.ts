@@ -1,0 +1,49 @@
+// The panel beside the story: the logs and the node at the selected step, and the states at the violation.
+
+import { foreign, make } from "../../page/dom";
+import { count, exactly } from "../../page/words";
+import { laneName, sentence } from "../describe";
+import type { Run } from "../model/run";
+import type { Failure } from "./format";
+import { logGrid } from "./logs";
+import { nodeChange } from "./node";
+import type { Selection } from "./selection";
+
+const MOST_LETTERS = 2000;
+
+export function sidePanel(run: Run, { steps, states }: Failure, selection: Selection): HTMLElement {
+  const selected = make("div", { class: "selected" });
+
+  // One fold serves all steps, so that it stays open.
+  const detail = make("details");
+
+  selection.listen((index) => {
+    const step = steps[index];
+    if (step === undefined) return;
+
+    const number = index + 1;
+    const lines = step.detail.split("\n").map((line) => make("p", {}, foreign(line, MOST_LETTERS)));
+    const origin = make("p", { class: "quiet" }, `Step ${count(step.step)} of the whole run, at ${exactly(step.at)}`);
+    detail.replaceChildren(make("summary", {}, `Step ${number} in full`), ...lines, origin);
+
+    const logs = step.logs === null ? [] : [logGrid(run, step.logs, number)];
+    const node = step.node === null ? [] : [nodeChange(run, step.node, number)];
+    selected.replaceChildren(...logs, ...node, detail);
+  });
+
+  const attributes = { class: "side", tabindex: "0", role: "region", "aria-label": "The selected step and the states" };
+  return make("div", attributes, selected, stateList(run, states));
+}
+
+function stateList(run: Run, { title, rows }: Failure["states"]): HTMLElement | null {
+  if (rows.length === 0) return null;
+
+  // Nodes in the same state share a line, so that the one that differs stands out.
+  const texts = new Set(rows.map(({ text }) => text));
+  const lines = [...texts].map((text) => {
+    const names = rows.filter((row) => row.text === text).map(({ lane }) => laneName(run, lane));
+    return make("li", {}, make("b", {}, names.join(", ")), " ", foreign(text, MOST_LETTERS));
+  });
+
+  return make("div", { class: "endstates" }, make("h2", {}, foreign(sentence(run, title), 200)), make("ul", {}, ...lines));
+}

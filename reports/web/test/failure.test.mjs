@@ -1,0 +1,203 @@
+// The page of a failure in a real browser: what the first screen shows and where, selection, folds and paper.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Browser, complaints, frames, press } from "./browser.mjs";
+import { failed } from "./failure-sample.mjs";
+import { html } from "./sample.mjs";
+
+let browser;
+before(async () => (browser = await Browser.launch()));
+after(() => browser.close());
+
+const look = (data, test, options) => browser.look(html(data), test, { width: 1366, height: 768, ...options });
+const texts = (page, where) => page.locator(where).allTextContents();
+const boxes = (page, where) => page.$$eval(where, (all) => all.map((one) => one.getBoundingClientRect().toJSON()));
+const box = async (page, where) => (await boxes(page, where))[0];
+const middle = ({ left, right }) => (left + right) / 2;
+const row = (number) => `.storyline li:nth-child(${number})`;
+const selected = async (page) => Number(await page.textContent("[aria-current=step] .number"));
+const cursor = (page) => page.evaluate(() => window.splitbrain.cursor());
+const pageWidth = (page) => page.evaluate(() => document.documentElement.scrollWidth);
+
+function assertNear(a, b, most = 2) {
+  assert.ok(Math.abs(a - b) <= most, `${a} is not near ${b}`);
+}
+
+async function assertTopDown(page, ...parts) {
+  const all = await Promise.all(parts.map((part) => box(page, part)));
+  all.slice(1).forEach(({ top }, i) => assert.ok(all[i].bottom <= top + 0.5, `${parts[i]} is not above ${parts[i + 1]}`));
+}
+
+test("the violation and its story come first, and the rest is folded", () =>
+  look(failed(), async (page) => {
+    await assertTopDown(page, ".verdictline", "h1", "header .planted", "#failure", ".others", ".reproduce", ".folds", "#whole");
+    await assertTopDown(page, ".loggrid", ".change", ".endstates");
+    assert.ok((await box(page, ".others li")).height < 25);
+
+    for (const part of ["#small", "#diagram", "#charts", "#story", "#moments"]) assert.ok(await page.isHidden(part), part);
+  }));
+
+test("the first finding leads, also if another one failed earlier", () => {
+  const data = failed();
+  Object.assign(data.findings[1], { verdict: "broken", why: "n1 and n2 lead", at: 1, step: 1 });
+
+  return look(data, async (page) => {
+    assert.equal(await page.textContent("h1"), data.findings[0].why);
+    assert.equal(await page.textContent(`${row(5)} .fails`), "✗ linearizable fails");
+  });
+});
+
+test("an exercise keeps its tables open below the story", () =>
+  look(failed({ isReduced: false }), async (page) => {
+    assert.ok(await page.isVisible("#small"));
+    await assertTopDown(page, "#failure", "#small", ".folds");
+  }));
+
+test("16 steps of 7 lanes fit the first screen, with the panel beside them", () =>
+  look(failed({ steps: 16, lanes: 7 }), async (page) => {
+    const story = await box(page, ".storyline");
+    const states = await box(page, ".endstates");
+    assert.ok(story.bottom <= 768 && states.bottom <= 768, `${story.bottom} ${states.bottom}`);
+    assert.ok(story.right <= states.left);
+    assert.ok((await box(page, ".loggrid table")).right <= states.right);
+  }));
+
+test("the names of the lanes and the panel stay in sight beside a long story", () =>
+  look(failed({ steps: 30, lanes: 7 }), async (page) => {
+    await page.locator(row(30)).evaluate((last) => last.scrollIntoView(false));
+    for (const part of [".heads", ".side"]) assertNear((await box(page, part)).top, 0);
+  }));
+
+for (const width of [1366, 390]) {
+  test(`on ${width} pixels, signs and arrows stand on their lanes`, () =>
+    look(failed({ lanes: 7 }), async (page) => {
+      const lanes = (await boxes(page, ".heads > span")).map(middle);
+      assertNear(middle(await box(page, `${row(1)} .crash`)), lanes[2]);
+      assertNear(middle(await box(page, `${row(1)} .life.down`)), lanes[2]);
+      assertNear(middle(await box(page, `${row(5)} .life.leads`)), lanes[1]);
+
+      const way = await box(page, `${row(3)} .way`);
+      assertNear(way.right, lanes[2]);
+      assertNear(way.left, lanes[1]);
+      assertNear((await box(page, `${row(3)} .end`)).left, lanes[1] + 3);
+
+      assert.equal(await page.textContent(`${row(2)} .kind`), "request-vote (1 lost)");
+      assert.ok((await box(page, `${row(2)} .kind`)).left >= (await box(page, row(2))).left - 1);
+      await assertTopDown(page, row(1), `${row(2)} .kind`, `${row(2)} .way`, row(3));
+      assert.ok((await pageWidth(page)) <= width);
+    }, { width }));
+}
+
+test("logs share their columns, and show which committed entries are missing", () =>
+  look(failed(), async (page) => {
+    const heads = await boxes(page, ".loggrid thead th");
+    const missing = await boxes(page, ".loggrid .missing");
+    assert.deepEqual(missing.map(middle), heads.slice(5, 8).map(middle));
+  }));
+
+test("clicks and keys select a step, show its node, and move the cursor", () => {
+  const data = failed();
+
+  return look(data, async (page) => {
+    assert.equal(await selected(page), 5);
+    for (const [key, number] of [["ArrowLeft", 4], ["ArrowUp", 3], ["Home", 1], ["ArrowUp", 1], ["s", 2], ["End", 5]]) {
+      await press(page, key);
+      assert.equal(await selected(page), number, key);
+      assert.equal(await cursor(page), data.failure.steps[number - 1].at);
+    }
+
+    await page.click(".side summary");
+    await page.click(row(3));
+    assert.equal(await page.textContent(".change h2"), "n3 in step 3");
+    assert.deepEqual(await texts(page, ".change tbody tr > *"), ["", "leads", "follows", "term", "5", "6", "not synced", "–", "term 6 vote n2"]);
+    assert.deepEqual(await texts(page, ".change p"), ["unchanged: commit 8", "on disk: 8 older records; term 5 no vote"]);
+    assert.ok(await page.getByText("The full sentence 3").isVisible());
+  });
+});
+
+test("rows of the same step, and of a step that the page lacks, can be selected", () => {
+  const data = failed();
+  const { steps } = data.failure;
+  Object.assign(steps[1], { step: steps[0].step, at: steps[0].at });
+  Object.assign(steps[3], { step: 1e6, at: steps[2].at });
+
+  return look(data, async (page) => {
+    for (const number of [2, 4]) {
+      await page.click(row(number));
+      await frames(page);
+      assert.equal(await selected(page), number);
+    }
+  });
+});
+
+test("a jump opens the whole run, and the story follows the cursor", () =>
+  look(failed(), async (page) => {
+    await page.click(row(1));
+    await press(page, "v");
+    assert.equal(await selected(page), 5);
+
+    const { top, bottom } = await box(page, ".sequence .step.pinned");
+    assert.ok(top > 0 && bottom < 768, `${top} ${bottom}`);
+    assert.ok((await box(page, "#charts canvas")).height > 50);
+  }));
+
+test("a deadline has a closing row, and a difference outside the story has a line below it", () =>
+  look(failed({ violation: null, difference: { index: null, text: "It differs earlier" }, operations: ["c1#1 has no answer"] }), async (page) => {
+    assert.equal(await selected(page), 5);
+    assert.equal(await page.locator(".storyline .fails").count(), 1);
+    await assertTopDown(page, row(5), ".closing .fails", ".note", ".note.planted", ".others");
+  }));
+
+test("a story without steps still shows the violation", () => {
+  const data = failed({ violation: null, difference: null });
+  Object.assign(data.failure, { steps: [], lanes: [] });
+
+  return look(data, async (page) => {
+    await press(page, "ArrowLeft", "s");
+    assert.ok(await page.isVisible(".closing .fails"));
+  });
+});
+
+test("one class marks all that names the planted bug", () =>
+  look(failed(), async (page) => {
+    assert.ok(await page.isVisible(`${row(3)} .planted`));
+    await page.addStyleTag({ content: ".planted { display: none !important }" });
+    assert.doesNotMatch(await page.innerText("main"), /bug|lease-without-drift|does not compare/);
+  }));
+
+test("the texts of a story stay text", () => {
+  const data = failed({ operations: ["an operation"] });
+  const markup = `<img src=x>\u202e${"w".repeat(5000)}`;
+  const replace = (key, value) => (typeof value === "string" && key !== "sign" && key !== "fate" ? markup + value : value);
+  data.failure = JSON.parse(JSON.stringify(data.failure, replace));
+  data.names = [markup];
+
+  return look(data, async (page) => {
+    assert.equal(await page.locator("img").count(), 0);
+    assert.doesNotMatch(await page.textContent("main"), /\u202e/);
+    assert.ok((await pageWidth(page)) <= 1366);
+  });
+});
+
+for (const [colorScheme, width] of [["light", 1366], ["dark", 390]]) {
+  test(`axe finds nothing wrong in ${colorScheme} on ${width} pixels`, () =>
+    look(failed({ difference: { index: 4, text: "It differs here" } }), async (page) => {
+      assert.deepEqual(await complaints(page), []);
+      assert.ok((await pageWidth(page)) <= width);
+    }, { colorScheme, width }));
+}
+
+test("paper is light, and cuts no diagram and no row", () =>
+  look(failed({ steps: 30, lanes: 7 }), async (page) => {
+    await page.click("#whole > summary");
+    await page.emulateMedia({ media: "print" });
+    await frames(page);
+
+    const style = (where, name) => page.$eval(where, (one, name) => getComputedStyle(one)[name], name);
+    assert.equal(await style("body", "backgroundColor"), "rgb(255, 255, 255)");
+    assert.equal(await style(row(1), "breakInside"), "avoid");
+
+    await assertTopDown(page, row(30), ".loggrid", ".endstates", ".others");
+    for (const part of [".storyline", ".sequence svg"]) assert.ok((await box(page, part)).right <= 701, part);
+  }, { colorScheme: "dark", width: 700 }));
