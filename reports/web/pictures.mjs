@@ -12,21 +12,25 @@ const splitbrain = resolve(process.argv[2] ?? join(root, "target/release/splitbr
 const folder = mkdtempSync(join(tmpdir(), "splitbrain-pictures-"));
 const pictures = join(root, "docs/pictures");
 
-/** Runs a scenario and gives the path of its page. */
-function report(name, ...scenario) {
-  const page = join(folder, `${name}.html`);
-  const run = spawnSync(splitbrain, ["run", ...scenario, "--quiet", "--failures", folder, "--report", page], { stdio: "pipe" });
+/** Runs a command in the temporary folder, so that the paths in its pages are short. */
+function command(...words) {
+  const run = spawnSync(splitbrain, [...words, "--quiet"], { cwd: folder, stdio: "pipe" });
   if (run.error) throw run.error;
   if (run.status > 1) throw new Error(run.stderr.toString());
+}
+
+/** Finds and reduces a failure, and gives the path of its page. */
+function failure(name, ...what) {
+  const page = join(folder, `${name}.html`);
+  command("fuzz", ...what);
+  command("replay", "last", "--report", page);
   return page;
 }
 
 /** Compares and gives the path of the page. */
 function comparison(name, ...what) {
   const page = join(folder, `${name}.html`);
-  const run = spawnSync(splitbrain, ["compare", ...what, "--quiet", "--output", page], { stdio: "pipe" });
-  if (run.error) throw run.error;
-  if (run.status > 1) throw new Error(run.stderr.toString());
+  command("compare", ...what, "--output", page);
   return page;
 }
 
@@ -41,8 +45,8 @@ async function picture(browser, name, page, options, time) {
 mkdirSync(pictures, { recursive: true });
 const browser = await Browser.launch();
 try {
-  const broken = report("broken", "raft/soak", "--seeds", "20", "--bug", "vote-not-persisted");
-  await picture(browser, "broken", broken, { width: 1280, height: 900 });
+  const broken = failure("broken", "raft", "--seeds", "20", "--bug", "vote-not-persisted");
+  await picture(browser, "broken", broken, { width: 1366, height: 768 });
   await picture(browser, "play", join(root, "docs/playground.html"), { width: 1280, height: 720, hash: "#lesson=minority" }, 1.18e9);
   const compared = comparison("compared", "raft", "multi-paxos", "pbft", "--seeds", "10");
   await picture(browser, "compared", compared, { width: 1366, height: 768 });

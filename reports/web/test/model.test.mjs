@@ -122,10 +122,10 @@ describe("a run", () => {
     const data = sample();
     data.findings[0].why = "n4 forgot its vote in term 2";
     const { causes } = data.moments;
-    const vote = causes.find(({ words, to }) => words === "n4 sends vote" && to === 1);
-    const others = causes.filter((cause) => cause.words.endsWith("sends vote") && !cause.words.startsWith("n4"));
+    const vote = causes.find(({ words }) => words === "n4 votes for n2");
+    const others = causes.filter((cause) => cause.words.includes("votes for") && !cause.words.startsWith("n4"));
     const moments = momentsOf(decode(data), { ...data.moments, causes: [vote, ...others, causes.at(-1)] });
-    assert.equal(moments[0].words, "n4 sends vote");
+    assert.equal(moments[0].words, "n4 votes for n2");
   });
 
   test("a node is down after a crash of no length, until the step of its restart", async () => {

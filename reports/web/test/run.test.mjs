@@ -18,7 +18,7 @@ const atCursor = (page) => page.textContent("#events .row.now .number");
 const whereabouts = (page) => page.textContent("#where");
 const stateTable = (page) => page.textContent("#state table");
 
-describe("a broken run", () => {
+describe("a broken run without a story, as of real servers", () => {
   const data = sample();
   const content = html(data);
   const broken = data.findings[0];
@@ -61,8 +61,8 @@ describe("a broken run", () => {
       assert.match(await down.locator("svg").getAttribute("aria-label"), /n1 crashed/);
       assert.equal(await down.locator(".down .name").textContent(), "n1");
       assert.equal(await down.locator(".arrow").count(), 0);
-      assert.equal(await votes.locator(".main").count(), 1);
-      assert.equal(await votes.locator(".kind").textContent(), "vote");
+      assert.equal(await votes.locator(".arrow").count(), 1);
+      assert.equal(await votes.locator(".kind").textContent(), "request-vote");
       assert.match(await votes.locator("svg").getAttribute("aria-label"), /n2 candidate/);
     }));
 
@@ -336,7 +336,7 @@ function withCauses(chosen) {
 }
 
 const crash = ({ words }) => words.includes("crash n1");
-const vote = ({ words, to }) => words === "n3 sends vote" && to === 1;
+const vote = ({ words }) => words === "n3 votes for n2";
 
 test("the pictures keep a crash that is followed by two sentences about one restart", () => {
   const data = sample();
@@ -346,7 +346,7 @@ test("the pictures keep a crash that is followed by two sentences about one rest
   return look(html(data), async (page) => assert.match(await page.textContent(".moments"), /A crash.*A loss of files/));
 });
 
-test("an explored order lists all its steps, and its pictures end at the violation", () => {
+test("a fold lists all causes, and the pictures end at the violation", () => {
   const data = sample();
   const { causes } = data.moments;
   const last = causes.at(-1);

@@ -385,14 +385,14 @@ class Cluster {
     const [causes, events] = [[], []];
     this.steps.forEach(({ at: exact, lane, cause, says, what, effects }, place) => {
       const at = Math.round(exact);
-      const told = (words, to = null) => causes.push({ step: place + 1, at, words, to });
+      const told = (words) => causes.push({ step: place + 1, at, words });
       const leads = effects.some(({ is }) => is === EFFECT.claim);
       const happened = (words) => told(words) && events.push({ at, words });
       if (place === blame?.place) told(`c${lane - NODES + 1} gets a result that is too old`);
       else if (cause === CAUSE.strikes) happened(`fault ${this.faults[what].id}: ${says}`);
       else if (cause === CAUSE.heals) events.push({ at, words: `fault ${this.faults[what].id} ends` });
       else if (leads) happened(`n${lane + 1} becomes the leader`);
-      else if (cause === CAUSE.message && KINDS[what] === "request-vote") told(`n${lane + 1} sends vote`, effects[0].to);
+      else if (cause === CAUSE.message && KINDS[what] === "request-vote") told(`n${lane + 1} votes for n${effects[0].to + 1}`);
     });
     return { epoch: "term", causes: blame ? causes.filter(({ step }) => step <= blame.place + 1) : [], events, more: 0 };
   }

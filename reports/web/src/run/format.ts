@@ -79,7 +79,7 @@ export interface Small {
 export interface Moments {
   /** The protocol's word for an epoch, such as `term`. */
   epoch: string;
-  /** The steps that led to the first violation, in the order of time; empty if nothing failed, or if the report has a `failure`. */
+  /** The steps that led to a violation by real servers, in the order of time; empty for other runs. */
   causes: CauseOfFailure[];
   /** The events of the run, in the order of time. */
   events: { at: number; words: string }[];
@@ -93,8 +93,6 @@ export interface CauseOfFailure {
   at: number;
   /** A sentence. Further lines have details, such as the new state. */
   words: string;
-  /** The lane to which the step sent a message that matters. */
-  to: number | null;
   /** Whether it is a crash, a cut, a loss of files or a similar fault. */
   major?: boolean;
 }

@@ -15,8 +15,8 @@ export interface Mark {
 }
 
 export interface Moment extends Mark {
-  /** The messages that matter: the one that caused the step, then the one that the step sent. */
-  messages: number[];
+  /** The message that caused the step; -1 for none. */
+  message: number;
   /** The lanes that take part; empty if all do. */
   lanes: ReadonlySet<number>;
   /** Whether the violation occurred in this step. */
@@ -39,10 +39,10 @@ export function momentsOf(run: Run, { causes, events }: Moments): Moment[] {
 function decisive(run: Run, all: CauseOfFailure[]): Moment[] {
   const finding = violated(run);
   const why = finding?.why ?? "";
-  // The last event of an explored order can have more steps after the violation.
+  // Steps after the violation do not explain it.
   const end = all.map(({ step }) => step).lastIndexOf(finding?.step ?? -1);
   const causes = end < 0 ? all : all.slice(0, end + 1);
-  const moments = causes.map((cause, i) => momentOf(run, cause.at, placeOfStep(run.steps, cause.step), cause.words.split("\n")[0]!, cause.to, i === causes.length - 1));
+  const moments = causes.map((cause, i) => momentOf(run, cause.at, placeOfStep(run.steps, cause.step), cause.words.split("\n")[0]!, i === causes.length - 1));
   const faults = mainFaults(run, causes, why);
   const weights = moments.map((moment, i) => (moment.isEnd ? Infinity : faults.includes(causes[i]!) ? Number.MAX_VALUE : weigh(run, moment, why) + i / moments.length));
   return best(moments, weights);
@@ -74,7 +74,7 @@ function weigh(run: Run, moment: Moment, why: string): number {
   const isOfEpoch = epochs.some((epoch) => new RegExp(`\\b${epoch}\\b`).test(moment.words));
   // A fault that was over long before the violation explains little.
   const lasts = fault !== undefined && (fault.until ?? run.end) >= (run.violation?.at ?? 0) && changesCluster(run, moment.at);
-  return (lane < 0 ? 1 : 2) * Number(isNamed) + 2 * Number(isOfEpoch) + 3 * Number(lasts) + Number(isElected) + Number(moment.messages.length > 0);
+  return (lane < 0 ? 1 : 2) * Number(isNamed) + 2 * Number(isOfEpoch) + 3 * Number(lasts) + Number(isElected) + Number(moment.message >= 0);
 }
 
 /** The fault that occurred in a step or, if the step is not here, at this time. */
@@ -99,7 +99,7 @@ export function namedLanes({ page }: Run, text: string): Set<number> {
 
 /** Of many events, those next to the longest outage are chosen. Events before it count more: they may be its cause. */
 function mainEvents(run: Run, events: Moments["events"]): Moment[] {
-  const moments = events.map(({ at, words }) => momentOf(run, at, stepOf(run, at, words), words, null, false));
+  const moments = events.map(({ at, words }) => momentOf(run, at, stepOf(run, at, words), words, false));
   const lastHeal = [...moments].reverse().find(({ place }) => run.steps.cause[place] === Cause.Heals);
   const ranks = moments.map((moment) => rank(run, moment) + Number(moment === lastHeal));
   const centre = moments[ranks.indexOf(Math.max(...ranks))]?.at ?? 0;
@@ -127,19 +127,15 @@ function stepOf(run: Run, at: number, words: string): number {
   return last;
 }
 
-function momentOf(run: Run, at: number, place: number, words: string, to: number | null, isEnd: boolean): Moment {
+function momentOf(run: Run, at: number, place: number, words: string, isEnd: boolean): Moment {
   const { steps, messages, nodes } = run;
-  const found: number[] = [];
+
   // A step after a disk sync continues the work of the step that started the sync.
   const begun = place >= 0 && steps.cause[place] === Cause.Synced && steps.by[place]! >= 0 ? steps.by[place]! : place;
-  if (begun >= 0 && arrives(steps.cause[begun]!) && messages.cause[begun]! >= 0) found.push(messages.cause[begun]!);
-  for (let i = messages.ofStep[place] ?? 0; to !== null && i < (messages.ofStep[place + 1] ?? 0); i++) {
-    if (messages.to[i] !== to) continue;
-    found.push(i);
-    break;
-  }
+  const message = begun >= 0 && arrives(steps.cause[begun]!) ? messages.cause[begun]! : -1;
+
   const lane = steps.lane[place] ?? -1;
   const lanes = new Set(lane >= 0 ? [lane] : faultAt(run, place, at)?.hit.filter((one) => nodes.includes(one)));
-  for (const message of found) lanes.add(messages.to[message]!).add(steps.lane[messages.sender[message]!]!);
-  return { at: steps.at[place] ?? at, place, words, messages: found, lanes, isEnd };
+  if (message >= 0) lanes.add(messages.to[message]!).add(steps.lane[messages.sender[message]!]!);
+  return { at: steps.at[place] ?? at, place, words, message, lanes, isEnd };
 }

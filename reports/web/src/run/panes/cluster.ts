@@ -1,4 +1,4 @@
-// A small still picture of the cluster: who is up, who leads, which links are cut, and the messages that matter.
+// A small still picture of the cluster: who is up, who leads, which links are cut, and the message that matters.
 
 import { epochNumber, wordingOf } from "../model/wording";
 import { isChord, pairsOf, successors } from "../../play/links";
@@ -64,7 +64,7 @@ export function clusters(run: Run, epoch: string, state: StateReader): (moment: 
     }
     const client = run.clients.find((lane) => moment.lanes.has(lane));
     if (client !== undefined) parts.push(node(CLIENT, laneName(run, client), "client", "var(--client)"));
-    moment.messages.forEach((message, i) => parts.push(...arrow(run, message, places, i === moment.messages.length - 1 ? labels : null)));
+    if (moment.message >= 0) parts.push(...arrow(run, moment.message, places, labels));
     const label = `The cluster at this moment: ${words.length === 0 ? "all nodes are up, and none leads" : words.join(", ")}`;
     return draw("svg", { class: ring === undefined ? "still" : "still ring", viewBox: `${box.x} ${box.y} ${box.width} ${box.height}`, role: "img", "aria-label": label }, ...parts);
   };
@@ -139,8 +139,8 @@ function inside(x: number, half: number): number {
   return Math.min(Math.max(x, BOX.x + half), BOX.x + BOX.width - half);
 }
 
-/** A bent arrow for a message. `labels` are texts that its name must not cover; null if it gets no name. */
-function arrow(run: Run, message: number, places: Map<number, Place>, labels: Label[] | null): SVGElement[] {
+/** A bent arrow for a message. `labels` are texts that its name must not cover. */
+function arrow(run: Run, message: number, places: Map<number, Place>, labels: Label[]): SVGElement[] {
   const { messages, steps } = run;
   const a = places.get(steps.lane[messages.sender[message]!]!) ?? CLIENT;
   const b = places.get(messages.to[message]!) ?? CLIENT;
@@ -153,9 +153,9 @@ function arrow(run: Run, message: number, places: Map<number, Place>, labels: La
   const middle = beside(a, length / 2, 28);
   const isLost = messages.receiver[message]! < 0;
   const shape = isLost ? cross(end) : head(middle, end);
-  const classes = `arrow ${labels === null ? "" : "main"} ${isLost ? "lost" : ""}`;
+  const classes = isLost ? "arrow lost" : "arrow";
   const drawn = draw("g", { class: classes }, draw("path", { class: "way", d: `M${at(start)}Q${at(middle)} ${at(end)}` }), draw("path", { class: "head", d: shape }));
-  const spot = labels === null ? null : freeSpot(run, message, [start, middle, end], [...places.values(), a, b], labels);
+  const spot = freeSpot(run, message, [start, middle, end], [...places.values(), a, b], labels);
   return spot === null ? [drawn] : [drawn, spot];
 }
 

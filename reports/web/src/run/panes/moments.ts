@@ -15,7 +15,7 @@ const MOST_BLAMED = 3;
 
 const HOW = [
   "Each picture shows the cluster right after a step. A full disc is a leader, a dashed circle a candidate, and a dotted circle a crashed node. The colour shows the epoch: the term in Raft, the ballot in Paxos, the view in PBFT. Nodes that take no part in the step are faint. In a ring, a straight arrow points to the successor of each node.",
-  "A bent arrow is a message; the one with a name is the one that matters. A short orange line across a link marks a cut: in the middle, or close to the node that no longer receives messages if only one direction is cut. After a violation, a red ring marks the nodes that the violation names.",
+  "A bent arrow is the message that caused the step. A short orange line across a link marks a cut: in the middle, or close to the node that no longer receives messages if only one direction is cut. After a violation, a red ring marks the nodes that the violation names.",
 ];
 const HOW_FAILED =
   "The steps are chosen by their importance: faults and messages that concern the nodes of the violation, elections, crashes and restarts.";
