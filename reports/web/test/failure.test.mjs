@@ -63,6 +63,16 @@ test("16 steps of 7 lanes fit the first screen, with the panel beside them", () 
     assert.ok((await box(page, ".loggrid table")).right <= states.right);
   }));
 
+test("the longest captions and a long list of options fit too", () => {
+  const data = failed({ steps: 16, lanes: 7, size: "7 nodes, log-size = 16, ".repeat(8) });
+  for (const step of data.failure.steps) step.caption = step.caption.padEnd(150, ", and sends a reply to all");
+
+  return look(data, async (page) => {
+    const { bottom } = await box(page, ".storyline");
+    assert.ok(bottom <= 768, `${bottom}`);
+  });
+});
+
 test("the names of the lanes and the panel stay in sight beside a long story", () =>
   look(failed({ steps: 30, lanes: 7 }), async (page) => {
     await page.locator(row(30)).evaluate((last) => last.scrollIntoView(false));

@@ -47,16 +47,17 @@ export function stepDrawing(columns: number[], step: StoryStep, previous: Roles 
   const length = ({ from, to }: Arrow) => Math.abs(position(columns, to) - position(columns, from));
   const arrows = drawn.sort((a, b) => length(b) - length(a)).map((one) => arrow(columns, one));
 
-  return drawing([...lines, ...arrows, ...signs(columns, step, actors)], arrowName(columns, drawn));
+  return layers(draw("svg", {}, ...lines), arrowName(columns, drawn), draw("svg", {}, ...arrows, ...signs(columns, step, actors)));
 }
 
 /** The lifelines after the last step. */
 export function closingDrawing(columns: number[], last: Roles = { down: [], leaders: [] }): HTMLElement {
-  return drawing(lifelines(columns, last, last), null);
+  return layers(draw("svg", {}, ...lifelines(columns, last, last)));
 }
 
-function drawing(parts: SVGElement[], name: HTMLElement | null): HTMLElement {
-  return make("span", { class: "lanes", "aria-hidden": "true" }, draw("svg", {}, ...parts), name);
+/** Later layers cover earlier ones: the name of an arrow hides lifelines, but no signs. */
+function layers(...parts: (Element | null)[]): HTMLElement {
+  return make("span", { class: "lanes", "aria-hidden": "true" }, ...parts);
 }
 
 /** The first row has no row before it, so its lines start as they end, except where its sign changes them. */

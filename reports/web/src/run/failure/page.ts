@@ -55,7 +55,7 @@ export function mountFailure(cursor: Cursor, report: Report, failure: Failure): 
   const parts = [failureHeader(run, failure), main, otherProperties(failure), replayCommand(run), openTables, folds, whole, help.element];
   page().classList.add("failed");
   page().replaceChildren(...parts.filter((part) => part !== null));
-  keepFitted(rows, panel);
+  keepFitted(main, rows, panel);
 
   // While the other steps are folded, the keys move through the story.
   const alongStory = (by: number) => {

@@ -1,7 +1,7 @@
 // The panel beside the story: the logs and the node at the selected step, and the states at the violation.
 
 import { foreign, make } from "../../page/dom";
-import { count, exactly } from "../../page/words";
+import { count, exactly, moment } from "../../page/words";
 import { laneName, sentence } from "../describe";
 import type { Run } from "../model/run";
 import type { Failure } from "./format";
@@ -45,5 +45,9 @@ function stateList(run: Run, { title, rows }: Failure["states"]): HTMLElement | 
     return make("li", {}, make("b", {}, names.join(", ")), " ", foreign(text, MOST_LETTERS));
   });
 
-  return make("div", { class: "endstates" }, make("h2", {}, foreign(sentence(run, title), 200)), make("ul", {}, ...lines));
+  // Unlike the rest of the panel, these states do not follow the selection.
+  const when = make("span", { class: "quiet" }, ` (${moment(run.violation?.at ?? run.end)})`);
+  const heading = make("h2", {}, foreign(sentence(run, title), 200), when);
+
+  return make("div", { class: "endstates" }, heading, make("ul", {}, ...lines));
 }
