@@ -307,7 +307,6 @@ fn shrink_one(
         seen,
     );
     bench.work = steps.map(work::Work::of);
-    bench.spared.clone_from(&task.course.scenario.keys.spared);
     bench.said(&first)?;
     if !bench.begin(effort) {
         return Err(format!(
@@ -316,7 +315,7 @@ fn shrink_one(
     }
     let (mut end, mut without);
     loop {
-        end = bench.rounds();
+        end = bench.rounds(task.course);
         if !bench.breaks_in_full() {
             if !bench.is_short() {
                 return Err(format!("the small scenario does not violate {property} any more"));
@@ -348,7 +347,7 @@ fn shrink_one(
 
 impl Bench<'_> {
     /// Removes as much as possible, round after round.
-    fn rounds(&mut self) -> End {
+    fn rounds(&mut self, runner: &Runner<'_>) -> End {
         if !self.best.expect.each.is_empty() {
             return self.rounds_for_limit();
         }
@@ -360,8 +359,8 @@ impl Bench<'_> {
         self.cut_time();
         self.write_operations();
         let wild = self.best.clone();
-        if !self.has_searched {
-            self.search_nearby(&wild);
+        if self.searched_steps.is_none() {
+            self.search_nearby(runner);
         }
         self.write_messages();
         self.soon_fewer();
@@ -441,8 +440,7 @@ impl Bench<'_> {
     /// Replaces the drawn requests of clients by a list of them.
     fn write_operations(&mut self) {
         let extras = Extras { write_out: true, ..Extras::default() };
-        let clients = &self.best.clients;
-        if clients.count > 0 && (self.best.operations.is_none() || clients.others_random) {
+        if self.best.draws_operations() {
             self.runs += 1;
             let written = self.rig.try_out(&self.best, extras).and_then(|ran| ran.written);
             let operations = written.unwrap_or_default().operations;
@@ -530,6 +528,11 @@ impl Scenario {
         chances(&mut self.network).into_iter().for_each(|chance| *chance = Chance::NEVER);
         let is_hold = |what: &What| matches!(what, What::Fixed(Fault::Hold { .. }));
         self.faults.retain(|line| !line.what.kind().is_about_messages() || is_hold(&line.what));
+    }
+
+    /// Whether any client draws its requests.
+    fn draws_operations(&self) -> bool {
+        self.clients.count > 0 && (self.operations.is_none() || self.clients.others_random)
     }
 
     /// Whether random network behaviour or a fault affects single messages.

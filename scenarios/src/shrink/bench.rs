@@ -9,7 +9,7 @@ use common::{Catalogue, Job, RunOutput};
 use rayon::prelude::*;
 use sim_core::drive::replay::hash_of;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::{NodeId, Span, Time};
+use sim_core::{Span, Time};
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -94,10 +94,8 @@ pub(super) struct Bench<'a> {
     pub budget: u64,
     /// If it is set, it determines that maximum.
     pub work: Option<Work>,
-    /// The nodes at which no fault may be aimed.
-    pub spared: Vec<NodeId>,
-    /// Whether the best scenario comes from a search for a short run.
-    pub has_searched: bool,
+    /// The steps before the violation that a search for a short run has reached, if there was one.
+    pub searched_steps: Option<u64>,
     /// The hashes of the candidates that were tried.
     tried: BTreeSet<u64>,
     stop: &'a AtomicBool,
@@ -206,8 +204,7 @@ impl<'a> Bench<'a> {
             runs: 0,
             budget,
             work: None,
-            spared: Vec::new(),
-            has_searched: false,
+            searched_steps: None,
             tried: BTreeSet::new(),
             stop,
             seen,
@@ -296,6 +293,7 @@ impl<'a> Bench<'a> {
     /// Starts again with this scenario, and runs candidates in full.
     pub fn begin_in_full(&mut self, first: Scenario) {
         self.tried.clear();
+        self.searched_steps = None;
         self.best = first;
         self.begin(self.rig.effort);
         self.rig.afterwards = None;
@@ -342,10 +340,10 @@ impl<'a> Bench<'a> {
 
     /// Whether a candidate removes nothing and fails clearly later. A round number must not undo the search.
     fn is_only_longer(&self, candidate: &Scenario, outcome: &Outcome) -> bool {
-        let steps = self.rig.steps_before(&self.outcome);
-        self.has_searched
-            && Size::of(candidate).elements() == self.size()
-            && self.rig.steps_before(outcome) > steps + steps / 8 + 4
+        let Some(steps) = self.searched_steps else { return false };
+        let most = (steps + steps / 8 + 4).max(self.rig.steps_before(&self.outcome));
+
+        Size::of(candidate).elements() == self.size() && self.rig.steps_before(outcome) > most
     }
 
     fn adopt(&mut self, best: Scenario, name: u64, outcome: Outcome) {

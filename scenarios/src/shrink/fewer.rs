@@ -2,7 +2,7 @@
 //! smaller cluster has a different run, and other seeds are tried as well.
 
 use super::bench::{Bench, Code};
-use super::neighbours::named_nodes;
+use super::neighbours::{FEWEST_NODES, named_nodes};
 use super::{HUGE, HUNT, SEEDS, chances};
 use crate::format::{Count, FaultLine, Scenario, What};
 use sim_core::fault::{Target, Targets};
@@ -31,7 +31,10 @@ impl Bench<'_> {
         if self.is_application() {
             return;
         }
-        let least = *entry.sizes().start();
+        let mut least = *entry.sizes().start();
+        if self.searched_steps.is_some() {
+            least = least.max(FEWEST_NODES);
+        }
         for fewer in least..nodes {
             let smaller = self.best.with_nodes(fewer);
             if smaller.is_some_and(|smaller| self.keep_on_some_seed(smaller, SEEDS)) {
@@ -193,7 +196,7 @@ impl Scenario {
     }
 
     /// The scenario without the clients that have no requests; nothing if there are none.
-    fn with_used_clients(&self) -> Option<Scenario> {
+    pub(super) fn with_used_clients(&self) -> Option<Scenario> {
         let operations = self.operations.as_ref().filter(|all| !all.is_empty())?;
         let mut used: Vec<u32> = operations.iter().map(|written| written.client).collect();
         used.sort_unstable();

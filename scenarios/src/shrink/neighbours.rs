@@ -1,14 +1,16 @@
 //! Draws the neighbours of a scenario: the same failure may occur there with fewer nodes, default settings, earlier
-//! faults or fewer elements. A neighbour gets only kinds of fault that the original run had.
+//! faults or fewer elements. A neighbour gets only kinds of fault that the original scenario has.
 
 use super::fewer::each_list;
-use super::given;
+use super::{first_of, given};
 use crate::format::{FaultLine, LineLasts, Scenario, What, numbered, with_section};
-use common::Entry;
-use sim_core::fault::{Fault, Links, Target, Trouble};
+use crate::run::Runner;
+use sim_core::fault::{Fault, Links, Sides, Target, Trouble};
 use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
 use std::collections::BTreeMap;
 
+/// A node that only talks to itself does not show what a failure means for a cluster.
+pub(super) const FEWEST_NODES: u32 = 2;
 /// Seeds stay short, because users read and type them.
 const SEEDS: u64 = 1_000;
 /// The shares of messages that a link fault disturbs: 3 %, 10 % and 30 %.
@@ -16,30 +18,36 @@ const RATES: [Chance; 3] = [Chance(30_000_000), Chance(100_000_000), Chance(300_
 
 /// The source of neighbours. Their sequence depends only on the scenarios that it gets.
 pub(super) struct Neighbours<'a> {
-    entry: &'static dyn Entry,
+    runner: &'a Runner<'a>,
     /// The failure before its reduction. It supplies other faults and operations.
     original: &'a Scenario,
-    /// The nodes at which no fault may be aimed.
-    spared: &'a [NodeId],
+    /// The settings and faults of other seeds of the runner.
+    siblings: BTreeMap<u64, Scenario>,
     rng: Rng,
 }
 
 impl<'a> Neighbours<'a> {
-    pub fn new(entry: &'static dyn Entry, original: &'a Scenario, spared: &'a [NodeId]) -> Self {
-        Neighbours { entry, original, spared, rng: Rng::named(0, 0) }
+    pub fn new(runner: &'a Runner<'a>, original: &'a Scenario) -> Self {
+        Neighbours { runner, original, siblings: BTreeMap::new(), rng: Rng::named(0, 0) }
     }
 
-    /// A period of the original run, moved to the start, usually in a smaller cluster. It is shorter than `longest`.
+    /// A period of the original run or of another seed, moved to the start, usually in a smaller cluster.
     pub fn excerpt(&mut self, longest: Span) -> Scenario {
-        let mut scenario = self.original.clone();
+        let mut scenario = if self.one_in(2) { self.original.clone() } else { self.sibling() };
         scenario.seed = Some(self.rng.below(SEEDS));
 
         let length = self.rng.within(Span(longest.0 / 8), longest).in_tenths();
         let start = self.rng.below(scenario.duration.0.saturating_sub(length.0) + 1);
         let sparseness = 1 << self.rng.below(4);
         if let Some(operations) = &mut scenario.operations {
-            operations.retain(|operation| operation.at.0 >= start && self.one_in(sparseness));
+            let period = start..start + 3 * length.0;
+            operations
+                .retain(|operation| period.contains(&operation.at.0) && self.one_in(sparseness));
+        } else {
+            let SpanRange { from, to } = scenario.clients.think;
+            scenario.clients.think = SpanRange { from: from * sparseness, to: to * sparseness };
         }
+
         scenario.messages.retain(|message| message.at.0 >= start);
         scenario
             .faults
@@ -61,6 +69,13 @@ impl<'a> Neighbours<'a> {
     /// The scenario after a few random changes.
     pub fn near(&mut self, parent: &Scenario) -> Scenario {
         let mut scenario = parent.clone();
+        if self.one_in(4) {
+            // This leaves room for a fault after the last operation.
+            let last = scenario.times().into_iter().max().unwrap_or_default();
+            scenario.duration =
+                Span(last + last / 2).in_tenths().min(self.original.duration).max(parent.duration);
+        }
+
         if !self.one_in(3) {
             scenario.seed = Some(self.rng.below(SEEDS));
 
@@ -70,10 +85,11 @@ impl<'a> Neighbours<'a> {
                 1 => scenario.messages.clear(),
                 _ => self.random_messages(&mut scenario),
             }
+            scenario = scenario.with_used_clients().unwrap_or(scenario);
         }
 
-        for _ in 0..=self.rng.below(3) {
-            match self.rng.below(16) {
+        for _ in 0..=self.rng.below(4) {
+            match self.rng.below(19) {
                 0..=1 => self.fewer_nodes(&mut scenario),
                 2..=5 => self.earlier(&mut scenario),
                 6..=7 => self.remove_fault(&mut scenario),
@@ -84,10 +100,21 @@ impl<'a> Neighbours<'a> {
                 12 => self.other_fault(&mut scenario),
                 13 => self.move_fault(&mut scenario),
                 14 => self.move_operation(&mut scenario),
+                15 => self.other_fault(&mut scenario),
+                16 => self.other_client(&mut scenario),
+                17 => self.cut_for_losses(parent, &mut scenario),
                 _ => self.other_operation(&mut scenario),
             }
         }
         scenario
+    }
+
+    fn sibling(&mut self) -> Scenario {
+        // Drawing a seed takes longer than a short run, so each one is used several times.
+        let known = self.siblings.len() as u64;
+        let seed = if self.one_in(4) { known } else { self.rng.below(known + 1) };
+        let draw = || first_of(self.runner, &self.runner.case(seed), "");
+        self.siblings.entry(seed).or_insert_with(draw).clone()
     }
 
     fn one_in(&mut self, count: u64) -> bool {
@@ -103,14 +130,14 @@ impl<'a> Neighbours<'a> {
     }
 
     fn fewer_nodes(&mut self, scenario: &mut Scenario) {
-        let least = *self.entry.sizes().start();
+        let least = FEWEST_NODES.max(*self.runner.entry().sizes().start());
         let nodes = scenario.node_count();
         if nodes <= least {
             return;
         }
 
         // Most failures need a cluster that tolerates one fault.
-        let usual = self.entry.tolerating(1);
+        let usual = self.runner.entry().tolerating(1);
         let mut fewer = least + self.rng.below(u64::from(nodes - least)) as u32;
         if (least..nodes).contains(&usual) && !self.one_in(3) {
             fewer = usual;
@@ -158,11 +185,13 @@ impl<'a> Neighbours<'a> {
 
     /// Resets all options of the protocol or some of them, except planted bugs.
     fn default_options(&mut self, scenario: &mut Scenario) {
-        let mut keys = self.entry.write_options(&scenario.subjects[0].options);
+        let mut keys = self.runner.entry().write_options(&scenario.subjects[0].options);
         let rarity = 1 + self.rng.below(3);
         keys.retain(|key, _| key == "bugs" || !self.one_in(rarity));
 
-        if let Some(options) = with_section(&keys, |table| self.entry.read_options(table).ok()) {
+        if let Some(options) =
+            with_section(&keys, |table| self.runner.entry().read_options(table).ok())
+        {
             scenario.subjects[0].options = options;
         }
     }
@@ -182,7 +211,7 @@ impl<'a> Neighbours<'a> {
         let Some(place) = self.place_in(&scenario.faults) else { return };
         let node = NodeId(self.rng.below(scenario.node_count().into()) as u32);
         let What::Fixed(fault) = &mut scenario.faults[place].what else { return };
-        if self.spared.contains(&node) {
+        if self.runner.scenario.keys.spared.contains(&node) {
             return;
         }
 
@@ -193,7 +222,7 @@ impl<'a> Neighbours<'a> {
         }
     }
 
-    /// One fault of the original run may do the work of several faults or messages.
+    /// One fault of the original run may do the work of several faults or operations.
     fn other_fault(&mut self, scenario: &mut Scenario) {
         let Some(place) = self.place_in(&self.original.faults) else { return };
         let mut line = self.original.faults[place].clone();
@@ -201,7 +230,13 @@ impl<'a> Neighbours<'a> {
             return;
         }
 
-        self.remove_fault(scenario);
+        if self.one_in(3) {
+            self.remove_operations(scenario);
+        }
+        for _ in 0..self.rng.below(3) {
+            self.remove_fault(scenario);
+        }
+
         line.at = SpanRange::exactly(self.time_in(scenario));
         scenario.add_fault(line);
     }
@@ -226,6 +261,39 @@ impl<'a> Neighbours<'a> {
         operations[place].at = Time(time.0);
         operations[place].draws = None;
         operations.sort_by_key(|operation| operation.at);
+    }
+
+    fn other_client(&mut self, scenario: &mut Scenario) {
+        let Some(operations) = &mut scenario.operations else { return };
+        let Some(place) = self.place_in(operations) else { return };
+
+        operations[place].client = operations[self.rng.index(operations.len())].client;
+        // The client then asks another node first.
+        operations[place].draws = None;
+    }
+
+    /// One cut is easier to read than a series of lost messages.
+    fn cut_for_losses(&mut self, parent: &Scenario, scenario: &mut Scenario) {
+        let Some(place) = self.place_in(&parent.messages) else { return };
+        let message = parent.messages[place];
+        if message.what != Trouble::Lost || !self.has_cuts() {
+            return;
+        }
+
+        let groups = vec![vec![Target::Node(message.from)], vec![Target::Node(message.to)]];
+        let mut line = lasting(Fault::Cut { sides: Sides { groups, one_way: self.one_in(2) } });
+        line.at = SpanRange::exactly(Span(message.at.0).min(scenario.duration));
+        if has_targets_within(&mut line, scenario.node_count(), scenario.clients.count) {
+            scenario.messages.retain(|other| other.what != Trouble::Lost);
+            scenario.calm_network();
+            scenario.add_fault(line);
+        }
+    }
+
+    fn has_cuts(&self) -> bool {
+        let scenarios = self.siblings.values().chain([self.original]);
+        let mut faults = scenarios.flat_map(|scenario| &scenario.faults);
+        faults.any(|line| matches!(line.what, What::Fixed(Fault::Cut { .. })))
     }
 
     /// A plain write can often replace a rare operation, such as a change of members.
@@ -261,17 +329,22 @@ impl<'a> Neighbours<'a> {
                 Trouble::Again(_) => Fault::Duplicate { of, rate, by: None },
                 Trouble::Stale(_) => Fault::Duplicate { of, rate, by: Some(by) },
             };
-            scenario.add_fault(FaultLine {
-                id: 0,
-                nth: 1,
-                at: SpanRange::default(),
-                on: None,
-                what: What::Fixed(fault),
-                lasts: LineLasts::UntilHealed,
-                repeat: None,
-                name: None,
-            });
+            scenario.add_fault(lasting(fault));
         }
+    }
+}
+
+/// A fault from the start until all faults heal.
+fn lasting(fault: Fault) -> FaultLine {
+    FaultLine {
+        id: 0,
+        nth: 1,
+        at: SpanRange::default(),
+        on: None,
+        what: What::Fixed(fault),
+        lasts: LineLasts::UntilHealed,
+        repeat: None,
+        name: None,
     }
 }
 
