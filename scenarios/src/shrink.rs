@@ -307,7 +307,7 @@ fn shrink_one(
         seen,
     );
     bench.work = steps.map(work::Work::of);
-    bench.said(&first)?;
+    bench::write_and_read(&first, &catalogue)?;
     if !bench.begin(effort) {
         return Err(format!(
             "the run violates {property} in another way when it is written as a scenario"

@@ -116,6 +116,12 @@ impl Kept {
     }
 }
 
+/// Writes the scenario as a file, and reads that file. The error says why this is not possible.
+pub(super) fn write_and_read(scenario: &Scenario, catalogue: &Catalogue) -> Result<(), String> {
+    let text = write(scenario, catalogue, &[])?;
+    read(text.as_bytes(), "", catalogue).map(drop).map_err(|wrong| wrong.render(false))
+}
+
 fn strong_signs(outcome: &Outcome) -> Vec<u32> {
     outcome.signs.iter().flatten().filter(|sign| sign.is_strong).map(|sign| sign.id).collect()
 }
@@ -399,19 +405,7 @@ impl<'a> Bench<'a> {
 
     /// Whether a scenario file can contain it.
     pub fn is_sound(&self, scenario: &Scenario) -> bool {
-        self.said(scenario).is_ok()
-    }
-
-    /// Writes the scenario as a file, and reads that file.
-    ///
-    /// # Errors
-    ///
-    /// The reason, if this is not possible.
-    pub fn said(&self, scenario: &Scenario) -> Result<(), String> {
-        let text = write(scenario, &self.rig.catalogue, &[])?;
-        read(text.as_bytes(), "", &self.rig.catalogue)
-            .map(drop)
-            .map_err(|wrong| wrong.render(false))
+        write_and_read(scenario, &self.rig.catalogue).is_ok()
     }
 
     /// The hash of a scenario with its options. The scenario is unchanged afterwards.

@@ -1,9 +1,10 @@
 //! Draws the neighbours of a scenario: the same failure may occur there with fewer nodes, default settings, earlier
 //! faults or fewer elements. A neighbour gets only kinds of fault that the original scenario has.
 
+use super::bench::write_and_read;
 use super::fewer::each_list;
 use super::{first_of, given};
-use crate::format::{FaultLine, LineLasts, Scenario, What, numbered, with_section};
+use crate::format::{Count, FaultLine, LineLasts, Scenario, What, numbered, with_section};
 use crate::run::Runner;
 use sim_core::fault::{Fault, Links, Sides, Target, Trouble};
 use sim_core::{Chance, NodeId, Rng, Span, SpanRange, Time};
@@ -23,12 +24,20 @@ pub(super) struct Neighbours<'a> {
     original: &'a Scenario,
     /// The settings and faults of other seeds of the runner.
     siblings: BTreeMap<u64, Scenario>,
+    /// The earlier answers of `allows_nodes`.
+    valid_clusters: BTreeMap<String, bool>,
     rng: Rng,
 }
 
 impl<'a> Neighbours<'a> {
     pub fn new(runner: &'a Runner<'a>, original: &'a Scenario) -> Self {
-        Neighbours { runner, original, siblings: BTreeMap::new(), rng: Rng::named(0, 0) }
+        Neighbours {
+            runner,
+            original,
+            siblings: BTreeMap::new(),
+            valid_clusters: BTreeMap::new(),
+            rng: Rng::named(0, 0),
+        }
     }
 
     /// A period of the original run or of another seed, moved to the start, usually in a smaller cluster.
@@ -76,7 +85,8 @@ impl<'a> Neighbours<'a> {
                 Span(last + last / 2).in_tenths().min(self.original.duration).max(parent.duration);
         }
 
-        if !self.one_in(3) {
+        let has_other_seed = !self.one_in(3);
+        if has_other_seed {
             scenario.seed = Some(self.rng.below(SEEDS));
 
             // With another seed, the list would name other messages.
@@ -105,6 +115,10 @@ impl<'a> Neighbours<'a> {
                 17 => self.cut_for_losses(parent, &mut scenario),
                 _ => self.other_operation(&mut scenario),
             }
+        }
+
+        if has_other_seed {
+            scenario.number_faults();
         }
         scenario
     }
@@ -142,6 +156,9 @@ impl<'a> Neighbours<'a> {
         if (least..nodes).contains(&usual) && !self.one_in(3) {
             fewer = usual;
         }
+        if !self.allows_nodes(scenario, fewer) {
+            return;
+        }
 
         if let Some(operations) = &mut scenario.operations {
             operations.retain(|operation| fits(&operation.op, fewer));
@@ -150,6 +167,21 @@ impl<'a> Neighbours<'a> {
             *scenario = smaller;
         }
         scenario.faults.retain_mut(|line| has_targets_within(line, fewer, u32::MAX));
+    }
+
+    /// Whether the options and the sites are valid with this number of nodes. A protocol may rely on that.
+    fn allows_nodes(&mut self, scenario: &Scenario, nodes: u32) -> bool {
+        let subject = &scenario.subjects[0];
+        let options = self.runner.entry().write_options(&subject.options);
+        let key = format!("{nodes} {options:?} {:?}", scenario.network.topology);
+
+        *self.valid_clusters.entry(key).or_insert_with(|| {
+            let mut cluster =
+                Scenario { nodes: Count::N(nodes), operations: None, ..scenario.clone() };
+            cluster.faults.clear();
+            cluster.messages.clear();
+            write_and_read(&cluster, &self.runner.catalogue).is_ok()
+        })
     }
 
     /// Speeds up the whole scenario, or cuts a period out of it.

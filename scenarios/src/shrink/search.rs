@@ -72,7 +72,7 @@ impl Found {
 
     /// The work without a success after which the search ends. It grows steeply, so that the worst runs get most.
     fn patience(&self) -> u64 {
-        (self.cost().saturating_pow(3) / 1500).min(MOST_PATIENCE)
+        (self.cost().saturating_pow(3) / 2_000).min(MOST_PATIENCE)
     }
 
     /// The part of the cost that removing elements hardly lowers.
@@ -105,6 +105,7 @@ impl Bench<'_> {
             Some(work) => (u64::MAX, work.left() / 4 * 3),
             None => ((self.budget - self.runs) / 2, MOST_WORK),
         };
+        // With so little work, plain removal gains more.
         if most_work < TURN / 2 {
             return;
         }
@@ -138,9 +139,11 @@ impl Search<'_> {
     fn best(&mut self) -> Option<Found> {
         let steps = self.bench.rig.steps_before(&self.bench.outcome);
         let first = self.run(self.bench.best.clone(), steps)?;
-        let early = self.earliest(first);
-        let mut best = self.reduce(early.clone(), FIRST_ATTEMPTS).unwrap_or(early);
+        let early = self.earliest(first.clone());
+        let reduced = self.reduce(early, FIRST_ATTEMPTS);
+        let mut best = reduced.or_else(|| self.reduce(first, FIRST_ATTEMPTS))?;
 
+        // Only a gain of at least one element extends the search.
         let mut last_success = self.work;
         while !self.is_spent() && self.work - last_success < best.patience() {
             let mut found = self.walk(best.clone());
@@ -153,10 +156,10 @@ impl Search<'_> {
                 found = min_by_key(found, other, Found::cost);
             }
 
-            if found.cost() < best.cost() {
-                best = found;
+            if found.cost() + OF_AN_OPERATION <= best.cost() {
                 last_success = self.work;
             }
+            best = found;
         }
         Some(best)
     }
@@ -333,7 +336,7 @@ impl Search<'_> {
         let output = rig.try_within(limit, scenario, extras);
         let steps = output.as_ref().map_or(0, |output| output.outcome.steps);
         self.runs += 1;
-        self.work += work::of_neighbour(steps, Size::of(scenario).elements());
+        self.work += work::of_neighbour(steps, Size::of(scenario));
         output
     }
 }

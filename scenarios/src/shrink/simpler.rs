@@ -265,7 +265,7 @@ impl Bench<'_> {
 
 impl Scenario {
     /// Numbers faults by their place, which is the default.
-    fn number_faults(&mut self) {
+    pub(super) fn number_faults(&mut self) {
         for (id, line) in (1..).zip(&mut self.faults) {
             (line.id, line.nth) = (id, 1);
         }

@@ -1,14 +1,17 @@
 //! A limit on the work of shrinking. It counts steps and no time, so the result is the same on every machine.
 
+use super::Size;
+
 /// Preparing a candidate takes about as long as this many steps, and some more for each of its elements.
 const OF_A_RUN: u64 = 1_500;
 const OF_AN_ELEMENT: u64 = 4;
 /// A neighbour needs less, because it is not compared with earlier candidates.
 const OF_A_NEIGHBOUR: u64 = 300;
+const OF_A_NODE: u64 = 10;
 
 /// The work for one run of the search.
-pub(super) fn of_neighbour(steps: u64, elements: usize) -> u64 {
-    steps + OF_A_NEIGHBOUR + elements as u64
+pub(super) fn of_neighbour(steps: u64, size: Size) -> u64 {
+    steps + OF_A_NEIGHBOUR + OF_A_NODE * u64::from(size.nodes) + size.elements() as u64
 }
 
 /// Each run counts like one of the best scenario at its time.
