@@ -170,7 +170,7 @@ pub(super) fn prepared<S: Service>(
             (false, _) => format!("{node} (v{view})"),
         });
     }
-    Some(format!("is prepared, and has the prepare of {}", sim_core::words::join(&voters)))
+    Some(format!("is prepared (it has the prepare of {})", sim_core::words::join(&voters)))
 }
 
 /// The last batches that a replica has accepted or committed.

@@ -34,8 +34,5 @@ pub(super) fn proposal(proposal: &Proposal<Ballot>) -> Option<String> {
     for (node, vote) in &proposal.promises {
         promises.push(format!("{node} ({})", show_vote(*vote)));
     }
-    Some(format!(
-        "proposes value {value}, and has counted promises from {}",
-        sim_core::words::join(&promises)
-    ))
+    Some(format!("proposes value {value} after promises from {}", sim_core::words::join(&promises)))
 }
