@@ -5,10 +5,13 @@ use crate::collect_btree::tree;
 use crate::steps::sentences::short_hash;
 use crate::story::causal_past::facts;
 use crate::story::outline::Outline;
-use results::trace::LogEntry;
+use results::trace::{LogEntry, TraceCause};
 use results::{Fact, NodeId};
 use serde::Serialize;
 use std::collections::BTreeSet;
+
+/// The label of an entry that a snapshot has replaced.
+const SNAPSHOT: &str = "S";
 
 #[derive(Serialize)]
 pub(super) struct Logs {
@@ -55,19 +58,46 @@ impl Logs {
 
         let mut rows = Vec::new();
         for (node, log) in logs {
-            let cell = |index: &u64| {
-                let entry = log.iter().find(|entry| entry.index == *index)?;
-                Some(Cell { label: entry.label.clone(), is_committed: entry.is_committed })
+            let snapshot = end_of_snapshot(outline, node, place);
+            let cell = |index: &u64| match log.iter().find(|entry| entry.index == *index) {
+                Some(entry) => {
+                    Some(Cell { label: entry.label.clone(), is_committed: entry.is_committed })
+                }
+                None => (Some(*index) <= snapshot)
+                    .then(|| Cell { label: SNAPSHOT.to_owned(), is_committed: true }),
             };
             rows.push(Row { lane: lanes.of(node), cells: columns.iter().map(cell).collect() });
         }
 
-        let about = match details.log_label {
+        let mut about = match details.log_label {
             "" => "each cell has the value that the node has decided".to_owned(),
             label => format!("each cell has its {label}"),
         };
+        if rows.iter().flat_map(|row| &row.cells).flatten().any(|cell| cell.label == SNAPSHOT) {
+            about += &format!("; {SNAPSHOT}: in a snapshot");
+        }
+
         (!columns.is_empty()).then_some(Logs { about, columns, rows })
     }
+}
+
+/// The last entry in a node's snapshot at this place.
+fn end_of_snapshot(outline: &Outline<'_>, node: NodeId, place: usize) -> Option<u64> {
+    for act in outline.acts.senders.before(node, place + 1) {
+        let step = outline.acts.whole(act);
+        let slots = facts(&step).filter_map(|fact| match *fact {
+            Fact::Compacts { slot } | Fact::Installs { slot, .. } | Fact::Recovers { slot, .. } => {
+                Some(slot)
+            }
+            _ => None,
+        });
+
+        let last = slots.last();
+        if last.is_some() || outline.acts.trace.steps[act].cause == TraceCause::Boot {
+            return last;
+        }
+    }
+    None
 }
 
 /// What a node has decided up to this place, the newest first. It stands for the log of a protocol that shows none.

@@ -31,8 +31,6 @@ struct Cause {
     step: u64,
     at: u64,
     words: String,
-    /// The lane to which the step sent a message that matters.
-    to: Option<usize>,
     /// Whether it is a crash, a cut, a loss of files or a similar fault. A short form of the story keeps these.
     major: bool,
 }
@@ -54,7 +52,7 @@ fn causes(trace: &Trace, violation: &SeedViolation) -> Vec<Cause> {
         let then = &trace.steps[trace.steps.partition_point(|step| step.at < at)..];
         let major = then.iter().take_while(|step| step.at == at).find(|step| is_major(step));
         let step = major.or(then.first()).map_or(0, |step| step.number);
-        Cause { step, at: at.0, words, to: None, major: major.is_some() }
+        Cause { step, at: at.0, words, major: major.is_some() }
     };
     server_timeline::moments(violation, trace).into_iter().map(cause).collect()
 }

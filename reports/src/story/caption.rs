@@ -33,7 +33,7 @@ const SLOW_SYNC: Span = Span::millis(100);
 pub(crate) struct Captions<'a> {
     acts: &'a Acts<'a>,
     explainer: Explainer<'a>,
-    /// The sentence of the violation.
+    /// The property and the sentence of the violation. What shares a word with them is preferred.
     why: &'a str,
     /// The sender, the kind and the content of each message that a caption has quoted.
     quoted: Vec<(NodeId, &'static str, String)>,
@@ -157,6 +157,7 @@ impl<'a> Captions<'a> {
             }
             TraceCause::Boot => "starts".to_owned(),
             _ if node.is_client() && has_operation => return None,
+            TraceCause::Timer { text } if text == "()" => "times out".to_owned(),
             TraceCause::Timer { text } => format!("times out ({})", cut(&plain(text), QUOTED)),
             TraceCause::Synced => "finishes a disk sync".to_owned(),
             TraceCause::Killed => "is killed".to_owned(),
@@ -288,7 +289,8 @@ impl<'a> Captions<'a> {
             let is_violated = is_last && share_a_word(&text, self.why) && width(&text) <= QUOTED;
             let need = match clauses.is_empty() {
                 true if is_boot || is_violated && !is_said => Need::Always,
-                _ if is_boot || is_violated || !is_said => Need::High,
+                _ if is_boot || !is_said => Need::High,
+                _ if is_violated && facts(&row.whole).next().is_none() => Need::High,
                 _ => continue,
             };
             clauses.push(Clause { need, text: cut(&text, 2 * QUOTED), is_change: true });

@@ -139,6 +139,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     // A reduced run has little that plays no part.
     if trace.details.is_reduced {
         past.victims();
+        past.retries();
         past.last_changes(&named);
         past.changes();
     }

@@ -37,8 +37,11 @@ impl States {
         let is_of_history =
             violation.property == "serializable" || trace.blame.iter().any(is_blamed);
         let stalled = violation.at.filter(|_| violation.step.is_none() && !is_of_history);
-        let title =
-            if stalled.is_some() { "What each node waits for" } else { "The nodes at this time" };
+        let title = if stalled.is_some() {
+            "What each node waits for"
+        } else {
+            "The nodes at the violation"
+        };
 
         // Foreign code has no states and timers that explain anything.
         let mut rows: Vec<(NodeId, String)> = Vec::new();
@@ -72,7 +75,8 @@ impl States {
             }
 
             let text = parts.join("; ");
-            match rows.iter().find(|(_, known)| *known == text && text.len() > QUOTED / 2) {
+            let is_long_and_whole = text.len() > QUOTED / 2 && !text.contains('…');
+            match rows.iter().find(|(_, known)| *known == text && is_long_and_whole) {
                 Some((other, _)) => rows.push((node, format!("the same as {other}"))),
                 None if text.is_empty() => {}
                 None => rows.push((node, text)),

@@ -67,10 +67,11 @@ impl<'a> Outline<'a> {
         let is_ordered = trace.details.ordered_until.is_some();
         let acts = Acts::until(trace, if is_ordered { trace.steps.len() - 1 } else { end });
         let RelevantSteps { rows, columns } = relevant_acts(&acts, violation);
-        let steps = describe(&acts, rows, &violation.why);
+        let why = format!("{}: {}", violation.property, violation.why);
+        let steps = describe(&acts, rows, &why);
 
         // The steps are chosen by now, so the planted bug has no influence on them.
-        let difference = difference(&acts, &steps, &violation.why);
+        let difference = difference(&acts, &steps, &why);
 
         let is_own =
             is_own_step(violation, &trace.steps[end]) || is_ordered && violation.step.is_some();

@@ -16,7 +16,8 @@ pub fn lead<'a>(outcome: &'a Outcome, trace: &Trace) -> Option<&'a Finding> {
     let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
     failed.min_by_key(|finding| {
         let is_named = trace.details.lead.as_ref() == Some(&finding.property);
-        (!is_named, !finding.promised, when(finding), &finding.property)
+        let is_expected = trace.details.breaks.contains(&finding.property);
+        (!is_named, !finding.promised, !is_expected, when(finding), &finding.property)
     })
 }
 

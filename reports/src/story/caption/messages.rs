@@ -128,7 +128,13 @@ impl Captions<'_> {
         let rank = |sent: &Delivery<'_>| {
             let weight =
                 if sent.receipts.iter().any(changes) { usize::MAX } else { sent.text.len() };
-            (is_chosen(sent), sent.is_listed, sent.forged.is_some(), weight)
+            (
+                is_chosen(sent),
+                sent.is_listed,
+                sent.forged.is_some(),
+                !sent.receipts.is_empty(),
+                weight,
+            )
         };
         let Some(main) =
             (0..groups.len()).rev().max_by_key(|place| groups[*place].iter().map(rank).max())

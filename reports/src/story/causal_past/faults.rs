@@ -93,6 +93,25 @@ impl Past<'_> {
         }
     }
 
+    /// For each disturbed message: the first timeout after which one of its ends tries again.
+    pub(super) fn retries(&mut self) {
+        for sent in self.acts.listed() {
+            let Some(from) = self.step(sent.act).node else { continue };
+            let is_retry = |act: &usize| {
+                let step = self.step(*act);
+                let other = if step.node == Some(from) { sent.to } else { from };
+                matches!(step.cause, TraceCause::Timer { .. } | TraceCause::Client)
+                    && (step.node == Some(from) || step.node == Some(sent.to))
+                    && self.acts.sent(*act).iter().any(|again| again.to == other)
+            };
+
+            let until = sent.receipts.first().map_or(self.end, |arrival| self.end.min(*arrival));
+            if let Some(act) = (sent.act + 1..until).find(is_retry) {
+                self.weigh(act, Weight::Struck);
+            }
+        }
+    }
+
     /// Gives the nodes of these steps a column.
     pub(super) fn concerns_needed(&mut self) {
         for place in self.needed() {
