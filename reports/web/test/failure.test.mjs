@@ -106,6 +106,13 @@ test("logs share their columns, and show which committed entries are missing", (
     assert.deepEqual(missing.map(middle), heads.slice(5, 8).map(middle));
   }));
 
+test("logs with long entries keep their last column in sight", () => {
+  const data = failed();
+  for (const entry of data.failure.steps.at(-1).logs.rows[0].cells) entry.label = "c37d6e";
+
+  return look(data, async (page) => assert.ok((await box(page, ".loggrid table")).right <= (await box(page, ".side")).right));
+});
+
 test("clicks and keys select a step, show its node, and move the cursor", () => {
   const data = failed();
 

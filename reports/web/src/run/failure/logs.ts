@@ -6,6 +6,9 @@ import { laneName } from "../describe";
 import type { Run } from "../model/run";
 import type { Entry, Logs } from "./format";
 
+/** A row with more characters gets smaller letters and wraps its cells, so that all columns stay in sight. */
+const ROOMY = 28;
+
 /** `number` is the number of the step in the story. */
 export function logGrid(run: Run, { about, columns, rows }: Logs, number: number): HTMLElement {
   const isCommitted = columns.map((_, column) => rows.some(({ cells }) => cells[column]?.isCommitted));
@@ -16,6 +19,9 @@ export function logGrid(run: Run, { about, columns, rows }: Logs, number: number
     return make("tr", {}, name, ...cells.map((entry, column) => cell(entry, isCommitted[column]!)));
   });
   const table = make("table", {}, make("thead", {}, make("tr", {}, make("td"), ...heads)), make("tbody", {}, ...lines));
+
+  const letters = rows.map(({ cells }) => cells.map((entry) => entry?.label ?? "").join("").length);
+  table.classList.toggle("crowded", letters.some((length) => length > ROOMY));
 
   const key = make("p", { class: "quiet" }, foreign(about, 200));
   if (table.querySelector(".committed") !== null) key.append("; bold: committed");
