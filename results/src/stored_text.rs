@@ -202,6 +202,51 @@ pub fn lost_element(why: &str) -> Option<&str> {
     numbers(why.strip_prefix("lost-element")?).first().copied()
 }
 
+/// How the circumstances at the end of a sentence begin, and what the plainest form of the sentence has in their place.
+const CIRCUMSTANCES: [(&str, &str); 4] = [
+    (", while fault ", ""),
+    (", long after the last ", ""),
+    (" after all other faults had healed, although ", " after all faults had healed"),
+    ("\nThey fit if ", ""),
+];
+
+/// Words that mark all that follows a semicolon as a remark on the run.
+const REMARKS: [&str; 2] = [" is overloaded: ", " with its old token, "];
+
+/// The plainest sentence for a violation. Sentences that differ only in their circumstances have the same one.
+#[doc(hidden)]
+pub fn statement(property: &str, why: &str) -> String {
+    let mut statement = why.to_owned();
+    for (start, plain) in CIRCUMSTANCES {
+        if let Some((what, _)) = statement.split_once(start) {
+            statement = format!("{what}{plain}");
+        }
+    }
+
+    for remark in REMARKS {
+        if let Some(end) = statement.find(remark).and_then(|at| statement[..at].rfind("; ")) {
+            statement.truncate(end);
+        }
+    }
+
+    match property {
+        "leaders-agree" if statement != why => {
+            // Their order follows from the numbers of the nodes.
+            let mut beliefs = Vec::from_iter(statement.split(", but "));
+            if let [first, second] = beliefs[..]
+                && words(first).nth(1) > words(second).nth(1)
+            {
+                beliefs.reverse();
+            }
+            format!("{}, long after the last fault or restart", beliefs.join(", but "))
+        }
+        "highest-leads" => statement.replace(" leads too", " has been up for long"),
+        // The first three keys have letters instead of numbers.
+        "linearizable" => statement.replace(" y ", " x ").replace(" z ", " x "),
+        _ => statement,
+    }
+}
+
 /// The words of a violation that similar ones share, and whether they are only its beginning.
 pub fn general_words(property: &str, why: &str) -> (Vec<String>, bool) {
     const BLAMES: &str = ", which no order";
@@ -221,6 +266,7 @@ pub fn general_words(property: &str, why: &str) -> (Vec<String>, bool) {
 }
 
 /// Likely causes, values, waiting threads and lasting faults differ between runs that show the same failure.
+/// Stored fingerprints depend on this function, so further circumstances belong into [`statement`].
 fn without_circumstances(property: &str, why: &str) -> String {
     let why = why.split(crate::outcome::LIKELY_CAUSE).next().unwrap_or(why);
     let why = why.split(crate::outcome::EXPECTED).next().unwrap_or(why);

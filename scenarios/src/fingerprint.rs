@@ -3,8 +3,8 @@
 #[doc(hidden)]
 pub use common::fingerprint::is_known;
 
-/// The fingerprint of a violation. It depends on the property and on the words of the reason, but not on numbers and
-/// names of nodes.
+/// The fingerprint of a violation. It depends on the property and on the words of the reason, but not on numbers,
+/// names of nodes and circumstances.
 pub fn fingerprint(property: &str, why: &str) -> String {
     common::fingerprint::fingerprint(property, why)
 }

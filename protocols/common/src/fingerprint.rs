@@ -9,11 +9,16 @@ use std::hash::Hasher;
 /// how to add lines.
 const REWORDED: &str = include_str!("fingerprints.txt");
 
-/// The fingerprint of a violation. It depends on the property and on the words of the reason, but not on numbers and
-/// names of nodes. For a history that no order explains, only the first operation counts, and for an anomaly only its
-/// name. If a real program has exited, its exit code and its last errors count, too.
+/// The fingerprint of a violation. It depends on the property and on the words of the reason, but not on numbers,
+/// names of nodes and circumstances. For a history that no order explains, only the first operation counts, and for an
+/// anomaly only its name. If a real program has exited, its exit code and its last errors count, too.
 pub fn fingerprint(property: &str, why: &str) -> String {
-    let general = of_sentence(property, why);
+    let general = of_sentence(property, &stored_text::statement(property, why));
+    with_exit(general, property, why)
+}
+
+/// Adds the exit of a real program to the fingerprint of a sentence.
+fn with_exit(general: String, property: &str, why: &str) -> String {
     let Some((code, lines)) = stored_text::exit_in(why) else { return general };
     let mut words = vec![general, code.to_owned()];
     for line in lines {
@@ -24,10 +29,14 @@ pub fn fingerprint(property: &str, why: &str) -> String {
     format!("{:06x}", hash_of(property, &words, false) >> 40)
 }
 
-/// Whether a violation has a stored fingerprint. Those of version 0.8 have no exit code and no errors.
+/// Whether a violation has a stored fingerprint. Up to version 0.10, they include some circumstances. Those of
+/// version 0.8 have no exit code and no errors.
 #[doc(hidden)]
 pub fn is_known(stored: &str, property: &str, why: &str) -> bool {
-    stored == fingerprint(property, why) || stored == of_sentence(property, why)
+    let literal = of_sentence(property, why);
+    stored == fingerprint(property, why)
+        || stored == literal
+        || stored == with_exit(literal, property, why)
 }
 
 fn may_be_id(word: &str) -> bool {

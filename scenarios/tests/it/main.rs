@@ -3,6 +3,7 @@
 mod conduct;
 mod delays;
 mod errors;
+mod fingerprints;
 mod growth;
 mod hostile;
 mod library;
