@@ -6,6 +6,9 @@
 //! rounds or runs is reached; [`End`] names the reason. A candidate counts if it violates the same property with the
 //! same fingerprint, and if that property is promised exactly when it was before.
 //!
+//! For a model, a search comes before these steps. It looks for the same failure in similar scenarios and with other
+//! seeds, where it occurs earlier and in a smaller cluster.
+//!
 //! Sometimes the failure needs the constant behaviour of a network, and the list of messages stays long. Then the
 //! probabilities stay, and the rest is reduced with other seeds: a scenario with `loss = "12%"` is readable, one with a
 //! thousand lost messages is not.

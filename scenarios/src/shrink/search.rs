@@ -106,7 +106,7 @@ impl Bench<'_> {
             None => ((self.budget - self.runs) / 2, MOST_WORK),
         };
         // With so little work, plain removal gains more.
-        if most_work < TURN / 2 {
+        if most_work < TURN / 2 || most_runs < 2 * FIRST_ATTEMPTS {
             return;
         }
 

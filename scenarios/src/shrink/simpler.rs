@@ -213,7 +213,7 @@ impl Bench<'_> {
             self.keep_with(|s| s.messages[place].nth = 1);
             let Disturbance { at, what, .. } = self.best.messages[place];
             self.roundest(Span(at.0), &|s, span| s.messages[place].at = Time(span.0));
-            self.roundest(what.span(), &|s, span| {
+            self.shortest(what.span(), &|s, span| {
                 s.messages[place].what = what.with_span(span);
             });
         }

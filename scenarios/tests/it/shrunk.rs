@@ -3,7 +3,7 @@
 use scenarios::format::{Scenario, read, write};
 use scenarios::library;
 use scenarios::run::{Extras, Runner};
-use scenarios::shrink::{BUDGET, Breaks, End, Shrunk, Task, shrink};
+use scenarios::shrink::{BUDGET, Breaks, End, Shrunk, Task, shrink, shrink_within};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Verdict;
 use std::sync::atomic::AtomicBool;
@@ -81,6 +81,47 @@ fn sized_the_result_has_the_same_violation_and_needs_every_part() {
         each_is_needed(&shrunk, &operations, |s, fewer| s.operations = Some(fewer), "operation");
         assert!(shrunk.after.elements() <= 6, "{name}: {text}");
     }
+}
+
+/// Shrinks one failure of a swarm scenario within the work that `fuzz` allows.
+fn shrinks_after_fuzz(protocol: &str, bug: &str, seed: u64, property: &str) -> Shrunk {
+    let catalogue = protocols::all();
+    let scenario = shipped(&format!("{protocol}/swarm"));
+    let bugs = [bug.to_owned()];
+    let runner = Runner::new(catalogue, "here", &scenario, &scenario.subjects[0], &bugs).unwrap();
+
+    let case = runner.case(seed);
+    let task = Task { catalogue, course: &runner, case: &case, property, budget: BUDGET };
+    let shrunk =
+        shrink_within(&task, Some(5_000_000), &AtomicBool::new(false), &|_, _| ()).unwrap();
+
+    let original = Breaks::of(&runner.run(seed, Extras::default()).outcome, property);
+    assert_eq!(breaks(&shrunk.scenario, property), original);
+    assert!(shrunk.outcome.no_effect.is_empty(), "{}", text(&shrunk.scenario));
+    shrunk
+}
+
+#[test]
+fn sized_a_late_failure_is_found_again_early_and_in_a_small_cluster() {
+    let failures = [
+        ("pbft", "prepare-no-digest-match", 7, "certificates", 4),
+        ("raft", "vote-ignores-log", 10, "leader-completeness", 3),
+    ];
+    for (protocol, bug, seed, property, nodes) in support::one_in(2, failures) {
+        let shrunk = shrinks_after_fuzz(protocol, bug, seed, property);
+        let text = text(&shrunk.scenario);
+        let step = shrunk.outcome.finding(property).and_then(|finding| finding.step).unwrap();
+
+        assert_eq!(shrunk.after.nodes, nodes, "{text}");
+        assert!(shrunk.after.elements() <= 4 && step <= 120, "step {step} of {text}");
+        assert!(!text.contains("members") && !text.contains("transfer"), "{text}");
+    }
+}
+
+#[test]
+fn no_fault_stays_for_the_end_of_a_sentence() {
+    let shrunk = shrinks_after_fuzz("ring", "ring-dead-successor-not-skipped", 10, "leaders-agree");
+    assert_eq!(shrunk.after.elements(), 1, "{}", text(&shrunk.scenario));
 }
 
 /// For each protocol, a bug that its swarm scenario detects. Together they violate properties of every kind.
