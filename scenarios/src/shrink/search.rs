@@ -7,7 +7,7 @@
 use super::bench::{Bench, Code, Rig};
 use super::ddmin::from_the_end;
 use super::neighbours::{Neighbours, named_nodes};
-use super::{Size, work};
+use super::{HUGE, Size, work};
 use crate::format::Scenario;
 use crate::run::{Extras, Runner};
 use common::run::WrittenOut;
@@ -142,6 +142,11 @@ impl Search<'_> {
         let early = self.earliest(first.clone());
         let reduced = self.reduce(early, FIRST_ATTEMPTS);
         let mut best = reduced.or_else(|| self.reduce(first, FIRST_ATTEMPTS))?;
+
+        // Such a failure needs the constant behaviour of the network, which a later step keeps as a probability.
+        if best.scenario.messages.len() > HUGE {
+            return None;
+        }
 
         // Only a gain of at least one element extends the search.
         let mut last_success = self.work;
