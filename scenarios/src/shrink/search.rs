@@ -7,7 +7,7 @@
 use super::bench::{Bench, Code, Rig};
 use super::ddmin::from_the_end;
 use super::neighbours::{Neighbours, named_nodes};
-use super::{Size, work};
+use super::{HUGE, Size, work};
 use crate::format::Scenario;
 use crate::run::{Extras, Runner};
 use common::run::WrittenOut;
@@ -106,7 +106,7 @@ impl Bench<'_> {
             None => ((self.budget - self.runs) / 2, MOST_WORK),
         };
         // With so little work, plain removal gains more.
-        if most_work < TURN / 2 {
+        if most_work < TURN / 2 || most_runs < 2 * FIRST_ATTEMPTS {
             return;
         }
 
@@ -142,6 +142,11 @@ impl Search<'_> {
         let early = self.earliest(first.clone());
         let reduced = self.reduce(early, FIRST_ATTEMPTS);
         let mut best = reduced.or_else(|| self.reduce(first, FIRST_ATTEMPTS))?;
+
+        // Such a failure needs the constant behaviour of the network, which a later step keeps as a probability.
+        if best.scenario.messages.len() > HUGE {
+            return None;
+        }
 
         // Only a gain of at least one element extends the search.
         let mut last_success = self.work;
