@@ -183,3 +183,20 @@ fn written_operations_stand_alone_unless_the_others_go_on() {
     let summary = summary(0, &format!("{RAFT}{others}{operation}"));
     assert!(summary["operations"].as_u64() > Some(1000), "{}", summary["operations"]);
 }
+
+#[test]
+fn a_replica_that_a_byzantine_primary_leaves_out_catches_up_without_a_checkpoint() {
+    let scenario = r#"
+        protocol   = "pbft"
+        nodes      = 4
+        duration   = "200ms"
+        seeds      = 20
+        clients    = { count = 2 }
+        faults     = [{ at = "100ms", twins = "n1" }]
+        operations = [
+            { at = "100ms", client = "c2", do = "get x" },
+            { at = "100ms", client = "c1", do = "append x 1" },
+        ]
+    "#;
+    assert_eq!(property(&summary(0, scenario), "catch-up")["held"], 20);
+}

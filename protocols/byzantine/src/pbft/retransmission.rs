@@ -11,6 +11,9 @@ use sim_core::{Context, NodeId, Service, VecSet};
 pub(super) struct Pulse {
     progress: Option<(View, bool, Seq)>,
     checks: u32,
+    /// The last executed sequence number, and for how many checks it has stayed the same without open work.
+    executed: Seq,
+    quiet: u32,
 }
 
 /// Number of status checks after which a replica sends its progress, even if it is not stuck.
@@ -45,7 +48,11 @@ impl<S: Service> Pbft<S> {
         let (view, active, executed) = (self.view, self.active, self.executed);
         let open = self.has_open_work().then_some((view, active, executed));
         let is_stuck = open.is_some() && open == self.pulse.progress;
-        self.pulse = Pulse { progress: open, checks: self.pulse.checks + 1 };
+
+        let is_quiet = open.is_none() && executed == self.pulse.executed;
+        let quiet = if is_quiet { IDLE.min(self.pulse.quiet + 1) } else { 0 };
+        self.pulse = Pulse { progress: open, checks: self.pulse.checks + 1, executed, quiet };
+
         if is_stuck || self.pulse.checks.is_multiple_of(IDLE) {
             let (stable, prepared) = (self.low(), self.prepared_to());
             ctx.broadcast(Message::Status(Status { view, active, stable, executed, prepared }));
@@ -95,8 +102,10 @@ impl<S: Service> Pbft<S> {
                 // A replica that has left the view alone takes no part in it. A Byzantine replica may
                 // withhold the COMMIT that it needs to learn the result. In the papers, it waits for the next
                 // checkpoint. But there may be no further checkpoint while a client waits for this answer and
-                // sends nothing else.
-                if *seq <= self.executed && *seq > status.executed && is_elsewhere {
+                // sends nothing else. The same goes for a replica that a Byzantine primary leaves out, once
+                // the clients have stopped.
+                let may_wait_for_ever = is_elsewhere || self.pulse.quiet == IDLE;
+                if *seq <= self.executed && *seq > status.executed && may_wait_for_ever {
                     ctx.send(from, Message::Committed(vote));
                 }
             }
