@@ -187,7 +187,8 @@ impl Report<'_> {
             self.out += &tables::text(&[tables::operations(run)], layout);
         }
 
-        // Real programs are not reduced. Their seeds, causes and load show which failure to look at.
+        // Real programs are not reduced. The causes of servers show which failure to look at, and the load
+        // shows how much was tested.
         let is_whole =
             details.verbose || ["server", "program"].contains(&summary.protocol.as_str());
         self.checked(!details.verbose);
@@ -195,7 +196,7 @@ impl Report<'_> {
             self.faults();
             self.measured();
         }
-        match is_whole {
+        match details.verbose || summary.protocol == "server" {
             true => self.others(true),
             false => self.out += &violations::in_lines(summary, layout),
         }
@@ -438,7 +439,7 @@ impl Report<'_> {
         self.out += &causes::text(self.summary, self.layout);
         let others = violations::others(self.summary, has_story);
         let held = violations::held(self.summary).filter(|_| has_story);
-        let seen = violations::seen(self.summary).filter(|_| has_story && !self.details.verbose);
+        let seen = violations::seen(self.summary).filter(|_| has_story);
         if others.is_empty() && held.is_none() && seen.is_none() {
             return;
         }
@@ -454,9 +455,12 @@ impl Report<'_> {
         if !breach.replay.is_empty() {
             self.out.push('\n');
             let colour = self.layout.colour;
-            self.line(&format!("Replay it:  {}", colour.paint(NAME, &breach.replay)));
-            if let Some(reduced) = &self.summary.reduced {
-                self.line(&format!("The reduced run:  {}", colour.paint(NAME, &reduced.replay)));
+            let shown = self.summary.reduced.as_ref().unwrap_or(breach);
+            self.line(&format!("Replay it:  {}", colour.paint(NAME, &shown.replay)));
+
+            if self.summary.reduced.is_some() {
+                let command = colour.paint(NAME, &breach.replay);
+                self.line(&format!("Seed {}, not reduced:  {command}", breach.seed));
             } else if !self.summary.is_real_time
                 && let Some((program, file)) = stored_text::replayed_file(&breach.replay)
             {

@@ -203,7 +203,7 @@ fn what_clients_can_see_is_listed_also_when_it_held() {
     unpromised.run("run s.toml --strict").ended(1);
     room(&format!("expect.each.ok = '> 1'\n{lost}")).run("run s.toml --strict").ended(0);
     let required = room(&format!("expect.holds = ['monotonicity']\n{lost}"));
-    let text = flat(&required.run("run s.toml").ended(1).out);
+    let text = flat(&required.run("run s.toml --verbose").ended(1).out);
     assert!(text.contains("Held in all 2 runs: catch-up, linearizable and live-again."), "{text}");
 }
 

@@ -137,7 +137,7 @@ fn stories_have_the_facts_and_the_words_of_their_protocol() {
     says(
         read,
         1,
-        &["a read from its own state alone", "!asking the leader", "!Done(", "!Refused("],
+        &["a read from its own state alone", "!after asking the leader", "!Done(", "!Refused("],
     );
     says(
         "explore paxos --bug own-value-despite-promises",

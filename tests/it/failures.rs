@@ -270,6 +270,6 @@ fn the_first_violation_of_a_run_is_the_one_that_is_explained() {
     let said = room.run("run raft/soak --seeds 9 --bug vote-ignores-log").ended(1).out;
     let first = said.find(" failed in seed 1").map(|end| &said[..end]);
     assert!(first.is_some_and(|text| text.ends_with("leader-completeness")), "{said}");
-    let later = said.find("Later in the same run").expect("what followed");
-    assert!(said[later..].contains("state-machine-safety failed at 16.2"), "{said}");
+    let later = said.find("Other violations").expect("what followed");
+    assert!(said[later..].contains("state-machine-safety failed in seed 1:"), "{said}");
 }

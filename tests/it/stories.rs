@@ -146,6 +146,20 @@ fn the_mark_is_the_first_step_that_the_run_without_the_bug_does_not_have() {
     let first: Value = serde_json::from_str(first).unwrap();
 
     let page = page(&room, "p.html");
-    let marked = page["failure"]["difference"]["index"].as_u64().expect("a step of the story");
-    assert_eq!(steps(&page)[marked as usize]["step"], first["step"], "{first}");
+    let mark = page["failure"]["difference"]["text"].as_str().expect("a mark");
+    let at = results::Time(first["at-ns"].as_u64().unwrap()).short();
+    let node = first["node"].as_str().unwrap();
+    assert!(mark.contains(&at) && mark.contains(&format!(": {node} gets")), "{mark}: {first}");
+}
+
+#[test]
+fn a_long_story_keeps_the_retry_of_a_late_request() {
+    let room = room_with(include_str!("stories/late-request.toml"));
+    room.run("replay run.toml --report p.html").ended(1);
+
+    let page = page(&room, "p.html");
+    let mut captions = steps(&page).iter().map(caption);
+    for part in ["late]", "n1 times out (resend)", "n2 gets n1's late command"] {
+        assert!(captions.any(|text| text.contains(part)), "{part}");
+    }
 }

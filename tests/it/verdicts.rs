@@ -410,8 +410,15 @@ fn a_comparison_counts_the_open_requirements_of_all_contenders() {
 }
 
 #[test]
-fn the_headline_names_the_required_failure_before_those_that_do_not_count() {
+fn a_report_names_the_required_failure_before_those_that_do_not_count() {
     let scenario = "protocol = 'bully'\nfaults = [{ at = '1s', cut = 'n3 | rest', for = '1s' }]\n\
                     expect.holds = ['leaders-agree']";
-    says(scenario, 1, &["failed - leaders-agree failed (required) - "]);
+    says(
+        scenario,
+        1,
+        &[
+            "failed T leaders-agree failed in seed 0",
+            "Note: leaders-agree failed (required). Note: ",
+        ],
+    );
 }

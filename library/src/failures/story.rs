@@ -5,9 +5,15 @@ use reports::Layout;
 use reports::words::join;
 use scenarios::failure::Failure;
 use scenarios::run::{Case, Extras, Runner};
+use sim_core::Span;
 use sim_core::outcome::Outcome;
 use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
+
+/// Up to this many steps, each story gets states. Their cost can grow with the square of the steps.
+const CHEAP_STEPS: u64 = 10_000;
+/// A run goes on for this time after its violation, to show what becomes of the last messages.
+const AFTERMATH: Span = Span::millis(300);
 
 /// Whether the steps of a run may need gigabytes. They are then recorded only if the user asks for them.
 pub fn is_huge(case: &Case<'_>) -> bool {
@@ -23,19 +29,35 @@ pub fn shows_states(runner: &Runner<'_>, steps: u64) -> bool {
 /// Runs a failure again and records all that its story shows. A huge run has no steps.
 pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
     let case = failure.case(runner);
-    let show = failure.order.is_some() || shows_states(runner, failure.steps);
-    let Some((outcome, mut trace)) = record(runner, &case, show) else { return Trace::default() };
+    let verdict = &failure.verdict;
+    let is_cheap = |steps| steps <= CHEAP_STEPS && shows_states(runner, steps) && !is_huge(&case);
 
+    let recorded = match (verdict.step, verdict.at) {
+        _ if needs_states(runner, failure) || is_cheap(failure.steps) => {
+            record(runner, &case, true)
+        }
+        (Some(step), Some(at)) if is_cheap(step) => runner.record_until(&case, at + AFTERMATH),
+        _ => record(runner, &case, false),
+    };
+    let Some((outcome, mut trace)) = recorded else { return Trace::default() };
+
+    trace.details.lead = Some(failure.verdict.property.clone());
     runner.mark_bugs(&case, &outcome, &mut trace);
     trace
 }
 
-/// The same for a story that only goes to a file. It saves the time for states, unless the failure is a stall.
+/// The same for a story that only goes to a file. It saves the time for states, where it can.
 #[doc(hidden)]
 pub fn quick_trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
+    let recorded = record(runner, &failure.case(runner), needs_states(runner, failure));
+    recorded.map(|(_, trace)| trace).unwrap_or_default()
+}
+
+/// Whether the story of a failure says little without states.
+fn needs_states(runner: &Runner<'_>, failure: &Failure) -> bool {
     let is_stall = runner.entry().endings().contains(&failure.verdict.property.as_str());
-    let show = failure.order.is_some() || is_stall && shows_states(runner, failure.steps);
-    record(runner, &failure.case(runner), show).map(|(_, trace)| trace).unwrap_or_default()
+    failure.order.is_some()
+        || (is_stall || runner.regression().is_some()) && shows_states(runner, failure.steps)
 }
 
 fn record(runner: &Runner<'_>, case: &Case<'_>, show: bool) -> Option<(Outcome, Trace)> {

@@ -136,6 +136,21 @@ impl<'a> Acts<'a> {
         })
     }
 
+    /// Whether foreign code continues in this step. Its adapter has one timer for timeouts, threads and work in
+    /// progress, so the real cause is not known.
+    pub fn is_wake_up(&self, place: usize) -> bool {
+        let TraceCause::Timer { text } = &self.trace.steps[place].cause else { return false };
+        self.trace.details.causes.is_none() && text.eq_ignore_ascii_case("wake")
+    }
+
+    /// The node from which the step at this place has a message.
+    pub fn peer(&self, place: usize) -> Option<NodeId> {
+        match self.trace.steps[place].cause {
+            TraceCause::Message { from, .. } => Some(from),
+            _ => None,
+        }
+    }
+
     /// The state of a node before the step at this place.
     pub fn state_before(&self, node: NodeId, place: usize) -> Option<&'a str> {
         self.senders.before(node, place).find_map(|step| self.trace.steps[step].state.as_deref())

@@ -92,6 +92,7 @@ impl<'a> Captions<'a> {
 
         let cause = self.cause(node, row, lives).map(|text| Need::Always.clause(text));
         let mut results = Vec::from_iter(self.write(row, is_last));
+        let first_claim = results.len();
         results.extend(self.claims(row));
         results.extend(self.slow_sync(row));
 
@@ -101,7 +102,10 @@ impl<'a> Captions<'a> {
         let used = FRAME + needed.map(Clause::words).sum::<usize>();
         let room = if has_result { most.saturating_sub(used) } else { usize::MAX };
         let (sends, arrows) = self.sends(node, row, room);
-        results.extend(sends);
+        match is_last && answers_first(row) {
+            true => drop(results.splice(first_claim..first_claim, sends)),
+            false => results.extend(sends),
+        }
         results.extend(self.timers(row).filter(|_| is_last && !results.is_empty()));
         results.extend(self.changes(node, row));
 
@@ -157,6 +161,7 @@ impl<'a> Captions<'a> {
             }
             TraceCause::Boot => "starts".to_owned(),
             _ if node.is_client() && has_operation => return None,
+            _ if self.acts.is_wake_up(row.origin) => "wakes up".to_owned(),
             TraceCause::Timer { text } if text == "()" => "times out".to_owned(),
             TraceCause::Timer { text } => format!("times out ({})", cut(&plain(text), QUOTED)),
             TraceCause::Synced => "finishes a disk sync".to_owned(),
@@ -304,6 +309,13 @@ impl<'a> Captions<'a> {
         let timers = trace.details.timers_of(row.origin);
         let set = timers.iter().rev().find_map(|(_, name, length)| Some((name, (*length)?)));
 
+        // Foreign code may show its work only in its log.
+        for effect in row.whole.effects.iter().rev() {
+            if let TraceEffect::Log { text } = effect {
+                return Some(format!("logs `{}`", cut(text, 2 * QUOTED)));
+            }
+        }
+
         // Its effects may wait for a sync that does not end in time.
         let may_wait = trace
             .details
@@ -325,6 +337,14 @@ impl<'a> Captions<'a> {
             _ => "sends nothing".to_owned(),
         })
     }
+}
+
+/// Whether a client gets its answer before the node claims anything. This order may be the violation.
+fn answers_first(row: &Row) -> bool {
+    let effects = row.whole.effects.iter();
+    let mut before_claim =
+        effects.take_while(|effect| !matches!(effect, TraceEffect::Claim { .. }));
+    before_claim.any(|effect| matches!(effect, TraceEffect::Reply { .. }))
 }
 
 /// One of this many records.

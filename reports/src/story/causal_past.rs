@@ -26,6 +26,8 @@ use std::collections::BTreeMap;
 const MAX_ROWS: usize = 14;
 /// How many messages are followed back from an important step.
 const MAX_HOPS: usize = 6;
+/// How many messages are shown before foreign code wakes up.
+const MAX_LAST_MESSAGES: usize = 3;
 /// How many restarts with lost files are more important than messages.
 const MAX_LOSSES: usize = 2;
 
@@ -281,9 +283,22 @@ impl<'a> Past<'a> {
             {
                 place = setter;
             } else {
-                return;
+                return self.last_messages(origin);
             }
             self.weigh(place, Weight::Chain);
+        }
+    }
+
+    /// Foreign code that wakes up may work on any of its last messages.
+    fn last_messages(&mut self, place: usize) {
+        let Some(node) = self.step(place).node.filter(|_| self.acts.is_wake_up(place)) else {
+            return;
+        };
+
+        let received = self.before(node, place).filter_map(|earlier| self.sender(earlier));
+        for (sender, kind) in Vec::from_iter(received.take(MAX_LAST_MESSAGES)) {
+            self.point(sender, node, kind);
+            self.weigh(sender, Weight::Role);
         }
     }
 

@@ -74,12 +74,8 @@ impl States {
                 None => {}
             }
 
-            let text = parts.join("; ");
-            let is_long_and_whole = text.len() > QUOTED / 2 && !text.contains('…');
-            match rows.iter().find(|(_, known)| *known == text && is_long_and_whole) {
-                Some((other, _)) => rows.push((node, format!("the same as {other}"))),
-                None if text.is_empty() => {}
-                None => rows.push((node, text)),
+            if !parts.is_empty() {
+                rows.push((node, parts.join("; ")));
             }
         }
         States { title, rows }
@@ -91,7 +87,12 @@ impl States {
         }
 
         let mut out = format!("\n{}\n", layout.colour.paint(NAME, self.title));
-        for (node, text) in &self.rows {
+        for (place, (node, text)) in self.rows.iter().enumerate() {
+            // A text leaves out much of a state, so equal texts do not prove equal states.
+            let same =
+                self.rows[..place].iter().find(|(_, known)| known == text && text.len() > QUOTED);
+            let text = &same.map_or(text.clone(), |(other, _)| format!("looks like {other}"));
+
             let mut name = node.to_string();
             for line in wrap(text, layout.width - 8) {
                 out += &format!("  {:<4} {line}\n", std::mem::take(&mut name));

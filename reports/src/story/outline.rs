@@ -11,7 +11,7 @@ use results::{Fact, NodeId};
 use serde::Serialize;
 
 /// The mark of the step at which a planted bug first changes the run.
-const DIFFERS: &str = "the run without the planted bug first differs";
+const DIFFERS: &str = "the planted bug first changes the run";
 
 /// The steps that explain a violation.
 pub(crate) struct Outline<'a> {

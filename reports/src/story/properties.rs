@@ -16,8 +16,17 @@ pub fn lead<'a>(outcome: &'a Outcome, trace: &Trace) -> Option<&'a Finding> {
     let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
     failed.min_by_key(|finding| {
         let is_named = trace.details.lead.as_ref() == Some(&finding.property);
-        let is_expected = trace.details.breaks.contains(&finding.property);
-        (!is_named, !finding.promised, !is_expected, when(finding), &finding.property)
+
+        // A lesson starts with the first violation that it expects.
+        let expected = trace.details.breaks.iter().position(|name| *name == finding.property);
+        (
+            !is_named,
+            !finding.promised,
+            expected.is_none(),
+            when(finding),
+            expected,
+            &finding.property,
+        )
     })
 }
 

@@ -34,8 +34,9 @@ pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
 
 /// One line for each property that has failed in another way than the story shows. What clients can see comes first.
 pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
+    let groups = fingerprints(summary);
     let mut firsts: Vec<&SeedViolation> = Vec::new();
-    for group in fingerprints(summary).iter().skip(1) {
+    for group in groups.iter().skip(1) {
         let is_new = firsts.iter().all(|known| known.property != group[0].property);
         if is_new && !summary.is_limit(group[0]) {
             firsts.push(group[0]);
@@ -45,7 +46,8 @@ pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
 
     let mut lines = Vec::new();
     for SeedViolation { property, seed, why, .. } in firsts {
-        lines.push(properties::line(property, &format!(" in seed {seed}"), why));
+        let how = if *property == groups[0][0].property { " differently" } else { "" };
+        lines.push(properties::line(property, &format!("{how} in seed {seed}"), why));
     }
     properties::list("Other violations (--verbose shows their stories)", &lines, layout)
 }

@@ -148,16 +148,18 @@ fn every_step_and_word_is_read_back() {
 #[test]
 fn the_steps_that_led_to_a_violation_are_sentences() {
     let (trace, breach) = forgotten_vote();
-    let moments = |broken| read(&page(&ABOUT, &outcome(&trace, broken), &trace))["moments"].take();
-    let told = moments(breach.step);
-    assert_eq!(told["epoch"], "term");
-    let causes = told["causes"].as_array().unwrap();
-    let says = |cause: &&Value| cause["words"].as_str().unwrap().contains("sends vote to n2");
-    assert_eq!(causes.iter().find(says).expect("the vote")["to"], 1);
-    assert_eq!(causes.last().unwrap()["step"].as_u64(), breach.step);
-    let told = moments(None);
-    assert_eq!(told["causes"], Value::Array(Vec::new()), "nothing failed");
-    assert!(!told["events"].as_array().unwrap().is_empty());
+    let data = |broken| read(&page(&ABOUT, &outcome(&trace, broken), &trace));
+
+    let failed = data(breach.step);
+    assert_eq!(failed["moments"]["epoch"], "term");
+    let steps = failed["failure"]["steps"].as_array().unwrap();
+    let says = |step: &&Value| step["detail"].as_str().unwrap().contains("sends vote to n2");
+    assert_eq!(steps.iter().find(says).expect("the vote")["arrows"][0]["to"], 1);
+    assert_eq!(steps.last().unwrap()["step"].as_u64(), breach.step);
+
+    let passed = data(None);
+    assert_eq!(passed["failure"], Value::Null, "nothing failed");
+    assert!(!passed["moments"]["events"].as_array().unwrap().is_empty());
 }
 
 #[test]

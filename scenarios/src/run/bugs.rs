@@ -45,7 +45,11 @@ impl Runner<'_> {
     #[doc(hidden)]
     pub fn mark_bugs(&self, case: &Case<'_>, outcome: &Outcome, trace: &mut Trace) {
         let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
-        let Some(until) = failed.map(|finding| finding.at.unwrap_or(Time::NEVER)).max() else {
+        let times = failed.map(|finding| {
+            let is_lead = trace.details.lead.as_ref() == Some(&finding.property);
+            (is_lead, finding.at.unwrap_or(Time::NEVER))
+        });
+        let Some((_, until)) = times.max() else {
             return;
         };
 

@@ -1,6 +1,6 @@
 //! What a story needs to know about the scenario of its run.
 
-use super::{Case, Runner};
+use super::{Case, Extras, Runner};
 use sim_core::Time;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::Trace;
@@ -42,7 +42,18 @@ pub(super) fn add_details(
 }
 
 impl Runner<'_> {
-    /// The size of a case, and the options that are not the defaults: `3 nodes, 1 fault; reads = "lease"`.
+    /// Records the beginning of a run, with the states of its nodes.
+    #[doc(hidden)]
+    pub fn record_until(&self, case: &Case<'_>, until: Time) -> Option<(Outcome, Trace)> {
+        let extras = Extras { trace: true, show: true, ..Extras::default() };
+        let ran = self.entry.run_while(&case.job(extras), &|now| now <= until);
+
+        let mut trace = ran.trace?;
+        add_details(self, case, &ran.outcome, &mut trace);
+        Some((ran.outcome, trace))
+    }
+
+    /// The size of a case, and the options that are not the defaults: `3 nodes, 1 fault; default options`.
     #[doc(hidden)]
     pub fn setup(&self, case: &Case<'_>) -> String {
         /// A longer value, such as the steps of a saga, would not fit the line.
@@ -63,17 +74,22 @@ impl Runner<'_> {
             parts.push("wrong clocks".to_owned());
         }
 
-        let mut text = parts.join(", ");
-        let mut separator = ';';
+        let size = parts.join(", ");
+        if self.external().is_some() {
+            return size;
+        }
+
+        // A reduction can drop options that the user has written, so the defaults are named too.
+        let mut options = Vec::new();
         for (key, value) in self.entry.write_options(&case.options) {
-            if !key.ends_with("bugs")
-                && self.external().is_none()
-                && value.to_string().len() <= LONGEST
-            {
-                text += &format!("{separator} {key} = {value}");
-                separator = ',';
+            match value.to_string() {
+                _ if key.ends_with("bugs") => {}
+                value if value.len() <= LONGEST => options.push(format!("{key} = {value}")),
+                _ => options.push(key),
             }
         }
-        text
+
+        let except = if options.is_empty() { "" } else { " except " };
+        format!("{size}; default options{except}{}", options.join(", "))
     }
 }

@@ -99,7 +99,9 @@ impl Replayed<'_> {
 
         text += &reports::small::whole(outcome, trace, layout);
         if undecided.is_empty() && outcome.small.is_none() {
-            text += &format!("\n{}", reports::typical::text(outcome, trace, (1, ""), layout));
+            // A missed limit has no story, so its page is the next step.
+            let replay = if self.missed.is_empty() { "" } else { self.run.reproduce };
+            text += &format!("\n{}", reports::typical::text(outcome, trace, (1, replay), layout));
         }
         text + &undecided
     }

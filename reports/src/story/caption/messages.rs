@@ -109,7 +109,10 @@ impl Captions<'_> {
         let is_chosen = |sent: &Delivery<'_>| {
             row.arrow.as_ref().is_some_and(|(to, kind)| *to == sent.to && kind == sent.kind)
         };
-        all.retain(|sent| sent.to != node || is_chosen(sent));
+
+        // A model sends itself messages to learn of its syncs.
+        let is_foreign = self.acts.trace.details.causes.is_none();
+        all.retain(|sent| sent.to != node || is_chosen(sent) || is_foreign);
 
         let mut groups: Vec<Vec<Delivery<'_>>> = Vec::new();
         for sent in all {
@@ -153,6 +156,11 @@ impl Captions<'_> {
                 self.quoted.push((node, kind, text.to_owned()));
             } else if is_needed {
                 clauses.push(Need::Always.clause(self.send(node, row, group, "")));
+            } else if kind != groups[main][0].kind && row.step == self.acts.end {
+                // Each kind of message may be the violation.
+                if groups[..place].iter().all(|earlier| earlier[0].kind != kind) {
+                    clauses.push(Need::Always.clause(self.send(node, row, group, "")));
+                }
             } else if kind != groups[main][0].kind {
                 clauses.push(if kind == ANSWER { Need::High } else { Need::Low }.clause(whole));
             }
@@ -178,7 +186,7 @@ impl Captions<'_> {
     fn send(&self, node: NodeId, row: &Row, group: &[Delivery<'_>], content: &str) -> String {
         let Delivery { kind, text, to, .. } = group[0];
         let receivers = Vec::from_iter(group.iter().map(|sent| sent.to));
-        let is_reply = matches!(row.whole.cause, TraceCause::Message { from, .. } if receivers == [from] && from != node);
+        let is_reply = group.len() == 1 && to != node && self.acts.peer(row.origin) == Some(to);
         let starts =
             row.whole.effects.iter().any(|effect| matches!(effect, TraceEffect::Invoke { .. }));
 
@@ -239,7 +247,7 @@ impl Captions<'_> {
         let late = delay(sent).map(|delay| format!("{} late", brief(delay)));
         Some(match self.fate(sent) {
             Fate::Arrives => return None,
-            Fate::Lost if sent.loss.is_none() => "never arrives".to_owned(),
+            Fate::Lost if sent.loss.is_none() => "not received".to_owned(),
             Fate::Lost if late.is_some() => late? + ", then lost",
             Fate::Lost => match sent.loss?.why {
                 "cut" => "cut off".to_owned(),

@@ -45,7 +45,7 @@ impl Past<'_> {
     pub(super) fn changes(&mut self) {
         for place in 0..=self.end {
             let is_about = self.step(place).node.is_some_and(|node| self.about.contains(&node));
-            let is_own = matches!(self.step(place).cause, TraceCause::Message { from, .. } if Some(from) == self.step(place).node);
+            let is_own = self.acts.peer(place) == self.step(place).node;
             if is_about && !is_own && self.is_change(place) {
                 self.weigh(place, Weight::Change);
             }

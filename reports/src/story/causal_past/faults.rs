@@ -16,6 +16,8 @@ const MAX_BOOTS: usize = 2;
 const FEW: usize = 4;
 /// How many of the messages that a fault has met are shown: the first one and the last ones.
 const MAX_VICTIMS: usize = 2;
+/// More retries would leave no room for the other steps.
+const MAX_RETRIES: usize = 2;
 
 impl Past<'_> {
     /// In a run with few faults, or with only those that shrinking has kept: each fault, its end, and each restart.
@@ -93,9 +95,9 @@ impl Past<'_> {
         }
     }
 
-    /// For each disturbed message: the first timeout after which one of its ends tries again.
+    /// For the last disturbed messages: the first timeout after which one of its ends tries again.
     pub(super) fn retries(&mut self) {
-        for sent in self.acts.listed() {
+        for sent in self.acts.listed().into_iter().rev().take(MAX_RETRIES) {
             let Some(from) = self.step(sent.act).node else { continue };
             let is_retry = |act: &usize| {
                 let step = self.step(*act);
@@ -107,7 +109,7 @@ impl Past<'_> {
 
             let until = sent.receipts.first().map_or(self.end, |arrival| self.end.min(*arrival));
             if let Some(act) = (sent.act + 1..until).find(is_retry) {
-                self.weigh(act, Weight::Struck);
+                self.weigh(act, Weight::Loss);
             }
         }
     }

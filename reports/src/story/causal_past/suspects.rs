@@ -28,12 +28,32 @@ impl Past<'_> {
             return;
         };
         let voters = self.trace.details.voters.get(&place);
+        let recent = Vec::from_iter(self.before(node, origin + 1).take(MAX_RECENT));
+
+        // If the state shows which messages were counted, the others play no part.
+        let is_counted = |earlier: &usize| {
+            let cause = &self.step(*earlier).cause;
+            let is_alike =
+                matches!(cause, TraceCause::Message { kind: other, .. } if other == kind);
+            *earlier < origin && is_alike && self.is_change(*earlier)
+        };
+        let shows_counts = voters.is_none() && recent.iter().any(is_counted);
+
+        // The same message may have been counted before.
+        let is_same = |earlier: &&usize| {
+            **earlier < origin && self.step(**earlier).cause == self.step(origin).cause
+        };
+        if let Some(&first) = recent.iter().find(is_same) {
+            self.weigh(first, Weight::Role);
+        }
+
         let mut senders = Vec::new();
-        for earlier in Vec::from_iter(self.before(node, origin + 1).take(MAX_RECENT)) {
+        for earlier in recent {
             let step = self.step(earlier);
             if let TraceCause::Message { from, kind: other, .. } = &step.cause
                 && other == kind
                 && voters.is_none_or(|voters| voters.contains(from))
+                && (!shows_counts || earlier == origin || self.is_change(earlier))
                 && !senders.contains(from)
                 && let Some((vote, _)) = self.sender(earlier)
             {
