@@ -81,7 +81,7 @@ fn long_a_service_has_its_own_name_and_its_old_answers_are_marked() {
     has(
         &said.out,
         &[
-            "seq-kv sends",
+            "seq-kv gets",
             "(old;",
             "Old answers of services",
             "seq-kv gives n",

@@ -23,7 +23,11 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
                 after
             }
             _ if is_type(word) && after.starts_with(" { ") => {
-                out += &format!("{} (", spaced(word));
+                // A field often has the name of its type.
+                let name = spaced(word) + " ";
+                let is_repeated =
+                    out.strip_suffix(&name).is_some_and(|rest| rest.ends_with([' ', '(']));
+                out += &format!("{}(", if in_fields && is_repeated { "" } else { &name });
                 open.push((")", true));
                 &after[3..]
             }
@@ -125,6 +129,7 @@ mod tests {
             ("Vote { last_term: 4, granted: false }", "vote (last term 4, not granted)"),
             ("Reply(Ack { to: Some(n1), seen: {1: 2} })", "reply ack (to n1, seen {1: 2})"),
             (r#"Put { key: "A \"Big\" { Key" }"#, r#"put (key "A \"Big\" { Key")"#),
+            ("Keep { copy: Copy { epoch: 2 } }", "keep (copy (epoch 2))"),
             ("ViewChange", "view change"),
             ("SYN (3 bytes) é)}\"", "SYN (3 bytes) é)}\""),
             (r#"{"type":"Echo"}"#, r#"{"type":"Echo"}"#),

@@ -2,12 +2,16 @@
 //! debug text, or as a list with commas.
 
 use crate::steps::debug_text::plain;
+use results::CompactSort;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
 /// A state has at most this many parts. The last one takes the rest.
 const MOST_PARTS: usize = 40;
+/// How many levels of a state in JSON are divided into fields, and the length from which a value stands last.
+const DEPTH: usize = 3;
+const LONG_VALUE: usize = 60;
 
 /// A part of a state, before and after a step. It is empty in a state that lacks it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -23,7 +27,7 @@ impl Field {
         let mut length = 0;
         for (old, new) in before.split_inclusive(' ').zip(after.split_inclusive(' ')) {
             let is_word =
-                old.chars().all(|letter| letter.is_alphabetic() || " -_".contains(letter));
+                old.chars().all(|letter| letter.is_alphabetic() || " -_.".contains(letter));
             if old != new
                 || !old.ends_with(' ')
                 || !is_word && before == after
@@ -77,8 +81,10 @@ pub(crate) fn compare(before: &str, after: &str) -> Vec<Field> {
     let new = parts(after);
 
     // Equal parts belong together, then those that start alike or share a word, then those at the same place.
+    // In JSON, each part starts with its name.
+    let all = [Likeness::Equal, Likeness::FirstWord, Likeness::AnyWord, Likeness::Place];
     let mut partners = vec![None; new.len()];
-    for likeness in [Likeness::Equal, Likeness::FirstWord, Likeness::AnyWord, Likeness::Place] {
+    for likeness in if after.starts_with('{') { &all[..2] } else { &all } {
         for (place, part) in new.iter().enumerate() {
             let fits = |other: &usize| {
                 old[*other].as_ref().is_some_and(|old| likeness.holds(old, part, *other == place))
@@ -128,11 +134,49 @@ pub(crate) fn share_a_word(text: &str, other: &str) -> bool {
     stems(text).any(|stem| stems(other).any(|known| known == stem))
 }
 
+/// A state without the nested fields that are as they were at the `start`. Most of these are the node's options.
+pub(crate) fn without_constants(state: &str, start: &str) -> String {
+    let (Some(mut fields), Some(first)) = (json_fields(state, DEPTH), json_fields(start, DEPTH))
+    else {
+        return in_words(state);
+    };
+
+    fields.retain(|field| !field.0.contains('.') || !first.contains(field));
+    if fields.is_empty() { in_words(state) } else { list(&fields) }
+}
+
+/// The names and values of a structure in JSON. The fields of inner structures get names such as `log.commit`.
+fn json_fields(json: &str, depth: usize) -> Option<Vec<(String, String)>> {
+    let object = serde_json::from_str::<BTreeMap<String, &RawValue>>(json).ok()?;
+    if depth == 0
+        || object.is_empty()
+        || !object.keys().all(|name| name.starts_with(char::is_alphabetic))
+    {
+        return None;
+    }
+
+    let mut fields = Vec::new();
+    for (name, value) in object {
+        match json_fields(value.get(), depth - 1) {
+            Some(inner) => fields
+                .extend(inner.into_iter().map(|(end, value)| (format!("{name}.{end}"), value))),
+            None => fields.push((name, value.get().to_owned())),
+        }
+    }
+
+    // A long list must not push the short fields out.
+    fields.compact_sort_by_key(|(_, value)| value.len() > LONG_VALUE);
+    Some(fields)
+}
+
+fn list(fields: &[(String, String)]) -> String {
+    Vec::from_iter(fields.iter().map(|(name, value)| format!("{name} {value}"))).join(", ")
+}
+
 /// A state in plain words.
-pub(crate) fn in_words(state: &str) -> String {
-    if let Ok(fields) = serde_json::from_str::<BTreeMap<String, &RawValue>>(state) {
-        let fields = fields.iter().map(|(name, value)| format!("{name} {}", value.get()));
-        return Vec::from_iter(fields).join(", ");
+fn in_words(state: &str) -> String {
+    if let Some(fields) = json_fields(state, DEPTH) {
+        return list(&fields);
     }
 
     // The name of the node's type says nothing.
@@ -189,6 +233,14 @@ mod tests {
             ["term 1 → 2"]
         );
         assert_eq!(changes("Node { term: 1, id: 7 }", "Node { term: 2, id: 7 }"), ["term 1 → 2"]);
+    }
+
+    #[test]
+    fn inner_structures_are_divided_too() {
+        let start = r#"{"log":{"commit":0},"options":{"beat":5},"vote":null}"#;
+        let later = r#"{"log":{"commit":3},"options":{"beat":5},"vote":null}"#;
+        assert_eq!(changes(start, later), ["log.commit 0 → 3"]);
+        assert_eq!(without_constants(later, start), "log.commit 3, vote null");
     }
 
     #[test]

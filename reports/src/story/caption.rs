@@ -24,6 +24,8 @@ const WORDS: usize = 16;
 const WORDS_OF_KEY_STEP: usize = 22;
 /// The name of the node and the last "and" are words, too.
 const FRAME: usize = 2;
+/// No ordinary word or name of a message has this length.
+const LONG_WORD: usize = 18;
 /// The maximum length of a quoted record, timer or change.
 const QUOTED: usize = 60;
 /// A wait for the disk is worth a clause from this length on.
@@ -55,8 +57,9 @@ struct Clause {
 }
 
 impl Clause {
+    /// A long value without blanks counts as several words.
     fn words(&self) -> usize {
-        self.text.split(' ').count()
+        self.text.split(' ').map(|word| 1 + width(word) / LONG_WORD).sum()
     }
 }
 
@@ -294,6 +297,7 @@ impl<'a> Captions<'a> {
             let is_violated = is_last && share_a_word(&text, self.why) && width(&text) <= QUOTED;
             let need = match clauses.is_empty() {
                 true if is_boot || is_violated && !is_said => Need::Always,
+                _ if width(&text) > QUOTED && !clauses.is_empty() => continue,
                 _ if is_boot || !is_said => Need::High,
                 _ if is_violated && facts(&row.whole).next().is_none() => Need::High,
                 _ => continue,
@@ -339,12 +343,12 @@ impl<'a> Captions<'a> {
     }
 }
 
-/// Whether a client gets its answer before the node claims anything. This order may be the violation.
+/// Whether a client gets its answer before the node decides a transaction. This order may be the violation.
 fn answers_first(row: &Row) -> bool {
-    let effects = row.whole.effects.iter();
-    let mut before_claim =
-        effects.take_while(|effect| !matches!(effect, TraceEffect::Claim { .. }));
-    before_claim.any(|effect| matches!(effect, TraceEffect::Reply { .. }))
+    let mut effects = row.whole.effects.iter();
+    effects.any(|effect| matches!(effect, TraceEffect::Reply { .. }))
+        && effects
+            .any(|effect| matches!(effect, TraceEffect::Claim { fact: Fact::Concludes { .. } }))
 }
 
 /// One of this many records.

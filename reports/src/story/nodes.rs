@@ -61,10 +61,13 @@ impl States {
             (Words::Captions, Some(_)) => FEW_STALLED_NODES,
         };
         for node in shown(violation, outline, &lives, most) {
-            let mut own = steps.iter().rev().filter(|step| step.node == Some(node));
-            let state = own.find_map(|step| step.state.as_ref());
-            let mut parts =
-                Vec::from_iter(state.map(|state| cut(&state_fields::in_words(state), STATE)));
+            let own = steps.iter().filter(|step| step.node == Some(node));
+            let states = Vec::from_iter(own.filter_map(|step| step.state.as_ref()));
+
+            let mut parts = Vec::new();
+            if let (Some(start), Some(state)) = (states.first(), states.last()) {
+                parts.push(cut(&state_fields::without_constants(state, start), STATE));
+            }
 
             match stalled {
                 _ if lives.of(node).is_down => parts = vec!["is down".to_owned()],
@@ -89,8 +92,9 @@ impl States {
         let mut out = format!("\n{}\n", layout.colour.paint(NAME, self.title));
         for (place, (node, text)) in self.rows.iter().enumerate() {
             // A text leaves out much of a state, so equal texts do not prove equal states.
-            let same =
-                self.rows[..place].iter().find(|(_, known)| known == text && text.len() > QUOTED);
+            let same = self.rows[..place]
+                .iter()
+                .find(|(_, known)| known == text && !text.contains('…') && text.len() > QUOTED);
             let text = &same.map_or(text.clone(), |(other, _)| format!("looks like {other}"));
 
             let mut name = node.to_string();
