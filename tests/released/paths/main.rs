@@ -18,6 +18,8 @@ mod first;
 mod fourth;
 mod second;
 #[cfg(feature = "programs")]
+mod seventh;
+#[cfg(feature = "programs")]
 mod sixth;
 #[cfg(feature = "programs")]
 mod third;
