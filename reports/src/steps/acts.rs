@@ -7,7 +7,6 @@ use crate::steps::senders::Senders;
 use results::NodeId;
 use results::fault::Trouble;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceStep};
-use std::collections::BTreeMap;
 
 /// The kinds of message from and to clients.
 pub(crate) const REQUEST: &str = "request";
@@ -20,10 +19,10 @@ pub(crate) struct Acts<'a> {
     /// The place of the last step.
     pub end: usize,
     /// By act: the effects that have waited for a sync, as the places of their step and of the effect in it.
-    released: BTreeMap<usize, Vec<(usize, usize)>>,
+    released: Vec<Vec<(usize, usize)>>,
     /// By sending step: the steps that receive its messages, and the messages that are lost.
-    receipts: BTreeMap<usize, Vec<usize>>,
-    losses: BTreeMap<usize, Vec<&'a TraceLost>>,
+    receipts: Vec<Vec<usize>>,
+    losses: Vec<Vec<&'a TraceLost>>,
 }
 
 /// A message to one receiver.
@@ -49,24 +48,24 @@ impl<'a> Acts<'a> {
     pub fn until(trace: &'a Trace, end: usize) -> Acts<'a> {
         let senders = Senders::of(trace, end + 1);
 
-        let mut released: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut released = vec![Vec::new(); trace.steps.len()];
         for place in 0..=end {
             for (effect, origin) in senders.origins(place).iter().enumerate() {
-                released.entry(*origin).or_default().push((place, effect));
+                released[*origin].push((place, effect));
             }
         }
 
-        let mut receipts: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut receipts = vec![Vec::new(); trace.steps.len()];
         for place in 0..trace.steps.len() {
             if let Some(sender) = trace.sender(place).filter(|sender| *sender <= end) {
-                receipts.entry(sender).or_default().push(place);
+                receipts[sender].push(place);
             }
         }
 
-        let mut losses: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut losses = vec![Vec::new(); trace.steps.len()];
         for lost in &trace.lost {
             if let Some(sender) = sending_step(trace, lost.event) {
-                losses.entry(sender).or_default().push(lost);
+                losses[sender].push(lost);
             }
         }
 
@@ -82,7 +81,7 @@ impl<'a> Acts<'a> {
     /// The places of the steps in which the effects of an act happen.
     pub fn places(&self, act: usize) -> Vec<usize> {
         let mut places = vec![act];
-        places.extend(self.released.get(&act).into_iter().flatten().map(|(place, _)| *place));
+        places.extend(self.released[act].iter().map(|(place, _)| *place));
         places.dedup();
         places
     }
@@ -92,7 +91,7 @@ impl<'a> Acts<'a> {
         let mut whole = self.trace.steps[act].clone();
         whole.cause = self.trace.steps[self.senders.origin(act)].cause.clone();
 
-        for (place, effect) in self.released.get(&act).into_iter().flatten() {
+        for (place, effect) in &self.released[act] {
             whole.effects.extend(self.trace.steps[*place].effects.get(*effect).cloned());
         }
         whole
@@ -162,7 +161,7 @@ impl<'a> Acts<'a> {
 
         // Exact matches come first. What remains was changed by a Byzantine sender.
         let mut changed = Vec::new();
-        for &receipt in self.receipts.get(&place).into_iter().flatten() {
+        for &receipt in &self.receipts[place] {
             let step = &self.trace.steps[receipt];
             let same = all.iter_mut().filter(|sent| sent.arrives_in(step));
             match same.min_by_key(|sent| sent.receipts.len()) {
@@ -187,7 +186,7 @@ impl<'a> Acts<'a> {
             }
         }
 
-        for &lost in self.losses.get(&place).into_iter().flatten() {
+        for &lost in &self.losses[place] {
             if let Some(sent) = all.iter_mut().find(|sent| sent.to == lost.to && sent.is_missing())
             {
                 sent.loss = Some(lost);

@@ -4,7 +4,6 @@ use super::{Past, Weight};
 use crate::steps::acts::Delivery;
 use results::Time;
 use results::trace::TraceCause;
-use std::collections::BTreeMap;
 
 /// How many crashes, cuts and similar faults are more important than messages.
 const MAX_MAJOR: usize = 2;
@@ -52,7 +51,7 @@ impl Past<'_> {
 
     /// What the faults have met: the last change of a node before its crash, and a few messages of each kind of harm.
     pub(super) fn victims(&mut self) {
-        let mut harmed: BTreeMap<&str, Vec<Delivery<'_>>> = BTreeMap::new();
+        let mut harmed: Vec<(&str, Vec<Delivery<'_>>)> = Vec::new();
         for place in 0..=self.end {
             if let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &self.step(place).cause
                 && crate::steps::node_states::is_crash(kind)
@@ -71,11 +70,14 @@ impl Past<'_> {
                     (_, None, Some(trouble)) => trouble.kind().name(),
                     _ => continue,
                 };
-                harmed.entry(harm).or_default().push(sent);
+                match harmed.binary_search_by_key(&harm, |(known, _)| known) {
+                    Ok(found) => harmed[found].1.push(sent),
+                    Err(free) => harmed.insert(free, (harm, vec![sent])),
+                }
             }
         }
 
-        for mut all in harmed.into_values() {
+        for (_, mut all) in harmed {
             // A message that has changed its receiver has done more harm than one that was ignored.
             let has_changed = |sent: &Delivery<'_>| {
                 sent.receipts.iter().any(|act| *act <= self.end && self.is_change(*act))
