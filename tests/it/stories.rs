@@ -32,13 +32,18 @@ fn sized_a_story_has_all_that_its_reduction_has_kept_and_leads_each_output() {
     let searches = [
         "2pc --bug locks-not-rebuilt",
         "bully --bug bully-recover-silently",
+        "trip.toml",
         "paxos --bug duplicate-accepted-counted",
-        "saga --bug idem-key-per-attempt",
         "raft --bug session-auto-recreate",
+        "saga --bug idem-key-per-attempt",
         "ring --bug ring-lost-message-not-missed",
     ];
+
+    let mut faults = 0;
+    let mut messages = 0;
     for search in support::one_in(2, searches) {
         let room = Room::new();
+        room.write("trip.toml", include_str!("../released/d34c86ab/trip.toml"));
         let found = room.run(&format!("fuzz {search} --seeds 20 --format json --report p.html"));
         let found = found.ended(1).json();
         let page = page(&room, "p.html");
@@ -69,7 +74,11 @@ fn sized_a_story_has_all_that_its_reduction_has_kept_and_leads_each_output() {
                 |text: &str| text.starts_with(from) && marks.iter().any(|mark| text.contains(mark));
             assert!(steps(&page).iter().map(caption).any(shows), "{search}: {message}");
         }
+
+        faults += list("faults").len();
+        messages += list("messages").len();
     }
+    assert!(faults > 0 && messages > 0, "the reductions must keep something to show");
 }
 
 #[test]
