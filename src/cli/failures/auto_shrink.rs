@@ -150,7 +150,7 @@ fn one(
         path,
         scenario,
         text,
-        size: format!("This run is reduced from seed {seed} to {setup}."),
+        size: format!("This run is reduced from seed {seed}. It has {setup}."),
         note: format!(
             "This run is reduced from seed {seed} ({}); {}.",
             taken_away(&shrunk),
