@@ -120,6 +120,7 @@ fn whole(summary: &Summary) -> Run {
         virtual_time: summary.virtual_time,
         properties: properties(summary),
         broken: broken(&summary.broken),
+        known_failures: summary.known_failures.clone(),
         causes: summary.causes.clone(),
         undecided: broken(&summary.undecided),
         warnings: summary.warnings.clone(),

@@ -89,6 +89,7 @@ impl Headline {
         if !required.is_empty() {
             caveats.push(format!("{} failed (required)", join(&required)));
         }
+        caveats.append(&mut known_failures(&judgement));
         caveats.append(&mut Caveats::of(summary).phrases());
         if has_passed {
             caveats.extend([unanswered(summary), never_ended(summary)]);
@@ -139,6 +140,12 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
             format!("as expected, {} failed", listed(&names))
         }
         Verdict::NotJudged => format!("{} gave too little evidence", counted(seeds.run, "run")),
+        _ if summary.known_failures.iter().any(|known| known.runs > 0) => {
+            format!(
+                "only known failures occurred, in {}",
+                runs(seeds.run.saturating_sub(seeds.held))
+            )
+        }
         _ if summary.nothing_promised().is_some() => {
             format!("{} kept the little that is promised", runs(seeds.held))
         }
@@ -153,6 +160,15 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
             format!("{} kept every promise{judged}", runs(seeds.held))
         }
     }
+}
+
+/// A line for each known failure.
+fn known_failures(judgement: &Judgement) -> Vec<String> {
+    let mut lines = Vec::new();
+    for claim in judgement.claims.iter().filter(|claim| claim.source == Source::KnownFailure) {
+        lines.push(format!("{}: {}", claim.name, claim.why));
+    }
+    lines
 }
 
 /// A line for each open claim that keeps the verdict from HOLDS.

@@ -1,4 +1,4 @@
-//! What a run of real servers knows about the cause of a failure.
+//! What a run of real servers has seen before a failure.
 
 use crate::fault::{FaultId, FaultKind};
 use crate::{NodeId, Time};
@@ -46,18 +46,18 @@ pub enum Awaits {
     Anything,
 }
 
-/// Something in a run that may distinguish the causes of one failure.
+/// The last error of a service. It keeps two failures of one test apart.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sign {
     /// Equal in all runs that have it.
     pub id: u32,
-    /// Whether one run is enough to suspect it, as with a stack trace.
+    /// Only shares of version 0.10 have signs that are not. These are ignored.
     pub is_strong: bool,
     /// What it was in this run.
     pub text: String,
 }
 
-/// Failures of real servers with one fingerprint, which seem to have one cause.
+/// Failures of real servers with one fingerprint, and with the same last error of a service.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]

@@ -97,7 +97,11 @@ pub struct Run {
     pub properties: Vec<Property>,
     /// The violations, by seed.
     pub broken: Vec<Broken>,
-    /// The failed tests and rules of real servers, by their likely causes.
+    /// The failures that the scenario accepts. They are not among the violations.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[doc(hidden)]
+    pub known_failures: Vec<crate::known_failure::KnownFailure>,
+    /// The failed tests and rules of real servers, by the last errors of the services.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<crate::cause::Cause>,
     /// The checks that reached their limit, for the lowest seeds.

@@ -33,6 +33,8 @@ pub enum Source {
     Strict,
     /// What at least one run of real servers must show, such as a line for each pattern.
     Evidence,
+    /// A failure that the scenario accepts.
+    KnownFailure,
 }
 
 /// What the runs have shown about a claim.
@@ -46,7 +48,7 @@ pub enum State {
     Pending,
     /// There is evidence for it, and none against it.
     Met,
-    /// It failed, but only where it is not promised.
+    /// It failed, but only where it is not promised, or in a known way.
     Excused,
     /// A checker reached its limit.
     Undecided,

@@ -37,6 +37,8 @@ pub mod json;
 #[doc(hidden)]
 pub mod judge;
 #[doc(hidden)]
+pub mod known_failure;
+#[doc(hidden)]
 pub mod latency;
 #[doc(hidden)]
 pub mod logs;

@@ -205,13 +205,17 @@ pub struct Outcome {
     #[serde(skip)]
     #[doc(hidden)]
     pub reasons: Vec<(String, crate::reason::Reason)>,
-    /// For real servers: what their faults have hit, and what may explain a failure.
+    /// For real servers: what their faults have hit, and the last errors of the services.
     #[serde(skip)]
     #[doc(hidden)]
     pub hits: Vec<crate::cause::Hit>,
     #[serde(skip)]
     #[doc(hidden)]
     pub signs: Option<Vec<crate::cause::Sign>>,
+    /// The violations that the scenario accepts, each with the name of its entry. `findings` has them as not judged.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub known_failures: Vec<(String, Finding)>,
     /// What the run has left untested, besides properties.
     #[serde(skip)]
     #[doc(hidden)]

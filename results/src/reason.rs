@@ -5,6 +5,7 @@ use std::fmt;
 
 pub(crate) const OUTPUT: &str = ". Its output:";
 pub(crate) const NO_OUTPUT: &str = ". It wrote nothing";
+pub(crate) const REMARK: &str = "\n→ ";
 
 /// Why a property fails. Its text is [`Finding::why`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,6 +19,8 @@ pub struct Reason {
     pub crash: Option<String>,
     /// Each is a part of a sentence.
     pub likely_causes: Vec<String>,
+    /// What else was seen, or what the user can write. Each is a sentence, and no part of the fingerprint.
+    pub remarks: Vec<String>,
     /// Where threads wait.
     pub threads: Vec<String>,
     /// Whether they were seen only after the violation.
@@ -54,6 +57,7 @@ impl Reason {
         self.output = other.output.or(self.output.take());
         self.crash = other.crash.or(self.crash.take());
         self.likely_causes.append(&mut other.likely_causes);
+        self.remarks.append(&mut other.remarks);
         self.threads.append(&mut other.threads);
         self.values.append(&mut other.values);
     }
@@ -88,6 +92,9 @@ impl fmt::Display for Reason {
         }
         if !self.likely_causes.is_empty() {
             write!(f, "{LIKELY_CAUSE}{}", self.likely_causes.join("; "))?;
+        }
+        for remark in &self.remarks {
+            write!(f, "{REMARK}{remark}")?;
         }
         self.threads.iter().try_for_each(|thread| quote(f, "", thread))?;
         if self.are_threads_later {

@@ -4,7 +4,7 @@
 //! the errors of `serde` and `FromStr`. Code that has a [`Reason`](crate::reason::Reason) reads that instead.
 
 use crate::logs::{Weight, weight};
-use crate::reason::{NO_OUTPUT, OUTPUT};
+use crate::reason::{NO_OUTPUT, OUTPUT, REMARK};
 use crate::{NodeId, RequestId};
 
 /// The properties whose reasons start with the name of an anomaly and a colon.
@@ -132,7 +132,7 @@ pub fn quotes(why: &str, text: &str) -> bool {
 /// If the reason of a violation quotes a program that has exited: its exit code, the last error before its last line,
 /// and that line, which may only be a summary.
 pub fn exit_in(why: &str) -> Option<(&str, Vec<&str>)> {
-    let why = why.split(crate::outcome::LIKELY_CAUSE).next()?;
+    let why = without_remarks(why);
     let (sentence, output) = why.split_once(OUTPUT).or(why.split_once(NO_OUTPUT))?;
     let (_, code) = sentence.rsplit_once("exited with code ")?;
     let quoted = output.lines().filter_map(|line| line.strip_prefix('`')?.split('`').next());
@@ -147,6 +147,24 @@ pub fn exit_in(why: &str) -> Option<(&str, Vec<&str>)> {
     let is_summary = last.is_some_and(|line| says_failure(line) && line.split(' ').count() <= 4);
     let before = error.or(lines.last().filter(|_| is_summary));
     Some((code, before.copied().into_iter().chain(last).collect()))
+}
+
+/// If the reason of a violation quotes a program that a signal has ended: its innermost function, and after an abort
+/// also its last line, which names the assertion.
+pub fn crash_in(why: &str) -> Option<Vec<&str>> {
+    let (output, thread) = without_remarks(why).split_once("\n`thread \"")?;
+    let (_, stack) = thread.lines().next()?.split_once(" got SIG")?;
+
+    let mut marks = Vec::from_iter(stack.split(['<', '(']).next());
+    if stack.starts_with("ABRT") {
+        marks.extend(output.rsplit_once("\n`").map(|(_, line)| line));
+    }
+    Some(marks)
+}
+
+fn without_remarks(why: &str) -> &str {
+    let why = why.split(crate::outcome::LIKELY_CAUSE).next().unwrap_or(why);
+    why.split(REMARK).next().unwrap_or(why)
 }
 
 /// The nodes and clients that a text names, such as `n1` and `c12`: each once, in the order of the text.
@@ -268,7 +286,7 @@ pub fn general_words(property: &str, why: &str) -> (Vec<String>, bool) {
 /// Likely causes, values, waiting threads and lasting faults differ between runs that show the same failure.
 /// Stored fingerprints depend on this function, so further circumstances belong into [`statement`].
 fn without_circumstances(property: &str, why: &str) -> String {
-    let why = why.split(crate::outcome::LIKELY_CAUSE).next().unwrap_or(why);
+    let why = without_remarks(why);
     let why = why.split(crate::outcome::EXPECTED).next().unwrap_or(why);
     let why = why.split("\n`thread \"").next().unwrap_or(why);
     match (why.split_once(", while fault "), property) {

@@ -40,7 +40,11 @@ pub struct Summary {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[doc(hidden)]
     pub excuses: Vec<(String, crate::judge::Excuse)>,
-    /// The failures of real servers, by their likely causes.
+    /// The failures that the scenario accepts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[doc(hidden)]
+    pub known_failures: Vec<crate::known_failure::KnownFailure>,
+    /// The failed tests and rules of real servers, by the last errors of the services.
     #[serde(skip)]
     #[doc(hidden)]
     pub causes: Vec<crate::cause::Cause>,
@@ -263,7 +267,7 @@ impl OpenWaits {
 /// The number of runs, by result.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Tally {
-    /// All runs.
+    /// All runs. Those with only known failures are in none of the other numbers.
     pub run: u64,
     /// Runs in which all promises held.
     pub held: u64,

@@ -181,16 +181,11 @@ impl Failure {
         failure
     }
 
-    /// Keeps what the control runs for the story of real servers have shown. Returns whether it has any.
+    /// Stories need no control runs, so there is nothing to keep.
     #[doc(hidden)]
-    pub fn keep_controls(&mut self, trace: &Trace) -> bool {
-        if trace.is_of_servers {
-            let runs = self.other_runs.get_or_insert_default();
-            runs.has_controls = true;
-            runs.needs.clone_from(&trace.details.needs);
-            runs.needs_no_fault.clone_from(&trace.details.needs_no_fault);
-        }
-        trace.is_of_servers
+    #[deprecated(note = "it has no effect")]
+    pub fn keep_controls(&mut self, _: &Trace) -> bool {
+        false
     }
 
     /// Its case, which needs only one execution if that has the stored digest. None if it cannot have that digest, or

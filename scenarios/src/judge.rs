@@ -3,14 +3,17 @@
 //! | module | content |
 //! |---|---|
 //! | `control` | the runs that test an excuse |
+//! | `known_failures` | the violations that the scenario accepts |
 //! | `limits` | whether a measured value meets a limit |
 
 pub(crate) mod control;
+pub(crate) mod known_failures;
 pub(crate) mod limits;
 
 use crate::format::{Expect, Scenario};
 use crate::run::{Case, Runner};
 use crate::tally::counts;
+use common::RunOutput;
 use sim_core::judge::{Claim, Judgement, Source, State, judge};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 
@@ -26,6 +29,18 @@ pub(crate) fn failures(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
 }
 
 impl Runner<'_> {
+    /// Decides which violations of a run count. Further runs may follow.
+    pub(crate) fn weigh(&self, case: &Case<'_>, output: &mut RunOutput, go_on: &dyn Fn() -> bool) {
+        let RunOutput { outcome, trace, .. } = output;
+
+        // Only a run without a failure gets controls, and a control can add a known one.
+        known_failures::set_aside(self, case, outcome, trace.as_ref());
+        if !outcome.excuses.is_empty() {
+            control::test_excuses(self, case, outcome, go_on);
+            known_failures::set_aside(self, case, outcome, trace.as_ref());
+        }
+    }
+
     /// What to save, replay and shrink of a run: its failures, its missed limits and its undecided checks.
     #[doc(hidden)]
     pub fn failures(&self, outcome: &Outcome) -> Vec<Finding> {

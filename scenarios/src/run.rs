@@ -12,8 +12,9 @@ mod start;
 mod story;
 
 use crate::campaign::corpus::Input;
+use crate::format::known_failures::Accepted;
 use crate::format::{self, Bound, Choices, Clients, Expect, Scenario, Subject, Wanted};
-use crate::judge::control;
+use crate::judge::known_failures;
 use crate::nemesis::{self, ClusterInfo};
 use crate::tally::counts;
 use crate::{benchmark, plan, small};
@@ -51,6 +52,7 @@ pub struct Runner<'a> {
     start_time: std::sync::OnceLock<sim_core::Span>,
     /// Whether a report needs the measures of a benchmark.
     is_benchmark: AtomicBool,
+    is_compared: AtomicBool,
 }
 
 #[doc(hidden)]
@@ -246,8 +248,9 @@ impl<'a> Runner<'a> {
         };
         scenario.name_nodes(entry, &options);
         let external = entry.external(&options).transpose()?;
-        if let Some(why) =
-            external.as_ref().and_then(|external| foreign::refusal(scenario, entry, external))
+        if let Some(why) = external
+            .as_ref()
+            .and_then(|external| foreign::refusal(scenario, entry, &options, external))
         {
             return Err(why);
         }
@@ -271,6 +274,7 @@ impl<'a> Runner<'a> {
             message_types: Default::default(),
             start_time: Default::default(),
             is_benchmark: false.into(),
+            is_compared: false.into(),
         })
     }
 
@@ -278,6 +282,17 @@ impl<'a> Runner<'a> {
     #[doc(hidden)]
     pub fn measure(&self, name: &str) {
         self.is_benchmark.fetch_or(benchmark::has_measure(name), Ordering::Relaxed);
+    }
+
+    /// A comparison says what each contender keeps. From now on, known failures count like all others.
+    pub(crate) fn join_comparison(&self) {
+        self.is_compared.store(true, Ordering::Relaxed);
+    }
+
+    /// The failures that it accepts, by name.
+    pub(crate) fn known_failures(&self) -> impl Iterator<Item = (&String, &Accepted)> {
+        let all = self.scenario.keys.known_failures.iter();
+        all.filter(|_| !self.is_compared.load(Ordering::Relaxed))
     }
 
     fn add_benchmark(&self, case: &Case<'_>, outcome: &mut Outcome) {
@@ -482,7 +497,7 @@ impl<'a> Runner<'a> {
     /// Adds what the scenario knows to the output of a case's job. Control runs may follow.
     #[doc(hidden)]
     pub fn complete(&self, case: &Case<'_>, mut output: RunOutput) -> RunOutput {
-        control::test_excuses(self, case, &mut output.outcome, &|| true);
+        self.weigh(case, &mut output, &|| true);
         assumptions::add_notes(self, case, &mut output.outcome);
         self.add_benchmark(case, &mut output.outcome);
         if let Some(trace) = &mut output.trace {
@@ -537,13 +552,15 @@ impl<'a> Runner<'a> {
         }
         let mut output = self.entry.run_watched(&case.job(extras), &go_on, &|outcome| {
             has_ended.set(true);
-            unconfirmed(outcome);
+            if !known_failures::may_have(self, outcome) {
+                unconfirmed(outcome);
+            }
         });
         if was_stopped.get() && !has_ended.get() {
             cut_short(&mut output.outcome);
         }
         let end = Time::ZERO + output.outcome.lasted;
-        control::test_excuses(self, case, &mut output.outcome, &|| go_on(end));
+        self.weigh(case, &mut output, &|| go_on(end));
         assumptions::add_notes(self, case, &mut output.outcome);
         self.add_benchmark(case, &mut output.outcome);
         // Only a run that has turned out to be small is recorded, so that the others pay nothing.

@@ -2,6 +2,7 @@
 
 mod causes;
 mod expected;
+mod known_failures;
 mod no_effect;
 mod slow_network;
 mod unpromised;
@@ -72,6 +73,8 @@ pub struct Collector {
     excuses: BTreeSet<(String, Excuse)>,
     #[serde(default, skip_serializing_if = "causes::Signs::is_empty")]
     signs: causes::Signs,
+    #[serde(default, skip_serializing_if = "known_failures::Occurrences::is_empty")]
+    known_failures: known_failures::Occurrences,
     each: Vec<Kept>,
     held: BTreeMap<String, Kept>,
     measures: BTreeMap<String, Values>,
@@ -168,6 +171,7 @@ impl Collector {
         }
         self.small.add(&outcome, expect);
         self.signs.add(&outcome);
+        self.known_failures.add(&outcome);
         if let Some(why) = outcome.why_unserved() {
             self.keep_reason(UNSERVED, seed, &why);
         }
@@ -238,6 +242,7 @@ impl Collector {
             self.keep_missed(missed.iter().map(|finding| breach(outcome, finding)).collect());
         }
         match worst {
+            Verdict::Holds if !outcome.known_failures.is_empty() => {}
             Verdict::Holds | Verdict::NotJudged => self.tally.held += 1,
             Verdict::Unknown => self.tally.unknown += 1,
             Verdict::Broken => self.tally.broken += 1,
@@ -262,9 +267,16 @@ impl Collector {
     /// One run that sends a written operation, or that has the evidence, is enough.
     fn open_claims(&self) -> Vec<Claim> {
         let is_open = |(runs, claim): &&(u64, Claim)| {
-            !matches!(claim.source, Source::Operation | Source::Evidence) || *runs >= self.tally.run
+            !matches!(claim.source, Source::Operation | Source::Evidence)
+                || *runs >= self.judged_runs()
         };
-        self.open_claims.values().filter(is_open).map(|(_, claim)| claim.clone()).collect()
+        let open = self.open_claims.values().filter(is_open).map(|(_, claim)| claim.clone());
+        open.chain(self.known_failures.open_claim(self.tally.run)).collect()
+    }
+
+    /// The number of runs that can be evidence.
+    fn judged_runs(&self) -> u64 {
+        self.tally.run.saturating_sub(self.known_failures.runs)
     }
 
     fn add_totals(&mut self, totals: impl IntoIterator<Item = (impl Into<String>, u64)>) {
@@ -381,6 +393,7 @@ impl Collector {
         }
         self.small.merge(other.small);
         self.signs.merge(other.signs);
+        self.known_failures.merge(other.known_failures);
         self.warnings.merge(&other.warnings);
         self.notes.merge(&other.notes);
         for (name, theirs) in other.never_ended {
@@ -487,7 +500,7 @@ impl Collector {
         });
         let mut warnings = self.warnings.sum_up(runner, run);
         warnings.extend(self.idle_bugs.iter().map(|bug| warnings::idle_bug(runner, bug, run)));
-        if run > 0 && self.broken.is_empty() {
+        if run > 0 && self.broken.is_empty() && self.known_failures.is_empty() {
             let fired: Vec<FaultKind> = self.fired.keys().copied().collect();
             let active = runner.bugs().into_iter().filter(|bug| !self.idle_bugs.contains(bug));
             warnings.extend(
@@ -498,6 +511,7 @@ impl Collector {
             latencies: self.latencies(runner),
             reduced: None,
             causes: Vec::new(),
+            known_failures: self.known_failures.sum_up(runner),
             small: None,
             upper_bounds: self.upper_bounds(),
             open_claims: self.open_claims(),

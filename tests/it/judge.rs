@@ -6,11 +6,13 @@
 //! | `laws` | what must be true of each of them, within this process |
 //! | `oracles` | naive checks of a trace |
 //! | `commands` | all commands and formats agree |
+//! | `known_failures` | a scenario accepts exactly the failures that it lists |
 //! | `cases` | each excuse, and each way in which a claim stays open |
 
 mod cases;
 mod commands;
 mod generate;
+mod known_failures;
 mod laws;
 mod oracles;
 

@@ -27,7 +27,7 @@ const BATCHES: [&str; 6] = ["0..2", "2..4", "4..8", "8..12", "12..16", "16..20"]
 
 pub fn all() -> Vec<Test> {
     let mut all: Vec<Test> = tests![
-        Collection long_a_story_names_the_choice_that_a_failure_needs,
+        Collection long_a_story_names_the_choice_of_its_run,
         Collection long_a_store_of_equal_bytes_makes_a_failed_page_dirty_again,
         Collection slow_collection_nine_of_ten_mistakes_are_found,
     ];
@@ -93,9 +93,9 @@ fn only_the_wrong_form_fails(server: &str, seed: u64) {
     the_right_form_holds(&room, server, &seed);
 }
 
-fn long_a_story_names_the_choice_that_a_failure_needs() {
+fn long_a_story_names_the_choice_of_its_run() {
     let (room, words) = (room(), "pairs.toml@no-reuseaddr --seeds 2");
-    has(&run(&room, words).ended(1).out, &["fails with the choice `time-wait` alone"]);
+    has(&run(&room, words).ended(1).out, &["`time-wait`"]);
     run(&room, &format!("{words} --set server.never=[\"time-wait\"]")).ended(0);
 }
 

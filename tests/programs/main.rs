@@ -23,6 +23,7 @@
 //! | [`compose`] | root folders, images and compose files |
 //! | [`life_cycle`] | readiness, restarts and rehearsals of services, and what their reports say |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
+//! | [`maintenance`] | known failures, changes of members, and the first start |
 //! | [`debugging`] | replays in other folders, `--exec`, stacks, core files, gdb and nearby runs |
 //! | [`disk`] | the rules and faults of the disk, and crash points |
 //! | [`loads`] | the loads `queue` and `bank` |
@@ -52,6 +53,7 @@ mod hosts;
 mod jobs;
 mod life_cycle;
 mod loads;
+mod maintenance;
 mod mistakes;
 mod native;
 mod operation;
@@ -210,6 +212,7 @@ fn main() -> ExitCode {
         collection::all(),
         applications::all(),
         operation::all(),
+        maintenance::all(),
         compose::all(),
         life_cycle::all(),
         debugging::all(),

@@ -123,7 +123,7 @@ fn long_what_is_not_simulated_is_undecided() {
     let code = "if is_web: ctypes.CDLL(None).syscall(321, 0, 0, 0); time.sleep(6); exit(1)";
     has(
         &python(&room, code, &[]).ended(3).out,
-        &["before any fault", "may be the cause: web called `bpf`"],
+        &["before any fault", "undecided, because web called `bpf`"],
     );
     python(&room, code, &[fault]).ended(1);
     // Unlike the sequences that also run on Linux, this can listen on all addresses.

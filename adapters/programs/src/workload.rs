@@ -10,6 +10,7 @@
 //! | `bank` `facts` | the final balances; what nodes state about leaders, decisions and transactions |
 //! | `wire` `recorded` | operations as requests and replies; as events of a history |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
+//! | `replicas` | whether an element is lost, or only one node lacks it |
 //! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |
 
 mod acknowledged;
@@ -29,6 +30,7 @@ mod queue;
 mod recorded;
 mod recovery;
 mod refusal;
+mod replicas;
 pub mod run;
 mod served;
 mod wire;

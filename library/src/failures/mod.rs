@@ -298,13 +298,6 @@ impl<'a> FailureStore<'a> {
             let story = story::for_file(self.runner, breach, trace);
             let _ = write_whole(&self.path(&shape).with_extension("txt"), story.as_bytes());
             self.write_log(breach, trace);
-            if let Ok(mut kept) = self.kept.lock()
-                && let Some(find) = kept.failures.get_mut(&shape)
-                && find.seed == breach.seed
-                && find.failure.keep_controls(trace)
-            {
-                self.write(&mut kept, &shape);
-            }
         }
     }
 
@@ -321,7 +314,7 @@ impl<'a> FailureStore<'a> {
         }
     }
 
-    /// Runs a seed again whose failure seems to have another cause than the first one of its kind, and writes its
+    /// Runs a seed again whose failure follows another error than the first one of its kind, and writes its
     /// files. Returns its failure file.
     pub fn keep_cause(&self, breach: &SeedViolation, cause: &str) -> Option<PathBuf> {
         if !self.by_seed || !self.may_run() {
@@ -338,7 +331,6 @@ impl<'a> FailureStore<'a> {
         };
         own.replay = replay_command(self.program, &self.path(&shape_of(&own)));
         failure.replay.clone_from(&own.replay);
-        failure.keep_controls(ran.trace.as_ref()?);
         let text = serde_json::to_string_pretty(&failure).ok()? + "\n";
         for path in self.paths(&shape_of(&own)) {
             if let Err(problem) = write_whole(&path, text.as_bytes()) {

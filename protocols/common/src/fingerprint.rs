@@ -11,15 +11,17 @@ const REWORDED: &str = include_str!("fingerprints.txt");
 
 /// The fingerprint of a violation. It depends on the property and on the words of the reason, but not on numbers,
 /// names of nodes and circumstances. For a history that no order explains, only the first operation counts, and for an
-/// anomaly only its name. If a real program has exited, its exit code and its last errors count, too.
+/// anomaly only its name. If a real program has exited, its exit code and its last errors count, too. If it has
+/// crashed, the place counts.
 pub fn fingerprint(property: &str, why: &str) -> String {
     let general = of_sentence(property, &stored_text::statement(property, why));
     with_exit(general, property, why)
 }
 
-/// Adds the exit of a real program to the fingerprint of a sentence.
+/// Adds the end of a real program to the fingerprint of a sentence.
 fn with_exit(general: String, property: &str, why: &str) -> String {
-    let Some((code, lines)) = stored_text::exit_in(why) else { return general };
+    let crash = || Some(("", stored_text::crash_in(why)?));
+    let Some((code, lines)) = stored_text::exit_in(why).or_else(crash) else { return general };
     let mut words = vec![general, code.to_owned()];
     for line in lines {
         let all = line.split(|c: char| !c.is_alphanumeric() && c != '_' && c != '-');
@@ -99,6 +101,7 @@ mod tests {
                 "n1 leads, but n2 leads, while fault 1 (cut) has lasted for 2s",
             ),
             ("final-reads", "n1 hung", "n1 hung\n`thread \"main\" (7) waits in pause()`"),
+            ("live-again", "nothing within 6s", "nothing within 6s\n→ The last error: none"),
             ("duties", "n1 did not vote", "n1 did not vote\nExpected: yes\nActual: no"),
             ("monotonicity", "n1 went from 7 to 4", "n12 went from 19 to 3"),
             ("agreement", "n2 decides c75b22d79f7c2527", "n4 decides 1edda248dfa24904"),
@@ -142,6 +145,23 @@ mod tests {
         );
         let stored = super::of_sentence("finally", &why(1, "no order"));
         assert!(super::is_known(&stored, "finally", &why(1, "no order")));
+    }
+
+    #[test]
+    fn two_assertions_and_two_wild_pointers_stay_apart() {
+        let of = |signal, line, function| {
+            let why = format!(
+                "n1 crashed (it got the signal {signal}). Its output:\n`{line}`\n\
+                 `thread \"a\" (7) got {signal} in {function} (a.c:3) < main (a.c:9)`"
+            );
+            assert!(super::is_known(&super::of_sentence("no-panic", &why), "no-panic", &why));
+            fingerprint("no-panic", &why)
+        };
+
+        assert_ne!(of("SIGABRT", "term > 0", "vote"), of("SIGABRT", "index > 0", "vote"));
+        assert_eq!(of("SIGABRT", "term > 0", "vote"), of("SIGABRT", "term > 7", "vote"));
+        assert_ne!(of("SIGSEGV", "ready", "vote"), of("SIGSEGV", "ready", "apply"));
+        assert_eq!(of("SIGSEGV", "ready", "vote"), of("SIGSEGV", "elected", "vote"));
     }
 
     #[test]

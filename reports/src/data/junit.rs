@@ -1,5 +1,5 @@
 //! JUnit reports for continuous integration: one suite for each scenario and protocol, with one case for each property
-//! and expectation. Known failures have their own suite, with one case for each file.
+//! and expectation. Regressions have their own suite, with one case for each file.
 //!
 //! Times are virtual, so the same runs give the same file. All cases of a suite are checked in the same runs, so each
 //! has an equal share of their time.
@@ -220,8 +220,8 @@ fn suite(
     let missed = &summary.expectations;
     let mut open = summary.judgement().claims;
     open.retain(|one| {
-        one.state == State::Open
-            && matches!(one.source, Source::Runs | Source::Operation | Source::Evidence)
+        let is_of_runs = matches!(one.source, Source::Runs | Source::Operation | Source::Evidence);
+        one.state == State::Open && is_of_runs || one.source == Source::KnownFailure
     });
     open.retain(|one| cases.iter().all(|(tally, _)| tally.property != one.name));
     if open.iter().all(|one| one.name != Claim::PROMISES) {

@@ -182,12 +182,22 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     };
     log.append(&mut rows);
     log.compact_sort_by_key(|row| row.at);
-    let lines = String::from_iter(log.iter().map(|row| line(row.at, &row.text, layout)));
+    let lines =
+        String::from_iter(log.iter().map(|row| line(row.at, &with_own_paths(&row.text), layout)));
     trail.map_or(String::new(), |it| it.text(trace, until, layout))
         + &heading
         + &lines
         + "  All log lines are in the `.log` file beside the failure. The page of --report can filter them.\n"
         + advice
+}
+
+/// Programs see the user's folder under a fixed path. The names of crash points have no numbers.
+fn with_own_paths(text: &str) -> String {
+    let mut text = text.to_owned();
+    for folder in ["/sim-host/4/3/2/1/here/", "sim-host/4/3/2/1/here/", "/sim-host/*/*/*/*/here/"] {
+        text = text.replace(folder, "");
+    }
+    text
 }
 
 fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {

@@ -27,11 +27,15 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
         .iter()
         .take_while(|step| step.at == Time::ZERO)
         .filter(|step| step.cause == TraceCause::Boot);
+    let named = stored_text::nodes(stored_text::headline(&violation.why));
     let mut blocks = Vec::new();
     for node in first_boots.filter_map(|step| step.node).filter(|node| !node.is_client()) {
         let own = Vec::from_iter(lines.iter().filter(|line| line.1 == node));
         let mut facts = Vec::from_iter(down(steps, node));
-        facts.extend(silences(trace, steps, node, at));
+        // Most nodes have a dead connection after a crash. A failed test can concern any of them.
+        if named.contains(&node) || trace.details.tester.is_some() {
+            facts.extend(silences(trace, steps, node, at));
+        }
         let is_service = trace.details.tester != Some(node);
         facts.extend(stack_trace(&own).filter(|_| is_service));
         let is_plain = facts.is_empty();
@@ -45,7 +49,7 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
             facts.extend(last_lines(&own));
         }
         if !facts.is_empty() {
-            blocks.push((is_plain, node, facts));
+            blocks.push(((!named.contains(&node), is_plain), node, facts));
         }
     }
     if blocks.is_empty() {
@@ -104,17 +108,14 @@ fn silences(trace: &Trace, steps: &[TraceStep], node: NodeId, at: Time) -> Vec<S
         let unanswered =
             format!("has had no answer from {peer}, port {port}, to {request} since {since}");
         match (one.awaits, lost) {
-            (Awaits::Answer, Some(lost)) => {
-                Some(format!("{unanswered}. {lost}; only a timeout or keepalive can end this wait"))
-            }
+            (Awaits::Answer, Some(lost)) => Some(format!("{unanswered}. {lost}")),
             (Awaits::Answer, None) => Some(unanswered),
             (Awaits::Acceptance, _) => down(steps, *peer).map(|_| {
                 format!("got no answer when it connected to {peer}, port {port}, at {since}")
             }),
-            (_, lost) => Some(format!(
-                "keeps a silent connection with {peer}, port {port}. {}; a read without a timeout never ends",
-                lost?
-            )),
+            (_, lost) => {
+                Some(format!("keeps a silent connection with {peer}, port {port}. {}", lost?))
+            }
         }
     };
     all.iter().filter_map(describe).take(MOST).collect()

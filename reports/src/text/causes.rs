@@ -1,4 +1,4 @@
-//! The failures of one fingerprint, by their likely causes.
+//! The failures of one fingerprint, by the last errors of the services.
 
 use crate::colour::NAME;
 use crate::layout::Layout;
@@ -22,20 +22,20 @@ pub(super) fn text(summary: &Summary, layout: Layout) -> String {
             continue;
         }
         let heading = format!(
-            "Failures of {} by likely cause (fingerprint {})",
+            "Failures of {} by the last errors of the services (fingerprint {})",
             named(&group[0].property),
             group[0].fingerprint
         );
         out +=
             &format!("\n{}\n", layout.colour.paint(NAME, &wrap(&heading, layout.width).join("\n")));
         for cause in &causes {
-            // Ids, times and the kind of fault can differ between its runs.
+            // Ids and times can differ between its runs.
             let example =
                 if cause.sign.is_some() && cause.seeds.len() > 1 { "in the first, " } else { "" };
             let mut text = format!(
                 "{}: {example}{}",
                 words::seeds(&cause.seeds),
-                cause.sign.as_deref().unwrap_or("unknown; they lack the signs of the others")
+                cause.sign.as_deref().unwrap_or("none of these errors")
             );
             if cause.sign.is_some() && cause.passed > 0 {
                 text += &format!(

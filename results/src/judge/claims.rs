@@ -68,6 +68,10 @@ impl Summary {
             claims.push(open.clone());
         }
         claims.extend(self.expectations.iter().map(Expectation::claim));
+        for known in &self.known_failures {
+            claims.push(known.claim(self.seeds.run));
+        }
+
         // A program may build a summary that has only the numbers of its runs.
         let state = match self.seeds {
             seeds if seeds.broken > 0 => State::Failed,

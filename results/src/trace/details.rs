@@ -34,7 +34,7 @@ pub struct Details {
     pub started: BTreeMap<NodeId, Time>,
     /// The node that runs the tests of an application. It follows the nodes of the scenario.
     pub tester: Option<NodeId>,
-    /// By violated property: sentences on what the same seed does on a kinder machine.
+    /// By violated property: sentences on what the machines of the run did, although they need not.
     pub needs: Vec<(String, String)>,
     /// By the message of a violated rule: the values in its details, each with its key.
     pub values: BTreeMap<String, Vec<(String, String)>>,

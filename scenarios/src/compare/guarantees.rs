@@ -187,6 +187,7 @@ fn probe<'a>(
                 && subject.protocol == summary.protocol
         })?;
         let probe = Runner::new(runner.catalogue, "", scenario, subject, &runner.planted).ok()?;
+        probe.join_comparison();
         let run = |seed: &u64| {
             let outcome = probe
                 .run_unless(&probe.case(*seed), Extras::default(), &|| host.is_stopped())?

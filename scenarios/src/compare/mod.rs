@@ -129,6 +129,7 @@ pub fn compare_showing(
     wanted.extend(LONGEST.map(|name| (name.to_owned(), Statistic::Max)));
     let axes = axes::of(runners);
     for (_, runner) in runners {
+        runner.join_comparison();
         runner.measure("response-time");
     }
     for (name, statistic) in chosen.iter().filter_map(|one| one.split_once('.')) {

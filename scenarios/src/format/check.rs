@@ -130,9 +130,15 @@ pub(super) fn nemesis(
         if let Some(wrong) = these.iter().find_map(|kind| refusal(&protocols, *kind)) {
             return found.say(Draft::at(kinds.clone(), wrong).help("remove it from the list"));
         }
-        if let Some(kind) =
-            these.iter().find(|kind| **kind != FaultKind::Restart && kind.random() == Random::Never)
-        {
+        let has_actions = subjects
+            .iter()
+            .all(|(entry, options)| !common::Services::of(*entry, options).actions.is_empty());
+        let needs_settings = |kind: &&FaultKind| match kind {
+            FaultKind::Restart => false,
+            FaultKind::Command => !has_actions,
+            _ => kind.random() == Random::Never,
+        };
+        if let Some(kind) = these.iter().find(needs_settings) {
             let wrong =
                 Draft::at(kinds.clone(), format!("`{kind}` needs settings, so it cannot be drawn"));
             return found

@@ -70,7 +70,11 @@ pub(super) fn read(
     by_default: bool,
     found: &mut Diagnostics,
 ) -> (Clients, Vec<Option<Options>>) {
-    let are_wanted = by_default || written.is_some();
+    // `new --terminals` writes the pace before the scenario has a client.
+    let table = written.as_ref().and_then(|value| value.get_ref().as_table());
+    let is_only_pace = table.is_some_and(|keys| keys.len() == 1 && keys.contains_key("interval"));
+    let are_wanted = by_default || written.is_some() && !is_only_pace;
+
     let value = written.unwrap_or_else(nothing);
     let place = value.span();
     let (mut own, mut rest) = (DeTable::new(), DeTable::new());

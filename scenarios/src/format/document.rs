@@ -270,6 +270,10 @@ fn document<'t>(
     let operations = file.take("operations").and_then(|list| around.operations(list, found));
     let (nemesis, partitions) = file.nemesis(&subjects, duration.clone(), found).unzip();
     let expect = file.take("expect").map(|(_, value)| expect::section(value, &known, found));
+    let known_failures = match file.take("known-failures") {
+        Some((_, value)) => super::known_failures::section(value, &known, found),
+        None => Default::default(),
+    };
     let run = Run {
         subjects: &subjects,
         duration: &duration,
@@ -310,6 +314,7 @@ fn document<'t>(
             crash_points,
             explore,
             regression,
+            known_failures,
             axes: axes.unwrap_or_default(),
             ..keys
         },

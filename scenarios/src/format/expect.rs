@@ -157,22 +157,23 @@ impl Known<'_> {
 
     fn properties(&self, value: Value<'_>, found: &mut Diagnostics) -> Vec<Spanned<String>> {
         let mut properties: Vec<Spanned<String>> = read(value, found).unwrap_or_default();
-        properties.retain(|property| {
-            if found.full() {
-                return false;
-            }
-            let name = property.get_ref().as_str();
-            let lacks = self
-                .properties
-                .iter()
-                .find(|(_, known)| !known.contains(&name) && !(self.is_rule)(name));
-            if let Some((protocol, known)) = lacks {
-                let message = format!("{protocol} has no property `{}`", clip(name, 60));
-                found.say(Draft::at(property.span(), message).help(suggestion(name, known)));
-            }
-            lacks.is_none()
-        });
+        properties.retain(|property| !found.full() && self.has_property(property, found));
         properties
+    }
+
+    /// Reports a property that one of the protocols lacks.
+    pub(super) fn has_property(&self, property: &Spanned<String>, found: &mut Diagnostics) -> bool {
+        let name = property.get_ref().as_str();
+        let lacks = self
+            .properties
+            .iter()
+            .find(|(_, known)| !known.contains(&name) && !(self.is_rule)(name));
+
+        if let Some((protocol, known)) = lacks {
+            let message = format!("{protocol} has no property `{}`", clip(name, 60));
+            found.say(Draft::at(property.span(), message).help(suggestion(name, known)));
+        }
+        lacks.is_none()
     }
 
     fn bounds(&self, of: &str, value: Value<'_>, found: &mut Diagnostics) -> Vec<Wanted> {

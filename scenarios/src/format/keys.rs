@@ -38,6 +38,9 @@ pub struct Keys {
     /// The same for `[regression]`.
     #[doc(hidden)]
     pub regression: super::Regression,
+    /// The same for `[known-failures]`.
+    #[doc(hidden)]
+    pub known_failures: super::known_failures::KnownFailures,
 }
 
 impl fmt::Debug for Keys {

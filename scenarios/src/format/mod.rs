@@ -33,6 +33,7 @@ mod explore;
 mod fault;
 mod file;
 mod keys;
+pub(crate) mod known_failures;
 mod lay;
 mod like;
 mod line;

@@ -244,8 +244,8 @@ pub struct Nemesis {
     /// Events that faults wait for, such as `sends vote`; only with `swarm = true`. Default: the protocol's messages,
     /// disk syncs and restarts.
     pub moments: Vec<String>,
-    /// Each seed also draws how often and how hard faults occur, at which nodes, and for which events they wait. One
-    /// seed in six crashes all nodes at once, unless `at-once = 1`.
+    /// Each seed also draws how often and how hard faults occur, at which nodes, and for which events they wait. Some
+    /// seeds restart all nodes at once, unless `at-once = 1`.
     pub swarm: bool,
 }
 

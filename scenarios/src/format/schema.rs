@@ -94,6 +94,11 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
         "The requests and the bounds of the command `explore`.",
         of::<super::Explore>(g),
     );
+    key(
+        "known-failures",
+        "Failures that are counted and shown, but do not fail the build, by name.",
+        of::<super::known_failures::KnownFailures>(g),
+    );
     key("regression", "What `shrink` has measured before the fix.", of::<super::Regression>(g));
     key(
         "expect",

@@ -13,7 +13,7 @@ use toml::de::{DeTable, DeValue, Error, ValueDeserializer};
 pub(super) type Value<'t> = Spanned<DeValue<'t>>;
 
 /// The keys of the top level. People often write them below a section by mistake.
-pub(super) const TOP: [&str; 26] = [
+pub(super) const TOP: [&str; 27] = [
     "format",
     "title",
     "claim",
@@ -35,6 +35,7 @@ pub(super) const TOP: [&str; 26] = [
     "nemesis",
     "swarm",
     "expect",
+    "known-failures",
     "explore",
     "regression",
     "variants",

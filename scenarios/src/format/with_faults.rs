@@ -40,7 +40,8 @@ pub fn with_faults(text: &str, scenario: &Scenario, catalogue: &Catalogue) -> Op
     let mut table: Table = text.parse().ok()?;
     let spared = table.get("nemesis").and_then(|nemesis| nemesis.get("spare")).cloned();
     table.retain(|key, _| {
-        !["faults", "messages", "nemesis", "expect", "seed", "regression"].contains(&key)
+        !["faults", "messages", "nemesis", "expect", "known-failures", "seed", "regression"]
+            .contains(&key)
     });
     table.insert("seeds".into(), Value::from(SEEDS));
 

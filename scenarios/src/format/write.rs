@@ -76,6 +76,13 @@ pub fn write(
     }
     swarm(&scenario.swarm, &mut out);
     expect(&scenario.expect, &mut out);
+    for (name, entry) in &scenario.keys.known_failures {
+        let mut block = Block::section(&format!("known-failures.{}", parts::quoted(name)));
+        if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(entry) {
+            block.options(&keys);
+        }
+        block.end(&mut out);
+    }
     if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(&scenario.keys.regression) {
         let mut block = Block::section("regression");
         block.options(&keys.into_iter().filter(|(_, value)| !value.is_null()).collect());

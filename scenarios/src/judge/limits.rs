@@ -146,7 +146,16 @@ pub(crate) fn missed(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
                 .is_some_and(|it| stays_missed(wanted, unit, it.value))
     };
     let all = expect.each.iter().chain(expect.all.iter().filter(is_lost));
-    all.map(|wanted| finding(outcome, wanted))
+    all.filter(|wanted| is_judged(outcome, wanted))
+        .map(|wanted| finding(outcome, wanted))
         .filter(|one| one.verdict == Verdict::Broken)
         .collect()
+}
+
+/// A known failure can end a run early. It then counts only for the limits that a longer run would miss too.
+pub(crate) fn is_judged(outcome: &Outcome, wanted: &Wanted) -> bool {
+    let is_lost = |reading: Reading| {
+        stays_missed(wanted, unit(&wanted.measure, &outcome.own_measures), reading.value)
+    };
+    outcome.known_failures.is_empty() || Reading::of_run(outcome, wanted).is_some_and(is_lost)
 }

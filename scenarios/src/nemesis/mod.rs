@@ -13,9 +13,10 @@
 //! | this file, `style` `arguments` `sides` `liars` | the nemeses, whose faults are independent of each other |
 //! | `patterns` `holds` `partitions` | the generators for all protocols |
 //! | `aimed` `bursts` | those for programs that exchange JSON |
-//! | `servers` `crash_points` `requests` `late` `facts` `hard_cases` | those for real servers |
+//! | `servers` `crash_points` `requests` `late` `facts` `hard_cases` `actions` | those for real servers |
 //! | `long` `spare` `no_disk` | the times for slow protocols; the nodes without faults; those without restarts |
 
+mod actions;
 mod aimed;
 mod arguments;
 mod bursts;

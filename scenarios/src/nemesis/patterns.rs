@@ -12,7 +12,7 @@ impl Draft<'_> {
     }
 
     /// The leader, or any node if the protocol has none.
-    fn leader(&self) -> Target {
+    pub(super) fn leader(&self) -> Target {
         let leader = Target::The(Role::Leader);
         let roles = self.cluster.roles();
         if roles.iter().any(|(_, target)| *target == leader) { leader } else { Target::Random }

@@ -82,6 +82,20 @@ impl Draft<'_> {
         self.add(at, Some(Moment { after, ..on }), fault_of(Kill, nodes), Lasts::For(long));
     }
 
+    pub(super) fn cluster_restarts(&mut self, rng: &mut Rng) {
+        for _ in 0..between(2, 4, rng) {
+            let lasts = Lasts::For(rng.within(Span::millis(5), Span::millis(500)));
+            self.add(self.time(10, 95, rng), None, fault_of(Kill, vec![Target::All]), lasts);
+        }
+    }
+
+    /// It comes early, because later syncs can store these files too.
+    pub(super) fn first_start(&mut self, rng: &mut Rng) {
+        let nodes = if self.nemesis.at_once > 1 { Target::All } else { Target::Random };
+        let lasts = Lasts::For(rng.within(Span::millis(5), Span::millis(500)));
+        self.add(self.time(8, 15, rng), None, fault_of(Crash, vec![nodes]), lasts);
+    }
+
     pub(super) fn unsteady_network(&mut self, rng: &mut Rng) {
         let mut nodes = self.targets();
         let first = rng.index(nodes.len());

@@ -7,7 +7,7 @@ use super::draft::{Draft, Setup};
 use super::servers::{OUTAGES, TROUBLES};
 use super::{NAMED, UNBOUNDED, aimed, bursts, facts, moments, requests};
 use Seeds::{AllButOneIn, OfTen, OneIn};
-use common::Textbook;
+use common::{Services, Textbook};
 use sim_core::Rng;
 use sim_core::fault::FaultKind::{self, *};
 
@@ -225,6 +225,18 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         generate: |it, rng| it.power_failures(rng),
     },
     Pattern {
+        name: "cluster-restarts",
+        share: Added { seeds: OneIn(2), to: MIXED, stream: 52 },
+        about: "All real servers are killed at once, several times. The cluster must form again from its disks.",
+        applies: |it| {
+            is_free(it)
+                && swarm_with(it, 2, &[Kill])
+                && it.nemesis.at_once > 1
+                && !it.is_application
+        },
+        generate: |it, rng| it.cluster_restarts(rng),
+    },
+    Pattern {
         name: "earlier-lives",
         share: Added { seeds: OneIn(6), to: MIXED, stream: 20 },
         about: "A node restarts quickly, and old answers arrive after its first new requests. Not for real \
@@ -396,6 +408,22 @@ pub(super) static ADDITIONS: &[Pattern<Added>] = &[
         about: "Or only their leader crashes, and returns at the end.",
         applies: |it| has_algorithm(it, &[Crash]) && can_lose_most_nodes(it),
         generate: |it, rng| it.returning_leader(rng),
+    },
+    Pattern {
+        name: "first-start",
+        share: Added { seeds: OfTen(Services::FIRST_START_SEEDS), to: ANY, stream: 53 },
+        about: "An early power cut takes the files that real servers did not sync at their first start. In other \
+            seeds, these files are safe.",
+        applies: |it| is_free(it) && it.allows(&[Crash]) && !it.cluster.services().has_safe_start,
+        generate: |it, rng| it.first_start(rng),
+    },
+    Pattern {
+        name: "actions",
+        share: Added { seeds: AllButOneIn(3), to: ANY, stream: 54 },
+        about: "Up to four actions of real servers run, and a fault follows half of them. At most one removes its \
+            node.",
+        applies: |it| it.has_servers() && !it.random_actions().is_empty(),
+        generate: |it, rng| it.run_actions(rng),
     },
     Pattern {
         name: "lost-node",

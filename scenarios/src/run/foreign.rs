@@ -21,8 +21,15 @@ fn named(scenario: &Scenario) -> Vec<FaultKind> {
 pub(super) fn refusal(
     scenario: &Scenario,
     entry: &dyn Entry,
+    options: &Options,
     external: &External,
 ) -> Option<String> {
+    let lacks_client = entry.adapter().services.is_some_and(|of| !of(options).has_client);
+    if lacks_client && scenario.clients.count > 0 {
+        let help = "name its program, or write clients.count = 0";
+        return Some(format!("[server]: `client` is missing; {help}"));
+    }
+
     let has_others =
         scenario.nemesis.as_ref().is_some_and(|it| !matches!(it.kinds, FaultKinds::These(_)));
     if has_others && entry.adapter().takes_only_named_faults {

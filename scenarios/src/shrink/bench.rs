@@ -168,6 +168,7 @@ impl Rig {
         let job =
             case.job(Extras { brief: extras.brief && scenario.expect.each.is_empty(), ..extras });
         let mut ran = runner.entry().run(&Job { digest: false, limit, budget, ..job });
+        crate::judge::known_failures::set_aside(&runner, &case, &mut ran.outcome, None);
         runner.add_missed_limits(&mut ran.outcome);
         Some(ran)
     }

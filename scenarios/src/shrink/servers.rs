@@ -7,7 +7,8 @@
 use super::bench::Bench;
 use super::ddmin::from_the_end;
 use super::{End, ROUNDS, Size};
-use crate::format::Scenario;
+use crate::format::{Scenario, with_section};
+use serde_json::{Value, json};
 use sim_core::Span;
 
 /// The numbers of last operations that are tried alone. These runs are cheap, and often enough.
@@ -23,6 +24,7 @@ impl Bench<'_> {
         self.budget += reserved;
         self.tie_each_to_its_request();
         self.prefer_crash_points();
+        self.kinder_machines();
         self.write_operations();
         self.only_last_operations();
         self.write_messages();
@@ -57,6 +59,37 @@ impl Bench<'_> {
         for end in [last, Span(last.0.midpoint(heal.0))].map(Span::in_tenths) {
             if Span::ZERO < end && end < heal && self.keep_with(|s| s.end_at(end)) {
                 return;
+            }
+        }
+    }
+
+    /// Leaves out the weak rules of the disk and the choices of Linux that the failure does not need.
+    fn kinder_machines(&mut self) {
+        let subject = &self.best.subjects[0];
+        let Some(entry) = self.rig.catalogue.get(&subject.protocol) else { return };
+        let drawn = (entry.adapter().choices)(&subject.options, self.best.own_seeds().start);
+        let Some((disk, choices)) = drawn.split_first() else { return };
+
+        let written = entry.write_options(&subject.options);
+        let mut never = written.get("never").and_then(Value::as_array).cloned().unwrap_or_default();
+        let mut keep_option = |key: &str, value: Value| {
+            let mut keys = entry.write_options(&self.best.subjects[0].options);
+            keys.insert(key.into(), value);
+            let options = with_section(&keys, |section| entry.read_options(section).ok());
+            options.is_some_and(|options| self.keep_with(|s| s.subjects[0].options = options))
+        };
+
+        if disk == "posix" {
+            keep_option("file-system", json!("ext4"));
+        }
+        if choices.is_empty() || keep_option("never", json!(["all"])) {
+            return;
+        }
+
+        for choice in choices {
+            never.push(json!(choice));
+            if !keep_option("never", json!(never)) {
+                never.pop();
             }
         }
     }

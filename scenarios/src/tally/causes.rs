@@ -1,7 +1,4 @@
-//! Divides the failures of one fingerprint by their likely causes.
-//!
-//! The sign that best separates failed runs from passed ones explains its runs, and this repeats for the others (Liblit
-//! and others, "Scalable Statistical Bug Isolation", 2005).
+//! Keeps the failures of one test or rule apart if the services have ended with different errors.
 
 use serde::{Deserialize, Serialize};
 use sim_core::cause::{Cause, Sign};
@@ -9,11 +6,8 @@ use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeMap;
 
-/// The most signs for one fingerprint. Only the first ones may be weak.
+/// The most groups for one fingerprint.
 const MOST_CAUSES: usize = 7;
-const MOST_WEAK: usize = 2;
-/// A weak sign counts if chance would give it this rarely. Runs have about a hundred signs.
-const UNLIKELY: f64 = 0.005;
 
 /// The signs of the lowest seeds, so that the order of the runs does not matter.
 #[derive(Default, Serialize, Deserialize)]
@@ -30,7 +24,7 @@ impl Signs {
     pub fn add(&mut self, outcome: &Outcome) {
         let Some(signs) = &outcome.signs else { return };
         match outcome.verdict() {
-            Verdict::Holds => {
+            Verdict::Holds if outcome.known_failures.is_empty() => {
                 drop(self.passed.insert(outcome.seed, signs.iter().map(|one| one.id).collect()))
             }
             Verdict::Broken => drop(self.failed.insert(outcome.seed, signs.clone())),
@@ -78,7 +72,7 @@ impl Signs {
     fn divide(&self, mut seeds: Vec<u64>) -> Vec<Cause> {
         let mut causes = Vec::new();
         while causes.len() < MOST_CAUSES
-            && let Some(cause) = self.best(&seeds, causes.len() < MOST_WEAK)
+            && let Some(cause) = self.largest_group(&seeds)
         {
             seeds.retain(|seed| !cause.seeds.contains(seed));
             causes.push(cause);
@@ -92,87 +86,45 @@ impl Signs {
         causes
     }
 
-    fn best(&self, seeds: &[u64], may_be_weak: bool) -> Option<Cause> {
-        let mut all = BTreeMap::<u32, (&Sign, Vec<u64>, usize)>::new();
+    /// An error that many passed runs have too does not make a group.
+    fn largest_group(&self, seeds: &[u64]) -> Option<Cause> {
+        let mut groups = BTreeMap::<u32, Cause>::new();
         for seed in seeds {
-            for sign in self.failed.get(seed).into_iter().flatten() {
-                all.entry(sign.id).or_insert((sign, Vec::new(), 0)).1.push(*seed);
+            for sign in self.failed.get(seed).into_iter().flatten().filter(|sign| sign.is_strong) {
+                groups.entry(sign.id).or_insert_with(|| self.empty_group(sign)).seeds.push(*seed);
             }
         }
-        for id in self.passed.values().flatten() {
-            all.entry(*id).and_modify(|one| one.2 += 1);
-        }
-        let mut best = None;
-        for (sign, failed, passed) in all.into_values() {
-            let chance = chance((failed.len(), seeds.len()), (passed, self.passed.len()));
-            let is_strong =
-                sign.is_strong && 4 * passed <= failed.len() && (chance < 1.0 || passed == 0);
-            let rank = (!is_strong, chance, usize::MAX - failed.len());
-            if (is_strong || may_be_weak && chance <= UNLIKELY)
-                && best.as_ref().is_none_or(|(known, _)| rank < *known)
-            {
-                let mut cause = Cause::default();
-                (cause.sign, cause.id, cause.seeds) =
-                    (Some(sign.text.clone()), format!("{:06x}", sign.id >> 8), failed);
-                (cause.passed_with_sign, cause.passed) = (passed as u64, self.passed.len() as u64);
-                best = Some((rank, cause));
-            }
-        }
-        best.map(|(_, cause)| cause)
-    }
-}
 
-/// How likely at least this many of the failed runs have a sign that has nothing to do with the failure. Each pair has
-/// the runs with the sign, and all runs. This is Fisher's exact test.
-fn chance((with, failed): (usize, usize), (also, passed): (usize, usize)) -> f64 {
-    if also == passed {
-        return 1.0;
+        let stands_out = |group: &Cause| 4 * group.passed_with_sign <= group.seeds.len() as u64;
+        groups.into_values().filter(stands_out).max_by_key(|group| group.seeds.len())
     }
-    let factorial = |n: usize| libm::lgamma(n as f64 + 1.0);
-    let ways = |n, k| factorial(n) - factorial(k) - factorial(n - k);
-    let all = with + also;
-    let exactly =
-        |k| libm::exp(ways(failed, k) + ways(passed, all - k) - ways(failed + passed, all));
-    (with..=all.min(failed)).map(exactly).sum()
+
+    fn empty_group(&self, sign: &Sign) -> Cause {
+        let with_sign = self.passed.values().filter(|ids| ids.contains(&sign.id));
+
+        let mut group = Cause::default();
+        group.sign = Some(sign.text.clone());
+        group.id = format!("{:06x}", sign.id >> 8);
+        group.passed_with_sign = with_sign.count() as u64;
+        group.passed = self.passed.len() as u64;
+        group
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_core::Rng;
 
     #[test]
-    fn the_chance_equals_a_count_of_all_cases() {
-        for (with, also) in [(4, 0), (3, 1), (2, 3), (1, 6)] {
-            let cases = Vec::from_iter(
-                (0..1_u32 << 10).filter(|runs| runs.count_ones() as usize == with + also),
-            );
-            let extreme =
-                cases.iter().filter(|runs| (*runs & 0b1111).count_ones() as usize >= with).count();
-            assert!(
-                (chance((with, 4), (also, 6)) - extreme as f64 / cases.len() as f64).abs() < 1e-9
-            );
+    fn an_error_of_all_runs_does_not_join_two_failures() {
+        let sign = |id| Sign { id, is_strong: true, text: String::new() };
+        let mut signs = Signs::default();
+        for (seed, own) in (0..).zip([1, 2, 1]) {
+            signs.failed.insert(seed, vec![sign(0), sign(own)]);
+            signs.passed.insert(10 + seed, vec![0]);
         }
-    }
 
-    #[test]
-    fn two_causes_stand_out_of_harmless_signs() {
-        for round in 0..50 {
-            let (rng, mut signs) = (&mut Rng::at(round), Signs::default());
-            let sign = |id| Sign { id, is_strong: id == 1, text: String::new() };
-            for seed in 0..40 {
-                let noise = Vec::from_iter((10..60).filter(|_| rng.below(3) == 0));
-                match seed {
-                    ..10 => drop(signs.failed.insert(
-                        seed,
-                        noise.into_iter().chain([u32::from(seed == 9)]).map(sign).collect(),
-                    )),
-                    _ => drop(signs.passed.insert(seed, noise)),
-                }
-            }
-            let groups =
-                Vec::from_iter(signs.divide((0..10).collect()).into_iter().map(|one| one.seeds));
-            assert_eq!(groups, [vec![9], (0..9).collect()]);
-        }
+        let groups = signs.divide(vec![0, 1, 2]);
+        assert_eq!(Vec::from_iter(groups.into_iter().map(|one| one.seeds)), [vec![0, 2], vec![1]]);
     }
 }

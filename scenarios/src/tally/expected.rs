@@ -42,7 +42,8 @@ impl Collector {
         for (kept, wanted) in self.each.iter_mut().zip(&expect.each) {
             let unit = unit(&wanted.measure, &outcome.own_measures);
             let reading = Reading::of_run(outcome, wanted);
-            let met = limits::meets(wanted, unit, reading).filter(|_| !outcome.is_cut_short);
+            let met = limits::meets(wanted, unit, reading)
+                .filter(|_| !outcome.is_cut_short && limits::is_judged(outcome, wanted));
             kept.not_judged += u64::from(reading.is_none());
             kept.add(outcome.seed, met, reading.map(|it| it.value));
         }
@@ -117,7 +118,8 @@ impl Collector {
         needs: u64,
     ) -> Vec<Expectation> {
         let (run, own) = (self.tally.run, &entry.own_measures());
-        let enough = run >= needs;
+        let judged = self.judged_runs();
+        let enough = judged >= needs;
         let needs = (!enough).then_some(needs);
         let mut list = Vec::new();
         for property in &expect.holds {
@@ -138,7 +140,7 @@ impl Collector {
                 text: property.clone(),
                 measured,
                 met: match (kept.missed_by, kept.seeds) {
-                    (None, 0) if run == 0 || entry.is_internal(property) => None,
+                    (None, 0) if run == 0 || judged < run || entry.is_internal(property) => None,
                     (missed_by, seeds) => Some(missed_by.is_none() && seeds > 0),
                 },
                 seeds: kept.seeds,
@@ -172,7 +174,7 @@ impl Collector {
             let met = if kept.missed_by.is_some() {
                 Some(false)
             } else {
-                (run > 0 && kept.seeds == run).then_some(true)
+                (judged > 0 && kept.seeds == judged).then_some(true)
             };
             if met.is_none() {
                 measured += &self.doubt(wanted);

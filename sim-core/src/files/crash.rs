@@ -72,7 +72,7 @@ impl FileSystem {
 
     fn lose_power(&mut self, syncing: &[FileId]) {
         let (mut known, mut what) = (VecSet::new(), Vec::new());
-        for relink in std::mem::take(&mut self.journal) {
+        for relink in without_temporary_files(std::mem::take(&mut self.journal)) {
             let is_on_disk = relink.directories().all(|id| !self.attributes(id).is_in_memory);
             if is_on_disk && known.insert(relink.change.to_string()) {
                 what.push(self.describe(&relink, syncing));
@@ -175,4 +175,20 @@ impl FileSystem {
         }
         named
     }
+}
+
+/// To lose both the creation and the removal of a file changes nothing.
+fn without_temporary_files(journal: Vec<Relink>) -> Vec<Relink> {
+    let mut kept = Vec::<Relink>::new();
+    for relink in journal {
+        match (kept.last().map(|last| &last.change), &relink.change) {
+            (Some(Change::Create { path }), Change::Remove { path: removed })
+                if path == removed =>
+            {
+                kept.pop();
+            }
+            _ => kept.push(relink),
+        }
+    }
+    kept
 }

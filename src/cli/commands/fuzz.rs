@@ -99,7 +99,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     Ok(if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit })
 }
 
-/// Runs the known failures: the regression scenarios, and the failures in the corpus.
+/// Runs the earlier failures: the regression scenarios, and the failures in the corpus.
 fn known(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Result<Vec<Known>, String> {
     let regressions = Regressions {
         folder: &args.regressions.folder,
@@ -114,7 +114,7 @@ fn known(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Result<Vec<Known>, S
     };
     let mut known = regressions.play(app)?;
     if let Some(folder) = &args.corpus {
-        known.extend(regressions::replay_all(app, folder)?);
+        known.extend(regressions::replay_all(app, folder, targets)?);
     }
     Ok(known)
 }

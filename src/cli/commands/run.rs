@@ -224,7 +224,7 @@ impl Batch<'_> {
             let failures = runner.failures(outcome);
             progress.step(!failures.is_empty());
             if runner.external().is_some() && case.seed == seeds.start && count > 1 {
-                progress.note(&first_verdict(outcome.seed, &failures));
+                progress.note(&first_verdict(outcome, &failures));
             }
             store.see(case, outcome);
             store.see_undecided(case, outcome);
@@ -342,10 +342,14 @@ impl Batch<'_> {
 }
 
 /// The result of a program's first seed, which is known long before that of all seeds.
-fn first_verdict(seed: u64, failures: &[Finding]) -> String {
+fn first_verdict(outcome: &Outcome, failures: &[Finding]) -> String {
+    let seed = outcome.seed;
     match (failures.iter().find(|one| one.verdict == Verdict::Broken), failures.first()) {
         (Some(one), _) => format!("Seed {seed} violates {}", one.property),
         (None, Some(one)) => format!("Seed {seed} leaves {} undecided", one.property),
+        (None, None) if !outcome.known_failures.is_empty() => {
+            format!("Seed {seed} has a known failure")
+        }
         (None, None) => format!("Seed {seed} shows no violation"),
     }
 }

@@ -77,7 +77,7 @@ pub struct FailureFile {
     pub failure: Failure,
     /// The scenario in it, and the name of that without the variant.
     name: String,
-    scenario: Scenario,
+    pub scenario: Scenario,
 }
 
 impl FailureFile {

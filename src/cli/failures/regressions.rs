@@ -15,6 +15,7 @@ use crate::cli::select::scenario_files::{self, Source};
 use crate::failures::plants_others;
 use crate::storage;
 use reports::known::{Fate, Kind, Known};
+use scenarios::campaign::Target;
 use scenarios::failure::Replayed;
 use scenarios::fingerprint::is_known;
 use scenarios::format::Scenario;
@@ -96,6 +97,14 @@ impl Regressions<'_> {
                 app.junit.skip(&source.name, "did not run");
                 break;
             }
+            let has_known = summary.known_failures.iter().any(|known| known.runs > 0);
+            if has_known && summary.verdict() == Verdict::NotJudged {
+                let why = "it has a known failure";
+                terminal::note(&format!("Skipped {}: {why}", source.name));
+                app.junit.skip(&source.name, why);
+                continue;
+            }
+
             let mut known = of_scenario(scenario, &summary);
             if plants_others(&runner, self.bugs) {
                 excuse(&mut known);
@@ -207,20 +216,40 @@ fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
 /// # Errors
 ///
 /// If the directory exists and cannot be read.
-pub fn replay_all(app: &App, folder: &Path) -> Result<Vec<Known>, String> {
-    let files = files(folder, "json")?.into_iter().take_while(|_| !app.is_stopped());
-    let replayed = files.map(|path| {
+pub fn replay_all(app: &App, folder: &Path, targets: &[Target<'_>]) -> Result<Vec<Known>, String> {
+    let mut all = Vec::new();
+    for path in files(folder, "json")?.into_iter().take_while(|_| !app.is_stopped()) {
         let file = path.display().to_string();
-        replay_one(app, path).unwrap_or_else(|why| unplayable(Kind::Failure, file, why))
-    });
-    Ok(replayed.collect())
+        match replay_one(app, path, targets) {
+            Ok(replayed) => all.extend(replayed),
+            Err(why) => all.push(unplayable(Kind::Failure, file, why)),
+        }
+    }
+    Ok(all)
 }
 
-fn replay_one(app: &App, path: PathBuf) -> Result<Known, Error> {
+/// None if its scenario now accepts it.
+fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option<Known>, Error> {
     let file = path.display().to_string();
-    let kept = FailureFile::read(app, path)?;
+    let mut kept = FailureFile::read(app, path)?;
+
+    // The file has the scenario as it was before its failure was known.
+    if let Some(target) = targets.iter().find(|target| target.course.name == kept.failure.name) {
+        kept.scenario.keys.known_failures = target.course.scenario.keys.known_failures.clone();
+    }
+
     let runner = kept.runner(app)?;
     let outcome = runner.run_case(&kept.case(&runner)?, Extras::default()).outcome;
+    let still_fails = runner.finding(&outcome, &kept.failure.verdict.property);
+    if let Some((name, _)) = outcome.known_failures.first()
+        && still_fails.is_none_or(|finding| finding.verdict < Verdict::Unknown)
+    {
+        let why = format!("it has the known failure {name}");
+        terminal::note(&format!("Skipped {file}: {why}"));
+        app.junit.skip(&file, &why);
+        return Ok(None);
+    }
+
     let (failure, verdict) = (&kept.failure, &kept.failure.verdict);
     let broken = runner.finding(&outcome, &verdict.property);
     let broken = broken.filter(|finding| finding.verdict >= Verdict::Unknown);
@@ -248,7 +277,7 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, Error> {
     known.replay = kept.replay_line();
     known.protocol = Some(failure.protocol.clone());
     known.property = Some(verdict.property.clone());
-    Ok(known)
+    Ok(Some(known))
 }
 
 /// The files of a directory with this ending, in order; none if there is no such directory.

@@ -7,7 +7,7 @@ use crate::failures::story::about_property;
 use reports::words::fill;
 use reports::{Layout, story};
 use scenarios::tally;
-use sim_core::judge::State;
+use sim_core::judge::{Source, State};
 use sim_core::outcome::{Finding, Verdict};
 use std::path::Path;
 
@@ -37,8 +37,28 @@ impl Replayed<'_> {
 
         match story::lead(outcome, trace) {
             Some(lead) => head + &self.failure(lead, layout),
-            None => head + &self.without_violation(layout),
+            None if outcome.known_failures.is_empty() => head + &self.without_violation(layout),
+            None => head + &self.known_failure(layout),
         }
+    }
+
+    fn known_failure(&self, layout: Layout) -> String {
+        let One { runner, case, outcome, trace, judgement, .. } = self.run;
+
+        let mut text = String::new();
+        for claim in judgement.with(State::Excused).filter(|it| it.source == Source::KnownFailure) {
+            text += &format!("{}: {}\n", claim.name, claim.why);
+        }
+        text.extend(self.missed.iter().map(|line| format!("{line}\n")));
+
+        let findings = outcome.known_failures.iter().map(|(_, finding)| finding);
+        if let Some(first) = findings.min_by_key(|finding| (finding.at.is_none(), finding.at)) {
+            let about = about_property(runner, &first.property);
+            let violation = tally::breach(outcome, first);
+            text +=
+                &format!("\n{}\n", story::text(&violation, about, trace, self.is_verbose, layout));
+        }
+        text + &profile(runner, case, false) + &self.warnings() + &self.undecided()
     }
 
     fn failure(&self, lead: &Finding, layout: Layout) -> String {

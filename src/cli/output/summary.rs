@@ -38,7 +38,6 @@ pub fn print(
         breach.replay = replay_line(store, breach);
     }
     keep_causes(store, &mut summary);
-    // This also writes into the failure files, so it comes before the mark.
     let stories = if app.is_json() { Vec::new() } else { stories(app, store, &summary, reduced) };
     mark_first_as_last(store, &summary, reduced);
     if app.is_json() {
@@ -108,7 +107,8 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     let missed = summary.failures().next().map(|one| one.seed);
     let seed = missed.or_else(|| store.typical_seed())?;
     let case = runner.case(seed);
-    if is_huge(&case) {
+    let has_known = summary.known_failures.iter().any(|known| known.runs > 0);
+    if is_huge(&case) || has_known && missed.is_none() {
         return None;
     }
     if store.steps_of(seed)? > MOST_STEPS && !app.manner.verbose {

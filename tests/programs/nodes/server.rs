@@ -138,6 +138,7 @@ fn main() -> io::Result<()> {
         return primary(&listener, &mistake);
     }
     UdpSocket::bind("0.0.0.0:0")?.send_to(b"!", "n1:7000")?;
+    let is_behind = mistake == "follower-behind";
     let stalls = mistake == "follower-stalls";
     let (start, refuses) = (Instant::now(), mistake == "follower-refuses");
     loop {
@@ -155,6 +156,8 @@ fn main() -> io::Result<()> {
             }
             let reply = if is_late && refuses {
                 r#""type":"error","code":11"#.into()
+            } else if is_behind && field(&request, "type") == "read" {
+                r#""type":"read_ok","value":[]"#.into()
             } else {
                 ask("n1", &request)?
             };

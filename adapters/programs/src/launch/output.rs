@@ -103,3 +103,17 @@ pub fn is_reason(line: &str) -> bool {
         || line.starts_with("Exception in thread ")
         || name.ends_with("Error") && !name.contains(' ')
 }
+
+/// A line with `*` for each word that has a digit, such as a time or an id.
+pub fn without_numbers(line: &str) -> String {
+    let mut text = String::new();
+    for part in line.split_inclusive(|letter: char| !letter.is_alphanumeric()) {
+        if part.contains(|letter: char| letter.is_ascii_digit()) {
+            text.push('*');
+            text += part.trim_start_matches(char::is_alphanumeric);
+        } else {
+            text += part;
+        }
+    }
+    text
+}

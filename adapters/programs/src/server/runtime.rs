@@ -10,7 +10,7 @@
 //! | `requests` | the kinds of request between machines, and which of them get faults |
 //! | `shared_start` `repetition` `real_time_cost` | the start that seeds share; which runs are repeated; where the time goes |
 //! | `executions` `rehearsal` | the runs behind one result; what only a run without faults can show |
-//! | `coverage` `lost_files` `first_exits` | how much a run has tested; the lost files that errors name; early notice of a failed start |
+//! | `coverage` `first_exits` | how much a run has tested; early notice of a failed start |
 //! | `rules` | the rules that programs state |
 //! | `run_state` | what the machines of a run share, and what they add to its result |
 
@@ -25,7 +25,6 @@ pub mod first_exits;
 pub mod kernel_choices;
 mod life_cycle;
 mod log;
-mod lost_files;
 mod operator;
 pub mod process;
 pub mod real_time_cost;

@@ -6,9 +6,11 @@
 //! | `installed` `roles` `steps` | its programs on the host; what each machine runs; the commands of its tests |
 //! | `compose` `images` `containers` | the services of a compose file; their images; what runs in them |
 //! | `mounts` | their volumes and folders |
+//! | `actions` | what the fault `command` runs |
 //! | `policy` | when a service is ready, and what follows its exit |
 //! | `first_scenario` | what `new --from` writes |
 
+pub mod actions;
 pub mod compose;
 pub mod containers;
 pub mod first_scenario;

@@ -56,7 +56,8 @@ pub fn judge(
         return (verdict, Vec::new());
     }
     let history = history(operations, run);
-    let checked = match history.and_then(|history| histories::judge(&history, &options, &watch)) {
+    let mut checked = match history.and_then(|history| histories::judge(&history, &options, &watch))
+    {
         Ok(checked) => checked,
         Err(error) => {
             let one = operations.get(error.line.wrapping_sub(1));
@@ -100,6 +101,14 @@ pub fn judge(
         return (HistoryVerdict { verdict: Verdict::NotJudged, ..verdict }, Vec::new());
     }
     if checked.verdict == Verdict::Broken {
+        if load.workload.is_set()
+            && checked.anomalies == ["lost-element"]
+            && let Some(why) =
+                super::replicas::correct(&mut checked, operations, &run.recovery.final_reads)
+        {
+            verdict.why = why;
+        }
+
         verdict.blame = blame(&checked, operations, &verdict.why);
         let cited = verdict.blame.iter().flat_map(|blame| &blame.operations);
         let cited = cited.filter(|id| stored_text::mentions(&verdict.why, &id.to_string()));

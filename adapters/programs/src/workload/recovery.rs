@@ -105,7 +105,7 @@ pub struct Recovery {
     working: Option<NodeId>,
     down: VecSet<NodeId>,
     /// The last final read of each node, and the earlier ones.
-    final_reads: VecMap<NodeId, RequestId>,
+    pub final_reads: VecMap<NodeId, RequestId>,
     pub repeated: VecSet<RequestId>,
     /// The client and the time of each call, and the numbers of writes and of reads of keys among them.
     pub calls: VecSet<(NodeId, Time)>,

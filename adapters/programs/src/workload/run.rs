@@ -215,14 +215,16 @@ fn explain(outcome: &mut Outcome, run: &Run) {
         finding.promised &=
             finding.property != LEADER_AGAIN.name || run.facts.leaders.is_promised();
     }
+
+    let as_remark = |error: &String| format!("Last error: {error}");
     outcome.add_to_violations(&|property, reason| {
         let is_refused = property == super::NODES_RECOVER.name && !run.recovery.refusing.is_empty();
         if property == "no-panic" {
             reason.append(run.crash.clone().unwrap_or_default());
         } else if property == WRITES_AGAIN.name {
-            reason.likely_causes.extend(run.clients.last_error_of_write.clone());
+            reason.remarks.extend(run.clients.last_error_of_write.as_ref().map(as_remark));
         } else if is_refused || ["live-again", FINAL_READS].contains(&property) {
-            reason.likely_causes.extend(run.clients.last_error.clone());
+            reason.remarks.extend(run.clients.last_error.as_ref().map(as_remark));
         }
     });
     if let Some(TimedViolation { violation, at, step }) = run.clients.malformed.clone() {

@@ -89,11 +89,19 @@ pub struct Services {
     /// The names that the faults `upgrade` and `command` can use.
     pub versions: Vec<String>,
     pub actions: Vec<String>,
+    /// The actions that take their node out of the cluster.
+    pub removals: Vec<String>,
+    /// The actions that name the nodes for a swarm, with these nodes.
+    pub random_actions: Vec<(String, Vec<NodeId>)>,
+    /// Whether no seed can lose the files of the first start.
+    pub has_safe_start: bool,
 }
 
 impl Services {
     /// The name of the node that runs tests.
     pub const TESTER: &str = "test";
+    /// The last digits of the seeds that attack the files of the first start. Odd seeds have the weaker disk.
+    pub const FIRST_START_SEEDS: &[u64] = &[3];
 
     /// Empty unless the protocol runs real servers.
     pub fn of(entry: &dyn crate::Entry, options: &Options) -> Services {
@@ -187,7 +195,7 @@ impl WarmUp {
 pub struct OtherRuns {
     /// The questions of rehearsals, with their answers.
     pub rehearsals: Vec<(String, bool)>,
-    /// Whether the control runs for its story were made. The next two fields have their results.
+    /// Only files of version 0.10 have values in the other fields. No story shows them.
     pub has_controls: bool,
     pub needs: Vec<(String, String)>,
     pub needs_no_fault: Vec<String>,

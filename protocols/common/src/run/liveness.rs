@@ -203,7 +203,12 @@ impl Findings<'_> {
             {
                 why = format!("{why}; {}", overload.text);
             }
-            let causes = at.map_or(Vec::new(), |_| causes::of_standstill(sim, self.job));
+            // The timeouts of real servers are unknown.
+            let has_timeouts = self.rules.fixed.adapter.services.is_none();
+            let causes = match at {
+                Some(_) if has_timeouts => causes::of_standstill(sim, self.job),
+                _ => Vec::new(),
+            };
             if !causes.is_empty() {
                 let mut reason = sim_core::reason::Reason::from(why);
                 reason.likely_causes = causes;

@@ -43,6 +43,8 @@ pub struct Computer {
     pub has_reported_setup: bool,
     /// Why the run cannot go on after that turn.
     pub obstacle: Option<String>,
+    /// No report needs its threads then.
+    is_replaced: bool,
 }
 
 /// The seed of a machine, and how far its wall clock is ahead.
@@ -148,7 +150,7 @@ pub fn spawn_on_copy(
 }
 
 impl Computer {
-    pub fn new(processors: Option<u32>, ctx: &mut Ctx<'_>) -> Result<Computer, Stop> {
+    pub fn new(ctx: &mut Ctx<'_>) -> Result<Computer, Stop> {
         let Ctx { world, shared, .. } = ctx;
         let (id, phase, awaits_lines) =
             (world.id(), shared.start.phase, !shared.settings.awaited.is_empty());
@@ -156,7 +158,7 @@ impl Computer {
             id,
             nodes: world.nodes(),
             clients: shared.settings.roles.clients.len() as u32,
-            processors,
+            processors: shared.settings.processors,
         };
         // Each life of a machine has its own numbers.
         let key = if phase == Phase::Own { world.rng().bits() } else { shared.start.seed(phase) };
@@ -199,6 +201,7 @@ impl Computer {
             alarm: Time::NEVER,
             has_reported_setup: false,
             obstacle: None,
+            is_replaced: false,
         })
     }
 
@@ -220,6 +223,19 @@ impl Computer {
         let packets = shared.choices.lives.kill(self.id, &self.machine);
         capture::see_killed(self.id, &packets);
         packets
+    }
+
+    /// Kills its programs, and goes on as an empty machine.
+    pub fn replace(&mut self, ctx: &mut Ctx<'_>) -> Result<(), Stop> {
+        for (to, packet) in self.kill(ctx.shared) {
+            ctx.send(to, packet);
+        }
+        ctx.shared.volumes.leave(self.id);
+
+        let new = Computer::new(ctx)?;
+        self.is_replaced = true;
+        *self = new;
+        Ok(())
     }
 
     pub fn threads(&self, shared: &RunState) -> Vec<String> {
@@ -452,7 +468,7 @@ impl Computer {
 /// Only the verdict shows whether a node hung, and the machines are gone by then.
 impl Drop for Computer {
     fn drop(&mut self) {
-        if !self.id.is_client() && !std::thread::panicking() {
+        if !self.id.is_client() && !self.is_replaced && !std::thread::panicking() {
             run_state::with(|shared| {
                 if shared.may_hang(self.id) {
                     let threads = self.threads(shared);

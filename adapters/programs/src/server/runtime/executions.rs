@@ -1,10 +1,9 @@
-//! The runs behind one result: the run itself, its rehearsals, and the runs on kinder machines that explain it.
+//! The runs behind one result: the run itself, and its rehearsals.
 
+use super::kernel_choices::Machines;
 use super::rehearsal::{self, Answers, Break, Question, Rehearsal};
 use super::repetition::Proofs;
-use super::run_state::control_runs::{self, Harshness};
 use super::run_state::{self, RunState};
-use crate::json::printable;
 use crate::launch::program::permission;
 use crate::launch::{capture, dump, loops, opened, tape};
 use crate::server::spec::options::Options;
@@ -46,28 +45,13 @@ pub fn around(
     if job.record && Proofs::is_due() && worker().repetition.last_seed.get() == Some(job.seed) {
         loops::keep_for_next_run();
     }
-    let mut recorded = Recorded::of(job.options);
-    let (mut output, harshness) = all.run_as_recorded(subject, &mut recorded);
+
+    let output = all.run_as_recorded(subject, Recorded::of(job.options));
     worker().repetition.last_seed.set(Some(job.seed));
-    let controls = recorded.map(|it| it.other_runs).filter(|it| it.has_controls);
     if job.record {
         proofs.see_cold_run(&output.outcome);
     }
-    if let Some((stored, trace)) = controls.zip(output.trace.as_mut()) {
-        let as_text = |(property, text): (String, String)| (property, printable(&text, 2_000));
-        trace.details.needs = stored.needs.into_iter().map(as_text).collect();
-        trace.details.needs_no_fault = stored.needs_no_fault;
-    } else if !is_cold && let Some(trace) = &mut output.trace {
-        let run = |without: &Harshness| all.run(None, without).0.outcome;
-        trace.details.needs.extend(control_runs::needs(&output.outcome, &harshness, &run));
-        if !trace.is_outline() {
-            trace.details.needs_no_fault =
-                control_runs::without_faults(job, &output.outcome, &|job| {
-                    let calm = Executions { job, trace: None, known: all.known.clone(), ..all };
-                    calm.run(None, &Harshness::default()).0.outcome
-                });
-        }
-    }
+
     // A rehearsal that was interrupted has shown nothing.
     if go_on(Time::ZERO) {
         let (mut answers, mut new) = (answers(), all.known.take());
@@ -79,34 +63,26 @@ pub fn around(
 }
 
 impl Executions<'_> {
-    /// Takes the answers of a stored failure on trust. If the run is then another one, it drops `recorded`, and
-    /// runs again without them.
-    fn run_as_recorded(
-        &self,
-        subject: Option<Question>,
-        recorded: &mut Option<Recorded>,
-    ) -> (RunOutput, Harshness) {
+    /// Takes the answers of a stored failure on trust. If the run is then another one, it runs again without them.
+    fn run_as_recorded(&self, subject: Option<Question>, recorded: Option<Recorded>) -> RunOutput {
         let own = self.known.borrow().clone();
         let mut stored =
             recorded.as_ref().map_or(Vec::new(), |it| it.other_runs.rehearsals.clone());
         stored.retain(|(key, _)| own.iter().all(|(known, _)| known != key));
         self.known.borrow_mut().extend(stored.iter().cloned());
-        let (mut output, mut harshness, _) = self.run(subject.clone(), &Harshness::default());
-        let differs = recorded.take_if(|it| it.digest != output.outcome.digest).is_some();
-        if differs && !stored.is_empty() {
-            self.known.replace(own);
-            dump::forget_calls();
-            (output, harshness, _) = self.run(subject, &Harshness::default());
+
+        let (output, _) = self.run(subject.clone(), Machines::Drawn);
+        if stored.is_empty() || recorded.is_none_or(|it| it.digest == output.outcome.digest) {
+            return output;
         }
-        (output, harshness)
+
+        self.known.replace(own);
+        dump::forget_calls();
+        self.run(subject, Machines::Drawn).0
     }
 
     /// Runs until no question is left. The last value is the answer to `subject`.
-    fn run(
-        &self,
-        subject: Option<Question>,
-        without: &Harshness,
-    ) -> (RunOutput, Harshness, Option<Break>) {
+    fn run(&self, subject: Option<Question>, machines: Machines) -> (RunOutput, Option<Break>) {
         let key =
             (base_options::<Options>(self.job.options), format!("{:?}", self.job.settings.costs));
         // The run would ask for this in its first step.
@@ -119,17 +95,18 @@ impl Executions<'_> {
         }
 
         loop {
-            let (output, harshness, end) =
-                loops::around(|| tape::around(&key, self.is_cold, || self.once(&subject, without)));
+            let (output, end) = loops::around(|| {
+                tape::around(&key, self.is_cold, || self.once(&subject, machines))
+            });
             let Some(Break::Asks(question)) = end else {
-                return (output, harshness, end);
+                return (output, end);
             };
             self.rehearse(question);
         }
     }
 
     fn rehearse(&self, question: Question) {
-        let (.., end) = self.run(Some(question.clone()), &Harshness::all());
+        let (.., end) = self.run(Some(question.clone()), Machines::Kind);
         self.known.borrow_mut().push(match end {
             Some(Break::Shows(baseline)) => question.with_baseline(&baseline),
             _ => (question.key(), matches!(end, Some(Break::Answers(true)))),
@@ -137,11 +114,7 @@ impl Executions<'_> {
         dump::forget_calls();
     }
 
-    fn once(
-        &self,
-        subject: &Option<Question>,
-        without: &Harshness,
-    ) -> (RunOutput, Harshness, Option<Break>) {
+    fn once(&self, subject: &Option<Question>, machines: Machines) -> (RunOutput, Option<Break>) {
         sim_core::id::name_nodes_from(1);
         capture::start_run();
         worker().repetition.last_seed.set(None);
@@ -155,7 +128,7 @@ impl Executions<'_> {
             }
         }
 
-        let mut shared = RunState::new(&job, without);
+        let mut shared = RunState::new(&job, machines);
         if *subject == Some(Question::Starts) {
             shared.only_start(self.job);
         } else if subject.is_some() {
@@ -175,9 +148,9 @@ impl Executions<'_> {
             Some(_) => (self.simulate)(&job, None, &|_| (self.go_on)(Time::ZERO)),
         });
         shared.finish_set_up(&output.outcome);
-        let (harshness, end) = (shared.harshness(), shared.rehearsal.end.take());
+        let end = shared.rehearsal.end.take();
         shared.conclude(&mut output);
         output.outcome.files = opened::take();
-        (output, harshness, end)
+        (output, end)
     }
 }

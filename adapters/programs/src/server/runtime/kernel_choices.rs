@@ -5,6 +5,14 @@ use crate::server::spec::options::Options;
 use native::Choice;
 use sim_core::sorted::VecSet;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Machines {
+    /// As the seed draws them.
+    Drawn,
+    /// With the rules of ext4, and without choices. A rehearsal must be the same for all seeds.
+    Kind,
+}
+
 #[derive(Default)]
 pub struct Choices {
     chosen: Vec<Choice>,
@@ -29,17 +37,19 @@ fn is_drawn(choice: Choice, seed: u64) -> bool {
 /// The rules of the disk and the choices of a seed, by their names in scenario files.
 pub fn names(options: &Options, seed: u64) -> Vec<String> {
     let mut all = vec![format!("{:?}", options.disk_rules(seed)).to_ascii_lowercase()];
-    all.extend(Choices::new(seed, options, &[]).chosen.iter().map(|it| it.name().to_owned()));
+    all.extend(
+        Choices::new(seed, options, Machines::Drawn).chosen.iter().map(|it| it.name().to_owned()),
+    );
     all
 }
 
 impl Choices {
     /// To leave some out changes nothing else that the seed draws.
-    pub fn new(seed: u64, options: &Options, without: &[Choice]) -> Choices {
+    pub fn new(seed: u64, options: &Options, machines: Machines) -> Choices {
         let is_never =
             |it: &Choice| options.never.iter().any(|name| name == "all" || name == it.name());
         let (mut chosen, seed) = (Choice::ALL.to_vec(), options.choices_of_seed.unwrap_or(seed));
-        chosen.retain(|it| is_drawn(*it, seed) && !is_never(it) && !without.contains(it));
+        chosen.retain(|it| is_drawn(*it, seed) && !is_never(it) && machines == Machines::Drawn);
         Choices { chosen, ..Choices::default() }
     }
 
@@ -74,12 +84,14 @@ mod tests {
         for choice in Choice::ALL {
             let mut count = 0;
             for seed in 0..4 {
-                let mut others = Choices::new(seed, &Options::default(), &[]).chosen;
+                let mut others = Choices::new(seed, &Options::default(), Machines::Drawn).chosen;
                 count += usize::from(others.contains(choice));
                 others.retain(|it| it != choice);
-                assert_eq!(Choices::new(seed, &Options::default(), &[*choice]).chosen, others);
-                assert_eq!(Choices::new(seed, &never(choice.name()), &[]).chosen, others);
-                assert_eq!(Choices::new(seed, &never("all"), &[]).chosen, []);
+                assert_eq!(
+                    Choices::new(seed, &never(choice.name()), Machines::Drawn).chosen,
+                    others
+                );
+                assert_eq!(Choices::new(seed, &never("all"), Machines::Drawn).chosen, []);
             }
             assert_eq!(count, share(*choice));
         }

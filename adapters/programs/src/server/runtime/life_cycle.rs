@@ -49,6 +49,7 @@ pub enum Event {
     /// Its machine has crashed, or all its processes were killed.
     MachineLost,
     UpgradeBegins,
+    Retired,
 }
 
 /// The end of a server, with its circumstances.
@@ -58,6 +59,8 @@ pub struct Exit {
     pub disk: Disk,
     /// Whether it came during the first start, where a wrong setting is the likely cause.
     pub is_at_start: bool,
+    /// Whether the cluster may have removed its node.
+    pub is_leaving: bool,
     /// Whether the service has never opened a port, and ends without any fault.
     pub ends_by_itself: bool,
     /// Its restarts so far, the pause before the last one, and how long it has run since.
@@ -107,7 +110,7 @@ pub enum Action {
     Rest,
     Complete,
     Restart(Span),
-    /// To exit is a correct answer to a full or damaged disk, so it restarts.
+    /// To exit is a correct answer to a full or damaged disk, or to its removal, so it restarts.
     Excuse,
     StayDown,
     /// It is an optional job that has failed.
@@ -124,7 +127,7 @@ pub fn next(policy: &Policy, state: State, event: Event) -> (State, Action) {
     use State::*;
     match (state, event) {
         (Ended, Event::UpgradeBegins) => (Waiting, Action::Nothing),
-        (Ended, _) => (Ended, Action::Nothing),
+        (Ended, _) | (_, Event::Retired) => (Ended, Action::Nothing),
         (_, Event::MachineLost) | (SettingUp, Event::SetupEnded) => (Waiting, Action::Nothing),
         (Waiting, Event::Due { needs_setup: true }) => (SettingUp, Action::RunSetup),
         (Waiting, Event::Due { needs_setup: false }) => (Starting, Action::RunServer),
@@ -143,6 +146,9 @@ fn after_exit(policy: &Policy, exit: Exit) -> (State, Action) {
     let is_job = policy.is_job() || policy.kind == Kind::ServerOrJob && exit.ends_by_itself;
     let then = match (exit.status, exit.disk) {
         (Status::Success, _) if is_job => return (State::Ended, Action::Complete),
+        (Status::Success | Status::Failure, _) if exit.is_leaving => {
+            return (State::Waiting, Action::Excuse);
+        }
         (Status::Success, Disk::Sound) => policy.after_success,
         (Status::NotExecuted, Disk::Sound) if policy.is_job() && !policy.is_optional => {
             return (State::Waiting, Action::GiveUp);
@@ -233,6 +239,8 @@ mod tests {
             (server, Exit { disk: Disk::Damaged, ..segfault }, Excuse),
             (policy(OnExit::StayDown, None), failure, StayDown),
             (policy(OnExit::Restart, None), early, Restart(RETRY)),
+            (server, Exit { is_leaving: true, ..failure }, Excuse),
+            (server, Exit { is_leaving: true, ..segfault }, Fail),
             (job, success, Complete),
             (job, early, Fail),
             (job, missing, GiveUp),

@@ -19,6 +19,15 @@ pub struct Operator {
     upgrades: Vec<Upgrade>,
 }
 
+#[derive(Clone, Default, PartialEq, Eq)]
+pub enum Membership {
+    #[default]
+    Member,
+    /// This action has begun, but has not succeeded. The cluster may have removed the node already.
+    Leaving(String),
+    Retired,
+}
+
 pub struct Upgrade {
     /// The nodes that are left. It is the turn of the first one.
     pub nodes: VecDeque<NodeId>,

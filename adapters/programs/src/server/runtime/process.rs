@@ -2,6 +2,7 @@
 
 use super::client::Client;
 use super::computer::{self, Computer};
+use super::operator::Membership;
 use super::rehearsal::Break;
 use super::run_state::{self, RunState};
 use super::run_state::{Complaint, Suspect};
@@ -82,9 +83,11 @@ impl From<String> for Stop {
 
 impl Stop {
     fn end_run(self, ctx: &mut Ctx<'_>) {
+        let refusal = ctx.shared.last_refusal(ctx.id());
         let mut reason = match self {
-            Stop::Crashed(mut reason) if ctx.shared.may_be_our_fault(ctx.id()) => {
+            Stop::Crashed(mut reason) if refusal.is_some() => {
                 reason.what += " before any fault";
+                reason.remarks.extend(refusal);
                 return Stop::from(reason.to_string()).end_run(ctx);
             }
             Stop::GivenUp(complaint) => {
@@ -98,17 +101,17 @@ impl Stop {
 }
 
 impl Server {
-    fn start(options: &Options, ctx: &mut Ctx<'_>) -> Result<(Computer, Software), Stop> {
+    fn start(ctx: &mut Ctx<'_>) -> Result<(Computer, Software), Stop> {
         if let Some(complaint) = &ctx.shared.evidence.given_up {
             return Err(Stop::GivenUp(complaint.clone()));
         }
-        let computer = Computer::new(options.processors, ctx)?;
+        let computer = Computer::new(ctx)?;
         let software = match &ctx.shared.settings.roles.test {
             Some(steps) if ctx.shared.settings.tester == Some(ctx.id()) => {
                 Software::Tests(Tester::new(steps.clone(), ctx).into())
             }
             _ if ctx.id().is_client() => Software::Client(Client::default()),
-            _ => Software::Node(Supervisor::new(options, ctx).into()),
+            _ => Software::Node(Supervisor::new(ctx).into()),
         };
         Ok((computer, software))
     }
@@ -143,10 +146,17 @@ impl Server {
     /// Whether enough nodes are up to serve.
     pub fn are_enough(nodes: &Nodes<Server>) -> bool {
         enter(|shared, run| {
-            let asked = &shared.settings.roles.asked;
-            let mut down = asked.clone();
-            down.retain(|node| nodes.process(node.0).is_none());
-            run.facts.are_enough(&down, asked.len())
+            let past = |node: &NodeId| &shared.nodes[node.index()];
+
+            // The quorums of a model are those of all its nodes.
+            let mut members = shared.settings.roles.asked.clone();
+            if shared.settings.model.is_none() {
+                members.retain(|node| past(node).membership != Membership::Retired);
+            }
+
+            let mut down = members.clone();
+            down.retain(|node| nodes.process(node.0).is_none() || !past(node).is_member());
+            run.facts.are_enough(&down, members.len())
         })
     }
 
@@ -161,7 +171,10 @@ impl Server {
             for (node, past) in (0..).map(NodeId).zip(&shared.nodes) {
                 if nodes.process(node.0).is_none() {
                     survivors.crashed.push(node);
-                } else if past.has_ended() || shared.operator.stop(node).is_some() {
+                } else if past.has_ended()
+                    || !past.is_member()
+                    || shared.operator.stop(node).is_some()
+                {
                     survivors.ended.push(node);
                 } else {
                     survivors.up.push(node);
@@ -188,6 +201,9 @@ impl Server {
             let (mut debts, mut suspects, mut owed) = (Vec::new(), Vec::new(), None);
             for running in nodes.live().filter_map(|(_, node)| node.0.as_ref()) {
                 match &running.get().1 {
+                    Software::Node(node) if !shared.nodes[node.id.index()].is_member() => {
+                        debts.extend(node.is_up(shared).then(Debt::default));
+                    }
                     Software::Node(supervisor) => {
                         if supervisor.is_up(shared) {
                             down.remove(&supervisor.id);
@@ -238,12 +254,10 @@ impl Process for Server {
     const REPORTING: Reporting<Self> = Reporting::DEFAULT.revision(|_| Some(0));
     const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
 
-    fn boot(options: &Options, _: &[()], ctx: &mut World) -> Self {
+    fn boot(_: &Options, _: &[()], ctx: &mut World) -> Self {
         let server = enter(|shared, run| {
             let ctx = &mut Ctx { world: ctx, shared, run };
-            Server(
-                Server::start(options, ctx).map_err(|stop| stop.end_run(ctx)).ok().map(Shared::new),
-            )
+            Server(Server::start(ctx).map_err(|stop| stop.end_run(ctx)).ok().map(Shared::new))
         });
         server.step(ctx, &|_, _| ());
         server

@@ -1,7 +1,6 @@
 //! What the machines of a run share: its settings, the state of its cluster, and the evidence for its verdict.
 
 mod connection_log;
-pub mod control_runs;
 mod crash_points;
 mod evidence;
 mod missing_evidence;
@@ -18,9 +17,9 @@ pub(super) use verdict::{Complaint, STARTED, Suspect};
 
 use super::connection_faults::Connections;
 use super::deadlines::Deadlines;
-use super::kernel_choices::Choices;
+use super::kernel_choices::{Choices, Machines};
 use super::life_cycle::{self, Action, Event, State};
-use super::operator::Operator;
+use super::operator::{Membership, Operator};
 use super::rehearsal::{Question, Rehearsal};
 use super::requests::Traffic;
 use super::rules::Rules;
@@ -33,7 +32,6 @@ use crate::workload::{Cluster, run};
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
 use connection_log::ConnectionLog;
-use control_runs::Harshness;
 use crash_points::{CrashPoints, Place};
 use evidence::Evidence;
 use native::{Point, Unwritten, Volumes};
@@ -98,7 +96,10 @@ pub(super) struct Past {
     /// Whether its server has failed twice in a row, last near the end, and has not lived long since.
     pub keeps_failing: bool,
     state: State,
+    pub membership: Membership,
     pub is_set_up: bool,
+    /// Whether the first start on its disk has yet to end.
+    pub has_new_disk: bool,
     pub starts: u32,
     /// When each of its lines was last typed.
     pub typed: sim_core::sorted::VecMap<usize, Time>,
@@ -131,6 +132,10 @@ impl Past {
 
     pub fn has_ended(&self) -> bool {
         self.state == State::Ended
+    }
+
+    pub fn is_member(&self) -> bool {
+        self.membership == Membership::Member
     }
 
     /// Whether its server has opened a port since its last start.
@@ -195,8 +200,8 @@ impl Cluster for Servers {
 }
 
 impl RunState {
-    pub fn new(job: &Job<'_>, without: &Harshness) -> RunState {
-        RunState::prepare(job, without).unwrap_or_else(|why| {
+    pub fn new(job: &Job<'_>, machines: Machines) -> RunState {
+        RunState::prepare(job, machines).unwrap_or_else(|why| {
             let given_up = Some(format!("[server]: {why}").into());
             RunState {
                 evidence: Evidence { given_up, ..Evidence::default() },
@@ -205,13 +210,13 @@ impl RunState {
         })
     }
 
-    fn prepare(job: &Job<'_>, without: &Harshness) -> Result<RunState, String> {
-        let settings = Settings::new(job, without)?;
+    fn prepare(job: &Job<'_>, machines: Machines) -> Result<RunState, String> {
+        let settings = Settings::new(job, machines)?;
         let options = &*compose::expand(base_options(job.options))?;
         Ok(RunState {
             nodes: settings.roles.nodes.iter().map(|_| Past::default()).collect(),
             start: SharedStart::new(job, options, &settings.roles),
-            choices: Choices::new(job.seed, options, &without.choices),
+            choices: Choices::new(job.seed, options, machines),
             crash_points: CrashPoints::new(job, Traffic::new(&settings.installed.secrets)),
             connections: Connections::new(&job.plan, job.seed),
             evidence: Evidence {
@@ -331,8 +336,9 @@ impl RunState {
     /// Whether the nodes that start by this time are ready now.
     pub(super) fn are_all_ready(&self, by: Time) -> bool {
         let mut all = self.settings.roles.nodes.iter().zip(&self.nodes);
-        all.all(|(role, past)| past.is_ready() || past.has_ended() || role.at > by)
-            && !self.operator.is_upgrading()
+        all.all(|(role, past)| {
+            past.is_ready() || past.has_ended() || !past.is_member() || role.at > by
+        }) && !self.operator.is_upgrading()
     }
 
     pub(super) fn see_preparation(&mut self, at: Time) {
@@ -364,7 +370,7 @@ impl RunState {
         Some(format!("fault {id} ({words})"))
     }
 
-    fn has_started(&self) -> bool {
+    pub(super) fn has_started(&self) -> bool {
         // `first` counts as a served request, but comes before the warm-up.
         !self.start.is_warming_up
             && (self.has_served || self.settings.roles.clients.is_empty() && self.is_open())
@@ -415,7 +421,8 @@ impl RunState {
                 step.kind.disturbs(),
                 Disturbs::Process | Disturbs::Disk | Disturbs::SyncedData
             ) {
-                tape::mark(&(step.id, step.at, step.words, self.settings.disk_rules));
+                let disk = (self.settings.disk_rules, self.settings.has_safe_start);
+                tape::mark(&(step.id, step.at, step.words, disk));
             }
         }
         self.active.retain(|id| *id != step.id);
@@ -434,9 +441,6 @@ impl RunState {
             if [FaultKind::FullDisk, FaultKind::IoError].contains(&step.kind) {
                 self.evidence.unfelt.push((step.id, step.kind, step.hit.to_vec()));
             }
-            self.evidence.has_tested_disk |= step.hit.iter().any(|node| !node.is_client())
-                && [FaultKind::Crash, FaultKind::TornCrash, FaultKind::FullDisk]
-                    .contains(&step.kind);
             if step.kind.disturbs() != Disturbs::Clock {
                 let end = if step.kind.lasts() { Time::NEVER } else { step.at };
                 self.disturbances.push((step.id, step.kind, end, step.words.to_owned()));

@@ -1,6 +1,7 @@
 //! Runs the programs of a node, as systemd and an operator would: the setup, the server, and commands beside it.
 //! It turns what its machine does into events of the [life cycle](super::life_cycle).
 
+mod actions;
 mod exits;
 mod health;
 mod log_facts;
@@ -11,13 +12,11 @@ mod typing;
 
 use super::computer::{Computer, describe, highlight};
 use super::life_cycle::{Action, Event, State, Status};
-use super::lost_files::Loss;
 use super::process::{Ctx, Step, Stop};
 use super::rehearsal::Question;
 use super::run_state::{Past, RunState};
 use crate::json::{printable, quoted};
 use crate::launch::threads;
-use crate::server::spec::options::Options;
 use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{PORT_TIME, Readiness};
 use crate::server::spec::roles::Role;
@@ -35,9 +34,8 @@ pub struct Supervisor {
     pub id: NodeId,
     role: Rc<Role>,
     orders: orders::Orders,
+    actions: actions::Actions,
     health: health::Health,
-    /// Whether its first start is under test.
-    has_faults_at_start: bool,
     sees_crash_points: bool,
     has_one_processor: bool,
     /// The setup, and after it the server.
@@ -60,17 +58,13 @@ pub struct Supervisor {
 }
 
 impl Supervisor {
-    pub fn new(options: &Options, ctx: &mut Ctx<'_>) -> Supervisor {
-        let (id, at) = (ctx.id(), ctx.true_now());
+    pub fn new(ctx: &mut Ctx<'_>) -> Supervisor {
+        let id = ctx.id();
         let role = ctx.shared.settings.roles.nodes[id.index()].clone();
         log_facts::see_start(&role, ctx);
         ctx.shared.apply(id, Event::MachineLost);
         let (past, files) = (&mut ctx.shared.nodes[id.index()], ctx.world.files());
-        if !files.lost().is_empty() {
-            let changes = files.lost().to_vec();
-            ctx.shared.evidence.signs.see_loss(ctx.shared.settings.service_of(id));
-            ctx.shared.evidence.losses.push(Loss { node: id, at, changes });
-        }
+        ctx.shared.evidence.has_lost_changes |= !files.lost().is_empty();
         if role.repair.is_some() {
             ctx.shared.evidence.coverage.repairs.get_or_insert(0);
         }
@@ -82,9 +76,9 @@ impl Supervisor {
             id,
             orders: Default::default(),
             health: Default::default(),
-            has_faults_at_start: options.faults_at_start,
+            actions: Default::default(),
             sees_crash_points: false,
-            has_one_processor: options.processors == Some(1),
+            has_one_processor: ctx.shared.settings.processors == Some(1),
             service: Task { start: role.at, ..Task::default() },
             command: Task::default(),
             role,
@@ -113,10 +107,17 @@ impl Supervisor {
 
     pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         self.obey(computer, ctx)?;
+        self.start_actions(computer, ctx)?;
         if !self.sees_crash_points && ctx.shared.wants_crash_points() {
             self.sees_crash_points = true;
             computer.machine.end_turns_at_crash_points();
         }
+
+        // A server can open its port before it has joined its cluster.
+        if self.past(ctx.shared).is_ready() && ctx.shared.has_started() {
+            self.past_mut(ctx.shared).has_new_disk = false;
+        }
+
         let turn = computer.turn(ctx);
         let runs = self.past(ctx.shared).state().runs();
         self.watch_disk(&turn, ctx);
@@ -142,6 +143,8 @@ impl Supervisor {
         if self.role.pattern(Statement::Follows).is_none() && ctx.shared.epoch > self.epoch {
             self.step_down(ctx);
         }
+
+        let mut then = None;
         for (job, end) in &turn.exits {
             let status =
                 if turn.segfaults.contains(job) { Status::Segfault } else { Status::of(end) };
@@ -150,9 +153,13 @@ impl Supervisor {
                 true => self.setup_ended(end, computer, ctx)?,
                 false if Some(*job) == self.command.job => self.command_ended(end, ctx),
                 false if Some(*job) == self.health.check.job => self.check_ended(end, ctx)?,
-                false => self.action_ended(*job, end, ctx)?,
+                false => then = then.or(self.action_ended(*job, end, computer, ctx)?),
             }
         }
+        if let Some(then) = then {
+            return self.leave(then, computer, ctx);
+        }
+
         let next_check = self.watch_health(computer, ctx)?;
         self.note_readiness(ctx);
         self.reach(turn.point.filter(|_| runs), ctx);
@@ -168,15 +175,24 @@ impl Supervisor {
     }
 
     fn note_readiness(&self, ctx: &mut Ctx<'_>) {
-        let past = self.past_mut(ctx.shared);
+        let RunState { settings, .. } = &*ctx.shared;
+        let past = self.past(ctx.shared);
         if !past.is_ready() {
             return;
         }
+
         // The first start of an image is its setup. Entry scripts sync little, and rely on a minute without a crash.
-        if !past.was_ready && self.role.policy.is_container && !self.has_faults_at_start {
+        let ends_setup =
+            !past.was_ready && self.role.policy.is_container && !settings.has_faults_at_start;
+        let is_safe =
+            past.has_new_disk && !self.role.policy.is_container && settings.has_safe_start;
+        if ends_setup || is_safe {
             ctx.world.files().store_all();
         }
-        (past.was_ready, past.last_ready) = (true, ctx.world.true_now());
+
+        let past = self.past_mut(ctx.shared);
+        past.was_ready = true;
+        past.last_ready = ctx.world.true_now();
     }
 
     fn reach(&self, point: Option<Point>, Ctx { world, shared, .. }: &mut Ctx<'_>) {
@@ -194,7 +210,7 @@ impl Supervisor {
         }
         for (job, bytes) in &turn.logs {
             let is_service = Some(*job) == self.service.job;
-            let log = match self.orders.actions.get_mut(job) {
+            let log = match self.actions.running.get_mut(job) {
                 Some((_, log)) => log,
                 None if Some(*job) == self.health.check.job => &mut self.health.check.log,
                 None if is_service => &mut self.service.log,
@@ -209,8 +225,8 @@ impl Supervisor {
 
     fn read(&mut self, line: &str, ctx: &mut Ctx<'_>) {
         let Role { ready, highlight, .. } = &*self.role;
-        if let Some((signs, service)) = ctx.shared.signs_of(self.id) {
-            signs.see_line(self.id, service, line);
+        if let Some(signs) = ctx.shared.signs() {
+            signs.see_line(self.id, line);
         }
         if highlight.as_ref().is_some_and(|pattern| pattern.is_match(line)) {
             let text = format!("{} | {}", self.id, printable(&logs::message(line), 300));
@@ -241,7 +257,7 @@ impl Supervisor {
             let other = &ctx.shared.nodes[node.index()];
             !other.was_ready && other.first_start.is_some_and(|at| ctx.true_now() < at + PORT_TIME)
         };
-        !self.has_faults_at_start && self.role.after_start.iter().any(is_starting)
+        !ctx.shared.settings.has_faults_at_start && self.role.after_start.iter().any(is_starting)
     }
 
     /// Starts the setup or the server if it is due. Returns when it needs the next step.
@@ -262,6 +278,7 @@ impl Supervisor {
             files.follow(ctx.shared.settings.disk_rules);
             server.provide(files)?;
             files.spare_files();
+            self.past_mut(ctx.shared).has_new_disk = true;
         }
         let due = Event::Due { needs_setup: is_new && setup.is_some() };
         match (ctx.shared.apply(self.id, due), setup) {
@@ -275,7 +292,7 @@ impl Supervisor {
 
     fn run_server(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         ctx.files().show_damage();
-        if let Some((signs, _)) = ctx.shared.signs_of(self.id) {
+        if let Some(signs) = ctx.shared.signs() {
             signs.see_start(self.id);
         }
         ctx.shared.start.see_first_server();

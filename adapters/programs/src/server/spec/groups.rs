@@ -1,7 +1,7 @@
 //! Which nodes a service has, and what they are called.
 
 use super::compose;
-use super::options::Options;
+use super::options::{FirstStart, Options};
 use crate::workload::MOST_NODES;
 use crate::workload::facts::Algorithm;
 use common::Services;
@@ -164,7 +164,19 @@ pub fn services(options: &Options) -> Services {
     all.labels = counted(options).into_iter().map(|(node, _, name)| (node, name)).collect();
     (all.has_tests, all.has_client) = (options.test.is_some(), options.client.is_some());
     all.versions = options.versions.keys().cloned().chain([ORIGINAL.into()]).collect();
-    all.actions = options.actions.keys().cloned().collect();
+    all.has_safe_start = options.first_start == Some(FirstStart::Safe)
+        || all.has_no_disk
+        || !options.groups.is_empty() && options.groups.values().all(|it| options.is_contained(it));
+
+    for (name, written) in &options.actions {
+        let action = written.action();
+        all.actions.push(name.clone());
+        all.removals.extend(action.then.map(|_| name.clone()));
+        if let Some(nodes) = &action.random {
+            let nodes = nodes_named(nodes, options, MOST_NODES).unwrap_or_default();
+            all.random_actions.push((name.clone(), nodes));
+        }
+    }
     all
 }
 

@@ -104,6 +104,10 @@ pub struct Options {
     /// The [rules of the disk](machine.md#disk): `ext4`, the weakest that `posix` allows, or `both` (ext4 in even
     /// seeds). Default: `"both"` with `nemesis.swarm`, otherwise `"ext4"`.
     pub file_system: Option<FileSystem>,
+    /// Whether a power cut can take unsynced files from before the first served request: `safe`, `exposed`, or
+    /// `mostly-safe` (exposed in one seed of ten). Not for images. Default: `"mostly-safe"` with `nemesis.swarm` and
+    /// without `faults-at-start`, otherwise `"exposed"`.
+    pub first_start: Option<FirstStart>,
     /// Instead of `file-system`. With `true`, any sync stores all earlier changes of names, and nothing is stored
     /// without a sync. `false` means `"posix"`.
     pub journal: Option<bool>,
@@ -164,9 +168,17 @@ pub struct Options {
     /// What the fault `upgrade` can start, by name.
     #[serde(default)]
     pub versions: BTreeMap<String, Version>,
-    /// The commands of the shell that the fault `command` can run, by name.
+    /// What the fault `command` can run, by name: a command for the shell, or [a table](servers.md#members).
     #[serde(default)]
-    pub actions: Texts,
+    pub actions: BTreeMap<String, super::actions::Written>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum FirstStart {
+    Safe,
+    MostlySafe,
+    Exposed,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -415,7 +427,18 @@ impl Options {
         let services = super::groups::services(self);
         let has_jobs = services.is_application() && !services.has_terminals;
         let time = self.time.clone().or(has_jobs.then(|| "23:59:00".into()));
-        Options { file_system, time, ..self.clone() }
+        let first_start =
+            self.first_start.or((!self.faults_at_start).then_some(FirstStart::MostlySafe));
+        Options { file_system, first_start, time, ..self.clone() }
+    }
+
+    pub fn has_safe_start(&self, seed: u64) -> bool {
+        let digit = self.choices_of_seed.unwrap_or(seed) % 10;
+        match self.first_start {
+            Some(FirstStart::Safe) => true,
+            Some(FirstStart::MostlySafe) => !common::Services::FIRST_START_SEEDS.contains(&digit),
+            Some(FirstStart::Exposed) | None => false,
+        }
     }
 
     pub fn disk_rules(&self, seed: u64) -> DiskRules {

@@ -1,5 +1,6 @@
 //! What each machine of a run starts: the options, with their groups and placeholders resolved.
 
+use super::actions::Action;
 use super::containers::{Containers, HealthCheck};
 use super::groups::{name_of, nodes_named};
 use super::options::{Group, OnExit, Options, SHELL, Texts};
@@ -43,7 +44,7 @@ pub struct Start {
 pub struct Role {
     pub server: Start,
     pub versions: VecMap<String, Start>,
-    pub actions: Texts,
+    pub actions: VecMap<String, Action>,
     pub policy: Policy,
     pub setup: Option<String>,
     pub repair: Option<String>,
@@ -209,7 +210,7 @@ impl Role {
             after_start: Vec::new(),
             server,
             versions,
-            actions: in_key("actions", table(&[&options.actions], names))?,
+            actions: actions(names, count)?,
             policy,
             setup: command("setup", &group.setup, &options.setup)?,
             repair: command("repair", &group.repair, &options.repair)?,
@@ -228,6 +229,19 @@ impl Role {
             commands,
         })
     }
+}
+
+fn actions(names: Placeholders<'_>, count: u32) -> Result<VecMap<String, Action>, String> {
+    let mut all = VecMap::new();
+    for (name, written) in &names.options.actions {
+        let mut action = written.action();
+        action.run = in_key("actions", names.fill(&action.run))?;
+        if let Some(nodes) = &action.random {
+            in_key("random", nodes_named(nodes, names.options, count))?;
+        }
+        all.insert(name.clone(), action);
+    }
+    Ok(all)
 }
 
 impl Roles {

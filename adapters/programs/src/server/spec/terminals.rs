@@ -10,6 +10,8 @@ use regex_lite::Regex;
 use sim_core::{Span, Time};
 
 const SHORTEST_PERIOD: Span = Span::millis(10);
+const CAN_BE_STORES: [Algorithm; 4] =
+    [Algorithm::Raft, Algorithm::Paxos, Algorithm::MultiPaxos, Algorithm::Pbft];
 
 pub struct Typed {
     /// It can have `{n}`.
@@ -123,6 +125,10 @@ pub fn scenario_for_algorithm(
     options.check()?;
 
     let mut text = include_str!("../../../templates/terminals/start.toml").to_owned();
+    if algorithm.is_none_or(|it| CAN_BE_STORES.contains(&it)) {
+        text += "clients  = { interval = \"300ms\" }    # the pace of `put` and `get`\n";
+    }
+    text += "\n[server]\n";
     if let Some(algorithm) = algorithm {
         text += &format!("algorithm = \"{}\"\n", algorithm.name());
     }

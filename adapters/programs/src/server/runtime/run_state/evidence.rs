@@ -5,13 +5,14 @@ use super::connection_log::ConnectionLog;
 use super::signs::Signs;
 use super::{Complaint, Suspect};
 use crate::server::runtime::coverage::Coverage;
-use crate::server::runtime::lost_files::Loss;
 use crate::server::runtime::rules::Rules;
 use sim_core::cause::Hit;
 use sim_core::fault::{FaultId, FaultKind};
+use sim_core::files::DiskRules;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::sorted::VecMap;
 use sim_core::trace::Trace;
+use sim_core::words::join;
 use sim_core::{FaultStep, Time};
 use sim_core::{Highlight, NodeId};
 use sockets::Packet;
@@ -28,13 +29,12 @@ pub struct Evidence {
     pub threads: VecMap<NodeId, Vec<String>>,
     /// The property of a test that got no answer, and what the threads of each service did at the end of that life.
     pub unanswered: Option<(&'static str, VecMap<NodeId, Vec<String>>)>,
-    /// Whether a fault has occurred whose effect depends on the rules of the disk.
-    pub has_tested_disk: bool,
+    /// Whether a power cut has undone a change.
+    pub has_lost_changes: bool,
     /// The faults of disks that no call has met so far, with their nodes.
     pub unfelt: Vec<(FaultId, FaultKind, Vec<NodeId>)>,
     pub rules: Rules,
     pub coverage: Coverage,
-    pub losses: Vec<Loss>,
     /// Whether a driver never passes without faults.
     pub has_unfit_test: bool,
     /// The fault that had damaged the disk of the server whose exit has ended the run.
@@ -50,10 +50,9 @@ pub struct Evidence {
 }
 
 impl RunState {
-    /// With the service of this node. None after a violation, because later events cannot be its cause.
-    pub fn signs_of(&mut self, node: NodeId) -> Option<(&mut Signs, &str)> {
-        (!self.evidence.rules.has_violation())
-            .then(|| (&mut self.evidence.signs, self.settings.service_of(node)))
+    /// None after a violation, because later errors can be its consequences.
+    pub fn signs(&mut self) -> Option<&mut Signs> {
+        (!self.evidence.rules.has_violation()).then_some(&mut self.evidence.signs)
     }
 
     /// For each fault that occurs.
@@ -67,11 +66,6 @@ impl RunState {
         if step.kind.is_crash() {
             self.evidence.connections.see_crash(step);
         }
-        for node in step.hit {
-            if let Some((signs, service)) = self.signs_of(*node) {
-                signs.see_fault(step.kind, service);
-            }
-        }
     }
 
     /// For the packet that a reset or a hold has taken.
@@ -81,21 +75,43 @@ impl RunState {
         }
     }
 
-    pub(super) fn report_causes(&mut self, outcome: &mut Outcome, trace: Option<&mut Trace>) {
+    /// What the machines did in this run, but would not do in each one.
+    fn circumstances(&self) -> String {
+        let mut text = String::new();
+        if self.evidence.has_lost_changes && self.settings.attacks_first_start {
+            text += "This seed has the pattern `first-start`, so the files of the first start were not safe. \
+                     To leave it out, write first-start = \"safe\" in [server].\n";
+        }
+        if self.evidence.has_lost_changes && self.settings.disk_rules == DiskRules::Posix {
+            text += "The disks had weaker rules than ext4, which POSIX allows.\n";
+        }
+
+        let names = Vec::from_iter(self.choices.taken.iter().map(|it| format!("`{}`", it.name())));
+        match self.choices.taken.iter().next() {
+            Some(only) if names.len() == 1 => {
+                text +=
+                    &format!("The run had the choice {}: on Linux, {}.", names[0], only.about());
+            }
+            Some(_) => text += &format!("The run had these choices of Linux: {}.", join(&names)),
+            None => {}
+        }
+        text.trim_end().to_owned()
+    }
+
+    pub(super) fn report_observations(&mut self, outcome: &mut Outcome, trace: Option<&mut Trace>) {
+        let circumstances = self.circumstances();
         let evidence = &mut self.evidence;
         let violations = || outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken);
         let times = || violations().filter_map(|one| one.at);
         let end = times().fold(Time::ZERO + outcome.lasted, Time::max);
         let first = times().fold(end, Time::min);
         let silences = evidence.connections.take_silences(end);
-        let signs = std::mem::take(&mut evidence.signs).finish(
-            &self.settings,
-            &evidence.hits,
-            &silences,
-            first,
-        );
+        let signs = std::mem::take(&mut evidence.signs).finish(&self.settings, &silences, first);
         if let Some(trace) = trace {
             for finding in violations() {
+                if !circumstances.is_empty() {
+                    trace.details.needs.push((finding.property.clone(), circumstances.clone()));
+                }
                 for (at, text) in evidence
                     .connections
                     .requests_with(&outcome.reason(finding).values, finding.at.unwrap_or(end))

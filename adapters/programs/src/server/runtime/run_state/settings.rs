@@ -1,10 +1,11 @@
 //! What is fixed before a run starts.
 
-use super::control_runs::Harshness;
 use super::model::Model;
 use crate::server::runtime::deadlines::Deadlines;
+use crate::server::runtime::kernel_choices::Machines;
 use crate::server::runtime::requests::End;
 use crate::server::spec::installed::{self, Installed};
+use crate::server::spec::options::FirstStart;
 use crate::server::spec::roles::{Roles, in_key};
 use crate::server::spec::{compose, groups, patterns};
 use crate::workload::run;
@@ -42,6 +43,11 @@ pub struct Settings {
     /// Whether it is an attempt to shrink a failure. No report shows it, and the next one is almost the same.
     pub is_attempt: bool,
     pub disk_rules: DiskRules,
+    /// Whether the files of a first start are stored when it ends, and whether they are not although most seeds do that.
+    pub has_safe_start: bool,
+    pub attacks_first_start: bool,
+    pub has_faults_at_start: bool,
+    pub processors: Option<u32>,
     pub is_application: bool,
     pub must_all_serve: bool,
     /// The node of the tests.
@@ -76,7 +82,7 @@ impl Settings {
         End { node, service: self.service_of(node), is_under_test }
     }
 
-    pub fn new(job: &Job<'_>, without: &Harshness) -> Result<Settings, String> {
+    pub fn new(job: &Job<'_>, machines: Machines) -> Result<Settings, String> {
         let written = base_options(job.options);
         let nodes = job.settings.nodes;
         let clients = job.clients.as_ref().map_or(0, |_| job.settings.clients);
@@ -92,6 +98,8 @@ impl Settings {
         if !options.ids.is_empty() && options.ids.len() != nodes as usize {
             return Err(format!("`ids` needs one name for each of the {nodes} nodes"));
         }
+
+        let has_safe_start = options.has_safe_start(job.seed);
         Ok(Settings {
             has_terminals: services.has_terminals,
             needs_baseline: patterns::need_baseline(written),
@@ -114,7 +122,17 @@ impl Settings {
             groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
             group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),
             is_attempt: !job.digest,
-            disk_rules: if without.disk { DiskRules::Ext4 } else { options.disk_rules(job.seed) },
+            disk_rules: if machines == Machines::Kind {
+                DiskRules::Ext4
+            } else {
+                options.disk_rules(job.seed)
+            },
+            has_safe_start,
+            attacks_first_start: !has_safe_start
+                && options.first_start == Some(FirstStart::MostlySafe)
+                && !services.has_safe_start,
+            has_faults_at_start: options.faults_at_start,
+            processors: options.processors,
             is_application: services.is_application() || services.has_terminals,
             must_all_serve: options.all_serve,
             tester: services.tester(nodes),

@@ -1,22 +1,19 @@
-//! Collects what may distinguish two causes of one failure: the errors of the services, and what faults have hit.
+//! The last errors of the services. They keep two failures of one test apart.
 
 use super::Settings;
 use crate::json::printable;
-use sim_core::cause::{Awaits, Hit, Sign, Silence};
+use sim_core::cause::{Awaits, Sign, Silence};
 use sim_core::drive::replay::text_hash;
-use sim_core::fault::FaultKind;
 use sim_core::logs::{self, StackReader, Weight};
 use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Time};
 
-const MOST_SIGNS: usize = 200;
 /// The words of an error that identify it, and the characters that a report quotes.
 const WORDS: usize = 6;
 const QUOTED: usize = 120;
 
 #[derive(Default)]
 pub struct Signs {
-    all: Vec<Sign>,
     lives: VecMap<NodeId, Life>,
 }
 
@@ -45,111 +42,51 @@ fn gist(line: &str) -> String {
     words.join(" ")
 }
 
-/// Faults of one class have similar effects.
-fn class(kind: FaultKind) -> &'static str {
-    match kind.verb() {
-        FaultKind::Crash | FaultKind::TornCrash => "a power cut",
-        FaultKind::Kill | FaultKind::Stop => "a kill or a stop",
-        FaultKind::Freeze | FaultKind::Pause | FaultKind::HoldConnection => "a stall",
-        FaultKind::Reset => "a reset",
-        _ => kind.name(),
-    }
-}
-
 impl Signs {
-    fn add(&mut self, key: &str, is_strong: bool, text: &dyn Fn() -> String) {
-        let id = (text_hash(key) >> 32) as u32;
-        if (is_strong || self.all.len() < MOST_SIGNS) && self.all.iter().all(|known| known.id != id)
-        {
-            self.all.push(Sign { id, is_strong, text: text() });
-        }
-    }
-
-    fn add_weak(&mut self, text: &str) {
-        self.add(text, false, &|| text.to_owned());
-    }
-
     pub fn see_start(&mut self, node: NodeId) {
         self.lives.remove(&node);
     }
 
-    pub fn see_line(&mut self, node: NodeId, service: &str, line: &str) {
+    pub fn see_line(&mut self, node: NodeId, line: &str) {
         let life = self.lives.entry(node).or_default();
         life.last_line.clear();
-        if life.stacks.read(line) {
-            return;
+        if !life.stacks.read(line) {
+            life.last_line += line;
         }
-        life.last_line += line;
-        if logs::weight(line) <= Weight::Event {
-            let line = logs::message(line);
-            self.add(&format!("{service} | {}", gist(&line)), false, &|| {
-                format!("{service} writes a line like `{}`", printable(&line, QUOTED))
-            });
-        }
-    }
-
-    pub fn see_fault(&mut self, kind: FaultKind, service: &str) {
-        self.add_weak(&format!("{} hits {service}", class(kind)));
-        if matches!(
-            kind.verb(),
-            FaultKind::Crash | FaultKind::TornCrash | FaultKind::Kill | FaultKind::Stop
-        ) {
-            self.add_weak(&format!("a fault restarts {service}"));
-        }
-    }
-
-    pub fn see_loss(&mut self, service: &str) {
-        self.add_weak(&format!("{service} loses unsynced changes"));
     }
 
     /// All signs of a run that has failed at `end`, or has ended then.
-    pub fn finish(
-        mut self,
-        settings: &Settings,
-        hits: &[Hit],
-        silences: &[Silence],
-        end: Time,
-    ) -> Vec<Sign> {
-        for (node, Life { stacks, last_line }) in std::mem::take(&mut self.lives) {
-            let service = settings.service_of(node);
-            let line = logs::message(&last_line);
-            if let Some((inner, outer)) = stacks.last.frames.first().zip(stacks.last.frames.last())
-            {
+    pub fn finish(self, settings: &Settings, silences: &[Silence], end: Time) -> Vec<Sign> {
+        let mut all = Vec::<Sign>::new();
+        let mut add = |key: String, text: String| {
+            let id = (text_hash(&key) >> 32) as u32;
+            if all.iter().all(|known| known.id != id) {
+                all.push(Sign { id, is_strong: true, text });
+            }
+        };
+
+        for (node, Life { stacks, last_line }) in &self.lives {
+            let service = settings.service_of(*node);
+            let line = logs::message(last_line);
+            let frames = &stacks.last.frames;
+
+            if let Some((inner, outer)) = frames.first().zip(frames.last()) {
                 let error = printable(&stacks.last.error, QUOTED);
-                self.add(&format!("{service} at {outer}"), true, &|| {
-                    format!("{service} fails at {inner} with `{error}`")
-                });
-            } else if !line.is_empty() {
-                let is_error = logs::weight(&line) == Weight::Error;
-                self.add(&format!("{service} ends | {}", gist(&line)), is_error, &|| {
-                    format!("the last line of {service} is like `{}`", printable(&line, QUOTED))
-                });
+                let text = format!("{service} fails at {inner} with `{error}`");
+                add(format!("{service} at {outer}"), text);
+            } else if logs::weight(&line) == Weight::Error {
+                let text = format!("the last line of {service} is `{}`", printable(&line, QUOTED));
+                add(format!("{service} ends | {}", gist(&line)), text);
             }
         }
-        for one in silences
-            .iter()
-            .filter(|one| one.until >= end && one.lost_in.is_some_and(|(_, at)| at < end))
-        {
-            let text = format!(
-                "{} keeps a connection that {} has lost",
-                settings.service_of(one.node),
-                settings.service_of(one.peer)
-            );
-            self.add(&text, one.awaits == Awaits::Answer, &|| text.clone());
+
+        for silence in silences.iter().filter(|it| it.awaits == Awaits::Answer && it.until >= end) {
+            if silence.lost_in.is_some_and(|(_, at)| at < end) {
+                let [node, peer] = [silence.node, silence.peer].map(|it| settings.service_of(it));
+                let text = format!("{node} keeps a connection that {peer} has lost");
+                add(text.clone(), text);
+            }
         }
-        for hit in hits.iter().filter(|hit| hit.at <= end) {
-            let service = settings.service_of(hit.node);
-            let Some(request) = &hit.request else {
-                self.add_weak(&format!("a fault occurs at `{}`", hit.point));
-                continue;
-            };
-            self.add_weak(&format!("a fault hits the request [{request}]"));
-            self.add_weak(&format!("a fault hits {service} at the request [{request}]"));
-            self.add_weak(&format!(
-                "{} hits {service} at the request [{request}]",
-                class(hit.kind)
-            ));
-        }
-        self.all
+        all
     }
 }

@@ -1,7 +1,7 @@
 //! Completes the result of a run with what only the machines know.
 
-use super::{Past, RunState};
-use crate::server::runtime::lost_files;
+use super::RunState;
+use crate::server::runtime::operator::Membership;
 use crate::server::runtime::requests;
 use crate::server::spec::patterns::Statement;
 use crate::server::spec::policy::{Readiness, Then};
@@ -19,7 +19,6 @@ pub const STARTED: &str = "started";
 
 /// The lines about the threads of all services together.
 const MOST_THREADS: usize = 18;
-const NAMED_REFUSALS: usize = 3;
 /// Node.js and nginx ask for these at each start, and work without them.
 const OPTIONAL: [&str; 2] = ["io_uring_setup", "SIGIO"];
 
@@ -44,7 +43,6 @@ pub struct Suspect {
     pub hung: Option<NodeId>,
     /// A sentence about the last health check or exit.
     pub details: Option<Reason>,
-    pub is_in_crash_loop: bool,
 }
 
 impl RunState {
@@ -111,10 +109,7 @@ impl RunState {
             }
         }
         outcome.add_to_violations(&|property, reason| self.add_details(property, reason));
-        self.report_causes(outcome, trace.as_mut());
-        if let Some(trace) = trace {
-            lost_files::explain(&self.evidence.losses, outcome, trace);
-        }
+        self.report_observations(outcome, trace.as_mut());
         if let Some(kind) = self.evidence.fatal_damage {
             for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {
                 (finding.promised, finding.beyond) = (false, vec![kind]);
@@ -134,6 +129,7 @@ impl RunState {
         self.doubt_recovery(outcome);
         self.doubt_exits(outcome);
         self.add_open_claims(outcome);
+        self.doubt_departures(outcome);
         let has_started = self.has_served
             || self.settings.roles.clients.is_empty()
                 && self.nodes.iter().all(|it| it.was_ready || it.starts > 1);
@@ -157,7 +153,7 @@ impl RunState {
                 (finding.at, finding.step) = (None, None);
             }
         }
-        let mut reason = Reason::from(self.with_refusals(why));
+        let mut reason = Reason::from(why);
         reason.threads = [self.threads_of(hung), self.threads_of_services(STARTED)].concat();
         let (property, verdict) = (STARTED.into(), Verdict::Unknown);
         outcome.findings.push(Finding {
@@ -171,12 +167,23 @@ impl RunState {
         });
     }
 
-    /// Whether a failure of this node may come from the simulation.
-    pub fn may_be_our_fault(&self, node: NodeId) -> bool {
-        !self.has_faults
-            && self.evidence.refusals.iter().any(|(refused, what)| {
-                *refused == node && !OPTIONAL.iter().any(|name| what.contains(name))
-            })
+    /// The last thing that its machine has refused this node. Without any fault, it leaves a failure undecided.
+    pub fn last_refusal(&self, node: NodeId) -> Option<String> {
+        let (_, what) = self.evidence.refusals.iter().rfind(|(refused, what)| {
+            *refused == node && !OPTIONAL.iter().any(|name| what.contains(name))
+        })?;
+        (!self.has_faults).then(|| format!("This is undecided, because {node} {what}"))
+    }
+
+    /// Nothing is demanded of a node that leaves. If it never has left, the run is no evidence.
+    fn doubt_departures(&self, outcome: &mut Outcome) {
+        for (node, past) in (0..).map(NodeId).zip(&self.nodes) {
+            let Membership::Leaving(action) = &past.membership else { continue };
+            for finding in outcome.findings.iter_mut().filter(|it| it.verdict == Verdict::Holds) {
+                finding.verdict = Verdict::NotJudged;
+                finding.why = format!("the action {action} of {node} did not succeed in time");
+            }
+        }
     }
 
     /// A server that the scenario allows to exit has not shown that it stays up.
@@ -188,7 +195,7 @@ impl RunState {
         let servers = || (0..).map(NodeId).zip(self.settings.roles.nodes.iter().zip(&self.nodes));
         let failing = servers().find(|(_, (_, past))| past.keeps_failing);
         let down = servers().find(|(_, (role, past))| {
-            past.has_ended() && role.policy.after_failure == Then::StayDown
+            past.has_ended() && past.is_member() && role.policy.after_failure == Then::StayDown
         });
         finding.why = match (failing, down) {
             (Some((node, _)), _) => {
@@ -204,27 +211,16 @@ impl RunState {
     }
 
     fn doubt_recovery(&self, outcome: &mut Outcome) {
-        let is_ours = |(node, past): (u32, &Past)| {
-            !past.is_ready() && !past.has_ended() && self.may_be_our_fault(NodeId(node))
-        };
-        for one in &mut outcome.findings {
-            if one.property == NODES_RECOVER.name
-                && one.verdict == Verdict::Broken
-                && (0..).zip(&self.nodes).any(is_ours)
-            {
-                (one.verdict, one.why) = (Verdict::Unknown, self.with_refusals(one.why.clone()));
-            }
-        }
-    }
+        let nodes = (0..).map(NodeId).zip(&self.nodes);
+        let mut unready = nodes.filter(|(_, past)| !past.is_ready() && !past.has_ended());
+        let Some(refusal) = unready.find_map(|(node, _)| self.last_refusal(node)) else { return };
 
-    /// The last refusals are the most likely causes.
-    fn with_refusals(&self, mut why: String) -> String {
-        for (node, what) in self.evidence.refusals.iter().rev().take(NAMED_REFUSALS) {
-            if !sim_core::stored_text::quotes(&why, what) {
-                why += &format!("\nThe simulation may be the cause: {node} {what}");
+        for finding in &mut outcome.findings {
+            if finding.property == NODES_RECOVER.name && finding.verdict == Verdict::Broken {
+                finding.verdict = Verdict::Unknown;
+                finding.why += &format!("\n{refusal}");
             }
         }
-        why
     }
 
     /// Without a health check, a container may have counted as ready although it was still starting.
@@ -305,22 +301,16 @@ impl RunState {
             reason.append(details.clone().after(". "));
         }
         reason.threads.extend(self.threads_of(suspect.hung));
-        if !reason.likely_causes.is_empty() {
-            return;
-        }
-        if suspect.is_in_crash_loop && self.has_faults {
-            let cause = "another service stays down, or a fault has left a bad file. `repair` can run what an operator \
-                         would do about that";
-            reason.likely_causes.push(cause.into());
-        } else if let Some(start) =
+
+        if let Some(start) =
             self.started_at.filter(|at| 2 * at.0 > self.settings.deadlines.settle.0)
             && self.start.warm_up == sim_core::Span::ZERO
             && property == NODES_RECOVER.name
         {
-            reason.likely_causes.push(format!(
-                "the first start took {}, so `settle` may be too short",
-                start.short()
-            ));
+            let start = start.short();
+            reason
+                .remarks
+                .push(format!("The first start took {start}, more than half of `settle`"));
         }
     }
 

@@ -54,6 +54,7 @@ impl Supervisor {
         let may_be_job = self.role.policy.kind == Kind::ServerOrJob
             && status == Status::Success
             && (past.listened_in.is_none() || self.role.policy.is_terminal)
+            && past.is_member()
             && past.state() != State::Stopping;
         let ends_by_itself = may_be_job
             && (!ctx.shared.has_faults || ctx.shared.rehearsal.ask(Question::Completes(self.id)));
@@ -69,6 +70,7 @@ impl Supervisor {
             status,
             disk,
             is_at_start: self.is_at_start(ctx),
+            is_leaving: !self.past(ctx.shared).is_member(),
             ends_by_itself,
             restarts,
             last_pause,
@@ -106,6 +108,7 @@ impl Supervisor {
                 (", and the others went on, because of `required: false`", RETRY)
             }
             Action::Exhaust => return Err(self.exhausted(end, ctx)),
+            Action::Excuse if exit.is_leaving => (" while leaving, and started again", RETRY),
             Action::Excuse => (" after a fault of the disk, and started again", RETRY),
             Action::StayDown => (", and stayed down", RETRY),
             Action::Rest => {
@@ -121,7 +124,12 @@ impl Supervisor {
                 return Err(self.stop(end, action == Action::GiveUp));
             }
         };
-        ctx.run.notes.add(&(describe(end) + then), [id.to_string()]);
+
+        let mut note = describe(end) + then;
+        if action == Action::Excuse {
+            note += &self.service.last_words();
+        }
+        ctx.run.notes.add(&note, [id.to_string()]);
         highlight("exits of servers", format!("the server of {id} has {}", describe(end)), ctx);
         (self.service.start, self.excused_until) = (ctx.now() + pause, None);
         self.see_exit(exit.life, status, ctx);
@@ -214,15 +222,12 @@ impl Supervisor {
             if is_plain
                 && lines.any(|(_, line)| NEEDS_TERMINAL.iter().any(|sign| line.contains(sign)))
             {
-                reason
-                    .likely_causes
-                    .push("it needs your folder or an input; start it with `terminals`".into());
+                let hint = "To give it your folder or an input, start it with `terminals`";
+                reason.remarks.push(hint.into());
             }
             return reason.to_string().into();
         } else if *end == End::Exited(0) && self.role.policy.is_container {
-            let hint =
-                "it has given up, or it is a job. For a job, write on-exit = \"done\" in its group";
-            reason.likely_causes.push(hint.into());
+            reason.remarks.push("If it is a job, write on-exit = \"done\" in its group".into());
         }
         Stop::Crashed(reason.into())
     }

@@ -5,6 +5,7 @@ use super::{START, Supervisor};
 use crate::json::quoted;
 use crate::server::runtime::computer::Computer;
 use crate::server::runtime::deadlines::Deadlines;
+use crate::server::runtime::first_exits;
 use crate::server::runtime::life_cycle::{Event, State, Status};
 use crate::server::runtime::process::{Ctx, Step, Stop};
 use crate::server::runtime::rehearsal::Question;
@@ -22,6 +23,8 @@ const POLL: Span = Span::millis(500);
 const OUTDATED: Span = Span::secs(2);
 /// A server that has failed this often since the faults is in a crash loop, until it lives twice as long as before.
 const LOOP: u32 = 3;
+/// A first check that still fails after this time is shown at once.
+const SLOW_START: Span = Span::secs(10);
 
 #[derive(Default)]
 pub struct Health {
@@ -199,6 +202,13 @@ impl Supervisor {
             )
             .into());
         }
+
+        let is_slow = !is_early && ctx.now() > self.service.start + SLOW_START;
+        if is_slow && !past.was_ready && !past.is_ready() && !ctx.shared.has_faults {
+            first_exits::show(ctx.shared.settings.service_of(self.id), &|| {
+                format!("{} is not healthy yet. {}", self.id, self.last_check(ctx.shared).0)
+            });
+        }
         Ok(())
     }
 
@@ -239,12 +249,7 @@ impl Supervisor {
         }
         let (details, task) = self.last_check(shared);
         let hung = task.may_hang().then_some(self.id);
-        let suspect = Suspect {
-            property: NODES_RECOVER.name,
-            hung,
-            details: Some(details),
-            is_in_crash_loop: is_in_crash_loop && self.service.failure.is_some(),
-        };
+        let suspect = Suspect { property: NODES_RECOVER.name, hung, details: Some(details) };
         Some((format!("{} did not {what} again", self.id), suspect))
     }
 }

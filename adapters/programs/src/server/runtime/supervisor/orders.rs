@@ -1,35 +1,23 @@
 //! How a supervisor carries out the orders of the [operator](crate::server::runtime::operator).
 
 use super::{POLL, START, Supervisor};
-use crate::server::runtime::computer::{Computer, describe, highlight};
+use crate::server::runtime::computer::{Computer, highlight};
 use crate::server::runtime::deadlines::Deadlines;
-use crate::server::runtime::life_cycle::{Action, Event, State, Status};
-use crate::server::runtime::log::Log;
+use crate::server::runtime::life_cycle::{Action, Event, State};
 use crate::server::runtime::operator::{GRACE, Grace};
 use crate::server::runtime::process::{Ctx, Step};
-use native::{End, Job, Signal};
+use native::{Job, Signal};
 use sim_core::Time;
-use sim_core::outcome::{Rule, RuleKind};
-use sim_core::sorted::VecMap;
-
-/// The most actions that run on a node at once. Further ones wait.
-const MOST_ACTIONS: usize = 4;
 
 #[derive(Default)]
 pub struct Orders {
     /// If the server has got SIGTERM: when it is killed.
     kill_at: Time,
     frozen: Option<Job>,
-    /// The actions that run, with their names.
-    pub actions: VecMap<Job, (String, Log)>,
-}
-
-fn property(action: &str) -> String {
-    format!("the action {action} succeeds")
 }
 
 impl Supervisor {
-    /// Sends the signals that are due, and starts actions.
+    /// Sends the signals that are due.
     pub(super) fn obey(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         let id = self.id;
         let frozen = self.service.job.filter(|_| ctx.shared.operator.is_frozen(id));
@@ -43,21 +31,6 @@ impl Supervisor {
         let grace = self.upgrade(computer, ctx)?.or(ctx.shared.operator.stop(id));
         if let Some(job) = self.service.job {
             self.terminate(job, grace, computer, ctx);
-        }
-        while self.orders.actions.len() < MOST_ACTIONS
-            && let Some(name) = ctx.shared.operator.next_action(id)
-        {
-            let command =
-                self.role.actions.get(&name).ok_or_else(|| format!("`actions` has no {name:?}"))?;
-            // An action that always fails has tested nothing.
-            ctx.shared
-                .evidence
-                .rules
-                .declare(&property(&name), Rule::new(RuleKind::Sometimes, String::new(), None));
-            self.orders.actions.insert(
-                computer.spawn(&self.role.server.shell(command), false, ctx)?,
-                (name, Log::default()),
-            );
         }
         Ok(())
     }
@@ -112,6 +85,11 @@ impl Supervisor {
         else {
             return Ok(None);
         };
+        if !past.is_member() {
+            upgrade.starts = None;
+            upgrade.nodes.pop_front();
+            return Ok(None);
+        }
         if let Some(before) = upgrade.starts {
             let is_back = past.is_ready() && now >= self.service.start + START;
             if before < past.starts && (is_back || past.has_ended()) {
@@ -134,20 +112,5 @@ impl Supervisor {
         }
         highlight("upgrades", format!("the upgrade of {id} begins"), ctx);
         Ok(Some(grace))
-    }
-
-    pub(super) fn action_ended(&mut self, job: Job, end: &End, ctx: &mut Ctx<'_>) -> Step {
-        let Some((name, mut log)) = self.orders.actions.remove(&job) else { return Ok(()) };
-        log.add(b"\n", ctx);
-        let what = format!("the action {name} {}", describe(end));
-        match Status::of(end) {
-            Status::Success => ctx.shared.evidence.rules.meet(&property(&name)),
-            Status::NotExecuted => return Err(format!("{what}{}", log.last_output()).into()),
-            _ => {
-                ctx.run.notes.add(&what, None);
-                highlight("failed commands", format!("on {}, {what}", self.id), ctx);
-            }
-        }
-        Ok(())
     }
 }

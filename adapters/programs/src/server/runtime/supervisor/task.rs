@@ -1,5 +1,6 @@
 //! A program that a supervisor runs again and again: a server, a command or a health check.
 
+use crate::launch::output::{is_reason, without_numbers};
 use crate::server::runtime::computer::describe;
 use crate::server::runtime::life_cycle::RETRY;
 use crate::server::runtime::log::Log;
@@ -56,6 +57,17 @@ impl Task {
         let mut reason = Reason::with_output(what, self.log.last_output());
         reason.crash.clone_from(&self.crash);
         reason
+    }
+
+    /// A further sentence for a note. It has no numbers, so that equal errors share a note.
+    pub fn last_words(&self) -> String {
+        let lines = self.log.last_output().0;
+
+        // Stacks follow a panic.
+        match lines.iter().rfind(|(_, line)| is_reason(line)).or(lines.last()) {
+            Some((_, line)) => format!(". Last line: `{}`", without_numbers(line)),
+            None => String::new(),
+        }
     }
 
     /// The rest of a sentence about it.

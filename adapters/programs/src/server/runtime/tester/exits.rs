@@ -17,9 +17,6 @@ use std::fmt::Display;
 /// The shortest and the longest pause before a command is repeated.
 const RETRY: (Span, Span) = (Span::millis(250), Span::secs(4));
 
-const CAUSES_OF_HANG: &str =
-    "a service hangs, the test waits for a lost connection without a timeout, or `settle` is short";
-
 /// Lets the first failure of the tests show the threads of the services.
 fn suspect_hang(property: &'static str, ctx: &mut Ctx<'_>) {
     if !ctx.shared.evidence.rules.has_violation() {
@@ -79,7 +76,7 @@ impl Tester {
                 {
                     suspect_hang(stage.name(), ctx);
                 }
-                reason.likely_causes.extend(self.advice(running, end, may_hang, ctx));
+                reason.remarks.extend(self.advice(running, end, ctx));
                 highlight("failed tests", format!("{name}{}", reason.what), ctx);
                 ctx.shared.evidence.rules.fail(stage.name(), reason.after(&name), now);
             }
@@ -160,16 +157,9 @@ impl Tester {
     }
 
     /// What to do if a driver has failed only because it could not reach a service.
-    fn advice(
-        &self,
-        running: &Running,
-        end: &End,
-        may_hang: bool,
-        ctx: &Ctx<'_>,
-    ) -> Option<String> {
+    fn advice(&self, running: &Running, end: &End, ctx: &Ctx<'_>) -> Option<String> {
         if self.tolerance(running, end) == Tolerance::AfterFault {
-            let what = if may_hang { "hangs, or is slow" } else { "was not ready" };
-            return Some(format!("a service {what}. This failure is allowed only after a fault"));
+            return Some("This failure is allowed only after a fault".into());
         }
         let is_driver = self.steps.commands[running.command].stage == Stage::Drivers;
         let fault = ctx.shared.disturbance_since(running.start).filter(|_| is_driver)?;
@@ -182,7 +172,7 @@ impl Tester {
             _ => "a part of that error as `allowed-output`".into(),
         };
         Some(format!(
-            "it ran during or soon after {fault}. If it only could not reach a service, and you accept that, let it \
+            "It ran during or soon after {fault}. If it only could not reach a service, and you accept that, let it \
              catch that error, or write {how} in [server.test]"
         ))
     }
@@ -211,7 +201,6 @@ impl Tester {
                 let what = format!("{} did not end {within}", self.name(*command));
                 let mut reason = Reason::with_output(what, log.output_of_test());
                 reason.threads = computer.threads(ctx.shared);
-                reason.likely_causes.push(CAUSES_OF_HANG.into());
                 reason
             }
             (None, Some(((since, last), command))) if is_late(*since) => {

@@ -1,0 +1,90 @@
+//! The section `[known-failures]`.
+
+use super::expect::Known;
+use super::problem::{Diagnostics, Draft};
+use super::value::{Value, read};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use toml::Spanned;
+use toml::de::DeValue;
+
+/// By name.
+pub type KnownFailures = BTreeMap<String, Accepted>;
+
+/// A failure that does not fail the build. It must match each key that you write.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Accepted {
+    /// The property, the test or the rule that fails.
+    pub property: String,
+    /// Why you accept it, such as a link to the bug report.
+    pub reason: String,
+    /// Its fingerprint. The name of its failure file ends with it.
+    pub fingerprint: Option<String>,
+    /// A part of the text of its violation.
+    pub message: Option<String>,
+    /// A part of a line that a node has logged before the violation.
+    pub log: Option<String>,
+}
+
+pub(super) fn section(
+    value: Value<'_>,
+    known: &Known<'_>,
+    found: &mut Diagnostics,
+) -> KnownFailures {
+    const HELP: &str = "write [known-failures.NAME] for each failure, and its keys below it";
+
+    let mut all = KnownFailures::new();
+    let place = value.span();
+    let DeValue::Table(table) = value.into_inner() else {
+        found.say(Draft::at(place, "each known failure needs a name").help(HELP));
+        return all;
+    };
+
+    for (name, value) in table {
+        let Some(keys) = value.get_ref().as_table() else {
+            found.say(Draft::at(name.span(), "each known failure needs a name").help(HELP));
+            break;
+        };
+        let place_of = |key| keys.get(key).map_or(name.span(), Spanned::span);
+        let Some(entry) = read::<Accepted>(value.clone(), found) else { continue };
+
+        known.has_property(&Spanned::new(place_of("property"), entry.property.clone()), found);
+        if let Some((key, what, help)) = entry.mistake() {
+            found.say(Draft::at(place_of(key), what).help(help));
+        }
+        all.insert(name.into_inner().into_owned(), entry);
+    }
+    all
+}
+
+impl Accepted {
+    /// The key, what is wrong, and what to write.
+    fn mistake(&self) -> Option<(&'static str, &'static str, &'static str)> {
+        let is_blank = |text: &String| text.trim().is_empty();
+        let is_fingerprint =
+            |text: &String| text.len() == 6 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
+
+        for (key, text) in [("message", &self.message), ("log", &self.log)] {
+            if text.as_ref().is_some_and(is_blank) {
+                return Some((key, "this would match any text", "copy some words of the report"));
+            }
+        }
+
+        if is_blank(&self.reason) {
+            Some(("reason", "the reason is empty", "say why you accept this failure"))
+        } else if self.property == common::run::DETERMINISTIC {
+            Some(("property", "runs that differ cannot be judged", "remove this entry"))
+        } else if self.fingerprint.is_none() && self.message.is_none() {
+            let what = "this would accept each failure of the property";
+            Some(("property", what, "add `fingerprint` or `message`"))
+        } else if !self.fingerprint.as_ref().is_none_or(is_fingerprint) {
+            let help = "copy the six digits from the report, such as \"c5fcc6\"";
+            Some(("fingerprint", "this is not a fingerprint", help))
+        } else {
+            None
+        }
+    }
+}

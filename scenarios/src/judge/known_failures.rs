@@ -1,0 +1,98 @@
+//! Sets the known failures of a run aside.
+//!
+//! A check reports only its first violation, and a failure can end the run. So a run with a known failure is no
+//! evidence for any property. Its other violations still count.
+
+use crate::fingerprint::fingerprint;
+use crate::format::known_failures::Accepted;
+use crate::run::{Case, Extras, Runner};
+use crate::tally::counts;
+use common::run::ordered::order_of;
+use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::trace::{Trace, TraceEffect};
+use sim_core::{Time, stored_text};
+use std::cell::LazyCell;
+
+impl Accepted {
+    /// Whether it fits, apart from `log`.
+    fn describes(&self, Finding { property, why, .. }: &Finding) -> bool {
+        let has_print = |print: &String| print.eq_ignore_ascii_case(&fingerprint(property, why));
+
+        self.property == *property
+            && self.fingerprint.as_ref().is_none_or(has_print)
+            && self.message.as_ref().is_none_or(|message| stored_text::quotes(why, message))
+    }
+}
+
+/// Whether a violation of this run can turn out to be known. It starts no run.
+pub(crate) fn may_have(runner: &Runner<'_>, outcome: &Outcome) -> bool {
+    let mut violations = outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken);
+    violations.any(|finding| runner.known_failures().any(|(_, entry)| entry.describes(finding)))
+}
+
+/// Without a trace, the run is repeated if an entry needs its log.
+pub(crate) fn set_aside(
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    outcome: &mut Outcome,
+    trace: Option<&Trace>,
+) {
+    // `explore` ends at its first violation, so it cannot look past a known one.
+    if !may_have(runner, outcome) || order_of(&case.options).is_some() {
+        return;
+    }
+
+    let repeated = LazyCell::new(|| {
+        let job = case.job(Extras { trace: true, ..Extras::default() });
+        runner.entry().run(&job).trace.unwrap_or_default()
+    });
+
+    let mut known = Vec::new();
+    for finding in &outcome.findings {
+        if finding.verdict != Verdict::Broken || !counts(finding, &runner.scenario.expect) {
+            continue;
+        }
+
+        let is_logged = |part: &String| has_line(trace.unwrap_or_else(|| &repeated), part, finding);
+        for (name, entry) in runner.known_failures() {
+            if entry.describes(finding) && entry.log.as_ref().is_none_or(is_logged) {
+                known.push((name.clone(), finding.clone()));
+            }
+        }
+    }
+
+    if !known.is_empty() {
+        outcome.known_failures.append(&mut known);
+        withdraw_evidence(outcome);
+    }
+}
+
+fn has_line(trace: &Trace, part: &str, violation: &Finding) -> bool {
+    let end = violation.at.unwrap_or(Time::NEVER);
+    let steps = trace.steps.iter().take_while(|step| step.at <= end);
+
+    let mut effects = steps.flat_map(|step| &step.effects);
+    effects.any(|effect| matches!(effect, TraceEffect::Log { text } if text.contains(part)))
+}
+
+fn withdraw_evidence(outcome: &mut Outcome) {
+    let Outcome { findings, known_failures, .. } = outcome;
+
+    // After the exit of a server, the scenario cannot go on as written.
+    if known_failures.iter().any(|(_, known)| known.property == "no-panic") {
+        findings.retain(|one| one.property != "started" || one.verdict != Verdict::Unknown);
+    }
+
+    for finding in findings {
+        let is_known = known_failures.iter().any(|(_, known)| known.property == finding.property);
+        if is_known || finding.verdict == Verdict::Holds {
+            finding.verdict = Verdict::NotJudged;
+            finding.why = "the run had a known failure".to_owned();
+            finding.at = None;
+            finding.step = None;
+        }
+    }
+
+    outcome.open_claims.clear();
+    outcome.evidence.clear();
+}

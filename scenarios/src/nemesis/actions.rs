@@ -1,0 +1,80 @@
+//! The actions of real servers as random faults.
+
+use super::between;
+use super::draft::{Draft, Setup, fault_of};
+use crate::format::{FaultKinds, FaultLine, What};
+use sim_core::fault::FaultKind::{self, Command, Crash, Cut, Kill};
+use sim_core::fault::{Fault, Lasts, Target};
+use sim_core::{Rng, Span};
+
+/// The faults that interrupt an action.
+const INTERRUPTIONS: [FaultKind; 3] = [Kill, Crash, Cut];
+
+impl Setup<'_> {
+    /// The actions that a seed can draw, each with its nodes.
+    pub(super) fn random_actions(&self) -> Vec<(String, Vec<Target>)> {
+        let is_listed = match &self.nemesis.kinds {
+            _ if self.nemesis.except.contains(&Command) => return Vec::new(),
+            FaultKinds::These(kinds) if !kinds.contains(&Command) => return Vec::new(),
+            FaultKinds::These(_) => true,
+            _ => false,
+        };
+
+        let services = self.cluster.services();
+        let removes = |line: &FaultLine| match &line.what {
+            What::Fixed(Fault::Command { run, .. }) => services.removals.contains(run),
+            _ => false,
+        };
+        let has_removal = self.scenario.is_some_and(|it| it.faults.iter().any(removes));
+
+        let mut all = Vec::new();
+        for name in &services.actions {
+            let mut targets = self.targets();
+            match services.random_actions.iter().find(|(other, _)| other == name) {
+                _ if has_removal && services.removals.contains(name) => continue,
+                Some((_, nodes)) => {
+                    targets.retain(|it| matches!(it, Target::Node(node) if nodes.contains(node)));
+                }
+                None if is_listed => {}
+                None => continue,
+            }
+            if !targets.is_empty() {
+                all.push((name.clone(), targets));
+            }
+        }
+        all
+    }
+}
+
+impl Draft<'_> {
+    pub(super) fn run_actions(&mut self, rng: &mut Rng) {
+        let removals = self.cluster.services().removals;
+        let mut actions = self.random_actions();
+
+        for _ in 0..between(1, 4, rng) {
+            let Some((run, nodes)) = actions.get(rng.index(actions.len())).cloned() else { return };
+
+            // Most systems allow only one change of their members at a time.
+            if removals.contains(&run) {
+                actions.retain(|(name, _)| !removals.contains(name));
+            }
+
+            let at = self.time(15, 75, rng);
+            let node = nodes[rng.index(nodes.len())].clone();
+            let mut command = fault_of(Command, vec![node.clone()]);
+            if let Fault::Command { run: name, .. } = &mut command {
+                *name = run;
+            }
+            self.add(at, None, command, Lasts::UntilHealed);
+
+            let kinds = self.allowed_of(&INTERRUPTIONS);
+            if !kinds.is_empty() && rng.below(2) == 0 {
+                let longest = Span::millis([10, 100, 1_000][rng.index(3)]);
+                let victim = if rng.below(2) == 0 { node } else { self.leader() };
+                let fault = fault_of(kinds[rng.index(kinds.len())], vec![victim]);
+                let lasts = Lasts::For(self.nemesis.lasts.draw(rng));
+                self.add(at + rng.within(Span::ZERO, longest), None, fault, lasts);
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! Counts the known failures of many runs.
+
+use crate::run::Runner;
+use serde::{Deserialize, Serialize};
+use sim_core::judge::{Claim, Source};
+use sim_core::known_failure::KnownFailure;
+use sim_core::outcome::Outcome;
+use std::collections::BTreeMap;
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) struct Occurrences {
+    /// The number of runs with any of them.
+    pub runs: u64,
+    /// By name: the number of runs, and their lowest seed.
+    by_name: BTreeMap<String, (u64, u64)>,
+}
+
+impl Occurrences {
+    pub fn is_empty(&self) -> bool {
+        self.runs == 0
+    }
+
+    pub fn add(&mut self, outcome: &Outcome) {
+        self.runs += u64::from(!outcome.known_failures.is_empty());
+        for (name, _) in &outcome.known_failures {
+            self.count(name.clone(), 1, outcome.seed);
+        }
+    }
+
+    pub fn merge(&mut self, other: Occurrences) {
+        self.runs += other.runs;
+        for (name, (runs, seed)) in other.by_name {
+            self.count(name, runs, seed);
+        }
+    }
+
+    fn count(&mut self, name: String, runs: u64, seed: u64) {
+        let (all, lowest) = self.by_name.entry(name).or_insert((0, seed));
+        *all += runs;
+        *lowest = seed.min(*lowest);
+    }
+
+    /// None if another run is left as evidence.
+    pub fn open_claim(&self, all_runs: u64) -> Option<Claim> {
+        let why = "each run had a known failure, which can hide others";
+        let is_open = self.runs > 0 && self.runs == all_runs;
+        is_open.then(|| Claim::open(Source::Evidence, "nothing else fails", why))
+    }
+
+    /// Each entry of the scenario, also if it did not occur.
+    pub fn sum_up(&self, runner: &Runner<'_>) -> Vec<KnownFailure> {
+        let mut all = Vec::new();
+        for (name, entry) in runner.known_failures() {
+            let mut known = KnownFailure::default();
+            known.name.clone_from(name);
+            known.property.clone_from(&entry.property);
+            known.reason = Vec::from_iter(entry.reason.split_whitespace()).join(" ");
+
+            if let Some((runs, seed)) = self.by_name.get(name) {
+                known.runs = *runs;
+                known.first_seed = Some(*seed);
+            }
+            all.push(known);
+        }
+        all
+    }
+}

@@ -1,0 +1,120 @@
+//! A scenario accepts exactly the failures that it lists.
+
+use super::generate::{self, Code, Faults};
+use super::{demand, for_all, run};
+use crate::room::Room;
+use serde_json::{Value, json};
+use splitbrain::reports::junit;
+use splitbrain::sim_core::outcome::Verdict;
+use splitbrain::sim_core::summary::Summary;
+use std::collections::BTreeSet;
+
+/// The property, the fingerprint and the seed of each failure.
+fn failures(summary: &Summary) -> BTreeSet<(String, String, u64)> {
+    summary
+        .failures()
+        .map(|one| (one.property.clone(), one.fingerprint.clone(), one.seed))
+        .collect()
+}
+
+#[test]
+fn sized_a_known_failure_hides_no_other_and_is_no_evidence() {
+    for_all(31, 30, |rng| {
+        let mut made = generate::scenario(rng, Code::WithBug, Faults::Covered);
+        let Some(before) = run(&made).filter(|it| it.seeds.broken > 0) else { return Ok(false) };
+        let mut left = failures(&before);
+
+        let accepts_all = generate::percent(rng, 50);
+        let mut known_seeds = BTreeSet::new();
+        for (property, print, _) in left.clone() {
+            if accepts_all || known_seeds.is_empty() {
+                made["known-failures"][format!("f{print}")] =
+                    json!({ "property": property, "fingerprint": print, "reason": "planted" });
+                known_seeds.extend(left.iter().filter(|it| it.1 == print).map(|it| it.2));
+                left.retain(|it| it.1 != print);
+            }
+        }
+
+        let made = &made;
+        let after = run(made).ok_or("the entries are refused")?;
+        demand(failures(&after) == left, "all other failures count", made)?;
+        demand((after.verdict() == Verdict::Broken) != left.is_empty(), "only they do", made)?;
+
+        let counted: u64 = after.known_failures.iter().map(|known| known.runs).sum();
+        demand(counted as usize + left.len() == failures(&before).len(), "each is counted", made)?;
+
+        let other_runs = after.seeds.run - known_seeds.len() as u64;
+        let is_evidence = after.properties.iter().any(|tally| tally.held > other_runs);
+        demand(!is_evidence && after.seeds.held == before.seeds.held, "it is no evidence", made)?;
+        demand(other_runs > 0 || after.verdict() != Verdict::Holds, "HOLDS needs a run", made)?;
+
+        let report = junit::report(&[], &[(&after, Vec::new())]);
+        let cases = report.matches("name=\"known failure ").count();
+        demand(cases == after.known_failures.len(), "JUnit shows each", made)?;
+        demand(report.contains("<failure ") != left.is_empty(), "JUnit agrees", made)?;
+        Ok(true)
+    });
+}
+
+/// Only the seeds with a cut have two leaders.
+const SCENARIO: &str = r#"
+title    = "Two leaders"
+protocol = "bully"
+nodes    = 3
+duration = "3s"
+seeds    = 8
+faults   = [{ at = "1s", cut = "n3 | rest", for = "1ms..1s" }]
+expect   = { holds = ["one-leader"] }
+"#;
+
+fn entry(name: &str, keys: &str) -> String {
+    format!("[known-failures.{name}]\nproperty = 'one-leader'\nreason = 'no quorum'\n{keys}\n")
+}
+
+#[test]
+fn each_command_accepts_a_known_failure_except_compare() {
+    let room = Room::new();
+    room.write("s.toml", SCENARIO);
+    let found = room.run("fuzz s.toml --corpus c --no-shrink --format json").ended(1).json();
+
+    let first = &found["broken"][0];
+    let split = entry("split", &format!("fingerprint = {}", first["fingerprint"]));
+    room.write("s.toml", [SCENARIO, &split, &entry("old", "message = 'fixed'")].concat());
+
+    for share in [1, 2] {
+        room.run(&format!("fuzz s.toml --shard {share}/2 --json {share}.json")).ended(0);
+    }
+    for command in ["run s.toml --strict", "fuzz s.toml --corpus c", "merge 1.json 2.json"] {
+        let result = room.run(&format!("{command} --format json")).ended(0).json();
+        let known = &result["known-failures"];
+        assert_eq!(result["verdict"], "holds", "{command}");
+        assert_eq!(known[0]["first-seed"], Value::Null, "{command}");
+        assert_eq!(known[1]["runs"], found["seeds"]["broken"], "{command}");
+    }
+
+    let report = room.run("run s.toml").ended(0).out;
+    let replay = room.run(&format!("replay s.toml --seed {}", first["seed"])).ended(0).out;
+    let heads = [report.split("\n\n").next(), replay.split("\nHow it happened").next()];
+    insta::assert_snapshot!(heads.map(Option::unwrap).join("\n\n"));
+
+    let compared = room.run("compare s.toml ring --format json").out;
+    assert!(compared.contains(first["why"].as_str().expect("a text")), "{compared}");
+}
+
+#[test]
+fn an_entry_that_would_accept_too_much_is_refused() {
+    let room = Room::new();
+    let mut errors = String::new();
+    for section in [
+        entry("a", ""),
+        entry("a", "message = ' '"),
+        entry("a", "fingerprint = 'abc'"),
+        entry("a", "message = 'leads'").replace("one-leader", "one-leeder"),
+        entry("a", "message = 'leads'").replace("reason = 'no quorum'\n", ""),
+        "[[known-failures]]\nproperty = 'one-leader'".to_owned(),
+    ] {
+        room.write("s.toml", [SCENARIO, &section].concat());
+        errors += &room.run("run s.toml").refused().err;
+    }
+    insta::assert_snapshot!(errors);
+}
