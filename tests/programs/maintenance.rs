@@ -12,7 +12,7 @@ pub fn all() -> Vec<Test> {
         Native an_excused_exit_shows_its_last_line,
         Native a_departure_survives_a_kill_at_any_time,
         Native long_a_departure_excuses_no_other_failure,
-        Native a_swarm_draws_actions_and_restarts_the_cluster,
+        Native long_a_swarm_draws_actions_and_restarts_the_cluster,
         Native long_only_one_pattern_attacks_the_first_start,
     ]
 }
@@ -109,7 +109,7 @@ args  = ["{here}/service.sh"]
 ready = "^up"
 "#;
 
-fn a_swarm_draws_actions_and_restarts_the_cluster() {
+fn long_a_swarm_draws_actions_and_restarts_the_cluster() {
     let room = Room::new();
     for (action, kinds, is_drawn) in [
         ("'true'", "'promised'", false),
@@ -118,10 +118,10 @@ fn a_swarm_draws_actions_and_restarts_the_cluster() {
         ("{ run = 'true', random = 'n2' }", "['kill']", false),
     ] {
         room.write("s.toml", format!("{CLUSTER}actions.a = {action}"));
-        let command =
-            format!("--allow sh run s.toml --seeds 16 --dry-run --set nemesis.kinds={kinds}");
+        let command = format!("--allow sh run s.toml --dry-run --set nemesis.kinds={kinds}");
 
-        let profiles = room.run(&command).ended(0).out;
+        let profile = |seed| room.run(&format!("{command} --seed {seed}")).ended(0).out;
+        let profiles = String::from_iter((0..16).map(profile));
         has(&profiles, &["cluster-restarts"]);
         assert_eq!(profiles.contains("actions"), is_drawn, "{action} {kinds}");
     }

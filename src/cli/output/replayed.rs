@@ -35,10 +35,13 @@ impl Replayed<'_> {
             scenarios::failure::hex(outcome.digest)
         );
 
+        let has_other = runner.failures(outcome).iter().any(|one| one.verdict == Verdict::Broken);
         match story::lead(outcome, trace) {
+            _ if !outcome.known_failures.is_empty() && !has_other => {
+                head + &self.known_failure(layout)
+            }
             Some(lead) => head + &self.failure(lead, layout),
-            None if outcome.known_failures.is_empty() => head + &self.without_violation(layout),
-            None => head + &self.known_failure(layout),
+            None => head + &self.without_violation(layout),
         }
     }
 

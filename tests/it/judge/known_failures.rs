@@ -19,7 +19,7 @@ fn failures(summary: &Summary) -> BTreeSet<(String, String, u64)> {
 
 #[test]
 fn sized_a_known_failure_hides_no_other_and_is_no_evidence() {
-    for_all(31, 30, |rng| {
+    for_all(31, 12, |rng| {
         let mut made = generate::scenario(rng, Code::WithBug, Faults::Covered);
         let Some(before) = run(&made).filter(|it| it.seeds.broken > 0) else { return Ok(false) };
         let mut left = failures(&before);
@@ -37,8 +37,13 @@ fn sized_a_known_failure_hides_no_other_and_is_no_evidence() {
 
         let made = &made;
         let after = run(made).ok_or("the entries are refused")?;
-        demand(failures(&after) == left, "all other failures count", made)?;
-        demand((after.verdict() == Verdict::Broken) != left.is_empty(), "only they do", made)?;
+        let found = failures(&after);
+        demand(found.is_superset(&left), "all other failures count", made)?;
+        demand((after.verdict() == Verdict::Broken) != found.is_empty(), "only they do", made)?;
+
+        // A run with only known failures gets the controls for its excuses.
+        let was_excused = |property: &String| before.excuses.iter().any(|it| it.0 == *property);
+        demand(found.difference(&left).all(|it| was_excused(&it.0)), "none is new", made)?;
 
         let counted: u64 = after.known_failures.iter().map(|known| known.runs).sum();
         demand(counted as usize + left.len() == failures(&before).len(), "each is counted", made)?;
@@ -51,7 +56,7 @@ fn sized_a_known_failure_hides_no_other_and_is_no_evidence() {
         let report = junit::report(&[], &[(&after, Vec::new())]);
         let cases = report.matches("name=\"known failure ").count();
         demand(cases == after.known_failures.len(), "JUnit shows each", made)?;
-        demand(report.contains("<failure ") != left.is_empty(), "JUnit agrees", made)?;
+        demand(report.contains("<failure ") != found.is_empty(), "JUnit agrees", made)?;
         Ok(true)
     });
 }

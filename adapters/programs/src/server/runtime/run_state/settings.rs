@@ -43,8 +43,9 @@ pub struct Settings {
     /// Whether it is an attempt to shrink a failure. No report shows it, and the next one is almost the same.
     pub is_attempt: bool,
     pub disk_rules: DiskRules,
-    /// Whether the files of a first start are stored when it ends, and whether they are not although most seeds do that.
+    /// Whether the files of a first start are stored when it ends.
     pub has_safe_start: bool,
+    /// Whether only the other seeds have that.
     pub attacks_first_start: bool,
     pub has_faults_at_start: bool,
     pub processors: Option<u32>,
