@@ -16,6 +16,7 @@ pub fn all() -> Vec<Test> {
         Collection an_election_is_judged_by_its_last_lines_however_its_nodes_end,
         Collection long_a_bully_is_judged_and_compared,
         Collection long_a_store_needs_only_put_and_get,
+        Collection long_sockets_behave_as_on_one_computer,
         Collection each_program_needs_its_permission,
     ]
 }
@@ -258,6 +259,28 @@ fn long_a_store_needs_only_put_and_get() {
     );
     claim(&run(&room, 1, &top.replace("2,", "1,"), &server), "holds", "each-kind-served", "met");
 }
+
+fn long_sockets_behave_as_on_one_computer() {
+    let room = Room::new();
+    room.write("node.py", include_str!("terminals/sockets.py"));
+    let crash = "faults = [{ at = '1500ms', crash = 'n3', for = 'forever' }]";
+    for (case, nodes, top) in
+        [("hand-over", 2, ""), ("crash", 3, crash), ("spin", 2, ""), ("option", 2, "")]
+    {
+        let commands =
+            Vec::from_iter((1..=nodes).map(|it| format!("python3 -S node.py {case} {it}")));
+        let result = run(
+            &room,
+            1,
+            top,
+            &format!("terminals = {commands:?}\nready = 'at-once'\ntest.finally = 'true'"),
+        );
+
+        claim(&result, "holds", "no-panic", "met");
+        assert_eq!(result.to_string().contains("IP_RECVTOS"), case == "option");
+    }
+}
+
 
 fn each_program_needs_its_permission() {
     let room = with_program("ring");

@@ -280,19 +280,24 @@ impl Kernel {
         }
     }
 
+    // Most handlers call these helpers. Inlined copies would add tens of kilobytes, and save no time beside `ptrace`.
+    #[inline(never)]
     pub fn thread(&mut self) -> &mut Thread {
         self.threads.get_mut(&self.current).expect("the current thread exists")
     }
 
+    #[inline(never)]
     pub fn pid(&self) -> Id {
         self.threads[&self.current].pid
     }
 
+    #[inline(never)]
     pub fn process(&mut self) -> &mut Process {
         let pid = self.pid();
         self.processes.get_mut(&pid).expect("each thread has a process")
     }
 
+    #[inline(never)]
     pub fn memory(&self) -> Memory {
         Memory(self.threads[&self.current].real)
     }
@@ -318,6 +323,7 @@ impl Kernel {
     }
 
     /// Lets the current thread make a real call.
+    #[inline(never)]
     pub fn execute(&mut self, call: c_long, args: [u64; 6]) -> Result {
         let thread = self.thread();
         match thread.real.execute(&thread.registers, call, args) {
@@ -333,6 +339,7 @@ impl Kernel {
     }
 
     /// Ends the machine, and returns the error for the current call.
+    #[inline(never)]
     pub fn end(&mut self, end: End) -> Error {
         self.turn.end.get_or_insert(end);
         Error::NoReturn
@@ -345,12 +352,14 @@ impl Kernel {
     }
 
     /// Reports that we refuse what Linux would allow, and returns the error. `what` continues a sentence.
+    #[inline(never)]
     pub fn refuse(&mut self, what: String, error: Error) -> Error {
         self.report(format!("{what}, and got {error}"));
         error
     }
 
     /// Reports a difference from Linux, once.
+    #[inline(never)]
     pub fn report(&mut self, text: String) {
         if self.refusals.len() < MOST_REFUSALS && self.refusals.insert(text.clone()) {
             self.turn.refusals.push(text);
@@ -358,6 +367,7 @@ impl Kernel {
     }
 
     /// Refuses a call, or one form of it.
+    #[inline(never)]
     pub fn not_simulated(&mut self, call: &str) -> Error {
         self.refuse(format!("called `{call}`, which is not simulated"), ENOSYS)
     }

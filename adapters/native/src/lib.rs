@@ -159,6 +159,9 @@ pub struct Turn {
     pub opened_ports: Vec<Port>,
     #[doc(hidden)]
     pub sought_ports: Vec<Port>,
+    /// All its open ports on a shared localhost, if they have changed.
+    #[doc(hidden)]
+    pub held_ports: Option<Vec<Port>>,
     /// Whether a call has failed because of a fault of the disk.
     pub found_disk_full: bool,
     /// How, if it has only written a part or could not sync. It continues a sentence about the machine.

@@ -111,6 +111,12 @@ impl Machine {
         self.0.network.localhost.others.extend_from_slice(ports);
     }
 
+    /// Replaces the list of the ports that other machines have open now.
+    #[doc(hidden)]
+    pub fn set_held_ports(&mut self, ports: &[(NodeId, crate::Port)]) {
+        self.0.network.localhost.held_by_others = ports.to_vec();
+    }
+
     /// Replaces [`CPU_LIMIT`](crate::CPU_LIMIT).
     #[doc(hidden)]
     pub fn limit_cpu(&mut self, limit: sim_core::Span) {

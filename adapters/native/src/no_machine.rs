@@ -131,6 +131,8 @@ impl Machine {
     #[doc(hidden)]
     pub fn share_localhost(&mut self, _: &[(NodeId, crate::Port)]) {}
     #[doc(hidden)]
+    pub fn set_held_ports(&mut self, _: &[(NodeId, crate::Port)]) {}
+    #[doc(hidden)]
     pub fn follow_log(&mut self, _: &str) {}
     #[doc(hidden)]
     pub fn limit_cpu(&mut self, _: sim_core::Span) {}

@@ -16,7 +16,8 @@ use syscalls::Sysno;
 const FALLBACK: &str = "Programs then use an older call.";
 const SEND: &str = "No `MSG_OOB`, `MSG_FASTOPEN` or broadcast. The only control data is \
     `SCM_RIGHTS`, on Unix connections.";
-const RECEIVE: &str = "No `MSG_OOB` or error queue. The only control data is `SCM_RIGHTS`.";
+const RECEIVE: &str = "No `MSG_OOB` or error queue. The only control data is `SCM_RIGHTS`, and \
+    `SCM_CREDENTIALS` with the real ids of the sender.";
 const OPEN: &str = "`O_TMPFILE` gives `EOPNOTSUPP`, and `O_DIRECT` only checks the alignment. `O_PATH` cannot \
     open a symbolic link itself.";
 const STAT: &str = "The times of status change and birth equal that of modification. Holes count \
@@ -147,7 +148,7 @@ pub const TABLE: &[Group] = table! {
             Partial("Most options read as 0 until they are set. `TCP_INFO` has only the state.")
             => k.getsockopt(fd, (level, name), at, length_at);
         setsockopt(fd: Fd, level: Int, name: Int, at: Data, length: Int)
-            Partial("Only timeouts, keepalive, a linger time of 0, the reuse of ports, and for TCP \
+            Partial("Only timeouts, keepalive, a linger time of 0, the reuse of ports, `SO_PASSCRED`, and for TCP \
                 `SO_SNDBUF`, `TCP_NODELAY` and `TCP_QUICKACK` have their effect. Multicast is refused.")
             => k.setsockopt(fd, (level, name), at, length);
         sendto(fd: Fd, data: Data, size: Size, flags: Flags, at: SocketName, length: Size)

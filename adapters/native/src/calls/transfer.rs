@@ -281,7 +281,16 @@ impl Kernel {
             require(!is_reset, ECONNRESET)?;
             return if pipe.is_closed { Ok((0, false)) } else { self.wait_for(open_file, flags) };
         };
-        let count = available.min(parts.length());
+
+        let mut count = available.min(parts.length());
+        if let Ok(socket) = open_file.socket() {
+            let (sender, length) = pipe.next_sender();
+            socket.last_sender.set(sender);
+            if socket.has(SO_PASSCRED) {
+                count = count.min(length);
+            }
+        }
+
         parts.fill(&pipe.bytes.make_contiguous()[..count])?;
         let is_cut = pipe.lengths.is_some() && count < available;
         if flags & MSG_PEEK == 0 {
@@ -391,6 +400,9 @@ impl Kernel {
             let Some(bytes) = bytes else {
                 return Some(done as i64).filter(|done| *done > 0).ok_or(EFAULT);
             };
+            if stream.is_socket() {
+                pipe.set_sender(self.real_credentials());
+            }
             pipe.push(&bytes, self.wake_waiters());
             done += count;
         } else if done == 0 && least > 0 {

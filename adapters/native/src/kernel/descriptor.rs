@@ -125,11 +125,13 @@ impl OpenFile {
 
 impl Kernel {
     /// The open file of a descriptor, also of one with `O_PATH`.
+    #[inline(never)]
     pub fn any_open_file(&self, fd: Fd) -> Result<Rc<OpenFile>> {
         let found = self.processes[&self.pid()].descriptors.get(&fd);
         found.map(|it| it.open_file.clone()).ok_or(EBADF)
     }
 
+    #[inline(never)]
     pub fn open_file(&self, fd: Fd) -> Result<Rc<OpenFile>> {
         Some(self.any_open_file(fd)?).filter(|it| !it.has(O_PATH)).ok_or(EBADF)
     }
@@ -152,6 +154,7 @@ impl Kernel {
     }
 
     /// Gives the current process a descriptor for a new object.
+    #[inline(never)]
     pub fn open(&mut self, object: Object, flags: c_int) -> Result<Fd> {
         let fd = self.free_descriptor(0)?;
         let open_file = OpenFile { id: self.stamp(), object, flags: Cell::new(flags & !O_CLOEXEC) };
@@ -160,6 +163,7 @@ impl Kernel {
     }
 
     /// Lets a descriptor refer to an open file, and closes what it referred to.
+    #[inline(never)]
     pub fn install(&mut self, fd: Fd, open_file: Rc<OpenFile>, closes_on_exec: bool) -> Fd {
         let old = self.process().descriptors.insert(fd, Descriptor { open_file, closes_on_exec });
         old.into_iter().for_each(|old| self.release(self.pid(), old));

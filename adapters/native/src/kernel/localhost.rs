@@ -1,8 +1,10 @@
 //! Machines can share localhost, like the terminals of one computer. A port then belongs to the machine that has opened
 //! it, and packets for it cross the simulated network.
 
-use super::Kernel;
 use super::network::{LOOPBACK, Network, ROUTE_V6};
+use super::socket::{Role, Socket};
+use super::{Kernel, Result, require};
+use crate::abi::*;
 use crate::{Host, Port};
 use sim_core::NodeId;
 use sockets::Endpoint;
@@ -17,9 +19,14 @@ const MOST_PORTS: usize = 1_000;
 #[derive(Clone, Default)]
 pub struct Localhost {
     pub is_shared: bool,
-    /// The ports of other machines. They keep their owners during a crash.
+    /// The ports that other machines have ever opened. Until another one takes it, a port keeps its owner, so that it
+    /// is silent during a crash.
     pub others: Vec<(NodeId, Port)>,
+    /// Those of them that are open now.
+    pub held_by_others: Vec<(NodeId, Port)>,
+    /// The same two lists for this machine.
     opened: Vec<Port>,
+    held: Vec<Port>,
     sought: Vec<Port>,
 }
 
@@ -31,6 +38,10 @@ fn receives(open: &Port, to: &Port) -> bool {
             || own.is_unspecified()
             || wanted.is_unspecified()
             || !own.is_loopback() && !wanted.is_loopback())
+}
+
+fn last_receiver(ports: &[(NodeId, Port)], to: &Port) -> Option<NodeId> {
+    ports.iter().rfind(|(_, open)| receives(open, to)).map(|(owner, _)| *owner)
 }
 
 impl Network {
@@ -49,15 +60,18 @@ impl Network {
 
     /// The other machine that has a port of this one.
     fn owner(&self, port: &Port) -> Option<NodeId> {
-        if self.localhost.opened.iter().any(|own| receives(own, port)) {
+        let Localhost { others, held_by_others, opened, held, .. } = &self.localhost;
+        let is_among = |ports: &[Port]| ports.iter().any(|own| receives(own, port));
+        if is_among(held) {
             return None;
         }
-        let known = self
-            .localhost
-            .others
-            .iter()
-            .rfind(|(_, open)| receives(open, port))
-            .map(|(owner, _)| *owner);
+
+        let holder = last_receiver(held_by_others, port);
+        if holder.is_some() || is_among(opened) {
+            return holder;
+        }
+
+        let known = last_receiver(others, port);
         known.or(self
             .owner_of_ephemeral(port.address.port())
             .filter(|owner| port.is_udp && !self.is_own(*owner)))
@@ -67,12 +81,51 @@ impl Network {
 impl Kernel {
     /// `is_public`: whether other machines can reach it without a shared localhost.
     pub fn note_open_port(&mut self, port: Port, is_public: bool) {
-        let Localhost { is_shared, opened, .. } = &mut self.network.localhost;
+        let Localhost { is_shared, opened, held, .. } = &mut self.network.localhost;
         self.turn.has_listened |= is_public || *is_shared;
         if opened.len() < MOST_PORTS && !opened.contains(&port) {
             opened.push(port);
             self.turn.opened_ports.push(port);
         }
+        if *is_shared && held.len() < MOST_PORTS && !held.contains(&port) {
+            held.push(port);
+            self.turn.held_ports = Some(held.clone());
+        }
+    }
+
+    /// Gives up the ports whose last socket has closed.
+    pub fn free_closed_ports(&mut self) {
+        let mut held = std::mem::take(&mut self.network.localhost.held);
+        let before = held.len();
+        held.retain(|port| {
+            self.has_bound(&|socket| match *socket.role.borrow() {
+                Role::TcpListener(_) => !port.is_udp && socket.inet() == port.address,
+                Role::Udp(at) => port.is_udp && at.port == port.address.port(),
+                _ => false,
+            })
+        });
+
+        if held.len() < before {
+            self.turn.held_ports = Some(held.clone());
+        }
+        self.network.localhost.held = held;
+    }
+
+    /// Fails if another machine has this port of localhost open.
+    pub fn check_shared_port(&mut self, socket: &Socket, address: SocketAddr) -> Result<()> {
+        let port = Port { is_udp: socket.kind == SOCK_DGRAM, address };
+        let may_share = socket.has(SO_REUSEPORT) || port.is_udp && socket.has(SO_REUSEADDR);
+        if may_share || last_receiver(&self.network.localhost.held_by_others, &port).is_none() {
+            return Ok(());
+        }
+
+        // Nodes that use their host names can all listen on one port.
+        if address.ip().is_unspecified() {
+            self.report(format!(
+                "opened {port} although another node has it; one computer would answer EADDRINUSE"
+            ));
+        }
+        require(!address.ip().is_loopback(), EADDRINUSE)
     }
 
     /// Where the packets of a socket at `from` go, and the addresses in them unless they are those of the machines.

@@ -13,6 +13,9 @@ pub const SOCKET_CAPACITY: usize = 212_992;
 /// A write of at most this many bytes is never split.
 pub const ATOMIC: usize = 4_096;
 
+/// A process, with its user and its group.
+pub type Credentials = (super::Id, [u32; 2]);
+
 #[derive(Clone)]
 pub struct Pipe {
     pub bytes: VecDeque<u8>,
@@ -30,7 +33,9 @@ pub struct Pipe {
     pub written: u64,
     pub passed: VecDeque<(Range<u64>, Rc<OpenFile>)>,
     /// The process that has made the connection, with its user and group, for `SO_PEERCRED`.
-    pub connector: (super::Id, [u32; 2]),
+    pub connector: Credentials,
+    /// Each change of the process that writes to a socket, with the number of bytes before it.
+    senders: Vec<(u64, Credentials)>,
     pub name: Option<Name>,
 }
 
@@ -55,6 +60,7 @@ impl Pipe {
             for_writer: 0,
             written: 0,
             connector: (0, [0; 2]),
+            senders: Vec::new(),
             name: None,
             passed: VecDeque::new(),
         }))
@@ -82,6 +88,25 @@ impl Pipe {
         self.written += bytes.len() as u64;
         self.lengths.iter_mut().for_each(|lengths| lengths.push_back(bytes.len()));
         self.for_reader = stamp;
+    }
+
+    /// Notes who writes the next bytes.
+    pub fn set_sender(&mut self, sender: Credentials) {
+        if self.senders.last().is_none_or(|(_, last)| *last != sender) {
+            self.senders.push((self.written, sender));
+        }
+    }
+
+    /// Who has written the next unread byte, and how many bytes come before those of another process.
+    pub fn next_sender(&mut self) -> (Credentials, usize) {
+        let read = self.written - self.bytes.len() as u64;
+        while self.senders.get(1).is_some_and(|(start, _)| *start <= read) {
+            self.senders.remove(0);
+        }
+
+        let sender = self.senders.first().map(|(_, sender)| *sender).unwrap_or_default();
+        let end = self.senders.get(1).map_or(self.written, |(start, _)| *start);
+        (sender, (end - read) as usize)
     }
 
     /// Removes bytes that were read, or the whole message.

@@ -1,7 +1,7 @@
 //! Chooses the thread that runs next. It can change before and after each call, and at breakpoints.
 
 use super::clock::Deadline;
-use super::thread::{State, Wait};
+use super::thread::{State, Thread, Wait};
 use super::{Id, Kernel, Result};
 use crate::abi::{EAGAIN, EINTR, Error};
 use sim_core::Rng;
@@ -15,6 +15,10 @@ const MOST_WORK: u64 = 500_000;
 /// Otherwise it would use up each turn.
 const PATIENCE: u32 = 16;
 const LONGEST_REST: u64 = 1_000_000;
+/// A thread also looks for work if a call fails or reads nothing this often in a row. Any other call with the same
+/// result can be a part of a computation, so it must repeat far more often.
+const EMPTY_REPEATS: u32 = 1_000;
+const OTHER_REPEATS: u32 = 50_000;
 /// Threads are set aside for at most one part in this many of the time, so that a busy machine keeps its throughput.
 pub(super) const STALL_SHARE: u64 = 5;
 /// Unused stall time accumulates over at most this many nanoseconds.
@@ -232,7 +236,8 @@ impl Kernel {
         let thread = self.thread();
         thread.mask = thread.saved_mask.take().unwrap_or(thread.mask);
         if self.deliver_signals() && !self.process().is_stopped {
-            self.consider_rest(effect(call, result));
+            let is_idle = repeats_in_vain(self.thread(), call, result);
+            self.consider_rest(if is_idle { Effect::Looked } else { effect(call, result) });
         }
     }
 
@@ -263,6 +268,29 @@ impl Kernel {
             (thread.state, thread.deadline) = (State::Waits(wait), Some(clock.after(Some(span))));
         }
     }
+}
+
+/// Counts a call that has ended. Returns whether the thread only waits for it to give another result.
+fn repeats_in_vain(thread: &mut Thread, call: u64, result: Result) -> bool {
+    use Sysno::*;
+    let patience = match (Sysno::new(call as usize), result, effect(call, result)) {
+        // A runtime makes these calls around the one that repeats.
+        (Some(poll | ppoll | select | pselect6 | epoll_wait | epoll_pwait | futex), ..)
+        | (.., Effect::Looked) => return false,
+        (Some(getrandom | sendfile | splice | sendmmsg | recvmmsg), Ok(1..), _)
+        | (.., Effect::Worked) => {
+            thread.repeats = 0;
+            return false;
+        }
+        (Some(read | readv | pread64 | recvfrom | recvmsg), ..) | (_, Err(_), _) => EMPTY_REPEATS,
+        _ => OTHER_REPEATS,
+    };
+
+    let this_call = [call, thread.registers.rdi, thread.registers.rax];
+    thread.repeats =
+        if this_call == thread.last_call { thread.repeats.saturating_add(1) } else { 0 };
+    thread.last_call = this_call;
+    thread.repeats >= patience
 }
 
 fn effect(call: u64, result: Result) -> Effect {

@@ -2,7 +2,7 @@
 
 use super::Kernel;
 use super::descriptor::OpenFile;
-use super::pipe::Stream;
+use super::pipe::{Credentials, Stream};
 use crate::abi::*;
 use sim_core::sorted::VecMap;
 use sockets::ports::Usage;
@@ -37,7 +37,7 @@ pub enum Role {
     /// A Unix socket with a connection.
     Pair(Stream),
     /// A Unix socket for datagrams, or one of netlink(7).
-    Mailbox(Queue<Vec<u8>>),
+    Mailbox(Queue<(Vec<u8>, Credentials)>),
 }
 
 #[derive(Clone)]
@@ -63,6 +63,8 @@ pub struct Socket {
     pub was_measured: Cell<bool>,
     /// The argument of `listen`. One connection more than this can wait.
     pub backlog: Cell<usize>,
+    /// The process that has sent what it last received, for `SO_PASSCRED`.
+    pub last_sender: Cell<Credentials>,
 }
 
 pub fn as_v6(ip: IpAddr) -> Ipv6Addr {
@@ -98,9 +100,11 @@ impl Socket {
             changed,
             was_measured: Cell::new(false),
             backlog: Cell::new(0),
+            last_sender: Cell::default(),
         }
     }
 
+    #[inline(never)]
     pub fn role(&self) -> Role {
         self.role.borrow().clone()
     }
@@ -143,6 +147,7 @@ impl Socket {
     }
 
     /// The value that an option was set to, or else zeros.
+    #[inline(never)]
     pub fn option(&self, level: c_int, name: c_int) -> [u64; 2] {
         self.options.borrow().get(&(level, name)).copied().unwrap_or_default()
     }
@@ -232,9 +237,13 @@ impl Kernel {
                 if self.has_bound(&|other| matches!(other.role(), Role::Udp(its) if its == at)) => {
             }
             Role::TcpListener(at) => {
-                self.on_wire(|network, wire| network.tcp.stop_listening(at, wire))
+                self.on_wire(|network, wire| network.tcp.stop_listening(at, wire));
+                self.free_closed_ports();
             }
-            Role::Udp(at) => self.network.udp.close(at),
+            Role::Udp(at) => {
+                self.network.udp.close(at);
+                self.free_closed_ports();
+            }
             Role::Tcp(id) => self.on_wire(|network, wire| {
                 network.tcp.close(id, socket.usage(), socket.resets_at_close(), wire)
             }),

@@ -35,6 +35,9 @@ pub struct Thread {
     pub ran_until: u64,
     /// How often it has looked for something to do, since it has waited or worked.
     pub polls: u32,
+    /// The number, the first argument and the result of its last call that did no work, and how often they repeated.
+    pub last_call: [u64; 3],
+    pub repeats: u32,
     pub counter_reads: CounterReads,
     /// How often it has passed the breakpoint of a loop since its last call.
     pub rounds: u32,
@@ -104,6 +107,8 @@ impl Thread {
             work: 0,
             ran_until: 0,
             polls: 0,
+            last_call: [0; 3],
+            repeats: 0,
             counter_reads: CounterReads::default(),
             rounds: 0,
             naps: 0,

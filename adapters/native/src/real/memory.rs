@@ -74,6 +74,7 @@ impl Memory {
     }
 
     /// The caller limits the length.
+    #[inline(never)]
     pub fn read(self, at: Address, length: usize) -> Result<Vec<u8>> {
         let mut bytes = vec![0; length];
         (length == 0 || self.read_some(at, &mut bytes) == length).then_some(bytes).ok_or(EFAULT)
@@ -84,6 +85,7 @@ impl Memory {
         self.read(at, size_of::<T>())
     }
 
+    #[inline(never)]
     pub fn write(self, at: Address, bytes: &[u8]) -> Result<()> {
         (bytes.is_empty() || self.write_some(at, bytes) == bytes.len()).then_some(()).ok_or(EFAULT)
     }
@@ -112,6 +114,7 @@ impl Memory {
     }
 
     /// The caller limits the count.
+    #[inline(never)]
     pub fn word_list(self, at: Address, count: usize) -> Result<Vec<u64>> {
         let bytes = self.read(at, 8 * count)?;
         Ok(bytes.as_chunks().0.iter().map(|word| u64::from_le_bytes(*word)).collect())
@@ -121,6 +124,7 @@ impl Memory {
         self.word_list(at, N)?.try_into().map_err(|_| EFAULT)
     }
 
+    #[inline(never)]
     pub fn int(self, at: Address) -> Result<u32> {
         let mut bytes = [0; 4];
         (self.read_some(at, &mut bytes) == 4).then(|| u32::from_le_bytes(bytes)).ok_or(EFAULT)

@@ -119,7 +119,7 @@ impl Kernel {
                 &[&(-libc::ENOENT).to_le_bytes(), &request[..16]].concat(),
             ),
         };
-        queue.borrow_mut().0.push_back((SocketAddress::Netlink(0), answer));
+        queue.borrow_mut().0.push_back((SocketAddress::Netlink(0), (answer, Default::default())));
         queue.borrow_mut().1 = self.wake_waiters();
     }
 

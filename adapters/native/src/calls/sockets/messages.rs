@@ -103,9 +103,14 @@ impl Kernel {
                     if peeks { waiting.front().cloned() } else { waiting.pop_front() }?;
                 Some((SocketAddress::Inet(datagram.sender(from)), datagram.bytes.0.to_vec()))
             }
-            Role::Mailbox(queue) if peeks => queue.borrow().0.front().cloned(),
             Role::Mailbox(queue) => {
-                queue.borrow_mut().0.pop_front().inspect(|_| _ = self.wake_waiters())
+                let waiting = &mut queue.borrow_mut().0;
+                let (from, (bytes, sender)) = match peeks {
+                    true => waiting.front().cloned(),
+                    false => waiting.pop_front().inspect(|_| _ = self.wake_waiters()),
+                }?;
+                socket.last_sender.set(sender);
+                Some((from, bytes))
             }
             _ => None,
         }
@@ -199,7 +204,7 @@ impl Kernel {
         let open_file = self.open_file(fd)?;
         let Header { name, buffers, control: room } = self.header(&open_file, at)?;
         let (count, is_cut, from) = self.receive(&open_file, buffers, flags)?;
-        let (control, lacks) = self.take_rights(open_file.socket()?, room.length, flags);
+        let (control, lacks) = self.take_control(open_file.socket()?, room.length, flags);
         if !name.at.is_null() {
             self.write_address(
                 open_file.socket()?,

@@ -1,9 +1,9 @@
-//! The options of socket(7), ip(7) and tcp(7). All are stored. Those for timeouts, lingering, sending and the reuse
-//! of ports have an effect; the others tune what the simulation does not have.
+//! The options of socket(7), ip(7) and tcp(7). All are stored. Those for timeouts, lingering, sending, credentials
+//! and the reuse of ports have an effect; the others tune what the simulation does not have.
 
 use crate::abi::*;
 use crate::calls::time::Unit;
-use crate::kernel::pipe::SOCKET_CAPACITY;
+use crate::kernel::pipe::{Credentials, SOCKET_CAPACITY};
 use crate::kernel::socket::{Role, Socket};
 use crate::kernel::{Kernel, Result, require};
 use crate::real::words;
@@ -16,6 +16,25 @@ type Name = (c_int, c_int);
 const PATIENCE: Span = Span::secs(924);
 /// No level has an option with a higher number.
 const LAST_NAME: c_int = 127;
+
+/// The options that ask for control data which never comes. `IP_RECVERR` is left out, because each lookup of a name
+/// sets it.
+const UNANSWERED: &[(Name, &str)] = &[
+    ((SOL_SOCKET, SO_TIMESTAMP), "SO_TIMESTAMP"),
+    ((SOL_SOCKET, SO_TIMESTAMPNS), "SO_TIMESTAMPNS"),
+    ((SOL_SOCKET, SO_TIMESTAMPING), "SO_TIMESTAMPING"),
+    ((SOL_SOCKET, SO_PASSSEC), "SO_PASSSEC"),
+    ((SOL_SOCKET, SO_RXQ_OVFL), "SO_RXQ_OVFL"),
+    ((SOL_IP, IP_PKTINFO), "IP_PKTINFO"),
+    ((SOL_IP, IP_RECVTTL), "IP_RECVTTL"),
+    ((SOL_IP, IP_RECVTOS), "IP_RECVTOS"),
+    ((SOL_IP, IP_RECVOPTS), "IP_RECVOPTS"),
+    ((SOL_IP, IP_RECVORIGDSTADDR), "IP_RECVORIGDSTADDR"),
+    ((SOL_IPV6, IPV6_RECVPKTINFO), "IPV6_RECVPKTINFO"),
+    ((SOL_IPV6, IPV6_RECVHOPLIMIT), "IPV6_RECVHOPLIMIT"),
+    ((SOL_IPV6, IPV6_RECVTCLASS), "IPV6_RECVTCLASS"),
+    ((SOL_IPV6, IPV6_RECVORIGDSTADDR), "IPV6_RECVORIGDSTADDR"),
+];
 
 /// The size of an option, if the socket has it.
 fn size(socket: &Socket, name: Name) -> Result<usize> {
@@ -62,7 +81,7 @@ fn value(socket: &Socket, name: Name) -> [u64; 2] {
 
 impl Socket {
     /// Sets what `SO_PEERCRED` reports. As on Linux, a listener stores its own process for its clients.
-    pub(super) fn set_peer_process(&self, (pid, [user, group]): (pid_t, [u32; 2])) {
+    pub(super) fn set_peer_process(&self, (pid, [user, group]): Credentials) {
         self.options.borrow_mut().insert(
             (SOL_SOCKET, SO_PEERCRED),
             stored(&encode!(ucred { pid: pid, uid: user, gid: group })),
@@ -78,8 +97,14 @@ impl Socket {
 
 impl Kernel {
     /// The current process, with its user and its group.
-    pub(super) fn credentials(&mut self) -> (pid_t, [u32; 2]) {
+    pub(super) fn credentials(&mut self) -> Credentials {
         (self.pid(), self.process().user.effective())
+    }
+
+    /// The same with its real ids, which messages carry.
+    pub fn real_credentials(&mut self) -> Credentials {
+        let [users, groups] = self.process().user.ids;
+        (self.pid(), [users[0], groups[0]])
     }
 
     pub fn setsockopt(&mut self, fd: Fd, name: Name, at: Address, length: c_int) -> Result {
@@ -112,6 +137,13 @@ impl Kernel {
             }
             _ => first,
         };
+
+        if first != 0
+            && let Some((_, option)) = UNANSWERED.iter().find(|(known, _)| *known == name)
+        {
+            self.report(format!("set `{option}`, whose control data is not simulated"));
+        }
+
         socket.options.borrow_mut().insert(name, [first, second]);
         self.set_timeouts(socket);
         self.tune(socket, 0, 0);

@@ -126,7 +126,8 @@ impl Kernel {
         if queue.0.len() >= MOST_DATAGRAMS {
             return self.wait_to_write(open_file, flags);
         }
-        queue.0.push_back((open_file.socket()?.local.borrow().clone(), bytes.to_vec()));
+        let datagram = (bytes.to_vec(), self.real_credentials());
+        queue.0.push_back((open_file.socket()?.local.borrow().clone(), datagram));
         queue.1 = self.wake_waiters();
         Ok(())
     }
@@ -149,6 +150,33 @@ impl Kernel {
             offset += size.next_multiple_of(8);
         }
         Ok(passed)
+    }
+
+    /// At most `room` bytes of control data for what was just received, and whether some of it did not fit.
+    pub(super) fn take_control(
+        &mut self,
+        socket: &Socket,
+        room: u64,
+        flags: c_int,
+    ) -> (Vec<u8>, bool) {
+        const WHOLE: u64 = HEADER + size_of::<ucred>() as u64;
+        let wants_sender = socket.has(SO_PASSCRED) && socket.family != AF_INET;
+        let (pid, [user, group]) = socket.last_sender.take();
+
+        let mut control = Vec::new();
+        if wants_sender && room >= HEADER {
+            control.extend_from_slice(&encode!(cmsghdr {
+                cmsg_len: WHOLE.min(room),
+                cmsg_level: SOL_SOCKET,
+                cmsg_type: SCM_CREDENTIALS
+            }));
+            control.extend_from_slice(&encode!(ucred { pid: pid, uid: user, gid: group }));
+            control.resize(WHOLE.next_multiple_of(8).min(room) as usize, 0);
+        }
+
+        let (rights, lacks_rights) = self.take_rights(socket, room - control.len() as u64, flags);
+        control.extend_from_slice(&rights);
+        (control, lacks_rights || wants_sender && room < WHOLE)
     }
 
     /// Opens the descriptors that came with the bytes that were read, as far as control data of this length can name

@@ -140,6 +140,28 @@ sequences!(
         see!(peer == child as i32);
     }
 
+    fn credentials_name_the_sender() {
+        let mailbox = named(SOCK_DGRAM, "s");
+        for (a, b) in [pair(SOCK_STREAM), pair(SOCK_DGRAM), (client(SOCK_DGRAM, "s"), mailbox)] {
+            set_option(b, SOL_SOCKET, SO_PASSCRED, 1);
+            let child = fork(|| poke(a));
+            reap(child);
+            put(a, "own");
+            see!(take(b, 64, MSG_PEEK) == child);
+            see!(take(b, 64, 0) == child);
+            see!(take(b, 64, 0) == pid());
+        }
+    }
+
+    fn credentials_come_before_descriptors() {
+        for room in [0, 20, 28, 32, 64] {
+            let (a, b) = pair(SOCK_STREAM);
+            set_option(b, SOL_SOCKET, SO_PASSCRED, 1);
+            pass(a, &[a]);
+            see!(take(b, room, 0) == pid());
+        }
+    }
+
     fn large_write() {
         large_transfer(pair(SOCK_STREAM));
     }

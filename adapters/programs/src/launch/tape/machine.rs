@@ -72,6 +72,10 @@ impl Taped {
         self.tell(("ports", ports), |it| it.share_localhost(ports));
     }
 
+    pub fn set_held_ports(&self, ports: &[(NodeId, native::Port)]) {
+        self.tell(("held ports", ports), |it| it.set_held_ports(ports));
+    }
+
     pub fn exec(&self, command: &Exec) -> Result<Job, String> {
         job(self.ask(("exec", command), |it| Some(Answer::Job(it.exec(command)))))
     }

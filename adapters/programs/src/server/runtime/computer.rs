@@ -35,6 +35,8 @@ pub struct Computer {
     loops: usize,
     /// The number of ports of the run that it knows.
     ports: usize,
+    /// How often the open ports had changed when it last got them.
+    port_changes: u64,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
     epoch: u64,
     /// When the timer of the process expires.
@@ -197,6 +199,7 @@ impl Computer {
             cost,
             loops: 0,
             ports: 0,
+            port_changes: 0,
             epoch,
             alarm: Time::NEVER,
             has_reported_setup: false,
@@ -388,6 +391,10 @@ impl Computer {
             self.machine.share_localhost(&Vec::from_iter(
                 ports.iter().copied().filter(|(owner, _)| *owner != self.id),
             ));
+        }
+        if self.port_changes < ctx.shared.ports.changes {
+            self.port_changes = ctx.shared.ports.changes;
+            self.machine.set_held_ports(&ctx.shared.ports.held_by_others(self.id));
         }
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
         let phase = ctx.shared.phase(ctx.true_now());

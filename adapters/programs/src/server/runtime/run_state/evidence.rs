@@ -65,6 +65,7 @@ impl RunState {
         self.evidence.hits.extend(hit);
         if step.kind.is_crash() {
             self.evidence.connections.see_crash(step);
+            step.hit.iter().for_each(|node| self.ports.free(*node));
         }
     }
 

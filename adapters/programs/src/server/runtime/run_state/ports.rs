@@ -11,6 +11,9 @@ const MOST: usize = 1_000;
 pub struct Ports {
     /// In the order in which they were first opened.
     pub opened: Vec<(NodeId, Port)>,
+    /// Those that are open now on a shared localhost, and how often this list has changed.
+    held: Vec<(NodeId, Port)>,
+    pub changes: u64,
     /// Those that were sought at localhost.
     pub sought: Vec<(NodeId, Port)>,
     /// The machines that have sent any packet.
@@ -21,6 +24,11 @@ pub struct Ports {
 
 impl Ports {
     pub fn see(&mut self, node: NodeId, turn: &Turn) {
+        if let Some(ports) = &turn.held_ports {
+            self.free(node);
+            self.changes += 1;
+            self.held.extend(ports.iter().map(|port| (node, *port)));
+        }
         for port in &turn.opened_ports {
             if !self.opened.contains(&(node, *port)) {
                 self.opened.push((node, *port));
@@ -31,6 +39,16 @@ impl Ports {
                 self.sought.push((node, *port));
             }
         }
+    }
+
+    pub fn free(&mut self, node: NodeId) {
+        let rest = self.held_by_others(node);
+        self.changes += u64::from(rest.len() < self.held.len());
+        self.held = rest;
+    }
+
+    pub fn held_by_others(&self, node: NodeId) -> Vec<(NodeId, Port)> {
+        self.held.iter().copied().filter(|(owner, _)| *owner != node).collect()
     }
 
     pub fn of(&self, node: NodeId) -> impl Iterator<Item = &Port> {
