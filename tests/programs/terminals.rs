@@ -17,6 +17,7 @@ pub fn all() -> Vec<Test> {
         Collection long_a_bully_is_judged_and_compared,
         Collection long_a_store_needs_only_put_and_get,
         Collection long_sockets_behave_as_on_one_computer,
+        Native a_crash_of_go_is_quoted_by_its_fatal_error,
         Collection each_program_needs_its_permission,
     ]
 }
@@ -281,6 +282,17 @@ fn long_sockets_behave_as_on_one_computer() {
     }
 }
 
+fn a_crash_of_go_is_quoted_by_its_fatal_error() {
+    let room = Room::new();
+    let error = "fatal error: sync: unlock of unlocked mutex";
+    let stack = "goroutine 1 [running]:\ninternal/sync.fatal({0x493d22?, 0x486460?})\n\
+                 \t/go/src/runtime/panic.go:1191 +0x18\nmain.main()\n\t/app/main.go:3 +0x2d";
+    room.write("crash", format!("{error}\n\n{stack}\n"));
+
+    let result = run(&room, 1, "", "terminals = ['sleep 9; cat crash; exit 2']\nready = 'at-once'");
+    let why = claim(&result, "broken", "no-panic", "failed")["why"].as_str().unwrap();
+    assert_eq!(results::stored_text::exit_in(why).unwrap().1[0], error);
+}
 
 fn each_program_needs_its_permission() {
     let room = with_program("ring");

@@ -7,6 +7,7 @@ use splitbrain::sim_core::Rng;
 
 pub fn all() -> Vec<Test> {
     tests![
+        Native a_final_test_that_skips_in_some_runs_is_not_judged,
         Native sized_only_the_server_and_its_test_decide_the_verdict,
         Native a_server_that_does_not_stay_up_does_not_hold,
         Collection long_a_weaker_engine_says_what_it_did_not_test,
@@ -31,6 +32,21 @@ fn verdict([server, on_exit]: [&str; 2], test: &str, keys: &str, command: &str) 
     let verdict = serde_json::from_str::<Value>(&said.out).expect(&said.err)["verdict"].clone();
     said.ended((verdict == "broken").into());
     verdict
+}
+
+fn a_final_test_that_skips_in_some_runs_is_not_judged() {
+    let room = Room::new();
+    let test = "[ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && echo 1 passed in 1s || echo 1 skipped in 1s";
+    room.write("s.toml", format!(
+        "title = 't'\nprotocol = 'server'\nnodes = 1\nduration = '1s'\nseeds = 8\n[server]\nbin = 'sh'\n\
+         args = ['-c', '{STAYS}']\nready = 'at-once'\ntest.finally = '{test}'"
+    ));
+
+    let result = room.run("--allow sh run s.toml --format json").json();
+    let tally =
+        result["properties"].as_array().unwrap().iter().find(|it| it["property"] == "finally");
+    assert!(tally.unwrap()["held"].as_u64() > Some(0));
+    assert_eq!(result["verdict"], "not-judged");
 }
 
 fn sized_only_the_server_and_its_test_decide_the_verdict() {

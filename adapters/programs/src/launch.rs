@@ -7,7 +7,7 @@
 //! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
 //! | `tape` | answers for machines from earlier runs, and copies to continue from |
 //! | `loops` | runs a seed again if a thread spins in a loop that counts |
-//! | `output` | its lines |
+//! | `output` `test_counts` | its lines; how many cases a test suite has executed |
 //! | `dump` | copies the simulated disks and the logs of calls into a folder |
 //! | `capture` | records the packets of servers as a pcap file |
 //! | `threads` | says where the threads of a machine wait |
@@ -23,5 +23,6 @@ pub mod output;
 pub mod program;
 pub mod stage;
 pub mod tape;
+pub mod test_counts;
 pub mod threads;
 pub mod watch;

@@ -97,6 +97,12 @@ impl Log {
     }
 }
 
+/// Whether a line is one of the two that Go prints for a frame of its stack.
+pub fn is_frame_of_go(line: &str) -> bool {
+    let is_place = line.starts_with([' ', '\t']) && line.contains(".go:");
+    is_place || line.ends_with(')') && line.split(' ').next().is_some_and(|name| name.contains('('))
+}
+
 pub fn is_reason(line: &str) -> bool {
     let name = line.split([':', '[']).next().unwrap_or_default().trim_end();
     ["panic", "fatal error"].contains(&name)

@@ -3,7 +3,8 @@
 use super::process::Ctx;
 use super::rules::Values;
 use crate::json::printable;
-use crate::launch::output::{Lines, is_reason};
+use crate::launch::output::{Lines, is_frame_of_go, is_reason};
+use crate::launch::test_counts::is_empty_suite;
 use crate::workload::facts;
 use sim_core::logs::{self, Weight};
 use sim_core::reason::Output;
@@ -56,8 +57,10 @@ impl Log {
         for line in &lines {
             self.count += 1;
             ctx.log(line.clone());
-            // The stack of Java or Node.js would push its cause out.
-            if line.trim_start().starts_with("at ") {
+            // A stack would push its cause out. Go's frames after a fatal error also look like errors.
+            let is_fatal =
+                self.first.first().is_some_and(|(_, it)| it.starts_with("fatal error: "));
+            if line.trim_start().starts_with("at ") || is_fatal && is_frame_of_go(line) {
                 continue;
             }
             if is_reason(line) || line.contains("panicked at ") {
@@ -89,46 +92,8 @@ impl Log {
         self.last.is_empty()
     }
 
-    /// Whether it has summaries of Node.js, Jest, Mocha, Go, pytest or unittest, and none of them has an executed case.
     pub fn has_passed_no_test(&self) -> bool {
-        let (mut is_empty, mut ran) = (false, None);
-        for (_, line) in &self.last {
-            let words =
-                Vec::from_iter(line.split([' ', ',', '=', '(', ')']).filter(|it| !it.is_empty()));
-            let has_none = match words[..] {
-                ["Ran", count, "test" | "tests", ..] if count != "0" => {
-                    ran = count.parse::<u64>().ok();
-                    continue;
-                }
-                // unittest also counts the classes and subtests that it skips. Its line of marks has a dot for a pass.
-                ["OK", "skipped", count] => count.parse().ok() >= ran,
-                ["OK"] if ran.is_some() => false,
-                ["---", "PASS:", ..] => false,
-                [marks]
-                    if marks.contains('s')
-                        && marks.contains('.')
-                        && marks.chars().all(|it| "s.".contains(it)) =>
-                {
-                    false
-                }
-                ["Tests:", count, "skipped", all, "total"] => count == all,
-                ["#" | "ℹ", "pass", count]
-                | [count, "passing", ..]
-                | [count, "passed", .., "in", _] => count == "0",
-                ["Ran", "0", "tests", ..]
-                | ["No", "tests", "found", "exiting", ..]
-                | ["---", "SKIP:", ..]
-                | ["testing:", "warning:", "no", "tests", "to", "run"]
-                | [_, "skipped", "in", _]
-                | [_, "skipped", _, _, "in", _] => true,
-                _ => continue,
-            };
-            if !has_none {
-                return false;
-            }
-            is_empty = true;
-        }
-        is_empty
+        is_empty_suite(&mut self.last.iter().map(|(_, line)| line.as_str()))
     }
 
     /// The words with which it last said that it could not reach a service.
@@ -190,33 +155,4 @@ fn without_colours(line: &str) -> String {
             .strip_prefix('m')
             .unwrap_or(part)
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn has_passed_no_test(output: &str) -> bool {
-        let last = output.lines().map(str::to_owned).enumerate().collect();
-        Log { last, ..Log::default() }.has_passed_no_test()
-    }
-
-    #[test]
-    fn the_summaries_of_frameworks_show_that_no_case_ran() {
-        for output in [
-            "Tests:       2 skipped, 2 total",
-            "No tests found, exiting with code 0",
-            "  0 passing (4ms)",
-            "# pass 0",
-            "==== 1 skipped in 0.03s ====",
-            "Ran 1 test in 0.000s\nOK (skipped=1)",
-            "testing: warning: no tests to run",
-            "--- SKIP: TestA (0.00s)\nPASS",
-        ] {
-            assert!(has_passed_no_test(output), "{output}");
-        }
-        for output in ["PASS", "--- SKIP: TestA (0.00s)\n--- PASS: TestB (0.00s)", "# pass 1"] {
-            assert!(!has_passed_no_test(output), "{output}");
-        }
-    }
 }

@@ -7,6 +7,7 @@ use crate::server::spec::installed::{REPAIRED, STOP_FAULTS};
 use native::LONGEST_RULE;
 use serde::Deserialize;
 use serde_json::Value;
+use sim_core::judge::{Claim, Source};
 use sim_core::outcome::{Finding, Outcome, Rule, RuleKind, Verdict};
 use sim_core::reason::Reason;
 use sim_core::trace::Trace;
@@ -31,6 +32,7 @@ pub struct Rules {
     pub is_set_up: bool,
     /// The names of those that are not judged.
     ignored: Vec<String>,
+    skipped: Vec<Claim>,
 }
 
 struct State {
@@ -107,6 +109,13 @@ impl Rules {
 
     pub fn doubt(&mut self, name: &str, why: &'static str) {
         self.by_name.get_mut(name).into_iter().for_each(|state| state.doubt = why);
+    }
+
+    /// No other run makes up for this one, because a test may skip just where the service is broken.
+    pub fn skip(&mut self, name: &str) {
+        let why = "a test seems to have executed no case";
+        self.doubt(name, why);
+        self.skipped.push(Claim::open(Source::Test, name, why));
     }
 
     /// Whether a program has passed a rule of its own that could have failed.
@@ -235,7 +244,8 @@ impl Rules {
     }
 
     /// Adds a finding for each rule.
-    pub fn report(self, outcome: &mut Outcome, mut trace: Option<&mut Trace>) {
+    pub fn report(mut self, outcome: &mut Outcome, mut trace: Option<&mut Trace>) {
+        outcome.open_claims.append(&mut self.skipped);
         for (property, State { rule, doubt, is_met, violation }) in self.by_name {
             let (verdict, at, why) = match violation {
                 Some((at, reason)) => {

@@ -320,11 +320,7 @@ impl Tester {
         }
         match stage {
             Stage::First => ctx.shared.see_preparation(now),
-            _ if is_skipped => ctx
-                .shared
-                .evidence
-                .rules
-                .doubt(stage.name(), "a test seems to have executed no case"),
+            _ if is_skipped => ctx.shared.evidence.rules.skip(stage.name()),
             Stage::Drivers if self.is_hurried => {
                 ctx.shared.evidence.rules.doubt(stage.name(), hurried)
             }
