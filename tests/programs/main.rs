@@ -31,6 +31,7 @@
 //! | [`capture`] | `--export pcap` |
 //! | [`python`] | the rules of the module for Python |
 //! | [`starts`] | tapes, copies of machines, and shared starts |
+//! | [`stores`] | `put` and `get` with generated stores |
 //! | [`verdicts`] | the laws of verdicts with a tiny server; skipped tests and weaker engines |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
@@ -69,6 +70,7 @@ mod safety;
 mod servers;
 mod stacks;
 mod starts;
+mod stores;
 mod terminals;
 mod verdicts;
 mod workloads;
@@ -206,6 +208,7 @@ fn main() -> ExitCode {
         phases::all(),
         causes::all(),
         terminals::all(),
+        stores::all(),
         algorithms::all(),
         hosts::all(),
         jobs::all(),

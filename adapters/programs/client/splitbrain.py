@@ -79,8 +79,9 @@ _reported: set[tuple[str, str, bool | None]] = set()
 _declared_files: set[str] = set()
 _event_loops: list[Any] = []
 _UNSUPPORTED = 10
-# With `put` and `get`: the number and the first port of each node.
-_places: dict[str, list[int]] = {}
+# For `put` and `get`: what sees each request first, and what writes a line to the simulator.
+_observers: list[Callable[[_Json], None]] = []
+_send: Callable[[_Json], None]
 
 
 def always(condition: object, message: str, details: object = None) -> None:
@@ -175,7 +176,8 @@ def _declare(file: str) -> None:
     if file in _declared_files:
         return
     _declared_files.add(file)
-    if not (nodes := _syntax(file, *_KINDS)):
+    nodes = _syntax(file, *_KINDS)
+    if not nodes:
         return
     import ast
 
@@ -187,7 +189,8 @@ def _declare(file: str) -> None:
         elif isinstance(node, ast.ImportFrom) and node.module == __name__:
             kinds |= {it.asname or kind: kind for it in node.names for kind in _KINDS if it.name in (kind, "*")}
     for node in nodes:
-        if isinstance(node, ast.Call) and (kind := kinds.get(ast.unparse(node.func))):
+        if isinstance(node, ast.Call) and ast.unparse(node.func) in kinds:
+            kind = kinds[ast.unparse(node.func)]
             messages = node.args[_KINDS[kind] :] + [it.value for it in node.keywords if it.arg == "message"]
             if messages and isinstance(messages[0], ast.Constant):
                 _report(kind, str(messages[0].value), None, (file, "", node.lineno))
@@ -257,7 +260,8 @@ def _awaited(value: Any) -> Any:
 
     if not _event_loops:
         # It also runs between requests, so that a library can keep its connections alive.
-        _event_loops.append(loop := asyncio.new_event_loop())
+        loop = asyncio.new_event_loop()
+        _event_loops.append(loop)
         threading.Thread(target=loop.run_forever, daemon=True).start()
     return asyncio.run_coroutine_threadsafe(value, _event_loops[0]).result()
 
@@ -297,7 +301,7 @@ class _Session:
         self.is_free = True
 
     def serve(self, write: Callable[[_Json], None]) -> None:
-        while request := self.requests.get():
+        for request in iter(self.requests.get, None):
             reply, is_usable = self.execute(request)
             self.is_free = is_usable
             write({**reply, "in_reply_to": request["msg_id"]})
@@ -365,9 +369,13 @@ def run(connect: Callable[[str], Any], definite: _Errors | type[BaseException] =
             sys.excepthook(type(error), error, error.__traceback__)
             os._exit(1)
 
+    global _send
+    _send = write
+
     session = None
     for request in map(json.loads, sys.stdin):
-        _places[request["node"]] = request.get("place", [])
+        for observe in _observers:
+            observe(request)
         if not (session and session.is_free and session.node == request["node"]):
             if session:
                 session.requests.put(None)

@@ -11,6 +11,7 @@
 //! | `wire` `recorded` | operations as requests and replies; as events of a history |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
 //! | `replicas` | whether an element is lost, or only one node lacks it |
+//! | `store_answers` | what the clients of `put` and `get` have learnt, and what they could not read |
 //! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |
 
 mod acknowledged;
@@ -33,6 +34,7 @@ mod refusal;
 mod replicas;
 pub mod run;
 mod served;
+mod store_answers;
 mod wire;
 
 pub use cluster::Cluster;

@@ -6,6 +6,7 @@ use super::bank::Bank;
 use super::facts::Facts;
 use super::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
 use super::recovery::{Recovery, Scope};
+use super::store_answers::StoreAnswers;
 use checkers::model::TimedViolation;
 use checkers::properties::{ALL_END, LEADER_AGAIN};
 use common::catalogue::base_options;
@@ -37,6 +38,7 @@ pub struct Run {
     pub clients: Clients,
     pub recovery: Recovery,
     pub bank: Bank,
+    pub store_answers: StoreAnswers,
     pub facts: Facts,
     /// Whether all nodes are up after the faults.
     pub is_whole: bool,
@@ -159,6 +161,7 @@ pub fn around(
         trace.details.recorded = recorded;
     }
     output.outcome.notes = std::mem::take(&mut run.notes);
+    run.store_answers.report(&mut output.outcome);
     cluster.see_end(run);
     output
 }

@@ -53,6 +53,11 @@ impl Client {
                 ));
             }
             request["place"] = vec![node.0 + 1, port.into()].into();
+            request["has_faults"] = ctx.shared.has_faults.into();
+
+            let lessons = &ctx.run.store_answers.lessons;
+            request["lessons"] = Value::Array(lessons[computer.lessons..].to_vec());
+            computer.lessons = lessons.len();
         }
         computer.machine.feed(format!("{request}\n").as_bytes());
     }
@@ -89,6 +94,11 @@ impl Client {
             .ok_or_else(|| format!("the client {client} {}", Lines::too_long()))?
         {
             let reply = json::parse(&line);
+            if let Some(kind) = reply["about_answers"].as_str() {
+                ctx.run.store_answers.see(kind, &reply["content"]);
+                continue;
+            }
+
             let number = reply["in_reply_to"].as_u64().ok_or_else(|| {
                 format!(
                     "the client {client} wrote {}. Each line of its standard output must be a JSON object with \

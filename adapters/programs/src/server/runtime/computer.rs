@@ -37,6 +37,8 @@ pub struct Computer {
     ports: usize,
     /// How often the open ports had changed when it last got them.
     port_changes: u64,
+    /// The number of lessons about the answers of a store that its client has got.
+    pub lessons: usize,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
     epoch: u64,
     /// When the timer of the process expires.
@@ -200,6 +202,7 @@ impl Computer {
             loops: 0,
             ports: 0,
             port_changes: 0,
+            lessons: 0,
             epoch,
             alarm: Time::NEVER,
             has_reported_setup: false,

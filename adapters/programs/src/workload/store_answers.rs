@@ -1,0 +1,99 @@
+//! What the clients of `put` and `get` have learnt about the answers of a store, and the verdicts that this allows.
+
+use super::{AVAILABLE, EACH_KIND, FINAL_READS, NODES_RECOVER, WRITES_AGAIN};
+use crate::json::{printable, quoted};
+use serde_json::Value;
+use sim_core::judge::{Claim, Source};
+use sim_core::outcome::{Outcome, Verdict};
+
+const READABLE: &str = "the answers can be read";
+/// The properties that fail if clients take successful answers for errors.
+const OF_PROGRESS: [&str; 5] = [AVAILABLE, EACH_KIND, FINAL_READS, WRITES_AGAIN.name, "live-again"];
+
+/// The most unknown answers that a run quotes, and the most characters of a line about an answer.
+const MOST_UNKNOWN: usize = 3;
+const QUOTED: usize = 300;
+
+#[derive(Default)]
+pub struct StoreAnswers {
+    /// Each client gets all of them, so that it needs no leader and no calm moment of its own.
+    pub lessons: Vec<Value>,
+    /// The answers in the failed lesson that came furthest.
+    attempt: Vec<String>,
+    /// The shapes of the answers that were taken for errors.
+    unknown: Vec<String>,
+    /// An answer that may hide a violation, and one that may feign a violation.
+    unreadable: Option<String>,
+    ambiguous: Option<String>,
+}
+
+fn line(content: &Value) -> String {
+    printable(content.as_str().unwrap_or_default(), QUOTED)
+}
+
+impl StoreAnswers {
+    /// Takes a report of `client/splitbrain_http.py`.
+    pub fn see(&mut self, kind: &str, content: &Value) {
+        let text = line(content);
+        match (kind, content) {
+            ("lesson", _) => self.lessons.push(content.clone()),
+            ("attempt", Value::Array(lines)) if lines.len() >= self.attempt.len() => {
+                self.attempt = lines.iter().map(line).collect();
+            }
+            ("unknown", _)
+                if self.unknown.len() < MOST_UNKNOWN && !self.unknown.contains(&text) =>
+            {
+                self.unknown.push(text);
+            }
+            ("unreadable", _) => _ = self.unreadable.get_or_insert(text),
+            ("ambiguous", _) => _ = self.ambiguous.get_or_insert(text),
+            _ => {}
+        }
+    }
+
+    /// Withholds each verdict that rests on an answer without a proven meaning.
+    pub fn report(&self, outcome: &mut Outcome) {
+        for shape in &self.unknown {
+            let note = format!("the store answered {}, which counts as no result", quoted(shape));
+            outcome.notes.add(&note, None);
+        }
+
+        let claim = self.open_claim();
+        for finding in outcome.findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
+            let property = finding.property.as_str();
+            let needs_answers = OF_PROGRESS.contains(&property)
+                || property == NODES_RECOVER.name && self.lessons.is_empty();
+
+            if needs_answers && claim.is_some() {
+                finding.verdict = Verdict::NotJudged;
+                finding.why = "the answers of the store could not be read".into();
+                (finding.at, finding.step) = (None, None);
+            } else if let ("linearizable", Some(doubt)) = (property, &self.ambiguous) {
+                finding.verdict = Verdict::Unknown;
+                finding.why = format!(
+                    "{doubt}. If no error was read as a result, this is a bug: {}",
+                    finding.why
+                );
+            }
+        }
+        outcome.open_claims.extend(claim);
+    }
+
+    fn open_claim(&self) -> Option<Claim> {
+        let (why, seen) = match &self.unreadable {
+            Some(answer) => (
+                "an answer has no known meaning, and may hide a wrong value; write a `client`",
+                vec![answer.clone()],
+            ),
+            None if self.lessons.is_empty() && !self.attempt.is_empty() => (
+                "no node gave steady answers that show a written value; check `put` and `get`, or write a `client`",
+                self.attempt.clone(),
+            ),
+            None => return None,
+        };
+
+        let mut claim = Claim::open(Source::Runs, READABLE, why);
+        claim.seen = seen;
+        Some(claim)
+    }
+}
