@@ -6,7 +6,7 @@ use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {
     tests![
-        Native a_failure_says_what_was_lost_and_whether_ext4_loses_it,
+        Native a_failure_says_what_was_lost_and_shrink_tries_ext4,
         Native a_sync_after_a_failed_one_stores_nothing,
         Native damage_hits_a_file_of_its_pattern_and_shows_after_a_kill,
         Native slow_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own,
@@ -28,7 +28,7 @@ fn once(work: &str) -> String {
     )
 }
 
-fn a_failure_says_what_was_lost_and_whether_ext4_loses_it() {
+fn a_failure_says_what_was_lost_and_shrink_tries_ext4() {
     let (room, posix, service) =
         (Room::new(), "server.file-system = 'posix'", once("echo new > a; sync a"));
     let parts = [
@@ -45,10 +45,18 @@ fn a_failure_says_what_was_lost_and_whether_ext4_loses_it() {
         run(&Room::new(), &service, &[POWER_CUT, rules]).ended(0);
     }
     let said = run(&room, &once("echo new > a; sync ."), &[POWER_CUT, posix]).ended(1);
-    has(
-        &said.out,
-        &["(4 bytes, up to 2s old; the file was not synced)", "also occurs with the rules of ext4"],
-    );
+    has(&said.out, &["(4 bytes, up to 2s old; the file was not synced)"]);
+
+    for (commands, needs_posix) in [("echo new > a; sync a", true), ("echo new > a; sync .", false)]
+    {
+        let room = Room::new();
+        run(&room, &once(commands), &[POWER_CUT, posix]).ended(1);
+        room.run("--allow sh shrink last --runs 14 -o small.toml").ended(0);
+
+        let small = room.read("small.toml");
+        assert_eq!(small.contains("posix"), needs_posix, "{small}");
+        has(&small, &[r#"never = ["all"]"#]);
+    }
 }
 
 fn a_sync_after_a_failed_one_stores_nothing() {

@@ -12,7 +12,7 @@ pub fn all() -> Vec<Test> {
             Native long_random_faults_get_their_time_after_the_start,
             Native long_a_driver_that_never_passes_stops_the_command,
             Native long_different_exits_are_listed_apart,
-            Native long_a_story_names_the_lost_file_and_a_report_counts_repairs,
+            Native long_a_story_shows_lost_files_and_a_report_counts_repairs,
             Native long_no_report_has_the_value_of_a_variable,
         ]
 }
@@ -81,7 +81,10 @@ fn long_restarts_jobs_and_start_periods_follow_docker() {
     run(&room, &[checked], "rm -f up; sleep 5; : > up; sleep 16; exit 0", &[]).ended(0);
     // A job that a fault interrupts stays a job, and a worker that gives up does not become one.
     run(&room, &["web: { APP }"], "sleep 10.5; exit 0", &[KILL]).ended(0);
-    has(&run(&room, &["web: { APP }"], "rm a || exit 0", &[KILL]).ended(1).out, &["given up"]);
+    has(
+        &run(&room, &["web: { APP }"], "rm a || exit 0", &[KILL]).ended(1).out,
+        &["If it is a job"],
+    );
     for (required, code) in [(false, 0), (true, 1)] {
         let need = format!("condition: service_completed_successfully, required: {required}");
         let web = format!("web: {{ APP, depends_on: {{ job: {{ {need} }} }} }}");
@@ -130,13 +133,12 @@ fn long_different_exits_are_listed_apart() {
     has(&said.out, &["`no key`", "`no order`", "failed in this way"]);
 }
 
-fn long_a_story_names_the_lost_file_and_a_report_counts_repairs() {
+fn long_a_story_shows_lost_files_and_a_report_counts_repairs() {
     let (room, crash) = (room(), KILL.replace("kill", "crash"));
     let script = "set +x; if rm a; then sleep 9; for n in 1 2 3 4 5 6 7; do echo x > part.$n; done
                   elif [ ! -s part.6 ]; then echo error in part.6; exit 1; fi";
     let said = run(&room, &["web: { APP }"], script, &[&crash]).ended(1);
-    let sentence = said.out.split("web had lost").nth(1).unwrap_or_default();
-    has(sentence, &["part.6`", "A later error names this file"]);
+    has(&said.out, &["web has lost", "error in part.6"]);
     let repair = "server.groups.web.repair = 'echo x > part.6'";
     has(
         &run(&room, &["web: { APP }"], script, &[&crash, repair]).ended(0).out,

@@ -31,7 +31,7 @@ fn an_error_is_shown_with_its_code_and_text() {
     let report = answering(fields, "-w unique-ids").ended(1).out;
     has(
         &report.replace('│', ""),
-        &["live-again failed", "likely cause: c1#", "error, code 11, text \"full\""],
+        &["live-again failed", "Last error: c1#", "error, code 11, text \"full\""],
     );
     assert!(!report.contains("Done("), "{report}");
 }

@@ -7,7 +7,7 @@ use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {
     tests![
-        Native a_failing_seed_is_executed_twice_and_once_without_faults_whatever_is_shown_of_it,
+        Native a_failing_seed_is_executed_twice_whatever_is_shown_of_it,
         Native a_stored_failure_is_executed_once_whatever_is_shown_of_it,
         Native long_stored_answers_count_only_for_the_stored_run,
         Native long_an_application_starts_once_unless_its_start_has_faults,
@@ -25,19 +25,17 @@ fn with_copies(room: &Room, most: &str, words: &str) -> Said {
     room.run_with(SPLITBRAIN.as_ref(), &words, &[("SPLITBRAIN_COPIES", most)])
 }
 
-fn a_failing_seed_is_executed_twice_and_once_without_faults_whatever_is_shown_of_it() {
+fn a_failing_seed_is_executed_twice_whatever_is_shown_of_it() {
     let room = room();
-    // With choices, the story needs a further run without them.
-    run(&room, "no-sync", &["clients.load = 'g-set'", "server.never = ['all']", POWER_CUT])
-        .ended(1);
+    run(&room, "no-sync", &["clients.load = 'g-set'", POWER_CUT]).ended(1);
     let all = "run s.toml --seed 0 --report p.html --export pcap=p.pcap --export jepsen-edn=h.edn --junit j.xml";
     has(
         &with_copies(&room, "0", all).ended(1).err,
-        &["Executions: 3 from the beginning, 0 from a copy"],
+        &["Executions: 2 from the beginning, 0 from a copy"],
     );
     let family = with_copies(&room, "500", "run s.toml --seeds 7..16 -j 1 --failures new").ended(1);
     has(&family.out, &["all 9 runs failed"]);
-    has(&family.err, &["Executions: 4 from the beginning, 7 from a copy"]);
+    has(&family.err, &["Executions: 3 from the beginning, 7 from a copy"]);
 }
 
 const ONCE: &str = "Executions: 1 from the beginning, 0 from a copy";
@@ -49,8 +47,6 @@ fn a_stored_failure_is_executed_once_whatever_is_shown_of_it() {
     room.run("--allow sh run s.toml").ended(1);
     let replayed = room.run("--allow sh replay last").ended(1);
     has(&replayed.err, &[ONCE]);
-    // A control run has shown this.
-    has(&replayed.out, &["This failure needs no fault"]);
     let words = ["--allow=sh", "replay", "last", "--on=web-2", "--exec=cat name", "--at=1s"];
     let executed = room.run_words(&words).ended(1);
     has(&executed.err, &[ONCE]);

@@ -265,9 +265,13 @@ fn long_sockets_behave_as_on_one_computer() {
     let room = Room::new();
     room.write("node.py", include_str!("terminals/sockets.py"));
     let crash = "faults = [{ at = '1500ms', crash = 'n3', for = 'forever' }]";
-    for (case, nodes, top) in
-        [("hand-over", 2, ""), ("crash", 3, crash), ("spin", 2, ""), ("option", 2, "")]
-    {
+    for (case, nodes, top) in [
+        ("hand-over", 2, ""),
+        ("crash", 3, crash),
+        ("spin", 2, ""),
+        ("option", 2, ""),
+        ("twice", 2, ""),
+    ] {
         let commands =
             Vec::from_iter((1..=nodes).map(|it| format!("python3 -S node.py {case} {it}")));
         let result = run(
@@ -279,6 +283,7 @@ fn long_sockets_behave_as_on_one_computer() {
 
         claim(&result, "holds", "no-panic", "met");
         assert_eq!(result.to_string().contains("IP_RECVTOS"), case == "option");
+        assert_eq!(result.to_string().contains("EADDRINUSE"), case == "twice");
     }
 }
 

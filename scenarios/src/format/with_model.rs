@@ -32,6 +32,9 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
     let mut clients = table.get("clients").and_then(Value::as_table).cloned().unwrap_or_default();
     if scenario.subjects.iter().any(|one| one.protocol == "server") {
         clients.retain(|key, _| OF_CLIENTS.contains(&key));
+        if scenario.clients.count == 0 && !clients.contains_key("count") {
+            clients.remove("interval");
+        }
         table.retain(|key, _| KEPT.contains(&key));
     } else {
         // Two models get the same requests and requirements. What the second one cannot take is an error.

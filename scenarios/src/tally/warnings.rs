@@ -82,6 +82,13 @@ impl Warnings {
             // The runs still do what the key asks for.
             all.entry(key).and_modify(|one| one.strict = false);
         }
+        // `new --terminals` writes the pace for a later `put` and `get`.
+        if scenario.clients.count == 0
+            && common::Services::of(runner.entry(), runner.options()).has_terminals
+        {
+            all.remove("clients.interval");
+        }
+
         // That wrong clocks do no harm is a result too. The shipped scenarios are meant to show it.
         if let Some(skew) = all.get_mut("clocks.skew") {
             skew.strict = false;

@@ -1,4 +1,4 @@
-"""Cases that raise no error on Linux. The arguments are the case and the number of the node."""
+"""Cases that must raise no error. The arguments are the case and the number of the node."""
 
 import socket
 import sys
@@ -10,11 +10,11 @@ CASE, NUMBER = sys.argv[1:]
 
 
 def serve_or_ask() -> None:
-    try:
-        server = socket.create_server(ADDRESS)
-    except OSError:
+    if NUMBER == "1":
+        time.sleep(0.5)
         assert socket.create_connection(ADDRESS, 1).recv(2) == b"hi"
     else:
+        server = socket.create_server(ADDRESS)
         server.settimeout(3)
         server.accept()[0].sendall(b"hi")
 
@@ -37,6 +37,8 @@ elif CASE == "crash":
 elif CASE == "spin":
     threading.Thread(target=spin, daemon=True).start()
     time.sleep(1)
+elif CASE == "twice":
+    own = socket.create_server(("127.0.0.1", 7001))
 elif CASE == "option":
     socket.socket().setsockopt(socket.SOL_IP, socket.IP_RECVTOS, 1)
 serve_or_ask()

@@ -76,7 +76,7 @@ impl Kernel {
                 let is_held = socket.kind == SOCK_STREAM
                     && self.network.tcp.is_in_time_wait(&usage, Time(self.clock.now));
                 require(!(is_held && self.takes(Choice::TimeWait)), EADDRINUSE)?;
-                self.check_shared_port(socket, address)?;
+                self.note_shared_port(socket, address);
                 self.take_port(&open_file, address)?;
                 if socket.kind == SOCK_DGRAM && address.port() != 0 {
                     self.note_open_port(Port { is_udp: true, address }, socket.is_public());

@@ -1,9 +1,9 @@
 //! Machines can share localhost, like the terminals of one computer. A port then belongs to the machine that has opened
 //! it, and packets for it cross the simulated network.
 
+use super::Kernel;
 use super::network::{LOOPBACK, Network, ROUTE_V6};
 use super::socket::{Role, Socket};
-use super::{Kernel, Result, require};
 use crate::abi::*;
 use crate::{Host, Port};
 use sim_core::NodeId;
@@ -111,21 +111,18 @@ impl Kernel {
         self.network.localhost.held = held;
     }
 
-    /// Fails if another machine has this port of localhost open.
-    pub fn check_shared_port(&mut self, socket: &Socket, address: SocketAddr) -> Result<()> {
+    /// Stored scenarios rely on each node reaching its own, so a second `bind` succeeds.
+    pub fn note_shared_port(&mut self, socket: &Socket, address: SocketAddr) {
         let port = Port { is_udp: socket.kind == SOCK_DGRAM, address };
         let may_share = socket.has(SO_REUSEPORT) || port.is_udp && socket.has(SO_REUSEADDR);
-        if may_share || last_receiver(&self.network.localhost.held_by_others, &port).is_none() {
-            return Ok(());
-        }
+        let is_local = address.ip().is_unspecified() || address.ip().is_loopback();
+        let holder = last_receiver(&self.network.localhost.held_by_others, &port);
 
-        // Nodes that use their host names can all listen on one port.
-        if address.ip().is_unspecified() {
+        if is_local && !may_share && holder.is_some() {
             self.report(format!(
                 "opened {port} although another node has it; one computer would answer EADDRINUSE"
             ));
         }
-        require(!address.ip().is_loopback(), EADDRINUSE)
     }
 
     /// Where the packets of a socket at `from` go, and the addresses in them unless they are those of the machines.

@@ -18,7 +18,7 @@ impl Kernel {
         self.take_port(open_file, socket.anywhere())?;
         let binding = socket.binding_at(socket.inet());
         require(!self.has_rival(socket, binding, true), EADDRINUSE)?;
-        self.check_shared_port(socket, socket.inet())?;
+        self.note_shared_port(socket, socket.inet());
         self.note_open_port(Port { is_udp: false, address: socket.inet() }, socket.is_public());
         if socket.has(SO_REUSEPORT) {
             return Ok(Role::TcpListener(self.network.tcp.share_port(binding, open_file.id)));

@@ -237,6 +237,7 @@ impl Computer {
             ctx.send(to, packet);
         }
         ctx.shared.volumes.leave(self.id);
+        ctx.shared.ports.free(self.id);
 
         let new = Computer::new(ctx)?;
         self.is_replaced = true;
