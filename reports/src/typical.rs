@@ -10,6 +10,7 @@ use crate::layout::Layout;
 use crate::words::{count, counted, wrap};
 use events::{Event, events};
 use results::outcome::Outcome;
+use results::sorted::VecMap;
 use results::trace::Trace;
 use results::{CompactSort, Fact, Time};
 use serde::Serialize;
@@ -172,7 +173,7 @@ fn pick(events: Vec<Event>, lines: usize) -> (Vec<Event>, usize) {
 
 /// Of each kind in turn: the first event from `centre` on, the last one before it, and then later ones.
 fn around(events: Vec<Event>, centre: Time, most: usize) -> Vec<Event> {
-    let mut kinds = BTreeMap::<_, Vec<Event>>::new();
+    let mut kinds = VecMap::<_, Vec<Event>>::new();
     events.into_iter().for_each(|event| kinds.entry(event.subject).or_default().push(event));
     let mut ranked = Vec::new();
     for events in kinds.into_values() {

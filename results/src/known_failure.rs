@@ -27,7 +27,7 @@ impl KnownFailure {
     pub(crate) fn claim(&self, all_runs: u64) -> Claim {
         let KnownFailure { name, property, reason, runs, first_seed } = self;
         let (state, why) = match first_seed {
-            None => (State::Pending, "it did not occur; remove it if it is fixed".to_owned()),
+            None => (State::Pending, "it did not occur in these runs".to_owned()),
             Some(_) if all_runs == 1 => (State::Excused, format!("{property} failed ({reason})")),
             Some(seed) => {
                 let runs = format!("{} of {} runs", count(*runs), count(all_runs));

@@ -15,6 +15,8 @@ pub struct Reason {
     pub what: String,
     /// What the program wrote, if it is about one.
     pub output: Option<Output>,
+    /// The number of failed cases, if the program is a test suite that counts them.
+    pub failed_cases: u64,
     /// The signal and the stack of a process that has crashed.
     pub crash: Option<String>,
     /// Each is a part of a sentence.
@@ -55,6 +57,7 @@ impl Reason {
     pub fn append(&mut self, mut other: Reason) {
         self.what += &other.what;
         self.output = other.output.or(self.output.take());
+        self.failed_cases += other.failed_cases;
         self.crash = other.crash.or(self.crash.take());
         self.likely_causes.append(&mut other.likely_causes);
         self.remarks.append(&mut other.remarks);

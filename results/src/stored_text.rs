@@ -149,17 +149,15 @@ pub fn exit_in(why: &str) -> Option<(&str, Vec<&str>)> {
     Some((code, before.copied().into_iter().chain(last).collect()))
 }
 
-/// If the reason of a violation quotes a program that a signal has ended: its innermost function, and after an abort
-/// also its last line, which names the assertion.
-pub fn crash_in(why: &str) -> Option<Vec<&str>> {
+/// If the reason of a violation quotes a program that a signal has ended: its stack up to the first line of source
+/// code, and after an abort also its last line, which names the assertion.
+pub fn crash_in(why: &str) -> Option<(&str, Vec<&str>)> {
     let (output, thread) = without_remarks(why).split_once("\n`thread \"")?;
     let (_, stack) = thread.lines().next()?.split_once(" got SIG")?;
 
-    let mut marks = Vec::from_iter(stack.split(['<', '(']).next());
-    if stack.starts_with("ABRT") {
-        marks.extend(output.rsplit_once("\n`").map(|(_, line)| line));
-    }
-    Some(marks)
+    let last_line = output.rsplit_once("\n`").map(|(_, line)| line);
+    let assertion = last_line.filter(|_| stack.starts_with("ABRT"));
+    Some((stack.split(") <").next()?, Vec::from_iter(assertion)))
 }
 
 fn without_remarks(why: &str) -> &str {

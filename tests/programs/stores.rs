@@ -43,8 +43,12 @@ const ERRORS: [&str; 6] = [
     r#"200 {"success": falseMORE}"#,
     r#"200 {"status": "unavailable"MORE}"#,
 ];
-const MORE: [&str; 4] =
-    ["", r#", "index": INDEX, "term": TERM"#, r#", "by": "NODE", "at": TIME"#, r#", "id": "UUID""#];
+const MORE: [&str; 4] = [
+    "",
+    r#", "index": INDEX, "term": TERM"#,
+    r#", "by": "NODE", "at": TIME, "ts": SECOND, "date": "CLOCK""#,
+    r#", "id": "UUID""#,
+];
 
 fn pick<T: Copy>(rng: &mut Rng, all: &[T]) -> T {
     all[rng.index(all.len())]

@@ -29,6 +29,8 @@ OFFSET = 700_000_000
 VALUE = re.compile(r"(?<![\d.])7\d{8}(?!\d)")
 # A word with a digit can vary between answers of one meaning, such as an index, a time or an id.
 VARIABLE = re.compile(r"\b(?:[^\W\d]+[-.])*\w*\d\w*(?:[-.]\w+)*")
+# A clock can stand still during a whole lesson, and would then look like a code.
+CLOCK = re.compile(r"(?:\d\d:\d\d:\d\d|(?<![\w.-])[1-4]\d{9,18}(?![\w-]))(?:\.\d+)?")
 MOST_REDIRECTS = 5
 # The number of answers that must agree in a lesson.
 SAMPLES = 3
@@ -50,6 +52,8 @@ class Answer:
 
         with contextlib.suppress(ValueError):
             body = json.dumps(json.loads(body, parse_float=str), sort_keys=True, ensure_ascii=False)
+        body = CLOCK.sub("0time", body)
+
         # An echo of the request is the same variable in each answer.
         body = re.sub(rf"k{key}(?!\d)", "0key", body)
         if sent is not None:

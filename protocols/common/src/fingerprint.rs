@@ -20,7 +20,7 @@ pub fn fingerprint(property: &str, why: &str) -> String {
 
 /// Adds the end of a real program to the fingerprint of a sentence.
 fn with_exit(general: String, property: &str, why: &str) -> String {
-    let crash = || Some(("", stored_text::crash_in(why)?));
+    let crash = || stored_text::crash_in(why);
     let Some((code, lines)) = stored_text::exit_in(why).or_else(crash) else { return general };
     let mut words = vec![general, code.to_owned()];
     for line in lines {
@@ -149,19 +149,19 @@ mod tests {
 
     #[test]
     fn two_assertions_and_two_wild_pointers_stay_apart() {
-        let of = |signal, line, function| {
+        let of = |signal, line, place| {
             let why = format!(
                 "n1 crashed (it got the signal {signal}). Its output:\n`{line}`\n\
-                 `thread \"a\" (7) got {signal} in {function} (a.c:3) < main (a.c:9)`"
+                 `thread \"a\" (7) got {signal} in vote ({place}) < main (a.c:9)`"
             );
             assert!(super::is_known(&super::of_sentence("no-panic", &why), "no-panic", &why));
             fingerprint("no-panic", &why)
         };
 
-        assert_ne!(of("SIGABRT", "term > 0", "vote"), of("SIGABRT", "index > 0", "vote"));
-        assert_eq!(of("SIGABRT", "term > 0", "vote"), of("SIGABRT", "term > 7", "vote"));
-        assert_ne!(of("SIGSEGV", "ready", "vote"), of("SIGSEGV", "ready", "apply"));
-        assert_eq!(of("SIGSEGV", "ready", "vote"), of("SIGSEGV", "elected", "vote"));
+        assert_ne!(of("SIGABRT", "term > 0", "a.c:3"), of("SIGABRT", "index > 0", "a.c:3"));
+        assert_eq!(of("SIGABRT", "term > 0", "a.c:3"), of("SIGABRT", "term > 7", "a.c:3"));
+        assert_ne!(of("SIGSEGV", "ready", "a.c:3"), of("SIGSEGV", "ready", "a.c:4"));
+        assert_eq!(of("SIGSEGV", "ready", "a.c:3"), of("SIGSEGV", "elected", "a.c:3"));
     }
 
     #[test]

@@ -11,6 +11,7 @@ use crate::typical::line;
 use crate::words::{count, cut};
 use Weight::{Minor, Named, Usual};
 use results::logs::{self, has_value};
+use results::sorted::VecMap;
 use results::stored_text;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
@@ -138,6 +139,9 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
         trace.blame.as_ref().is_some_and(|it| it.sentence == breach.why),
     );
     let mut values = if is_of_history { stored_text::numbers(&breach.why) } else { Vec::new() };
+
+    // The values of registers are single digits, which any line can have.
+    values.retain(|value| value.len() > 1 || breach.property != "linearizable");
     values.retain(|value| {
         lines.iter().filter(|line| has_value(&line.2, value)).count() <= MAX_WITH_VALUE
     });
@@ -295,7 +299,7 @@ fn log_lines(
         }
     }
     ranked.compact_sort_by_key(|(rank, place, _)| (*rank, !*place));
-    let (mut in_gap, mut chosen) = (vec![0; events.len() + 1], BTreeMap::new());
+    let (mut in_gap, mut chosen) = (vec![0; events.len() + 1], VecMap::new());
     let mut of_tests = 0;
     for ((is_other, ..), place, gap) in ranked {
         let (at, node, text) = &all[place];

@@ -7,9 +7,10 @@ use crate::text::{Runs, in_runs, is_general, is_seen, of_runs};
 use crate::verdict::named;
 use crate::words::{self, count, join};
 use results::CompactSort;
+use results::sorted::VecMap;
 use results::stored_text;
 use results::summary::{PropertyTally, SeedViolation, Summary};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// Whether a scenario is meant to show a violation of this property.
 pub(crate) fn is_meant(summary: &Summary, property: &str) -> bool {
@@ -19,7 +20,7 @@ pub(crate) fn is_meant(summary: &Summary, property: &str) -> bool {
 /// The violations that count, by property and fingerprint, in the order of their first seeds. Violations that the
 /// scenario is meant to show are left out.
 pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
-    let mut places = BTreeMap::new();
+    let mut places = VecMap::new();
     let mut groups: Vec<Vec<&SeedViolation>> = Vec::new();
     for breach in summary.failures() {
         let key = (&breach.property, &breach.fingerprint);

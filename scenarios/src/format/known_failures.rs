@@ -23,10 +23,12 @@ pub struct Accepted {
     pub reason: String,
     /// Its fingerprint. The name of its failure file ends with it.
     pub fingerprint: Option<String>,
-    /// A part of the text of its violation.
+    /// A part of the text of its violation. Of the output of a program, only the lines from its last error on count.
     pub message: Option<String>,
     /// A part of a line that a node has logged before the violation.
     pub log: Option<String>,
+    /// The most cases of a test suite that it fails. Default: `1`.
+    pub cases: Option<u32>,
 }
 
 pub(super) fn section(

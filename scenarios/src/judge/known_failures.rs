@@ -8,26 +8,49 @@ use crate::format::known_failures::Accepted;
 use crate::run::{Case, Extras, Runner};
 use crate::tally::counts;
 use common::run::ordered::order_of;
+use sim_core::logs::{self, Weight};
 use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::reason::{Output, Reason};
 use sim_core::trace::{Trace, TraceEffect};
 use sim_core::{Time, stored_text};
 use std::cell::LazyCell;
 
 impl Accepted {
-    /// Whether it fits, apart from `log`.
-    fn describes(&self, Finding { property, why, .. }: &Finding) -> bool {
+    /// Whether it fits, apart from `log` and `cases`.
+    fn describes(&self, finding: &Finding, outcome: &Outcome) -> bool {
+        let Finding { property, why, .. } = finding;
         let has_print = |print: &String| print.eq_ignore_ascii_case(&fingerprint(property, why));
+        let has_message = |message: &String| {
+            stored_text::quotes(
+                &without_circumstances(outcome.reason(finding)).to_string(),
+                message,
+            )
+        };
 
         self.property == *property
             && self.fingerprint.as_ref().is_none_or(has_print)
-            && self.message.as_ref().is_none_or(|message| stored_text::quotes(why, message))
+            && self.message.as_ref().is_none_or(has_message)
     }
+}
+
+/// A program has survived what it wrote before its last error. But a suite prints each of its failed cases.
+fn without_circumstances(mut reason: Reason) -> Reason {
+    reason.threads.clear();
+    reason.remarks.clear();
+    reason.likely_causes.clear();
+
+    if let Some(Output(lines)) = reason.output.as_mut().filter(|_| reason.failed_cases == 0) {
+        let last_error = lines.iter().rposition(|(_, line)| logs::weight(line) == Weight::Error);
+        lines.drain(..last_error.unwrap_or(lines.len().saturating_sub(1)));
+    }
+    reason
 }
 
 /// Whether a violation of this run can turn out to be known. It starts no run.
 pub(crate) fn may_have(runner: &Runner<'_>, outcome: &Outcome) -> bool {
     let mut violations = outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken);
-    violations.any(|finding| runner.known_failures().any(|(_, entry)| entry.describes(finding)))
+    violations
+        .any(|finding| runner.known_failures().any(|(_, entry)| entry.describes(finding, outcome)))
 }
 
 /// Without a trace, the run is repeated if an entry needs its log.
@@ -54,10 +77,18 @@ pub(crate) fn set_aside(
         }
 
         let is_logged = |part: &String| has_line(trace.unwrap_or_else(|| &repeated), part, finding);
-        for (name, entry) in runner.known_failures() {
-            if entry.describes(finding) && entry.log.as_ref().is_none_or(is_logged) {
-                known.push((name.clone(), finding.clone()));
-            }
+        let mut entries = Vec::from_iter(runner.known_failures());
+        entries.retain(|(_, entry)| {
+            entry.describes(finding, outcome) && entry.log.as_ref().is_none_or(is_logged)
+        });
+
+        let cases: u64 = entries.iter().map(|(_, entry)| u64::from(entry.cases.unwrap_or(1))).sum();
+        if cases >= outcome.reason(finding).failed_cases {
+            known.extend(entries.into_iter().map(|(name, _)| (name.clone(), finding.clone())));
+        } else if !entries.is_empty() {
+            let note =
+                "more cases of a suite failed than are known; list the others, or raise `cases`";
+            outcome.notes.add(note, None);
         }
     }
 

@@ -54,6 +54,8 @@ def answer(count: int, key: str, value: str = "") -> str:
     for word, text in {
         **words,
         "TIME": time.time(),
+        "SECOND": int(time.time()),
+        "CLOCK": time.strftime("%FT%TZ"),
         "UUID": os.urandom(16).hex("-", 4),
     }.items():
         body = body.replace(word, str(text))

@@ -33,7 +33,9 @@ class Client:
                 return dict(message)
 
     def transact(self, *operations: dict[str, object]) -> list[dict[str, Any]]:
-        self.send(id=1, method="transact", params=["kv", *({"table": "t", **it} for it in operations)])
+        self.send(
+            id=1, method="transact", params=["kv", *({"table": "t", **it} for it in operations)]
+        )
 
         # The server probes idle connections.
         while (answer := self.receive()).get("method") == "echo":
@@ -47,7 +49,10 @@ class Client:
         self.transact({"op": "insert", "row": {"k": element}})
 
     def write(self, key: int, value: int) -> None:
-        self.transact({"op": "delete", "where": [["k", "==", key]]}, {"op": "insert", "row": {"k": key, "v": value}})
+        self.transact(
+            {"op": "delete", "where": [["k", "==", key]]},
+            {"op": "insert", "row": {"k": key, "v": value}},
+        )
 
     def read(self, key: int | None = None) -> object:
         where = [] if key is None else [["k", "==", key]]

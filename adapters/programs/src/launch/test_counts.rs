@@ -12,10 +12,18 @@ pub fn is_empty_suite(lines: &mut dyn Iterator<Item = &str>) -> bool {
     counts.passed.is_some_and(|passed| passed <= groups)
 }
 
+/// The number of cases that these lines count as failed.
+pub fn failed_cases(lines: &mut dyn Iterator<Item = &str>) -> u64 {
+    let mut counts = Counts::default();
+    lines.for_each(|line| counts.read(line));
+    counts.failed
+}
+
 #[derive(Default)]
 struct Counts {
     /// None until a line has a count.
     passed: Option<u64>,
+    failed: u64,
     /// The tests that have subtests, and those of them that are not in `passed`.
     groups: u64,
     uncounted_groups: u64,
@@ -32,6 +40,7 @@ impl Counts {
         let depth = line.len() - line.trim_start().len();
 
         self.read_groups(&words, depth);
+        self.failed += failed_in(&words).unwrap_or(0);
         if let Some(count) = self.passed_in(&words) {
             *self.passed.get_or_insert(0) += count;
         }
@@ -85,6 +94,25 @@ impl Counts {
     }
 }
 
+fn failed_in(words: &[&str]) -> Option<u64> {
+    let list = match words {
+        ["#" | "ℹ", "fail", count] | [count, "failing"] => return number(count),
+        ["---", "FAIL:", ..] => return Some(1),
+        ["Tests:" | "Tests" | "FAILED", list @ ..] | ["test", "result:", _, list @ ..] => list,
+        [list @ .., "in", time] | [list @ .., "in", time, _] if is_duration(time) => list,
+        _ => return None,
+    };
+
+    // unittest has the number after the word.
+    let mut failed = 0;
+    for pair in list.chunks(2) {
+        if let [count, "failed" | "error" | "errors"] | ["failures" | "errors", count] = pair {
+            failed += number(count)?;
+        }
+    }
+    Some(failed)
+}
+
 /// Reads counts in any order, such as "1 skipped, 2 passed, 1 warning".
 fn passed_in_list(mut words: &[&str]) -> Option<u64> {
     let mut passed = None;
@@ -124,6 +152,22 @@ mod tests {
             assert_eq!(is_empty(output), output.starts_with("none"), "{output}");
         }
         assert!(is_empty("1 skipped in 61.00s (0:01:01)"));
+    }
+
+    #[test]
+    fn each_framework_counts_its_failed_cases() {
+        for output in [
+            "FAILED a.py::test_a - assert 0\n=== 1 failed, 3 passed, 1 error in 0.1s ===",
+            "FAILED (failures=1, errors=1, skipped=4)",
+            "Test Suites: 1 failed, 1 total\nTests:       2 failed, 1 passed, 3 total",
+            " Test Files  1 failed (1)\n      Tests  2 failed | 1 passed (3)",
+            "test result: FAILED. 1 passed; 2 failed; 0 ignored",
+            "--- FAIL: TestA (0.00s)\n--- FAIL: TestB (0.00s)\nFAIL",
+            "# pass 1\n# fail 2",
+            "  1 passing (4ms)\n  2 failing",
+        ] {
+            assert_eq!(super::failed_cases(&mut output.lines()), 2, "{output}");
+        }
     }
 
     #[test]

@@ -4,7 +4,7 @@ use super::process::Ctx;
 use super::rules::Values;
 use crate::json::printable;
 use crate::launch::output::{Lines, is_frame_of_go, is_reason};
-use crate::launch::test_counts::is_empty_suite;
+use crate::launch::test_counts::{failed_cases, is_empty_suite};
 use crate::workload::facts;
 use sim_core::logs::{self, Weight};
 use sim_core::reason::Output;
@@ -94,6 +94,10 @@ impl Log {
 
     pub fn has_passed_no_test(&self) -> bool {
         is_empty_suite(&mut self.last.iter().map(|(_, line)| line.as_str()))
+    }
+
+    pub fn failed_cases(&self) -> u64 {
+        failed_cases(&mut self.last.iter().map(|(_, line)| line.as_str()))
     }
 
     /// The words with which it last said that it could not reach a service.

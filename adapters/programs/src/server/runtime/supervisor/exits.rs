@@ -108,7 +108,7 @@ impl Supervisor {
                 (", and the others went on, because of `required: false`", RETRY)
             }
             Action::Exhaust => return Err(self.exhausted(end, ctx)),
-            Action::Excuse if exit.is_leaving => (" while leaving, and started again", RETRY),
+            Action::Excuse if exit.is_leaving => (" while leaving", RETRY),
             Action::Excuse => (" after a fault of the disk, and started again", RETRY),
             Action::StayDown => (", and stayed down", RETRY),
             Action::Rest => {

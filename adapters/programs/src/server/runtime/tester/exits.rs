@@ -39,6 +39,7 @@ impl Tester {
         let mut reason =
             Reason::with_output(format!(" {}", describe(end)), running.log.output_of_test());
         reason.values = running.log.values();
+        reason.failed_cases = running.log.failed_cases();
         // A service that is not ready refuses at once, and has let no driver pass.
         let may_hang = (tolerance == Tolerance::AfterFault || running.seems_unanswered())
             && (!self.lengths.is_empty() || now - start >= CALM);
