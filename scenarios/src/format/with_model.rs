@@ -40,7 +40,9 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
         // Two models get the same requests and requirements. What the second one cannot take is an error.
         let is_own = |key: &str| scenario.subjects.iter().any(|one| one.protocol == key);
         let options = options_of_form(&table, scenario, entry);
-        table.retain(|key, _| !is_own(key) && key != "protocols" && key != "like");
+        table.retain(|key, _| {
+            !is_own(key) && !["protocols", "like", "known-failures"].contains(&key)
+        });
         if !options.is_empty() {
             table.entry(entry.name()).or_insert(options.into());
         }

@@ -153,6 +153,9 @@ fn common_sections() -> Sections {
     {
         all.insert(name.to_owned(), rows(&keys[name], &whole, |_| false));
     }
+    let known = &keys["known-failures"]["additionalProperties"];
+    all.insert("known-failures".to_owned(), rows(known, &whole, |_| false));
+
     // The kinds of fault have tables of their own.
     let faults = &keys["faults"]["items"];
     let is_kind = |key: &str| list(&faults["oneOf"]).any(|one| one["required"][0] == key);

@@ -143,6 +143,8 @@ fn gather(at: &Value, path: &str, whole: &Value, keys: &mut BTreeMap<String, BTr
         let others = ["swarm", "sweep", "variants", "expect.each", "expect.all", "expect.between"];
         if others.contains(&path.as_str()) {
             keys.insert(path, BTreeSet::new());
+        } else if path == "known-failures" {
+            gather(&value["additionalProperties"], &path, whole, keys);
         } else {
             gather(value, &path, whole, keys);
         }
@@ -226,7 +228,7 @@ fn the_table_of_sections_lists_the_keys_of_each() {
             lists += 1;
         }
     }
-    assert_eq!(lists, 12);
+    assert_eq!(lists, 13);
 }
 
 #[test]
@@ -275,6 +277,10 @@ fn around(section: &str, load: Option<&str>, lines: &str) -> String {
         "faults" => {
             let at = if key == "at" { "" } else { "at = \"1s\"" };
             format!("{head}[[faults]]\n{at}\ncrash = \"n1\"\n{lines}")
+        }
+        "known-failures" => {
+            let keys = inner(&[("property", "'no-panic'"), ("message", "'a'"), ("reason", "'b'")]);
+            format!("{head}known-failures.a = {{ {keys} }}")
         }
         "a fault" => format!("{head}[[faults]]\nat = \"1s\"\n{lines}"),
         "faults.on" => {
