@@ -27,8 +27,13 @@ pub struct Accepted {
     pub message: Option<String>,
     /// A part of a line that a node has logged before the violation.
     pub log: Option<String>,
-    /// The most cases of a test suite that it fails. Default: `1`.
-    pub cases: Option<u32>,
+    /// The most cases of a test suite that it fails.
+    #[serde(default = "one_case")]
+    pub cases: u32,
+}
+
+fn one_case() -> u32 {
+    1
 }
 
 pub(super) fn section(

@@ -82,7 +82,7 @@ pub(crate) fn set_aside(
             entry.describes(finding, outcome) && entry.log.as_ref().is_none_or(is_logged)
         });
 
-        let cases: u64 = entries.iter().map(|(_, entry)| u64::from(entry.cases.unwrap_or(1))).sum();
+        let cases: u64 = entries.iter().map(|(_, entry)| u64::from(entry.cases)).sum();
         if cases >= outcome.reason(finding).failed_cases {
             known.extend(entries.into_iter().map(|(name, _)| (name.clone(), finding.clone())));
         } else if !entries.is_empty() {

@@ -47,7 +47,8 @@ listed!(ALL:
     }
 
     fn calling_worker() {
-        worker(|| loop { pid(); });
+        // Time passes for a thread that repeats only one call.
+        worker(|| loop { pid(); _ = std::os::unix::process::parent_id(); });
     }
 );
 
