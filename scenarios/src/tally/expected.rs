@@ -119,7 +119,7 @@ impl Collector {
     ) -> Vec<Expectation> {
         let (run, own) = (self.tally.run, &entry.own_measures());
         let judged = self.judged_runs();
-        let enough = judged >= needs;
+        let enough = run >= needs;
         let needs = (!enough).then_some(needs);
         let mut list = Vec::new();
         for property in &expect.holds {

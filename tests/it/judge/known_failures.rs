@@ -97,6 +97,9 @@ fn each_command_accepts_a_known_failure_except_compare() {
         assert_eq!(known[1]["runs"], found["seeds"]["broken"], "{command}");
     }
 
+    // A limit on all runs is still due.
+    room.run("run s.toml --set expect.all.elections=>=99999").ended(1);
+
     let report = room.run("run s.toml").ended(0).out;
     let replay = room.run(&format!("replay s.toml --seed {}", first["seed"])).ended(0).out;
     let heads = [report.split("\n\n").next(), replay.split("\nHow it happened").next()];
