@@ -5,8 +5,7 @@ use serde::{Deserialize, Serialize};
 use sim_core::fault::FaultId;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use sim_core::{Fact, NodeId};
-use std::collections::BTreeSet;
+use sim_core::{Fact, NodeId, VecSet};
 
 /// A text, and the event at which it appears.
 #[derive(Clone, Debug, Deserialize)]
@@ -47,6 +46,8 @@ pub struct Caption<'a> {
     /// When it appears, in nanoseconds; none if its event does not happen.
     pub at: Option<u64>,
     text: &'a str,
+    /// The kind of message that it is about.
+    message: Option<&'a str>,
 }
 
 /// The captions of a run. Each one waits for the first matching event after the event of the caption before it.
@@ -62,7 +63,8 @@ pub fn of<'a>(
         next = place.map(|place| place + 1);
         // The page shows times in microseconds, and what happened must be over.
         let at = place.map(|place| trace.steps[place].at.0.div_ceil(1000) * 1000);
-        Caption { at, text }
+        let message = on.event.as_deref().and_then(|event| Some(event.split_once(' ')?.1));
+        Caption { at, text, message }
     };
     waiting.iter().map(&mut caption).collect()
 }
@@ -92,8 +94,8 @@ fn find(
         by.as_ref().is_none_or(|nodes| step.node.is_some_and(|node| nodes.contains(&node)))
     };
     if let Some(text) = &on.shows {
-        let mut showing = BTreeSet::new();
-        let mut starts = BTreeSet::new();
+        let mut showing = VecSet::new();
+        let mut starts = VecSet::new();
         for change in trace.statuses() {
             if !change.status.to_string().contains(text.as_str()) {
                 showing.remove(&change.node);

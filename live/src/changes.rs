@@ -5,8 +5,10 @@
 
 use scenarios::format::{FaultLine, LineLasts, Scenario, What};
 use serde::Deserialize;
-use sim_core::fault::{DiskLoss, Disturbance, Fault, FaultId, Links, Sides, Target, Trouble};
-use sim_core::{NodeId, ScriptedOperation, Span, SpanRange, Time};
+use sim_core::fault::{
+    About, DiskLoss, Disturbance, Fault, FaultId, Lie, Links, Sides, Target, Trouble,
+};
+use sim_core::{Chance, NodeId, ScriptedOperation, Span, SpanRange, Time};
 
 /// Something that the user did.
 #[derive(Clone, Debug, Deserialize)]
@@ -37,6 +39,11 @@ enum Deed {
     },
     Pause {
         nodes: Vec<NodeId>,
+    },
+    /// Become Byzantine, in one of the protocol's ways or in any of them.
+    Lie {
+        nodes: Vec<NodeId>,
+        how: Option<String>,
     },
     Cut {
         sides: [Vec<NodeId>; 2],
@@ -96,6 +103,7 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
             Deed::Wipe { nodes } => fault(crash(nodes, DiskLoss::Wiped)),
             Deed::Restart { nodes } => fault(Fault::Restart { nodes: targets(nodes) }),
             Deed::Pause { nodes } => fault(Fault::Pause { nodes: targets(nodes) }),
+            Deed::Lie { nodes, how } => fault(lie(nodes, how.clone())),
             Deed::Cut { sides } => fault(Fault::Cut { sides: groups(sides) }),
             Deed::Slow { sides, by } => fault(Fault::Delay {
                 of: Links::Between(groups(sides)).into(),
@@ -138,6 +146,11 @@ fn line(id: u32, at: Time, until: Option<Time>, fault: Fault) -> FaultLine {
 
 fn crash(nodes: &[NodeId], disk: DiskLoss) -> Fault {
     Fault::Crash { nodes: targets(nodes), disk }
+}
+
+fn lie(nodes: &[NodeId], how: Option<String>) -> Fault {
+    let about = About { rate: Chance::ALWAYS, ..About::default() };
+    Fault::Lie { nodes: targets(nodes), lie: Lie::Forge(how), about }
 }
 
 fn targets(nodes: &[NodeId]) -> Vec<Target> {

@@ -1,5 +1,6 @@
 //! The algorithms and examples that the playground offers.
 
+use crate::offers::algorithm_of;
 use common::Catalogue;
 use scenarios::format;
 use scenarios::library::{LIBRARY, TOPICS, topic};
@@ -32,6 +33,8 @@ pub struct Example {
     group: &'static str,
     name: &'static str,
     title: String,
+    /// The algorithms that it runs.
+    algorithms: Vec<&'static str>,
     text: &'static str,
 }
 
@@ -44,8 +47,10 @@ pub fn examples(catalogue: Catalogue) -> Vec<Example> {
         all.extend(own.map(|one| (group, one.name, one.text)));
     }
     let read = |(group, name, text): (_, _, &'static str)| {
-        let title = format::read(text.as_bytes(), name, &catalogue).ok()?.title;
-        Some(Example { group, name, title, text })
+        let scenario = format::read(text.as_bytes(), name, &catalogue).ok()?;
+        let protocols = scenario.members().map(|(_, subject)| subject.protocol.as_str());
+        let algorithms = protocols.filter_map(algorithm_of).collect();
+        Some(Example { group, name, title: scenario.title, algorithms, text })
     };
     all.into_iter().filter_map(read).collect()
 }

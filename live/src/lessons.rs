@@ -73,6 +73,10 @@ pub struct Listed {
     title: String,
     question: String,
     next: String,
+    /// Its scenario as it is, and with the proposed change.
+    scenarios: [String; 2],
+    /// A scenario of its protocol without faults.
+    cluster: String,
 }
 
 /// The lesson with this name.
@@ -82,17 +86,22 @@ pub fn named(name: &str) -> Option<Lesson> {
 
 /// The lessons whose protocols a catalogue has.
 pub fn listed(catalogue: Catalogue) -> Vec<Listed> {
-    let lessons = all().filter_map(Shipped::read);
-    let has =
-        |lesson: &Lesson| lesson.top("protocol").is_some_and(|name| catalogue.get(&name).is_some());
-    let listed = |lesson: Lesson| Listed {
-        name: lesson.shipped.name,
-        protocol: lesson.top("protocol").unwrap_or_default(),
-        title: lesson.top("title").unwrap_or_default(),
-        question: lesson.text.question,
-        next: lesson.text.next.text,
-    };
-    lessons.filter(has).map(listed).collect()
+    let mut listed = Vec::new();
+    for lesson in all().filter_map(Shipped::read) {
+        let protocol = lesson.top("protocol").unwrap_or_default();
+        let Some(entry) = catalogue.get(&protocol) else { continue };
+
+        listed.push(Listed {
+            name: lesson.shipped.name,
+            protocol,
+            title: lesson.top("title").unwrap_or_default(),
+            scenarios: [lesson.scenario(false), lesson.scenario(true)],
+            cluster: crate::example(entry),
+            question: lesson.text.question,
+            next: lesson.text.next.text,
+        });
+    }
+    listed
 }
 
 /// The first lesson about a protocol.
@@ -106,7 +115,9 @@ pub fn first_of(protocol: &str) -> Option<&'static str> {
 
 impl Shipped {
     fn read(&'static self) -> Option<Lesson> {
-        let text = toml::from_str(self.text).ok()?;
+        // By way of a table, the parser is not compiled again for each type.
+        let table: toml::Table = self.text.parse().ok()?;
+        let text = table.try_into().ok()?;
         Some(Lesson { shipped: self, text })
     }
 }

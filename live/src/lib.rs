@@ -9,6 +9,8 @@ mod changes;
 #[doc(hidden)]
 pub mod editor;
 pub mod lessons;
+#[doc(hidden)]
+pub mod offers;
 
 use captions::Caption;
 use changes::Act;
@@ -60,6 +62,7 @@ struct Beside<'a> {
     /// Faults with a higher number are the user's.
     last_id: u32,
     bugs: Vec<(&'static str, &'static str)>,
+    lies: &'static [(&'static str, &'static str)],
     /// Examples of what clients can ask.
     requests: Vec<String>,
     captions: Vec<Caption<'a>>,
@@ -130,6 +133,7 @@ pub fn answer(
         scenario: &text,
         last_id,
         bugs: runner.entry().bugs().iter().map(|bug| (bug.id, bug.about)).collect(),
+        lies: runner.entry().lies(),
         requests: requests(runner.entry(), &runner),
         captions: lesson.as_ref().map_or_else(Vec::new, |lesson| {
             captions::of(lesson.captions(), &scenario, &trace, &outcome)
@@ -178,7 +182,7 @@ pub fn example(entry: &dyn Entry) -> String {
         false => "\n[clients]\ncount = 3\nthink = \"50ms..150ms\"\n",
     };
     format!(
-        "title    = \"A cluster without faults\"\nprotocol = {:?}\nnodes    = {}\nduration = \"10s\"\n\
+        "title    = \"A cluster for your own faults\"\nprotocol = {:?}\nnodes    = {}\nduration = \"10s\"\n\
          seed     = 1\n\n[network]\ndelay = \"8ms..18ms\"\n{clients}",
         entry.name(),
         5.clamp(least, most)

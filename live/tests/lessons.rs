@@ -17,7 +17,8 @@ fn all_texts_of_a_lesson_appear_in_their_order() {
         let captions = run["beside"]["captions"].as_array().expect("a list");
         let times: Vec<_> = captions.iter().map(|caption| caption["at"].as_u64()).collect();
         assert!(times.len() >= 3 && times.iter().all(Option::is_some), "{name}: {times:?}");
-        assert!(times.is_sorted(), "{name}: {times:?}");
+        // Continue stops once at each time.
+        assert!(times.is_sorted_by(|earlier, later| earlier < later), "{name}: {times:?}");
         for caption in captions {
             let text = caption["text"].as_str().expect("a text");
             assert!(text.split(' ').count() <= 30, "{name} has a long text: {text}");
@@ -45,4 +46,58 @@ fn the_playground_has_a_lesson_for_each_algorithm_and_all_its_first_examples() {
         let read = scenarios::format::read(text.as_bytes(), name, &protocols::all());
         read.unwrap_or_else(|problems| panic!("{problems}"));
     }
+}
+
+/// The label of each node when a caption of a lesson appears, from 1.
+fn labels_at(lesson: &str, caption: usize) -> Vec<String> {
+    let run = answer(&json!({ "lesson": lesson }));
+    let time = run["beside"]["captions"][caption - 1]["at"].as_u64().expect("a time");
+
+    let mut now = 0;
+    let mut steps = 0;
+    for later in run["run"]["steps"]["at"].as_array().expect("a list") {
+        now += later.as_u64().expect("a time");
+        steps += u64::from(now <= time);
+    }
+
+    let mut labels = Vec::new();
+    for changes in run["labels"].as_array().expect("a list") {
+        let changes = changes.as_array().expect("a list");
+        let last = changes.iter().rfind(|change| change[0].as_u64() < Some(steps));
+        labels.push(last.and_then(|change| change[1].as_str()).unwrap_or_default().to_owned());
+    }
+    labels
+}
+
+#[test]
+fn the_labels_show_what_a_caption_says() {
+    let in_doubt = "in doubt, holds locks";
+    for (lesson, caption, node, label) in [
+        ("two-phase-blocks", 4, 2, in_doubt),
+        ("two-phase-blocks", 4, 4, in_doubt),
+        ("two-phase-blocks", 6, 4, "idle, has aborted"),
+        ("saga-undo", 2, 3, "c1#1 done"),
+        ("saga-undo", 3, 4, "c1#1 refused"),
+        ("saga-undo", 4, 3, "c1#1 undone"),
+        ("rival-proposers", 4, 2, "promised 1.n3"),
+        ("rival-proposers", 5, 3, "proposes 5 in 1.n3"),
+        ("forgotten-vote", 2, 3, "voted for n5"),
+        ("add-server", 1, 4, "has no vote"),
+        ("bully", 4, 4, ""),
+    ] {
+        assert_eq!(labels_at(lesson, caption)[node - 1], label, "{lesson}, caption {caption}");
+    }
+}
+
+#[test]
+fn a_click_makes_a_node_lie_until_the_user_ends_it() {
+    let scenario = live::example(protocols::all().get("pbft").expect("PBFT"));
+    let lie =
+        json!({ "id": 1, "at": 1_000_000, "until": 2_000_000_000, "verb": "lie", "nodes": [0] });
+    let run = answer(&json!({ "scenario": scenario, "acts": [lie] }));
+
+    let fault = &run["run"]["faults"][0];
+    assert!(run["lying"].as_array().expect("a list").contains(&fault["kind"]), "{fault}");
+    assert_eq!((&fault["hit"], &fault["until"]), (&json!([0]), &json!(2_000_000_000)));
+    assert_eq!(run["run"]["head"]["verdict"], "holds");
 }

@@ -108,7 +108,8 @@ impl Headline {
 }
 
 /// The headline with its caveats, as one text.
-pub(crate) fn headline(summary: &Summary) -> String {
+#[doc(hidden)]
+pub fn headline(summary: &Summary) -> String {
     let Headline { text, caveats, .. } = Headline::of(summary);
     [vec![text], caveats].concat().join("; ")
 }

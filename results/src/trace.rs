@@ -2,6 +2,7 @@
 
 mod causes;
 mod details;
+mod label;
 mod shown;
 mod status;
 mod stores;
@@ -10,6 +11,8 @@ mod wording;
 pub use self::causes::Purpose;
 #[doc(hidden)]
 pub use self::causes::{Arrow, Sequence};
+#[doc(hidden)]
+pub use self::label::{Label, Tone};
 pub use self::status::{Row, Status, StatusChange};
 #[doc(hidden)]
 pub use self::stores::{DiskState, LogEntry};

@@ -8,7 +8,8 @@ mod topics;
 pub use family::survival_scenario;
 pub use family::{family_scenario, have_same_service};
 pub use forms::fitting_forms;
-pub(crate) use forms::is_form;
+#[doc(hidden)]
+pub use forms::is_form;
 pub use topics::{TOPICS, Topic, topic};
 
 /// A shipped scenario.

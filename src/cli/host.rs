@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // the command may look at the real clock
 
 use serde::Serialize;
+use sim_core::outcome::Verdict;
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
@@ -25,6 +26,16 @@ pub enum Event<'a> {
     File { path: &'a str },
     Removed { path: &'a str },
     Watch { scenario: &'a str, lesson: Option<&'a str> },
+    Verdict { name: &'a str, verdict: Verdict, words: &'a str },
+    Shown { path: &'a str, seed: &'a str, failure: Option<ShownFailure> },
+}
+
+/// The failure in a report, as scenarios with one seed.
+#[derive(Serialize)]
+pub struct ShownFailure {
+    pub scenario: String,
+    /// The same faults without the planted bugs. None if there are none.
+    pub sound: Option<String>,
 }
 
 static PAGE: OnceLock<Page> = OnceLock::new();

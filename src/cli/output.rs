@@ -6,6 +6,7 @@ pub mod invocation;
 pub mod junit;
 pub mod measures_file;
 pub mod overwrite_guard;
+pub mod page_events;
 pub mod progress;
 pub mod replayed;
 pub mod single_run;

@@ -87,6 +87,7 @@ mod own_sagas;
 mod own_service;
 mod own_sites;
 mod play;
+mod playground;
 mod products;
 mod released;
 mod retries;

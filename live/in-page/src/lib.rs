@@ -95,8 +95,10 @@ pub extern "C" fn start() -> u8 {
     let data = serde_json::json!({
         "schema": "splitbrain.playground/1",
         "version": env!("CARGO_PKG_VERSION"),
+        "rust": env!("CARGO_PKG_RUST_VERSION"),
         "live": live.unwrap_or_default(),
         "algorithms": live::editor::ALGORITHMS,
+        "offers": live::offers::OFFERS,
         "examples": live::editor::examples(splitbrain::all()),
     });
     end(Ok(data.to_string().into_bytes()))

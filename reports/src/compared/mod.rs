@@ -30,6 +30,8 @@ mod text;
 pub use csv::csv;
 pub use json::json;
 pub use markdown::markdown;
+#[doc(hidden)]
+pub use overview::verdict;
 pub(crate) use page::TEMPLATE;
 pub use page::page;
 pub use text::text;

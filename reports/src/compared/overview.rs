@@ -62,7 +62,9 @@ pub(super) fn grouped<T>(all: impl Iterator<Item = (String, T)>) -> Vec<(String,
     groups
 }
 
-fn verdict(compared: &Compared) -> (Verdict, String) {
+/// The verdict of a comparison, and its sentence.
+#[doc(hidden)]
+pub fn verdict(compared: &Compared) -> (Verdict, String) {
     let mut all = Vec::from_iter(
         compared.contenders.iter().map(|one| (one.summary.verdict(), one.name.clone())),
     );

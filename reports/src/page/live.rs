@@ -9,9 +9,11 @@ use super::{About, Part, Run, filled};
 use crate::steps::senders::Senders;
 use crate::typical::{self, Sentence};
 use results::Fact;
+use results::fault::FaultKind;
 use results::outcome::Outcome;
-use results::trace::{Trace, TraceCause};
+use results::trace::{Tone, Trace, TraceCause};
 use serde::Serialize;
+use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// The page without a scenario.
@@ -53,15 +55,19 @@ impl<L: Serialize> Start<'_, L> {
 
 /// The answer to a request of the page. `web/src/play/format.ts` describes each field.
 #[derive(Serialize)]
-struct Answer<'a, B> {
+struct Answer<'a> {
     /// What the page shows in addition to the run.
-    beside: B,
+    beside: Value,
     /// The protocol's word for an epoch, such as `term`.
     epoch: &'static str,
     sentences: Vec<Sentence>,
     /// Each with its lane, its start, its length, and the time after which it ended.
     timers: Vec<[u64; 4]>,
     statuses: Statuses<'a>,
+    labels: Vec<Vec<Labelled<'a>>>,
+    logs: Logs<'a>,
+    /// The kinds of fault that make a node Byzantine.
+    lying: Vec<&'static str>,
     run: Run<'a>,
 }
 
@@ -72,6 +78,11 @@ pub fn run(
     trace: &Trace,
     beside: &impl Serialize,
 ) -> Vec<u8> {
+    answer(about, outcome, trace, serde_json::to_value(beside).unwrap_or_default())
+}
+
+/// It has no type parameter, so that the code which writes a run is compiled once.
+fn answer(about: &About<'_>, outcome: &Outcome, trace: &Trace, beside: Value) -> Vec<u8> {
     let (all, senders) = (trace.steps.len(), Senders::of(trace, trace.steps.len()));
     let part = Part { steps: 0..all, words: 0..all };
     let run = Run::of(about, (outcome, &outcome.judgement()), &senders, &part);
@@ -81,9 +92,54 @@ pub fn run(
         sentences: typical::sentences(trace, outcome, true),
         timers: timers(trace).iter().map(Timer::packed).collect(),
         statuses: Statuses::of(trace, &run.lanes),
+        labels: labels(trace),
+        logs: Logs::of(trace),
+        lying: FaultKind::ALL
+            .iter()
+            .filter(|kind| kind.makes_liars())
+            .map(|kind| kind.name())
+            .collect(),
         run: Run { holds: holds(trace, &run.lanes), ..run },
     };
     serde_json::to_vec(&answer).unwrap_or_default()
+}
+
+/// The place of a step, and the label that its node has from then on.
+type Labelled<'a> = (usize, &'a str, Tone);
+
+fn labels(trace: &Trace) -> Vec<Vec<Labelled<'_>>> {
+    let mut all = Vec::new();
+    for changes in &trace.details.labels {
+        let own = changes.iter().map(|(place, label)| (*place, label.words.as_str(), label.tone));
+        all.push(own.collect());
+    }
+    all
+}
+
+/// The index of an entry, its label, and whether it is committed.
+type Entry<'a> = (u64, &'a str, bool);
+
+/// The ends of the logs, if the protocol reports them.
+#[derive(Serialize)]
+struct Logs<'a> {
+    /// What the labels of the entries are, such as `term`.
+    about: &'static str,
+    /// Each with its node, and the place of its step.
+    changes: Vec<(usize, usize, Vec<Entry<'a>>)>,
+}
+
+impl<'a> Logs<'a> {
+    fn of(trace: &'a Trace) -> Self {
+        let mut changes = Vec::new();
+        for (node, own) in &trace.details.logs {
+            for (place, log) in own {
+                let entries =
+                    log.iter().map(|entry| (entry.index, entry.label.as_str(), entry.is_committed));
+                changes.push((node.index(), *place, entries.collect()));
+            }
+        }
+        Logs { about: trace.details.log_label, changes }
+    }
 }
 
 /// A client takes or leaves a lock: the place of the step, the lane, whether it takes it, the lock and the token.

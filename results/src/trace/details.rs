@@ -2,6 +2,7 @@
 
 use super::Wording;
 use super::causes::{Causes, Sequence};
+use super::label::Label;
 use super::stores::{DiskState, LogEntry};
 use crate::fault::Trouble;
 use crate::id::{NodeId, RequestId};
@@ -70,6 +71,9 @@ pub struct Details {
     pub logs: BTreeMap<NodeId, Vec<(usize, Vec<LogEntry>)>>,
     /// What the labels of their entries are, such as `term`.
     pub log_label: &'static str,
+    /// By the index of a node: its label after each step that has changed it. Only a trace with states has them.
+    #[doc(hidden)]
+    pub labels: Vec<Vec<(usize, Label)>>,
     /// What the network did to single messages, by the event of the arrival. A copy has the event before it.
     pub troubles: BTreeMap<u64, Vec<Trouble>>,
     /// The events and the receivers of the messages that the scenario disturbs one by one.

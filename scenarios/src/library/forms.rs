@@ -26,7 +26,8 @@ pub fn fitting_forms(
 }
 
 /// A form has the name of its protocol, with further words before or after it.
-pub(crate) fn is_form(form: &str, of: &str) -> bool {
+#[doc(hidden)]
+pub fn is_form(form: &str, of: &str) -> bool {
     form.strip_prefix(of).is_some_and(|rest| rest.starts_with('-'))
         || form.strip_suffix(of).is_some_and(|rest| rest.ends_with('-'))
 }

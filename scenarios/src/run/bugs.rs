@@ -73,6 +73,16 @@ impl Runner<'_> {
             other.trace.and_then(|other| first_difference(trace, &other));
     }
 
+    /// The options without their planted bugs. None if they have none.
+    #[doc(hidden)]
+    pub fn without_bugs(&self, options: &Options) -> Option<Options> {
+        let mut sound = None;
+        for id in self.entry.planted(options) {
+            sound = Some(without(self.entry, sound.as_ref().unwrap_or(options), &id)?);
+        }
+        sound
+    }
+
     /// The planted bugs that have acted neither in this run nor in an earlier one.
     pub(crate) fn idle_bugs(
         &self,

@@ -4,7 +4,7 @@ use super::{NodeId, Process};
 use crate::Status;
 use crate::seal::Liar;
 use crate::time::Span;
-use crate::trace::LogEntry;
+use crate::trace::{Label, LogEntry};
 use crate::{NodeSet, Purpose, Wording};
 
 /// The messages that a Byzantine node sends to a node instead of a message: none, the message itself, or others in the
@@ -101,6 +101,7 @@ pub struct Reporting<P: Process> {
     pub(crate) answers: Option<fn(&P::Record) -> bool>,
     pub(crate) successor: fn(&P) -> Option<NodeId>,
     pub(crate) log: Option<(&'static str, LogEnd<P>)>,
+    pub(crate) label: Option<fn(&P) -> Label>,
 }
 
 impl<P: Process> Reporting<P> {
@@ -118,6 +119,7 @@ impl<P: Process> Reporting<P> {
         steps: None,
         answers: None,
         log: None,
+        label: None,
     };
 
     /// The protocol's words for its roles and rounds.
@@ -181,6 +183,12 @@ impl<P: Process> Reporting<P> {
     #[doc(hidden)]
     pub const fn log(self, label: &'static str, entries: LogEnd<P>) -> Self {
         Reporting { log: Some((label, entries)), ..self }
+    }
+
+    /// The few words beside a node on the live page, such as `in doubt`. Without this, it shows the node's role.
+    #[doc(hidden)]
+    pub const fn label(self, label: fn(&P) -> Label) -> Self {
+        Reporting { label: Some(label), ..self }
     }
 
     /// The next node on a ring. Pages then draw the ring.

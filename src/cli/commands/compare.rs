@@ -7,7 +7,7 @@ use crate::cli::args::Compare;
 use crate::cli::error::Error;
 use crate::cli::files::{is_standard, write_whole};
 use crate::cli::output::progress::Progress;
-use crate::cli::output::{expect_between, invocation, single_run};
+use crate::cli::output::{expect_between, invocation, page_events, single_run};
 use crate::cli::runs::{campaign, user_programs};
 use crate::cli::select::model_of_file;
 use crate::cli::select::protocol_names::{self, bugs_of};
@@ -76,6 +76,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
         .collect();
     compared.expected = expected.concat();
     add_suites(app, &compared);
+    page_events::comparison(&compared);
     let mut exit = compared.contenders.iter().map(|one| Exit::of(&one.summary)).max();
     if app.is_json() {
         app.say(&compared::json(&compared));

@@ -111,6 +111,9 @@ fn find(app: &App, what: &str) -> Option<String> {
     if let Some(verb) = Verb::named(what) {
         return Some(fault(app, verb));
     }
+    if ["lie", "lies", "liar", "byzantine"].contains(&what) {
+        return Some(lies());
+    }
     if let Some(measure) = app.catalogue.all_measures().iter().find(|one| one.name == what) {
         let kind = if measure.distribution { "many values per run" } else { "one value per run" };
         // `operations` and `messages` are also keys.
@@ -319,6 +322,16 @@ fn property(entry: &dyn Entry, name: &str) -> Option<String> {
 
 /// Options that change what a fault causes.
 const CHANGED_BY: [(FaultKind, &str); 1] = [(FaultKind::FullDisk, "heartbeats-wait-for-disk")];
+
+/// The faults that make a node Byzantine. A scenario has no key for all of them.
+fn lies() -> String {
+    let mut text = "A Byzantine node lies. These faults make a node Byzantine:\n".to_owned();
+    for verb in Verb::all().filter(|verb| verb.kind().makes_liars()) {
+        let line = format!("{}: {}", verb.name(), verb.about());
+        let _ = writeln!(text, "{}", reports::words::fill(&line, terminal::width(), 2).trim_end());
+    }
+    text + &format!("\n`{} explain forge` shows an example.", invocation::typed())
+}
 
 fn fault(app: &App, verb: Verb) -> String {
     let (mut text, kind) = (format!("{}: {}\n", verb.name(), verb.about()), verb.kind());

@@ -8,6 +8,7 @@ use crate::cli::failures::divergence::departs;
 use crate::cli::failures::failure_file::{FailureFile, failure_file, shown_reduction};
 use crate::cli::failures::nearby_runs::Nearby;
 use crate::cli::failures::regressions;
+use crate::cli::output::page_events;
 use crate::cli::output::replayed::Replayed;
 use crate::cli::output::single_run::{self, One};
 use crate::cli::output::{invocation, warnings};
@@ -179,6 +180,7 @@ fn show(
     let properties = &summary.properties;
     let one =
         One { runner, case, outcome: &outcome, trace: &trace, reproduce, judgement, properties };
+    page_events::replay(&summary, judgement);
     wanted.write(app, &one, &path)?;
     if let Some((from, until)) = window(args, &trace)? {
         app.say(&steps::list(&trace, from, until, app.manner.verbose, single_run::layout(app)));

@@ -4,7 +4,7 @@ use crate::cli::app::App;
 use crate::cli::args::{Compare, Export, Views};
 use crate::cli::files::write_whole;
 use crate::cli::output::overwrite_guard::is_stream;
-use crate::cli::output::{invocation, terminal};
+use crate::cli::output::{invocation, page_events, terminal};
 use crate::cli::runs::user_programs;
 use crate::cli::select::overrides;
 use crate::failures::story::{about_property, is_huge};
@@ -145,6 +145,7 @@ impl Views {
         let breach = what_broke(outcome, trace, reproduce);
         if let Some(path) = &self.report.path {
             write_whole(&name(path), one.page(app, breach.as_ref()).as_bytes())?;
+            page_events::shown(app, one, &name(path));
             terminal::note(&format!(
                 "wrote the report of seed {} to {}",
                 case.seed,

@@ -4,7 +4,7 @@ use crate::cli::app::App;
 use crate::cli::failures::auto_shrink::{self, Smallest};
 use crate::cli::failures::failure_file;
 use crate::cli::output::single_run::{self, layout};
-use crate::cli::output::{invocation, site_layout};
+use crate::cli::output::{invocation, page_events, site_layout};
 use crate::cli::select::overrides;
 use crate::failures::file::replay_command;
 use crate::failures::story::{self, about_property, is_huge};
@@ -51,6 +51,7 @@ pub fn print(
         [_] => summary.scenario.clone(),
         _ => format!("{} in {}", summary.protocol, summary.scenario),
     };
+    page_events::summary(&name, &summary);
     if !app.manner.quiet || summary.verdict() != Verdict::Holds {
         let typical = match stories.is_empty() && !app.manner.quiet {
             true => typical(app, store, &summary).unwrap_or_default(),

@@ -240,6 +240,12 @@ impl Bank {
         self.lists.get(&key).map_or(&[], Vec::as_slice)
     }
 
+    /// The accounts that were written, with their balances.
+    #[doc(hidden)]
+    pub fn balances(&self) -> &BTreeMap<u32, u64> {
+        &self.balances
+    }
+
     /// Sets the balance of an account.
     pub fn set_balance(&mut self, account: u32, balance: u64) {
         self.balances.insert(account, balance);

@@ -161,6 +161,7 @@ impl<S: Service> Process for Pbft<S> {
                 .slot("sequence number"),
         )
         .log("request", show::log_end)
+        .label(show::label)
         .purpose(Message::purpose);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
         .election_timer(|it| it.active.then_some((Timer::Request, it.config.timeout)));

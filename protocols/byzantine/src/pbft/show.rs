@@ -9,7 +9,7 @@ use super::message::{
     SealedViewChange, Status, ViewChange, Vote,
 };
 use sim_core::Service;
-use sim_core::trace::LogEntry;
+use sim_core::trace::{Label, LogEntry, Tone};
 use std::fmt::{Debug, Formatter, Result};
 
 impl Debug for Digest {
@@ -192,6 +192,27 @@ pub(super) fn log_end<S: Service>(replica: &Pbft<S>) -> Vec<LogEntry> {
         }
     }
     entries
+}
+
+/// What a replica has done with its newest batch, in a few words.
+pub(super) fn label<S: Service>(replica: &Pbft<S>) -> Label {
+    for slot in replica.log.values().rev().filter(|_| replica.active) {
+        let committed = slot.committed.map(|(_, digest)| digest);
+        if let Some(digest) = committed.or(slot.accepted) {
+            return batch_label(digest, slot.prepared, committed.is_some());
+        }
+    }
+    Label::default()
+}
+
+#[inline(never)]
+fn batch_label(digest: Digest, is_prepared: bool, is_committed: bool) -> Label {
+    let (tone, stage) = match (is_prepared, is_committed) {
+        (_, true) => (Tone::Done, "committed"),
+        (true, false) => (Tone::Plain, "prepared"),
+        (false, false) => (Tone::Plain, "accepted"),
+    };
+    Label::new(tone, format_args!("{stage} {digest:?}"))
 }
 
 /// A replica's state on one line.

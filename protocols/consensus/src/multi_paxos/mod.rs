@@ -151,6 +151,7 @@ impl<S: Service> Process for MultiPaxos<S> {
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
         .wording(common::ballot::WORDING)
         .voters(Self::electors)
+        .label(|server| show::label(server.role, server.ballot, server.promised))
         .purpose(Message::purpose);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|it| {
         // A lease relies on followers that do not time out early.

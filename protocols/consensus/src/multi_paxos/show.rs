@@ -5,7 +5,9 @@ use super::log::{Command, Slot, Value, Vote};
 use super::message::{Message, Record};
 use super::snapshot::Snapshot;
 use super::{MultiPaxos, Role};
+use common::ballot::Ballot;
 use sim_core::Service;
+use sim_core::trace::Label;
 use sim_core::words::newest;
 use std::fmt::{Debug, Formatter, Result};
 
@@ -97,6 +99,18 @@ impl<S: Service> Debug for Record<S> {
             Record::Voted { slot, vote } => write!(f, "voted {slot}@{vote:?}"),
             Record::Snapshot(snapshot) => write!(f, "{snapshot:?}"),
         }
+    }
+}
+
+/// What a server does, in a few words.
+#[inline(never)]
+pub(super) fn label(role: Role, own: Ballot, promised: Ballot) -> Label {
+    match role {
+        Role::Candidate => Label::plain(format_args!("prepares {own}")),
+        Role::Follower if promised != Ballot::default() => {
+            Label::plain(format_args!("promised {promised}"))
+        }
+        Role::Follower | Role::Leader => Label::default(),
     }
 }
 

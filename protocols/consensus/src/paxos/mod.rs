@@ -81,6 +81,7 @@ impl Process for Paxos {
         .wording(
             common::ballot::WORDING.roles("leader", "node without a proposal").slot("decision"),
         )
+        .label(|paxos| show::label(&paxos.node))
         .reason(|paxos, _, message, sends| {
             let Message::Promise { key, .. } = message else { return None };
             let proposes = sends(&|it| matches!(it, Message::Accept { .. }));

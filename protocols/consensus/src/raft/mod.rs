@@ -145,6 +145,7 @@ impl<S: Service> Process for Raft<S> {
         .wording(Wording::DEFAULT.epoch("term").slot("entry"))
         .voters(Self::electors)
         .status(show::status)
+        .label(show::label)
         .reason(show::reason)
         .log("term", show::log_end)
         .revision(|raft| Some(show::revision(raft)))

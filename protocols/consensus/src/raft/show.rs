@@ -7,7 +7,7 @@ use super::message::{AppendEntries, AppendResult, Candidacy, Message, Record};
 use super::snapshot::{Snapshot, SnapshotId};
 use super::{Raft, Role};
 use sim_core::drive::replay::stable_hash;
-use sim_core::trace::LogEntry;
+use sim_core::trace::{Label, LogEntry};
 use sim_core::words::newest;
 use sim_core::{NodeId, Service};
 use std::fmt::{Debug, Formatter, Result};
@@ -132,6 +132,28 @@ pub(super) fn revision<S: Service>(raft: &Raft<S>) -> u64 {
     let matched = matched.fold(0, |all, index| stable_hash(&(all, index)));
     let own = (raft.term, raft.voted_for, raft.role, raft.commit_index, raft.last_applied);
     stable_hash(&(own, asked(raft), logged, matched, raft.membership()))
+}
+
+/// What a server does, in a few words.
+pub(super) fn label<S: Service>(raft: &Raft<S>) -> Label {
+    let is_voter = raft.membership().everybody().contains(raft.id);
+    label_of(raft.role, is_voter, raft.leader, raft.voted_for)
+}
+
+#[inline(never)]
+fn label_of(role: Role, is_voter: bool, leader: Option<NodeId>, vote: Option<NodeId>) -> Label {
+    match (role, leader, vote) {
+        (Role::PreCandidate, ..) => Label::plain(format_args!("asks for support")),
+        (Role::Candidate, ..) => Label::plain(format_args!("asks for votes")),
+        (Role::Leader, ..) => Label::default(),
+        _ if !is_voter => Label::plain(format_args!("has no vote")),
+        (_, Some(leader), Some(vote)) if vote != leader => {
+            Label::plain(format_args!("follows {leader}, voted {vote}"))
+        }
+        (_, Some(leader), _) => Label::plain(format_args!("follows {leader}")),
+        (_, None, Some(vote)) => Label::plain(format_args!("voted for {vote}")),
+        (_, None, None) => Label::plain(format_args!("knows no leader")),
+    }
 }
 
 /// The number of votes that a candidate has, and the number of voters.

@@ -48,6 +48,7 @@ pub use message::{Ask, Message};
 use checkers::model::election::Election;
 use original::Reorganisation;
 use serde::Serialize;
+use sim_core::trace::Label;
 use sim_core::{Abilities, Context, Fact, NodeId, Process, Reporting, Request, Service, VecSet};
 
 /// The timers of a node.
@@ -99,7 +100,8 @@ impl Process for Bully {
     type Service = Election;
     type Config = Config;
     const KINDS: &'static [&'static str] = Message::KINDS;
-    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.election_messages(elects);
+    const REPORTING: Reporting<Self> =
+        Reporting::<Self>::DEFAULT.election_messages(elects).label(label);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|it| {
         it.leads_or_follows().map(|_| (Timer::Silence, it.config.answer + it.config.patience()))
     });
@@ -165,6 +167,16 @@ impl Process for Bully {
             Standing::Follows(leader) => format!("follows {leader} in epoch {}", self.epoch),
         };
         format!("{standing}{}", self.reorganisation)
+    }
+}
+
+/// What a node does, in a few words.
+fn label(node: &Bully) -> Label {
+    match node.standing {
+        Standing::Asks => Label::plain(format_args!("asks higher nodes")),
+        Standing::Waits => Label::plain(format_args!("waits for a leader")),
+        Standing::Leads => Label::default(),
+        Standing::Follows(leader) => Label::plain(format_args!("follows {leader}")),
     }
 }
 

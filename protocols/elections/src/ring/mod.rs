@@ -53,6 +53,7 @@ pub use message::{Message, Says, Token};
 use checkers::model::election::Election;
 use passing::Outbox;
 use serde::Serialize;
+use sim_core::trace::Label;
 use sim_core::{
     Abilities, Context, Fact, NodeId, Process, Reporting, Request, Service, VecMap, VecSet,
 };
@@ -114,6 +115,7 @@ impl Process for Ring {
     /// The papers count only the messages that go around the ring. Acknowledgements belong to the links.
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
         .election_messages(|message| matches!(message, Message::Pass { .. }))
+        .label(label)
         .successor(|ring| ring.successors.first().copied());
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|it| {
         it.leads_or_follows().map(|_| (Timer::Silence, it.config.circulation(it.nodes)))
@@ -186,6 +188,16 @@ impl Process for Ring {
             Standing::Leads => format!("leads in epoch {}", self.epoch),
             Standing::Follows(leader) => format!("follows {leader} in epoch {}", self.epoch),
         }
+    }
+}
+
+/// What a node does, in a few words.
+fn label(node: &Ring) -> Label {
+    match node.standing {
+        Standing::Alone => Label::plain(format_args!("knows no leader")),
+        Standing::TakesPart => Label::plain(format_args!("in the election")),
+        Standing::Leads => Label::default(),
+        Standing::Follows(leader) => Label::plain(format_args!("follows {leader}")),
     }
 }
 

@@ -141,6 +141,7 @@ impl<S: Sagas> Process for Saga<S> {
             Wording::DEFAULT.roles("orchestrator", "service").transaction("saga", S::STEP_NAMES),
         )
         .purpose(Message::purpose)
+        .label(Self::label)
         .steps(|saga| saga.design.0.as_ref().map_or(S::STEP_NAMES, |plan| plan.names()))
         .name(|saga| match &saga.design.0 {
             Some(plan) => {

@@ -1,8 +1,10 @@
-//! The state of a node on one line, for reports.
+//! The state of a node on one line, for reports, and its label in drawings.
 
+use super::design::{Compensation, Design};
 use super::orchestrator::Stage;
 use super::steps::{Sagas, Why};
-use super::{Row, Saga, Style};
+use super::{Row, Saga, SagaEnding, SagaId, Style};
+use sim_core::trace::{Label, Tone};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
@@ -34,21 +36,7 @@ impl<S: Sagas> Saga<S> {
             if self.host.last == 1 { "" } else { "s" }
         );
         for ((saga, step, _), row) in newest(&self.host.fence, &mut text) {
-            let state = match row {
-                Row::Tried => "done",
-                Row::Declined(Why::Refused) => "refused",
-                Row::Declined(Why::Busy) => "refused (locked)",
-                Row::Declined(Why::Late) => "barred",
-                Row::Cancelled if self.design.only_reads(*step) => "done",
-                Row::Cancelled
-                    if self.design.step(*step).is_some_and(|it| {
-                        it.compensation == super::design::Compensation::Missing
-                    }) =>
-                {
-                    "not undone"
-                }
-                Row::Cancelled => "compensated",
-            };
+            let (_, state) = step_state(*row, *step, &self.design);
             let _ = write!(text, ", {saga} step {step} {state}");
         }
         if let Some(data) = self.host.rows.show_status().filter(|data| !data.rows.is_empty()) {
@@ -68,6 +56,59 @@ impl<S: Sagas> Saga<S> {
             }
         }
         text
+    }
+
+    /// What the node has done for the saga with the highest id, in a few words.
+    pub(super) fn label(&self) -> Label {
+        if let Some(orchestrator) = &self.orchestrator {
+            let newest = orchestrator.sagas.last_key_value().map(|(id, saga)| (*id, saga.stage));
+            return orchestrator_label(orchestrator.is_active, newest);
+        }
+
+        match self.host.fence.last_key_value() {
+            Some(((saga, step, _), row)) => step_label(*saga, *row, *step, &self.design),
+            None => Label::default(),
+        }
+    }
+}
+
+#[inline(never)]
+fn orchestrator_label(is_active: bool, newest: Option<(SagaId, Stage)>) -> Label {
+    if !is_active {
+        return Label::plain(format_args!("standby"));
+    }
+    let Some((saga, stage)) = newest else { return Label::default() };
+
+    let (tone, words) = match stage {
+        Stage::New | Stage::Doing(_) => (Tone::Plain, "goes forward"),
+        Stage::Undoing(_) => (Tone::Undone, "goes back"),
+        Stage::Over(SagaEnding::Completed) => (Tone::Done, "completed"),
+        Stage::Over(SagaEnding::Rejected(_)) => (Tone::Refused, "rejected"),
+    };
+    Label::new(tone, format_args!("{saga} {words}"))
+}
+
+#[inline(never)]
+fn step_label(saga: SagaId, row: Row, step: u32, design: &Design) -> Label {
+    let (tone, words) = step_state(row, step, design);
+    // Stories and lessons say that a step is undone.
+    let words = if tone == Tone::Undone { "undone" } else { words };
+    Label::new(tone, format_args!("{saga} {words}"))
+}
+
+#[inline(never)]
+fn step_state(row: Row, step: u32, design: &Design) -> (Tone, &'static str) {
+    let lacks_compensation =
+        design.step(step).is_some_and(|own| own.compensation == Compensation::Missing);
+
+    match row {
+        Row::Tried => (Tone::Done, "done"),
+        Row::Declined(Why::Refused) => (Tone::Refused, "refused"),
+        Row::Declined(Why::Busy) => (Tone::Refused, "refused (locked)"),
+        Row::Declined(Why::Late) => (Tone::Refused, "barred"),
+        Row::Cancelled if design.only_reads(step) => (Tone::Done, "done"),
+        Row::Cancelled if lacks_compensation => (Tone::Blocked, "not undone"),
+        Row::Cancelled => (Tone::Undone, "compensated"),
     }
 }
 

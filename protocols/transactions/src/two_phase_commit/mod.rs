@@ -156,6 +156,8 @@ impl Process for TwoPhaseCommit {
         .answers(|record| matches!(record, Record::Answered(_)))
         .wording(Wording::DEFAULT.roles("coordinator", "participant"))
         .purpose(Message::purpose)
+        .label(show::label)
+        .status(show::status)
         .name(|node| matches!(node, Self::Coordinator(_)).then(|| "coordinator".into()));
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Ctx) -> Self {

@@ -1,8 +1,12 @@
 //! How messages, records and states appear in scripts and traces.
 
+use super::TwoPhaseCommit;
+use super::coordinator::{Coordinator, Phase};
 use super::message::{Message, Record, Tx, Vote, Write};
-use sim_core::NodeId;
+use super::participant::{Over, Participant, Stage};
 use sim_core::fact::Number;
+use sim_core::trace::{Label, Tone};
+use sim_core::{NodeId, Status};
 use std::fmt;
 
 impl fmt::Debug for Tx {
@@ -88,4 +92,80 @@ impl fmt::Debug for Record {
             }
         }
     }
+}
+
+/// What a node does for its oldest open transaction, in a few words.
+pub(super) fn label(node: &TwoPhaseCommit) -> Label {
+    match node {
+        TwoPhaseCommit::Coordinator(coordinator) => coordinator_label(coordinator),
+        TwoPhaseCommit::Participant(participant) => {
+            let (tone, words) = participant_label(participant);
+            Label::new(tone, format_args!("{words}"))
+        }
+    }
+}
+
+/// It names the transaction, because a restarted coordinator repeats old decisions.
+fn coordinator_label(coordinator: &Coordinator) -> Label {
+    let Some((tx, open)) = coordinator.open.iter().next() else { return Label::default() };
+
+    let (tone, words) = phase_label(open.phase);
+    Label::new(tone, format_args!("{tx:?}: {words}"))
+}
+
+fn phase_label(phase: Phase) -> (Tone, &'static str) {
+    match phase {
+        Phase::Working => (Tone::Plain, "hands out the work"),
+        Phase::Preparing => (Tone::Plain, "collects votes"),
+        Phase::Decided { commits: true } => (Tone::Done, "decided to commit"),
+        Phase::Decided { commits: false } => (Tone::Refused, "decided to abort"),
+    }
+}
+
+fn participant_label(participant: &Participant) -> (Tone, &'static str) {
+    if let Some(branch) = participant.branches.values().next() {
+        return stage_label(&branch.stage);
+    }
+
+    match participant.over.last_key_value() {
+        Some((_, Over::Concluded { commits: true })) => (Tone::Plain, "idle, has committed"),
+        Some((_, Over::Concluded { commits: false } | Over::Refused)) => {
+            (Tone::Refused, "idle, has aborted")
+        }
+        Some((_, Over::ReadOnly)) | None => (Tone::Plain, "idle"),
+    }
+}
+
+fn stage_label(stage: &Stage) -> (Tone, &'static str) {
+    match stage {
+        Stage::Waiting => (Tone::Plain, "waits for locks"),
+        Stage::Worked { .. } => (Tone::Plain, "holds locks"),
+        Stage::Prepared { .. } => (Tone::Blocked, "in doubt, holds locks"),
+    }
+}
+
+/// The open transactions of a node, and the accounts that a participant has changed.
+pub(super) fn status(node: &TwoPhaseCommit) -> Option<Status> {
+    let mut status = Status::default();
+    let mut add_open = |tx: &Tx, (tone, words): (Tone, &str)| {
+        status.add_state("transactions", &Number(tx.0), &words, tone == Tone::Blocked);
+    };
+
+    match node {
+        TwoPhaseCommit::Coordinator(coordinator) => {
+            for (tx, open) in &coordinator.open {
+                add_open(tx, phase_label(open.phase));
+            }
+        }
+        TwoPhaseCommit::Participant(participant) => {
+            for (tx, branch) in &participant.branches {
+                add_open(tx, stage_label(&branch.stage));
+            }
+            for (account, balance) in participant.bank.balances() {
+                status.add_state("accounts", account, balance, false);
+            }
+        }
+    }
+
+    Some(status)
 }

@@ -15,6 +15,11 @@ export function make<K extends keyof HTMLElementTagNameMap>(
   return element;
 }
 
+/** Changes the text of an element only if it differs. A screen reader would announce it again. */
+export function setText(element: Element, text: string): void {
+  if (element.textContent !== text) element.textContent = text;
+}
+
 /** A text of a user, isolated, so that its writing direction does not affect the text around it. */
 export function foreign(text: string, most = 80): HTMLElement {
   return make("bdi", {}, shown(text, most));

@@ -12,6 +12,8 @@ export function addressOf(lane: number, nodes: number): Address {
 
 export type Deed =
   | { verb: "crash" | "wipe" | "restart" | "pause"; nodes: Address[] }
+  /** Without `how`, the node lies in all ways that its protocol knows. */
+  | { verb: "lie"; nodes: Address[]; how?: string }
   | { verb: "cut"; sides: [Address[], Address[]] }
   | { verb: "slow"; sides: [Address[], Address[]]; by: string }
   | ({ verb: "lose" } & Message)
@@ -36,7 +38,7 @@ export type Act = Deed & {
 
 /** Whether a deed lasts, so that the user can end it. */
 export function lasts({ verb }: Deed): boolean {
-  return ["crash", "wipe", "pause", "cut", "slow"].includes(verb);
+  return ["crash", "wipe", "pause", "lie", "cut", "slow"].includes(verb);
 }
 
 /** `first` is the name of the first node. Programs call it n0. */
@@ -49,6 +51,7 @@ export function inWords(deed: Deed, first: string): string {
     case "wipe": return `${names(deed.nodes)} crashes and loses its disk`;
     case "restart": return `${names(deed.nodes)} restarts`;
     case "pause": return `${names(deed.nodes)} pauses`;
+    case "lie": return `${names(deed.nodes)} lies${deed.how === undefined ? "" : ` (${deed.how})`}`;
     case "cut": return `no messages between ${names(deed.sides[0])} and ${names(deed.sides[1])}`;
     case "slow": return `messages between ${names(deed.sides[0])} and ${names(deed.sides[1])} take ${deed.by} longer`;
     case "lose": return `a message from ${names([deed.from])} to ${names([deed.to])} is lost`;

@@ -1,21 +1,20 @@
 // The time axis: who led when, the faults, and the moment that is shown.
 
-import { epochNumber } from "../run/model/wording";
+import { epochName } from "../run/model/wording";
 import { draw } from "../page/svg";
 import { label, mark, moment } from "../page/words";
 import { laneName } from "../run/describe";
 import type { Run } from "../run/model/run";
-import { MESH } from "./places";
 import type { Session } from "./session";
 import type { View } from "./view";
 
-const LEFT = 44;
+const LEFT = 12;
 const RIGHT = 12;
 const TOP = 18;
 const BAND = 15;
 const ROW = 14;
-/** The most rows of faults. Later ones share the last row. */
-const BANDS = 4;
+/** The most rows of faults, and of leaders. Later ones share the last row. */
+const BANDS = 2;
 
 export function axis(session: Session): { element: SVGSVGElement; render: (view: View) => void } {
   const element = draw("svg", { class: "axis", role: "slider", tabindex: 0, "aria-label": "Moment of the run", "aria-valuemin": 0 });
@@ -77,13 +76,19 @@ interface Rows {
   height: number;
 }
 
+/** The first row that is free at this time. `ends` has the time until which each row is taken. */
+function takeRow(ends: number[], from: number, until: number): number {
+  const free = ends.findIndex((end) => end <= from);
+  const row = free >= 0 ? free : Math.min(ends.length, BANDS - 1);
+  ends[row] = Math.max(until, from + 1);
+  return row;
+}
+
 function faults(run: Run, x: (time: number) => number): Rows {
   const ends: number[] = [];
   const drawn = run.page.faults.map(({ id, kind, words, from, until }) => {
-    const free = ends.findIndex((end) => end <= from);
-    const row = free >= 0 ? free : Math.min(ends.length, BANDS - 1);
+    const row = takeRow(ends, from, until ?? from);
     const [left, right] = [x(from), x(until ?? from)];
-    ends[row] = Math.max(until ?? from, from + 1);
     const text = label(words, Math.floor((right - left) / 6.5));
     return draw(
       "g",
@@ -96,32 +101,24 @@ function faults(run: Run, x: (time: number) => number): Rows {
   return { drawn, height: ends.length * BAND };
 }
 
-/** One row for each node, or one for all if there are many. */
+/** Two leaders at one time get two rows. */
 function leaders(run: Run, x: (time: number) => number): Rows {
-  const isOne = run.nodes.length > MESH;
-  const rowOf = (lane: number) => (isOne ? 0 : run.nodes.indexOf(lane));
-  const rows = isOne ? 1 : run.nodes.length;
+  const ends: number[] = [];
   const drawn: SVGElement[] = [];
-  for (let row = 0; row < rows; row++) {
-    const y = row * ROW + ROW / 2;
-    drawn.push(draw("text", { class: "lane", x: 2, y: y + 4 }, isOne ? "leader" : laneName(run, run.nodes[row]!)));
-    drawn.push(draw("line", { class: "lane", x1: x(0), x2: x(run.end), y1: y, y2: y }));
-  }
+
   for (const { at, until, lane, epoch } of run.lives.leaders) {
-    const [left, row] = [x(at), rowOf(lane)];
+    const top = takeRow(ends, at, until) * ROW;
+    const left = x(at);
     const wide = Math.max(2, x(until) - left);
-    const bar = draw("rect", { x: left, y: row * ROW + 2, width: wide, height: ROW - 4, rx: 2 });
-    const text = wide > 16 ? epochNumber(run, epoch) : "";
-    const group = draw("g", { class: "leads" }, bar, draw("text", { x: left + 4, y: row * ROW + 11 }, text));
+    const name = laneName(run, lane);
+    const words = `${name} leads${epoch > 0 ? epochName(run, epoch, " in ") : ""}`;
+    const text = [words, name].find((one) => one.length * 6.5 + 6 < wide) ?? "";
+
+    const bar = draw("rect", { x: left, y: top + 1, width: wide, height: ROW - 2, rx: 2 });
+    const group = draw("g", { class: "leads" }, draw("title", {}, words), bar, draw("text", { x: left + 4, y: top + 11 }, text));
     group.style.setProperty("--epoch", `var(--hue-${epoch % 5})`);
     drawn.push(group);
   }
-  for (const lane of isOne ? [] : run.nodes) {
-    for (const life of run.lives.ofLane[lane]!) {
-      if (life.is !== "down") continue;
-      const y = rowOf(lane) * ROW + ROW / 2;
-      drawn.push(draw("line", { class: "down", x1: x(life.from), x2: x(life.until), y1: y, y2: y }));
-    }
-  }
-  return { drawn, height: rows * ROW };
+
+  return { drawn, height: Math.max(1, ends.length) * ROW };
 }

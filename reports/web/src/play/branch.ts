@@ -69,7 +69,7 @@ export function branch(session: Session): { element: HTMLElement; render: (hasNe
     );
     draw = () => {
       const time = Math.min(session.time, other.scene.end);
-      const view = views(time);
+      const view = views(time, session.isPlaying ? null : { message: null });
       for (const part of [held, drawn, known]) part.render(view);
       caption.textContent = `What differs at ${moment(time)}`;
       for (const { of, cells } of rows) {

@@ -5,7 +5,7 @@ import { count, label, span } from "../page/words";
 import { laneName, siteName } from "../run/describe";
 import { lifeAt } from "../run/model/lives";
 import type { Scene } from "./engine";
-import { CLIENTS, HEIGHT, type Place, WIDTH } from "./places";
+import { CLIENTS, type Place, WIDTH } from "./places";
 import { DATABASE } from "./statuses";
 import type { View } from "./view";
 
@@ -28,21 +28,21 @@ export function drawClients({ run, statuses }: Scene, nodes: Place[]): Clients {
   // The last one is the database.
   const carded = withRole.length <= CARDS ? withRole : [...withRole.slice(0, CARDS - 1), withRole.at(-1)!];
   const others = run.clients.filter((lane) => !carded.includes(lane));
-  const top = Math.max(0, ...nodes.map(({ y, r }) => y + r)) + 44;
+  const top = Math.max(0, ...nodes.map(({ y, r }) => y + r)) + 52;
   const columns = carded.length <= 3 ? carded.length : 4;
   const wide = Math.min(190, WIDTH / columns - GAP);
   const drawn = carded.map((lane, i) => {
     const x = WIDTH / 2 + ((i % columns) - (columns - 1) / 2) * (wide + GAP);
     return card(lane, laneName(run, lane), statuses.role(lane), x, top + Math.floor(i / columns) * (TALL + GAP), wide);
   });
-  const bottom = top + Math.ceil(carded.length / columns) * (TALL + GAP);
+  const bottom = top + Math.ceil(carded.length / Math.max(1, columns)) * (TALL + GAP);
   if (others.length <= SQUARES) drawn.push(...others.map((lane, i) => square(lane, laneName(run, lane), 6 + SIDE / 2, 22 + i * (SIDE + 8))));
   const element = draw("g", { class: columns <= 3 ? "few" : "" }, ...drawn.map((one) => one.element));
   if (others.length > SQUARES) element.append(...crowd(`${others.length}${carded.length > 0 ? " more" : ""} clients`));
   return {
     element,
     places: new Map(drawn.map(({ lane, place }) => [lane, place])),
-    height: carded.length === 0 ? HEIGHT : bottom,
+    height: Math.max(bottom, 22 + Math.min(others.length, SQUARES) * (SIDE + 8)),
     render: (view) => drawn.forEach((one) => one.render(view)),
   };
 }

@@ -1,10 +1,9 @@
 // The buttons below the cluster.
 
-import { button, make } from "../page/dom";
+import { button, make, setText } from "../page/dom";
 import { span } from "../page/words";
 import { lowerBound, upperBound } from "../run/model/search";
 import type { Session } from "./session";
-import { toNextEvent } from "./sentences";
 import { SPEEDS } from "./speed";
 
 /** Goes to the next moment with a step, or to the previous one if `by` is negative. */
@@ -17,33 +16,41 @@ export function step(session: Session, by: number): void {
 }
 
 export function controls(session: Session, ask: () => void, help: () => void): { element: HTMLElement; render: () => void } {
-  const play = button("Play", "Play or pause", () => session.play(!session.isPlaying), "space");
-  play.classList.add("main");
-  const speed = make("output", { class: "quiet" });
-  const undo = button("Undo", "Take back the last change", () => void session.undo(), "u");
-  const redo = button("Redo", "Add it again", () => void session.redo(), "r");
-  const question = button("Ask as a client", "Send a request to the cluster", ask, "a");
+  const play = button("Play", "Play or pause (space)", () => session.play(!session.isPlaying));
+  play.classList.add("play");
+  const speed = make("output", { class: "quiet", "aria-live": "off" });
+  const undo = button("Undo", "Take back the last change (u)", () => void session.undo());
+  const redo = button("Redo", "Add it again (r)", () => void session.redo());
+  const question = button("Ask as a client", "Send a request to the cluster (a)", ask);
+
   const element = make(
     "div",
     { class: "controls" },
-    button("Back", "To the previous step", () => step(session, -1), "←"),
+    sign("◀", "Previous step", () => step(session, -1)),
     play,
-    button("Step", "To the next step", () => step(session, 1), "→"),
-    button("Next event", "To the next event", () => toNextEvent(session), "e"),
-    button("Slower", "Slow the playback down", () => session.pace(-1), "−"),
+    sign("▶", "Next step", () => step(session, 1)),
+    sign("−", "Slower", () => session.pace(-1)),
     speed,
-    button("Faster", "Speed the playback up", () => session.pace(1), "+"),
+    sign("+", "Faster", () => session.pace(1)),
     undo,
     redo,
     question,
-    button("Keys", "Show all keys", help, "?"),
+    button("Keys", "Show all keys (?)", help),
   );
+
   const render = () => {
-    play.firstChild!.textContent = session.isPlaying ? "Pause" : "Play";
-    speed.textContent = `1 s shows ${span(SPEEDS[session.speed]! * 1e9)}`;
-    undo.disabled = !session.canUndo;
-    redo.disabled = !session.canRedo;
+    setText(play, session.isPlaying ? "Pause" : "Play");
+    setText(speed, `1 s shows ${span(SPEEDS[session.speed]! * 1e9)}`);
+    undo.setAttribute("aria-disabled", String(!session.canUndo));
+    redo.setAttribute("aria-disabled", String(!session.canRedo));
     question.hidden = session.scene.requests.length === 0;
   };
   return { element, render };
+}
+
+/** A button with a sign instead of its name. */
+function sign(text: string, name: string, press: () => void): HTMLElement {
+  const made = button(text, name, press);
+  made.setAttribute("aria-label", name);
+  return made;
 }

@@ -22,7 +22,7 @@ export interface Choice {
 }
 
 /** A run, as the parts of the page show it. */
-export interface Scene extends Beside {
+export interface Scene extends Beside, Pick<Answer, "labels" | "logs" | "lying"> {
   run: Run;
   sentences: Sentence[];
   timers: Timer[];

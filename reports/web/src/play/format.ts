@@ -18,10 +18,14 @@ export interface LessonAbout {
   name: string;
   title: string;
   /** The protocol of its scenario, as in the head of a run. */
-  protocol?: string;
+  protocol: string;
   question: string;
   /** What to try next. */
   next: string;
+  /** Its scenario as it is, and with this change. */
+  scenarios: [string, string];
+  /** A scenario of its protocol without faults. */
+  cluster: string;
 }
 
 /** The answer to a choice: its run. */
@@ -34,8 +38,26 @@ export interface Answer {
   /** The lane, the start, the length and the time until it ended, in microseconds; in the order of their start. */
   timers: [lane: number, from: number, length: number, ended: number][];
   statuses: Statuses;
+  /** For each node: what it does from a step on, if its protocol says this. */
+  labels: [place: number, words: string, tone: Tone][][];
+  logs: Logs;
+  /** The kinds of fault that make a node Byzantine. */
+  lying: string[];
   run: Page;
 }
+
+/** How the drawing marks a node. */
+export type Tone = "plain" | "done" | "blocked" | "refused" | "undone";
+
+/** The ends of the logs, if the protocol reports them. */
+export interface Logs {
+  /** What the labels of the entries are, such as `term`; empty without logs. */
+  about: string;
+  /** The log of a node from a step on. */
+  changes: [node: number, place: number, entries: Entry[]][];
+}
+
+export type Entry = [index: number, label: string, isCommitted: boolean];
 
 /** What nodes store and what clients are, if the protocol reports it. Times are in nanoseconds. */
 export interface Statuses {
@@ -67,6 +89,8 @@ export interface Beside {
   last_id: number;
   /** The bugs that the protocol knows: id and description. */
   bugs: [id: string, about: string][];
+  /** The ways in which its nodes can lie; empty if it knows none. */
+  lies: [name: string, about: string][];
   /** Examples of what a client can ask; empty if the protocol has no clients. */
   requests: string[];
   /** The texts of the lesson. */
@@ -79,6 +103,8 @@ export interface Caption {
   /** When it appears, in nanoseconds; null if its event does not happen in this run. */
   at: number | null;
   text: string;
+  /** The kind of message that it is about. */
+  message: string | null;
 }
 
 export interface Sentence {

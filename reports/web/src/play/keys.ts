@@ -17,6 +17,7 @@ const HELP: [string, string][] = [
   ["w", "crash it so that it loses its disk"],
   ["p", "pause it, or let it continue"],
   ["i", "cut it off from all others, or reconnect it"],
+  ["b", "make it lie (Byzantine), if the protocol knows lies"],
   ["l", "open its links, to cut them or to slow them down"],
   ["m", "choose a message on its way, to lose it or to delay it"],
   ["a", "ask the cluster something as a client"],
@@ -60,6 +61,7 @@ function action(session: Session, menu: Menu, cluster: Stage, key: string, ask: 
     case "w": return isNode ? onNode("wipe") : undefined;
     case "p": return onNode("pause");
     case "i": return onNode("isolate");
+    case "b": return isNode && session.scene.lies.length > 0 ? onNode("lie") : undefined;
     case "l": return chosen && isNode ? () => openLinks(session, menu, Number(chosen.dataset.node), chosen) : undefined;
     case "m": return () => openMessages(session, menu, cluster.messages(), cluster.element);
     case "a": return session.scene.requests.length > 0 ? ask : undefined;

@@ -1,6 +1,6 @@
 // The live page: runs a scenario, shows the cluster at any moment, and lets the user change it.
 
-import { foreign, make, scrolling } from "../page/dom";
+import { fold, foreign, make, setText } from "../page/dom";
 import { label } from "../page/words";
 import { asking } from "./ask";
 import { axis } from "./axis";
@@ -11,30 +11,45 @@ import { type Choice, compute } from "./engine";
 import type { Start } from "./format";
 import { listenToKeys, playHelp } from "./keys";
 import { knowledge } from "./knowledge";
-import { lessons } from "./lessons";
+import { legend } from "./legend";
 import { locks } from "./locks";
+import { logs } from "./logs";
 import { listenToStage, menu, openNode } from "./menu";
+import { narration } from "./narration";
 import { promises } from "./promises";
 import { saved } from "./saved";
+import { events } from "./sentences";
 import { Session } from "./session";
 import { stage, traffic } from "./stage";
 import { states } from "./states";
-import { events } from "./sentences";
 import { viewsOf } from "./view";
 
-/** Where the cluster is shown, and the buttons beside its title. */
-export interface Place {
+/** The page around the cluster. */
+export interface Host {
   element: HTMLElement;
-  buttons: (session: Session) => HTMLElement[];
+  /** The first caption. The run then starts with its first leader. */
+  welcome?: string;
+  /** Whether the page has its own list of bugs. */
+  plantsBugs?: boolean;
 }
 
-/** Shows a lesson, or else the scenario of the data. */
-export async function open(data: Start, lesson: Pick<Choice, "lesson" | "next"> | null, place: Place, signal?: AbortSignal): Promise<Session> {
-  const changes = { seed: null, bugs: [], without: [], acts: [] };
-  const choice: Choice = { scenario: data.scenario, lesson: null, next: false, ...changes, ...lesson };
+/** A leader needs about this long until all nodes follow it, in nanoseconds. */
+const SETTLED = 100e6;
+
+/** Shows the scenario of the data, or a lesson, with changes. */
+export async function open(data: Start, changes: Partial<Choice>, host: Host, signal?: AbortSignal): Promise<Session> {
+  const choice: Choice = { scenario: data.scenario, lesson: null, next: false, seed: null, bugs: [], without: [], acts: [], ...changes };
   const session = new Session(choice, await compute(choice, signal));
-  mount(session, data, place);
-  session.play(lesson === null && !matchMedia("(prefers-reduced-motion: reduce)").matches);
+
+  // The user goes on where the last change was made.
+  const leader = host.welcome === undefined ? undefined : session.scene.run.lives.leaders[0];
+  session.goTo(leader === undefined ? (choice.acts.at(-1)?.at ?? 0) : leader.at + SETTLED);
+
+  const hadFocus = host.element.contains(document.activeElement);
+  mount(session, data, host);
+  if (hadFocus) host.element.querySelector<HTMLElement>(".narration .main")!.focus();
+
+  session.play(choice.lesson === null && !matchMedia("(prefers-reduced-motion: reduce)").matches);
   return session;
 }
 
@@ -42,6 +57,8 @@ export async function open(data: Start, lesson: Pick<Choice, "lesson" | "next"> 
 export function forTests(session: () => Session): Record<string, unknown> {
   return {
     time: () => session().time,
+    isPlaying: () => session().isPlaying,
+    stops: () => session().stops.map((stop) => stop.at),
     scenario: () => session().scene.scenario,
     runs: () => session().runs,
     digest: () => session().scene.run.page.head.digest,
@@ -64,59 +81,69 @@ function steady(element: HTMLElement): HTMLElement {
   return element;
 }
 
-function mount(session: Session, data: Start, place: Place): void {
+function mount(session: Session, data: Start, host: Host): void {
   const { head } = session.scene.run.page;
   document.title = `${label(head.title, 60)}: splitbrain`;
+
   const help = playHelp();
   const ask = asking(session);
   const actions = menu(session);
-  const cluster = stage(() => session.scene, "The cluster. Choose a node or a client to inject a fault.");
+  const lesson = data.lessons.find(({ name }) => name === session.choice.lesson);
+  const caption = narration(session, lesson, host.welcome ?? "");
   const notice = make("p", { class: "notice", role: "alert", hidden: "" });
-  const course = lessons(session, data.lessons);
-  const [held, known] = [locks(), knowledge((node, x, y) => openNode(session, actions, node, x, y))];
-  const parts = [promises(session), cluster, traffic(), states(session), events(session), axis(session), clients(), course, held, known] as const;
-  const [strip, , onTheWay, memory, happened, times, asked] = parts;
-  const [buttons, scenario, other] = [controls(session, ask.open, help.toggle), saved(session, data.program), branch(session)];
-  const about = make("span", { class: "quiet" });
+
+  const cluster = stage(() => session.scene, "The cluster. Choose a node or a client to inject a fault.");
+  const held = locks();
+  const known = knowledge((node, x, y) => openNode(session, actions, node, x, y));
   const first = make("h2", {}, "This run");
-  place.element.replaceChildren(
-    make("header", {}, make("h1", {}, foreign(head.title)), about, ...place.buttons(session)),
-    strip.element,
-    notice,
-    make(
-      "div",
-      { class: "columns" },
-      course.element,
-      make(
-        "div",
-        { class: "cluster" },
-        make("div", { class: "clusters" }, make("div", {}, first, held.element, cluster.element, onTheWay.element, known.element), other.element),
-        happened.element,
-      ),
-      make("aside", {}, steady(scrolling("Memory of the nodes", memory.element, asked.element)), scenario.element),
-    ),
-    make("div", { class: "time" }, buttons.element, times.element),
-    actions.element,
-    ask.element,
-    help.element,
-  );
+  const other = branch(session);
+  const clusters = make("div", { class: "clusters" }, make("div", {}, first, held.element, cluster.element, known.element), other.element);
+
+  const about = make("p", { class: "quiet" });
+  const grid = logs();
+  const memory = states(session);
+  const asked = clients();
+  const happened = events(session);
+  const onTheWay = traffic();
+  const scenario = saved(session, data.program, host.plantsBugs !== true);
+  // The logs show the main part of the memory.
+  const stored = fold("Nodes and clients", steady(make("div", {}, memory.element, asked.element)));
+  stored.open = session.scene.logs.about === "" || !session.scene.statuses.isEmpty;
+  happened.element.append(onTheWay.element);
+  const title = make("header", {}, make("h1", {}, foreign(head.title)), about);
+  const aside = make("aside", { tabindex: "0", "aria-label": "The state of the run" }, title, grid.element, stored, scenario.faults, happened.element, scenario.file, legend());
+
+  const strip = promises(session);
+  const times = axis(session);
+  const buttons = controls(session, ask.open, help.toggle);
+  buttons.element.append(strip.element);
+  const time = make("div", { class: "time" }, buttons.element, times.element);
+
+  host.element.classList.add("live");
+  host.element.replaceChildren(caption.element, notice, clusters, time, aside, actions.element, ask.element, help.element);
   listenToStage(session, cluster, actions);
   listenToKeys(session, actions, cluster, ask.open, help.toggle);
+
+  const parts = [caption, cluster, held, known, grid, memory, asked, happened, onTheWay, strip, times];
   let views = viewsOf(session.scene);
   const render = (hasNewRun: boolean) => {
-    if (hasNewRun) views = viewsOf(session.scene);
-    const view = views(session.time);
+    if (hasNewRun) {
+      const { protocol, seed, planted } = session.scene.run.page.head;
+      const bugs = planted.length === 0 ? "" : `, with the planted bug ${label(planted.join(", "), 80)}`;
+      about.textContent = `${label(protocol)}, seed ${label(seed)}${bugs}`;
+      views = viewsOf(session.scene);
+      first.hidden = session.other === null;
+      scenario.render();
+    }
+
+    const message = session.stops.find((stop) => stop.at === session.time)?.message ?? null;
+    const view = views(session.time, session.isPlaying ? null : { message });
     for (const part of parts) part.render(view);
     buttons.render();
     other.render(hasNewRun);
-    if (hasNewRun) {
-      first.hidden = session.other === null;
-      scenario.render();
-      const { protocol, seed, planted } = session.scene.run.page.head;
-      about.textContent = `${label(protocol)}, seed ${label(seed)}${planted.length === 0 ? "" : `, with the planted bug ${label(planted.join(", "), 80)}`}`;
-    }
+
     notice.hidden = session.notice === "";
-    notice.textContent = session.notice;
+    setText(notice, session.notice);
   };
   session.listen(render);
   render(true);

@@ -3,22 +3,63 @@
 import "../page/style.css";
 import "./style.css";
 import { toggleTheme } from "../page/colours";
-import { button } from "../page/dom";
+import { button, make } from "../page/dom";
 import { load } from "../page/load";
 import { page, start } from "../page/start";
+import { label } from "../page/words";
+import { lessonInAddress, lessonLink } from "./address";
+import type { Choice } from "./engine";
 import type { Start } from "./format";
-import { lessonInAddress } from "./lessons";
 import { forTests, open } from "./live";
 
 start("scenario", async () => {
   const data = await load<Start>("play", "scenario", ["splitbrain.play/1"]);
-  if (data.lesson !== null && location.hash === "") history.replaceState(null, "", `#lesson=${data.lesson}`);
-  const place = { element: page(), buttons: () => [button("Light or dark", "Change the colours", toggleTheme)] };
-  let session = await open(data, lessonInAddress(location.hash), place);
+  if (data.lesson !== null && location.hash === "") history.replaceState(null, "", lessonLink(data.lesson));
+
+  const lessons = make("select", { "aria-label": "Lesson", class: "lessons" });
+  lessons.addEventListener("change", () => (location.hash = lessons.value));
+  const theme = button("Light or dark", "Change the colours", toggleTheme);
+  const element = make("div");
+  page().classList.add("screen");
+  page().replaceChildren(make("nav", { class: "top", "aria-label": "Lessons" }, make("strong", {}, "splitbrain"), lessons, theme), element);
+
+  const show = async () => {
+    const opened = await open(data, inAddress(data), { element });
+    offerLessons(lessons, data, opened.scene.run.page.head.protocol);
+    lessons.value = opened.choice.lesson === null ? location.hash : lessonLink(opened.choice.lesson);
+    return opened;
+  };
+
+  let session = await show();
   addEventListener("hashchange", async () => {
-    const next = await open(data, lessonInAddress(location.hash), place);
     session.close();
-    session = next;
+    session = await show();
   });
   return forTests(() => session);
 });
+
+/** A lesson, the free cluster of a protocol, or else the scenario of the command. */
+function inAddress({ lessons }: Start): Partial<Choice> {
+  const free = lessons.find(({ protocol }) => location.hash === clusterLink(protocol));
+
+  return lessonInAddress(location.hash) ?? (free === undefined ? {} : { scenario: free.cluster });
+}
+
+function clusterLink(protocol: string): string {
+  return `#cluster=${protocol}`;
+}
+
+/** The lessons of the current protocol come first. */
+function offerLessons(select: HTMLSelectElement, { lessons, lesson }: Start, current: string): void {
+  select.replaceChildren();
+  if (lesson === null) select.append(make("option", { value: "" }, "Your scenario, or choose a lesson …"));
+
+  for (const protocol of new Set([current, ...lessons.map((one) => one.protocol)])) {
+    const own = lessons.filter((one) => one.protocol === protocol);
+    if (own.length === 0) continue;
+
+    const options = own.map(({ name, question }) => make("option", { value: lessonLink(name) }, label(question, 80)));
+    const free = make("option", { value: clusterLink(protocol) }, `A free cluster of ${protocol}`);
+    select.append(make("optgroup", { label: protocol }, ...options, free));
+  }
+}

@@ -1,6 +1,7 @@
 // What the user can do to nodes, to clients, to links and to single messages: the menus, and the pointer on the cluster.
 
 import { button, make } from "../page/dom";
+import { label } from "../page/words";
 import { kindName, laneName } from "../run/describe";
 import { lifeAt } from "../run/model/lives";
 import { type Act, addressOf, type Deed, lasts } from "./acts";
@@ -9,7 +10,7 @@ import { crosses } from "./places";
 import type { Session } from "./session";
 import type { Stage } from "./stage";
 
-export type Verb = "crash" | "wipe" | "pause" | "isolate";
+export type Verb = "crash" | "wipe" | "pause" | "isolate" | "lie";
 
 /** How much longer messages take when the user slows them down. */
 const SLOWER = "100ms";
@@ -51,8 +52,14 @@ export interface Menu {
 
 export function menu(session: Session): Menu {
   const element = make("div", { class: "menu", role: "menu", hidden: "" });
-  const close = () => (element.hidden = true);
+  /** What had the focus before the menu. */
+  let opener: Element | null = null;
+  const close = () => {
+    if (element.contains(document.activeElement) && (opener instanceof HTMLElement || opener instanceof SVGElement)) opener.focus({ preventScroll: true });
+    element.hidden = true;
+  };
   const open = (title: string, items: Item[], x: number, y: number) => {
+    if (element.hidden) opener = document.activeElement;
     const buttons = items.map(([words, act, key]) => {
       const item = button(words, `${words}: ${title}`, () => {
         close();
@@ -67,6 +74,13 @@ export function menu(session: Session): Menu {
     element.style.top = `${Math.max(8, Math.min(y, innerHeight - element.offsetHeight - 8)) + scrollY}px`;
     buttons[0]?.focus();
   };
+  element.addEventListener("keydown", (event) => {
+    if (event.key !== "ArrowDown" && event.key !== "ArrowUp") return;
+    event.preventDefault();
+    const items = [...element.querySelectorAll("button")];
+    const place = items.indexOf(document.activeElement as HTMLButtonElement) + (event.key === "ArrowDown" ? 1 : -1);
+    items.at(place % items.length)?.focus();
+  });
   const closeOutside = (event: Event) => {
     if (!element.contains(event.target as Node)) close();
   };
@@ -75,10 +89,20 @@ export function menu(session: Session): Menu {
 }
 
 export function openNode(session: Session, { open }: Pick<Menu, "open">, node: number, x: number, y: number): void {
-  open(nameOf(session, node), nodeItems(session, node), x, y);
+  const name = nameOf(session, node);
+  const ways = () => open(`How ${name} lies`, lieItems(session, node), x, y);
+  open(name, nodeItems(session, node, ways), x, y);
 }
 
-function nodeItems(session: Session, node: number): Item[] {
+/** The ways in which a node can lie. */
+function lieItems(session: Session, node: number): Item[] {
+  return session.scene.lies.map(([how, about]): Item => [label(about, 90), () => {
+    void session.act([{ verb: "lie", nodes: [node], how }]);
+    session.play(true);
+  }]);
+}
+
+function nodeItems(session: Session, node: number, openLies: () => void): Item[] {
   const { run } = session.scene;
   const isDown = lifeAt(run.lives, node, session.time)?.is === "down";
   const item = (verb: Verb, begin: string, end: string, key: string): Item => {
@@ -89,11 +113,13 @@ function nodeItems(session: Session, node: number): Item[] {
   if (node >= run.nodes.length) {
     return [item("pause", "Pause", "Continue", "p"), item("crash", "Crash", "Restart", "c"), item("isolate", "Cut off from all nodes", "Reconnect", "i")];
   }
+  const lies: Item[] = [item("lie", "Lie", "Stop lying", "b"), ["Lie in one way …", openLies]];
   return [
     item("crash", "Crash", "Restart", "c"),
     item("wipe", "Crash and lose the disk", "Restart", "w"),
     item("pause", "Pause", "Continue", "p"),
     item("isolate", "Cut off from all others", "Reconnect", "i"),
+    ...(session.scene.lies.length > 0 ? lies : []),
   ];
 }
 

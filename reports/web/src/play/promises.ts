@@ -1,6 +1,6 @@
 // What the protocol promises, up to the moment that is shown.
 
-import { button, make } from "../page/dom";
+import { button, make, setText } from "../page/dom";
 import { counted, moment, shown } from "../page/words";
 import type { Run } from "../run/model/run";
 import type { Beside } from "./format";
@@ -14,27 +14,38 @@ export function brokenPromises({ page, end }: Run): { property: string; why: str
 }
 
 export function promises(session: Session): { element: HTMLElement; render: (view: View) => void } {
-  const words = make("span");
+  const words = make("span", { role: "status" });
   const go = button("Go to the moment", "Show the cluster at the violation", () => {
     const [first] = brokenPromises(session.scene.run);
     session.play(false);
     if (first !== undefined) session.goTo(first.at);
   });
-  const element = make("div", { class: "promises", role: "status" }, words, go);
-  const render = (view: View) => {
-    const [first] = brokenPromises(view.run);
-    const isBroken = first !== undefined && first.at <= view.time;
-    const { requirements } = session.scene;
+  const element = make("div", { class: "promises" }, words, go);
+
+  const render = ({ run, time }: View) => {
+    const [first] = brokenPromises(run);
+    const isBroken = first !== undefined && first.at <= time;
+    const { requirements, isPart } = session.scene;
     const missed = first === undefined ? requirements.find(({ met }) => met === false) : undefined;
     element.classList.toggle("broken", isBroken || missed !== undefined);
     go.hidden = first === undefined;
-    if (isBroken) words.textContent = `✗ ${first.property} is broken: ${shown(first.why, 240)}`;
-    else if (session.scene.isPart) return;
-    else if (first !== undefined) words.textContent = `No promise is broken yet. At ${moment(first.at)}, one will be.`;
-    else if (missed !== undefined) words.textContent = `✗ This run does not meet a requirement of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`;
-    else words.textContent = kept(view.run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict), requirements);
+
+    if (isBroken) setText(words, `✗ ${first.property} is broken: ${shown(first.why, 240)}`);
+    else if (isPart) return;
+    else if (first !== undefined) setText(words, `At ${moment(first.at)}, a promise will be broken.`);
+    else if (missed !== undefined) setText(words, `✗ This run does not meet a requirement of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`);
+    else setText(words, unpromised(run) + kept(run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict), requirements));
   };
+
   return { element, render };
+}
+
+/** The properties that fail because the faults are more than the protocol tolerates. */
+function unpromised({ page }: Run): string {
+  const failed = page.findings.filter((finding) => !finding.promised && finding.verdict === "broken");
+  const names = failed.map((finding) => finding.property).join(", ");
+
+  return names === "" ? "" : `Not promised under these faults, and broken: ${shown(names, 120)}. `;
 }
 
 function kept(verdicts: string[], requirements: Beside["requirements"]): string {

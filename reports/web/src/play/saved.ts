@@ -1,45 +1,39 @@
 // The faults of the run, and the scenario to copy or to save. `splitbrain run` gives the same run for it.
 
-import { button, make } from "../page/dom";
+import { button, fold, make } from "../page/dom";
 import { label, moment, visibleLines } from "../page/words";
 import { copyButton, download } from "../page/command";
 import { laneName } from "../run/describe";
 import { type Act, inWords, lasts } from "./acts";
 import { type Session, whatIfNot } from "./session";
 
-export function saved(session: Session, program: string): { element: HTMLElement; render: () => void } {
+export function saved(session: Session, program: string, offersBugs: boolean): { faults: HTMLElement; file: HTMLElement; render: () => void } {
   const list = make("ol", { class: "acts" });
   const text = make("pre", { tabindex: "0", role: "region", "aria-label": "The scenario file" });
   const digest = make("code");
   const actions = make("p", { class: "actions" });
   const bug = make("select", { "aria-label": "Plant a bug in the protocol" });
   bug.addEventListener("change", () => void plant(session, bug.value));
-  const element = make(
-    "section",
-    { "aria-label": "Scenario" },
-    make("h2", {}, "Faults and requests"),
-    list,
-    make("p", { class: "plant" }, bug),
-    actions,
-    make("details", {}, make("summary", {}, "The scenario"), make("p", { class: "quiet" }, `\`${program} run scenario.toml\` repeats this run with splitbrain ${session.scene.run.page.head.engine}. Its digest, a checksum of all steps, is `, digest, "."), text),
-  );
+  const listed = make("section", { "aria-label": "Faults and requests" }, make("h2", {}, "Faults and requests"), list, make("p", { class: "plant" }, bug));
+  const repeats = `\`${program} run scenario.toml\` repeats this run with splitbrain ${session.scene.run.page.head.engine}.`;
+  const file = fold("The scenario of this run", make("p", { class: "quiet" }, `${repeats} Its digest, a checksum of all steps, is `, digest, "."), actions, text);
   const render = () => {
     const { scene, choice } = session;
     const lines = [...choice.acts.map((act) => ({ at: act.at, element: own(session, act) })), ...faults(session)];
     lines.sort((a, b) => a.at - b.at);
-    const none = make("li", { class: "quiet" }, "None yet. Click a node, a client, a link or a message, or draw a line across links to cut them.");
+    const none = make("li", { class: "quiet" }, "None yet. Click a node, a client, a link or a message.");
     list.replaceChildren(...(lines.length > 0 ? lines.map((line) => line.element) : [none]));
     bug.replaceChildren(
       make("option", { value: "" }, "Plant a bug in the protocol …"),
       ...scene.bugs.map(([id, about]) => make("option", { value: id, ...(choice.bugs.includes(id) ? { selected: "" } : {}) }, `${id}: ${label(about, 90)}`)),
     );
-    bug.hidden = scene.bugs.length === 0;
+    bug.hidden = scene.bugs.length === 0 || !offersBugs;
     text.textContent = visibleLines(scene.scenario);
     digest.textContent = scene.run.page.head.digest;
     const save = button("Save the scenario", "Save the scenario as a file", () => download("scenario.toml", scene.scenario));
     actions.replaceChildren(copyButton(scene.scenario, "the scenario"), save);
   };
-  return { element, render };
+  return { faults: listed, file, render };
 }
 
 /** A planted bug changes the run from its start. */

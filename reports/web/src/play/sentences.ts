@@ -1,6 +1,6 @@
-// What happened, in sentences: the latest event, and those before it.
+// What has happened so far: the latest events in sentences, and the latest step.
 
-import { make } from "../page/dom";
+import { make, setText } from "../page/dom";
 import { moment, shown } from "../page/words";
 import { causeWords, kindName, who } from "../run/describe";
 import { Cause } from "../run/format";
@@ -9,27 +9,27 @@ import type { Session } from "./session";
 import { isDebugText } from "./statuses";
 import type { View } from "./view";
 
-const BEFORE = 6;
+const LATEST = 4;
 
 export function events(session: Session): { element: HTMLElement; render: (view: View) => void } {
-  const clock = make("p", { class: "clock" });
-  const now = make("p", { class: "event", role: "status" });
   const step = make("p", { class: "quiet step" });
-  const before = make("ol", { class: "before", "aria-label": "Earlier events" });
-  const element = make("section", { "aria-label": "What happened" }, clock, now, step, before);
+  const list = make("ol", { class: "before" });
+  const element = make("section", { "aria-label": "So far" }, make("h2", {}, "So far"), list, step);
   let known: Sentence[] | null = null;
   let place = -1;
+
   const render = (view: View) => {
-    const { sentences, end } = session.scene;
-    clock.textContent = `${moment(view.time)} of ${moment(end)}`;
-    step.textContent = view.place < 0 ? "" : `${who(view.run, view.place)} ${inWords(view)}`;
+    setText(step, view.place < 0 ? "" : `The last step: ${who(view.run, view.place)} ${inWords(view)}`);
+
+    const { sentences } = session.scene;
     const count = countAt(sentences, view.time);
     if (count === place && sentences === known) return;
     [known, place] = [sentences, count];
-    now.textContent = count === 0 ? "The cluster starts" : shown(sentences[count - 1]!.words, 300);
-    const earlier = sentences.slice(Math.max(0, count - 1 - BEFORE), Math.max(0, count - 1)).reverse();
-    before.replaceChildren(...earlier.map((event) => line(session, event)));
+
+    const latest = sentences.slice(Math.max(0, count - LATEST), count).reverse();
+    list.replaceChildren(...latest.map((event) => line(session, event)));
   };
+
   return { element, render };
 }
 

@@ -6,7 +6,8 @@ import { shown } from "../page/words";
 import type { Act, Deed } from "./acts";
 import { type Choice, compute, Refused, type Scene } from "./engine";
 import { brokenPromises } from "./promises";
-import { firstSpeed, SPEEDS } from "./speed";
+import { firstSpeed, glideLength, SPEEDS } from "./speed";
+import { passed, type Stop, stopsOf } from "./stops";
 
 /** Longest step of the animation, in milliseconds. A hidden page does not run ahead. */
 const LONGEST_FRAME = 60;
@@ -25,6 +26,14 @@ export interface Branch {
   scene: Scene;
 }
 
+/** The way from one caption to the next. `begun` and `length` are in milliseconds of real time. */
+interface Glide {
+  from: number;
+  to: number;
+  begun: number;
+  length: number;
+}
+
 type Listener = (hasNewRun: boolean) => void;
 
 export class Session {
@@ -36,7 +45,10 @@ export class Session {
   runs = 1;
   /** A message for the user; empty if there is none. */
   notice = "";
-  private lastId = 0;
+  /** Where Continue stops. */
+  stops: Stop[];
+  private glide: Glide | null = null;
+  private lastId: number;
   private before: Choice[] = [];
   private after: Choice[] = [];
   private asked: AbortController | null = null;
@@ -52,6 +64,8 @@ export class Session {
   ) {
     this.wanted = choice;
     this.speed = firstSpeed(scene);
+    this.stops = stopsOf(choice, scene);
+    this.lastId = Math.max(0, ...choice.acts.map((act) => act.id));
     requestAnimationFrame((now) => this.frame(now));
   }
 
@@ -60,6 +74,7 @@ export class Session {
   }
 
   private notify(hasNewRun = false): void {
+    if (hasNewRun) this.stops = stopsOf(this.choice, this.scene);
     for (const listener of this.listeners) listener(hasNewRun);
   }
 
@@ -80,6 +95,7 @@ export class Session {
   }
 
   goTo(time: number): void {
+    if (this.glide !== null) [this.glide, this.isPlaying] = [null, false];
     this.time = Math.min(Math.max(0, time), this.scene.end);
     this.notify();
   }
@@ -87,6 +103,27 @@ export class Session {
   play(isPlaying: boolean): void {
     if (isPlaying && this.time >= this.scene.end) this.time = 0;
     this.isPlaying = isPlaying;
+    this.glide = null;
+    this.notify();
+  }
+
+  /** The time of the next caption, or else the end of the run. */
+  get nextStop(): number {
+    return Math.min(this.stops[passed(this.stops, this.time)]?.at ?? Infinity, this.scene.end);
+  }
+
+  get isGliding(): boolean {
+    return this.glide !== null;
+  }
+
+  /** Plays to the next caption in about two seconds, however far it is. A second call jumps there. */
+  continue(): void {
+    if (this.glide !== null) return this.goTo(this.glide.to);
+    if (this.time >= this.scene.end) return this.goTo(0);
+
+    const to = this.nextStop;
+    this.glide = { from: this.time, to, begun: performance.now(), length: glideLength(to - this.time, this.speed) };
+    this.isPlaying = true;
     this.notify();
   }
 
@@ -97,9 +134,20 @@ export class Session {
 
   private frame(now: number): void {
     if (this.signal.aborted) return;
-    if (this.isPlaying && this.last !== null) this.advance(Math.min(LONGEST_FRAME, now - this.last) * 1e6 * SPEEDS[this.speed]!);
+    if (this.glide !== null) this.glideOn(this.glide, now);
+    else if (this.isPlaying && this.last !== null) this.advance(Math.min(LONGEST_FRAME, now - this.last) * 1e6 * SPEEDS[this.speed]!);
     this.last = now;
     requestAnimationFrame((next) => this.frame(next));
+  }
+
+  /** It starts and ends slowly, so that the messages after one caption and before the next are visible. */
+  private glideOn({ from, to, begun, length }: Glide, now: number): void {
+    const part = Math.max(0, now - begun) / length;
+    if (part >= 1) return this.goTo(to);
+
+    // The caption changes only when the run stands still.
+    this.time = Math.min(to - 1, from + ((to - from) * (1 - Math.cos(Math.PI * part))) / 2);
+    this.notify();
   }
 
   /** Moves on, but stops at each text of a lesson and at the first violation and refused write, so that the user sees them. */
@@ -108,8 +156,9 @@ export class Session {
     const until = time + by;
     const refusals = [...scene.statuses.writes.values()].map((writes) => writes.find((write) => !write.isMade)?.at);
     // The texts of a lesson explain these moments.
-    const surprises = scene.captions.length > 0 ? [] : [scene.run.violation?.at, ...refusals];
-    const stops = [brokenPromises(scene.run)[0]?.at, ...surprises, ...scene.captions.map((caption) => caption.at)];
+    const texts = this.stops.filter((stop) => stop.isOfLesson).map((stop) => stop.at);
+    const surprises = texts.length === this.stops.length ? [] : [scene.run.violation?.at, ...refusals];
+    const stops = [brokenPromises(scene.run)[0]?.at, ...surprises, ...texts];
     const ahead = stops.filter((at): at is number => typeof at === "number" && time < at && at <= until);
     this.time = Math.min(...ahead, until, scene.end);
     if (ahead.length > 0 || this.time >= scene.end) this.isPlaying = false;

@@ -22,3 +22,16 @@ export function firstSpeed({ timers, statuses, run }: Scene): number {
   const place = SPEEDS.findIndex((speed) => speed >= least);
   return place < 0 ? SPEEDS.length - 1 : place;
 }
+
+/** The shortest and the longest time from one caption to the next, in milliseconds of real time. */
+const [SHORTEST_GLIDE, LONGEST_GLIDE] = [1100, 2200];
+
+/** How long Continue takes for this much virtual time, in milliseconds. `speed` is a place among `SPEEDS`. */
+export function glideLength(way: number, speed: number): number {
+  return Math.min(LONGEST_GLIDE, Math.max(SHORTEST_GLIDE, way / 1e6 / SPEEDS[speed]!));
+}
+
+/** The virtual time that Continue rushes through; 0 if the eye can follow it. */
+export function skipped(way: number, speed: number): number {
+  return way / 1e6 / SPEEDS[speed]! > 4 * LONGEST_GLIDE ? way : 0;
+}

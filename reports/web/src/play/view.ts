@@ -3,11 +3,12 @@
 import { kindName } from "../run/describe";
 import { upperBound } from "../run/model/search";
 import { cutWays, type Way } from "../run/model/cuts";
+import { lifeAt } from "../run/model/lives";
 import { clockIn, isCrowd } from "../run/model/replicas";
 import { placeAt } from "../run/model/steps";
 import type { Run } from "../run/model/run";
 import type { Scene } from "./engine";
-import type { Timer } from "./format";
+import type { Entry, Timer, Tone } from "./format";
 import { type Hold, holdsOf } from "./locks";
 import { changesOf, stateAt, timerAt } from "./moment";
 import type { Statuses } from "./statuses";
@@ -15,6 +16,8 @@ import type { Statuses } from "./statuses";
 export interface View {
   run: Run;
   time: number;
+  /** Null while the run plays. `message` is the kind of message that the caption of this moment is about. */
+  still: { message: string | null } | null;
   /** The place of the latest step; -1 for none. */
   place: number;
   /** The directions in which no message passes, from one node to another. Empty in a large cluster. */
@@ -27,20 +30,34 @@ export interface View {
   timer(node: number): Timer | null;
   /** The latest state of a node, as text. */
   state(node: number): string;
+  /** What a node does, if its protocol says this. */
+  label(node: number): { words: string; tone: Tone } | null;
+  isLiar(lane: number): boolean;
+  /** The end of a node's log, and what the labels of its entries are. */
+  log(node: number): Entry[];
+  logsAbout: string;
 }
 
 /** Returns what is true at any moment of a run. */
-export function viewsOf({ run, statuses, timers: all }: Scene): (time: number) => View {
+export function viewsOf({ run, statuses, timers: all, labels, logs, lying }: Scene): (time: number, still: View["still"]) => View {
   const changes = changesOf(run);
   const byLock = holdsOf(run);
   const [locks, holds] = [[...byLock.keys()], [...byLock.values()].flat()];
   const timers = run.nodes.map((): Timer[] => []);
   for (const timer of all) timers[timer.lane]?.push(timer);
-  return (time) => {
+
+  const labelled = labels.map((own) => new Changes(own.map(([place, words, tone]) => [place, { words, tone }])));
+  const byNode = run.nodes.map((): [number, Entry[]][] => []);
+  for (const [node, place, entries] of logs.changes) byNode[node]?.push([place, entries]);
+  const logged = byNode.map((own) => new Changes(own));
+  const lies = run.page.faults.filter(({ kind, idle }) => lying.includes(kind) && !idle);
+
+  return (time, still) => {
     const place = placeAt(run.steps, time);
     return {
       run,
       time,
+      still,
       place,
       cut: isCrowd(run) ? new Set() : cutWays(run, time),
       statuses,
@@ -48,8 +65,33 @@ export function viewsOf({ run, statuses, timers: all }: Scene): (time: number) =
       holds: holds.filter(({ from, until }) => from <= time && time < until),
       timer: (node) => timerAt(timers[node]!, time),
       state: (node) => stateAt(run, changes[node]!, place),
+      label: (node) => labelled[node]?.at(place) ?? null,
+      isLiar: (lane) => lies.some(({ hit, from, until }) => hit.includes(lane) && from <= time && (until === null || time < until || until >= run.end)),
+      log: (node) => logged[node]!.at(place) ?? NO_ENTRIES,
+      logsAbout: logs.about,
     };
   };
+}
+
+const NO_ENTRIES: Entry[] = [];
+
+/** A value that changes in some steps. */
+class Changes<Value> {
+  private readonly places: number[];
+
+  constructor(private readonly all: [place: number, value: Value][]) {
+    this.places = all.map(([place]) => place);
+  }
+
+  at(place: number): Value | undefined {
+    return this.all[upperBound(this.places, place) - 1]?.[1];
+  }
+}
+
+/** The first node that leads and is up; null if there is none. */
+export function leaderAt({ nodes, lives }: Run, time: number): number | null {
+  const leads = (lane: number) => lifeAt(lives, lane, time)?.role === "leader" && lifeAt(lives, lane, time)?.is === "up";
+  return nodes.find(leads) ?? null;
 }
 
 /** A message on its way. */

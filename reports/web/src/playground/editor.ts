@@ -34,6 +34,10 @@ export class Editor {
     this.mark([]);
   }
 
+  focus(): void {
+    this.field.focus({ preventScroll: true });
+  }
+
   private draw(): void {
     const lines = this.text.split("\n");
     this.lines.replaceChildren(...(lines.length > MOST_LINES ? [make("p", {}, `${this.text}\n`)] : lines.map(coloured)));

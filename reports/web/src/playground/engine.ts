@@ -2,7 +2,7 @@
 
 import { decompress } from "fzstd";
 import { bytes } from "../page/load";
-import type { Bytes, End, Event, Request } from "./format";
+import type { Bytes, Checked, End, Event, Request } from "./format";
 import EngineWorker from "./worker?worker&inline";
 
 /** The engine has ended without an answer. The message is shown to the user. */
@@ -52,7 +52,15 @@ function crashed(panic: string | null, why: string): Crashed {
 
 /** Asks for one text: the answer, or else the error. */
 export async function askForText(request: Request, signal?: AbortSignal): Promise<{ isAnswer: boolean; text: string }> {
-  let text = "";
-  const code = await ask(request, (event) => (text += "body" in event ? textOf(event.body) : ""), signal);
-  return { isAnswer: code === 0, text };
+  const texts = { output: "", note: "" };
+  const code = await ask(request, (event) => {
+    if (event.event === "output" || event.event === "note") texts[event.event] += textOf(event.body);
+  }, signal);
+
+  return { isAnswer: code === 0, text: code === 0 ? texts.output : texts.note };
+}
+
+/** Reads a scenario file as the commands do. */
+export async function check(path: string, files: Request["files"], signal?: AbortSignal): Promise<Checked> {
+  return JSON.parse((await askForText({ kind: "check", text: path, files }, signal)).text) as Checked;
 }

@@ -1,12 +1,11 @@
 // The files that commands have written, or that the user has opened. They last until the page is closed.
 
 import { download } from "../page/command";
-import { button, foreign, make } from "../page/dom";
+import { button, fold, foreign, make } from "../page/dom";
 import { label } from "../page/words";
-import { quoted, REPORT, SCENARIO } from "./commands";
+import { FAILURE, quoted, REPORT, SCENARIO } from "./commands";
 import { textOf } from "./engine";
 import type { Bytes, Request } from "./format";
-import type { Draft } from "./link";
 
 /** What the buttons of a file can do. */
 export interface Uses {
@@ -15,7 +14,7 @@ export interface Uses {
   show: (path: string) => void;
 }
 
-export function isPage(path: string): boolean {
+function isPage(path: string): boolean {
   return /\.html?$/i.test(path);
 }
 
@@ -23,9 +22,13 @@ export class Files {
   /** The oldest comes first. */
   private readonly all = new Map<string, { content: Bytes; row: HTMLElement }>();
   private readonly list = make("ul", { tabindex: "0", "aria-label": "Files" });
-  readonly element = make("section", { class: "files", hidden: "" }, make("h2", {}, "Files ", make("span", { class: "quiet" }, "Save what you need before you close the page.")), this.list);
+  readonly element = fold("Files", make("p", { class: "quiet" }, "Save what you need before you close the page."), this.list);
 
-  constructor(private readonly uses: Uses) {}
+  constructor(private readonly uses: Uses) {
+    this.element.hidden = true;
+    this.element.classList.add("files");
+    this.element.addEventListener("toggle", () => this.element.open && this.element.scrollIntoView({ block: "nearest" }));
+  }
 
   get(path: string): Bytes | undefined {
     return this.all.get(path)?.content;
@@ -43,16 +46,22 @@ export class Files {
     this.element.hidden = this.all.size === 0;
   }
 
-  /** What the engine can read. The text of the editor is the oldest file, so that `last` never means it. */
-  forEngine(scenario: string): Request["files"] {
-    const others = [...this.all].filter(([path]) => !isPage(path) && path !== SCENARIO);
-    return [[SCENARIO, new TextEncoder().encode(scenario)], ...others.map(([path, { content }]): [string, Bytes] => [path, content])];
+  /** What the engine can read. The texts of the page are the oldest files, so that `last` never means them. */
+  forEngine(scenario: string, failure: string): Request["files"] {
+    const files: Request["files"] = [[SCENARIO, new TextEncoder().encode(scenario)]];
+    if (failure !== "") files.push([FAILURE, new TextEncoder().encode(failure)]);
+
+    const own = files.map(([path]) => path);
+    for (const [path, { content }] of this.all) {
+      if (!isPage(path) && !own.includes(path)) files.push([path, content]);
+    }
+    return files;
   }
 
   private row(path: string, content: Bytes): HTMLElement {
     const action = (name: string, press: () => void) => button(name, `${name} ${label(path, 80)}`, press);
     const ending = path.split(".").at(-1)!.toLowerCase();
-    const failure = ending === "json" ? (failureIn(content)?.about ?? null) : null;
+    const failure = ending === "json" ? failureIn(content) : null;
     const buttons: HTMLElement[] = [];
     if (failure !== null || (ending === "toml" && path.startsWith("failures/"))) {
       buttons.push(action("Replay", () => this.uses.command(`replay ${quoted(path)} ${REPORT}`)), action("Watch", () => this.uses.command(`play ${quoted(path)}`)));
@@ -66,12 +75,11 @@ export class Files {
   }
 }
 
-/** What the page needs of a failure file. Null if this is none. */
-export function failureIn(content: Bytes): { about: string; draft: Draft } | null {
+/** What a failure file is about. Null if this is none. */
+function failureIn(content: Bytes): string | null {
   try {
-    const { protocol, verdict, scenario, seed, overrides } = JSON.parse(textOf(content));
-    const draft = { text: String(scenario), seed: Number.isSafeInteger(seed) ? String(seed) : "", bug: String(overrides?.bugs?.[0] ?? "") };
-    return { about: `${label(protocol, 40)} fails ${label(verdict.property, 40)}`, draft };
+    const { protocol, verdict } = JSON.parse(textOf(content));
+    return `${label(protocol, 40)} fails ${label(verdict.property, 40)}`;
   } catch {
     return null;
   }

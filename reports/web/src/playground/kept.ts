@@ -1,28 +1,32 @@
-// Keeps the user's text in the browser: for a reload of this tab, and for the next visit.
-
-import type { Draft } from "./link";
+// Keeps the text that the user has written in the browser, for the next visit.
 
 const KEY = "splitbrain.playground/1";
 
-/** A browser can refuse to store anything. The history of the tab then still survives a reload. */
-export function keep(draft: Draft, isOwn: boolean): void {
-  for (const storage of isOwn ? (["sessionStorage", "localStorage"] as const) : (["sessionStorage"] as const)) {
-    try {
-      window[storage].setItem(KEY, JSON.stringify(draft));
-    } catch {
-      history.replaceState(draft, "");
-    }
+/** The seed and the bug may be empty. */
+export interface Draft {
+  text: string;
+  seed: string;
+  bug: string;
+}
+
+/** A browser can refuse to store anything. */
+let latest: Draft | null = null;
+
+export function keep(draft: Draft): void {
+  latest = draft;
+  try {
+    localStorage.setItem(KEY, JSON.stringify(draft));
+  } catch {
+    // The address still has the text.
   }
 }
 
 export function kept(): Draft | null {
-  const found = [history.state, stored("sessionStorage"), stored("localStorage")].find((draft) => typeof draft?.text === "string");
-  return found === undefined ? null : { text: found.text, seed: String(found.seed ?? ""), bug: String(found.bug ?? "") };
-}
+  if (latest !== null) return latest;
 
-function stored(storage: "sessionStorage" | "localStorage"): unknown {
   try {
-    return JSON.parse(window[storage].getItem(KEY) ?? "null");
+    const { text, seed, bug } = JSON.parse(localStorage.getItem(KEY) ?? "{}");
+    return typeof text === "string" ? { text, seed: String(seed ?? ""), bug: String(bug ?? "") } : null;
   } catch {
     return null;
   }

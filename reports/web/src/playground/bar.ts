@@ -1,0 +1,120 @@
+// The bar at the top of the page: the algorithm, the example, the bug, and the four views.
+
+import { button, make } from "../page/dom";
+import { label } from "../page/words";
+import { sideOf, sidesOf } from "./commands";
+import type { Checked } from "./format";
+import { kept } from "./kept";
+import type { Library, Listed } from "./library";
+import { type Source, type State, type View, VIEWS } from "./state";
+
+const TABS: Record<View, [name: string, about: string]> = {
+  watch: ["Watch", "Watch one run, and inject faults with a click"],
+  run: ["Run", "Run the scenario with many seeds, and check each run"],
+  find: ["Find a bug", "Search with random faults and many seeds, and reduce a failure to a short story"],
+  compare: ["Compare", "Run another algorithm on the same seeds"],
+};
+
+/** What the user can choose in the bar. */
+export interface Choosing {
+  algorithm(name: string): void;
+  source(source: Source): void;
+  bug(id: string): void;
+  side(words: string): void;
+  view(view: View): void;
+}
+
+export class Bar {
+  private readonly algorithms = make("select", { "aria-label": "Algorithm", name: "algorithm" });
+  private readonly examples = make("select", { "aria-label": "Example", name: "example" });
+  private readonly bugs = make("select", { "aria-label": "Planted bug", name: "bug" });
+  private readonly sides = make("select", { "aria-label": "Side of the comparison", name: "side", hidden: "" });
+  private readonly tabs: HTMLButtonElement[];
+  private readonly sources = new Map<string, Source>();
+  readonly element: HTMLElement;
+
+  constructor(
+    private readonly library: Library,
+    choose: Choosing,
+    tools: HTMLElement[],
+  ) {
+    this.algorithms.append(...library.data.algorithms.map(([name, title]) => option(name, title)));
+    this.algorithms.addEventListener("change", () => choose.algorithm(this.algorithms.value));
+    this.examples.addEventListener("change", () => choose.source(this.sources.get(this.examples.value)!));
+    this.bugs.addEventListener("change", () => choose.bug(this.bugs.value));
+    this.sides.addEventListener("change", () => choose.side(this.sides.value));
+    this.tabs = VIEWS.map((view) => button(...TABS[view], () => choose.view(view)));
+
+    this.element = make(
+      "nav",
+      { class: "top", "aria-label": "Scenario and view" },
+      make("a", { class: "home", href: "#", title: "Go to the opening screen" }, "splitbrain"),
+      make("div", { class: "lists" }, this.algorithms, this.examples, this.bugs, this.sides),
+      make("div", { class: "tabs" }, ...this.tabs),
+      make("div", { class: "tools" }, ...tools),
+    );
+  }
+
+  showView(current: View): void {
+    this.tabs.forEach((tab, i) => tab.setAttribute("aria-current", String(VIEWS[i] === current)));
+  }
+
+  /** While a scenario has errors, the lists keep what they have offered. */
+  show(state: State, checked: Checked): void {
+    const { choices } = checked;
+    if (choices?.algorithm) this.algorithms.value = choices.algorithm;
+    this.offerExamples(state, choices?.title ?? "");
+    if (choices === null) return;
+
+    this.offerBugs(state, checked);
+
+    const sides = sidesOf(state, checked);
+    this.sides.replaceChildren(...sides.map(([name, words]) => option(words, name)));
+    this.sides.value = sideOf(state, checked)?.[1] ?? "";
+    this.sides.hidden = sides.length < 2 || !(state.view === "watch" || (state.view === "run" && state.seed !== ""));
+  }
+
+  private offerExamples({ source, failure }: State, title: string): void {
+    const draft = kept();
+    const first: Listed[] = [];
+    if (source.kind === "own") first.push({ source, title: `Your scenario${failure === "" && title !== "" ? `: ${title}` : ""}` });
+    if (draft !== null && (source.kind !== "own" || source.text !== draft.text)) {
+      first.push({ source: { kind: "own", text: draft.text }, title: "The scenario that you edited last" });
+    }
+
+    this.sources.clear();
+    const item = (listed: Listed) => {
+      const key = listed.source === source ? keyOf(source) : listed.source.kind === "own" ? "kept" : keyOf(listed.source);
+      this.sources.set(key, listed.source);
+      return option(key, listed.title);
+    };
+    const groups = this.library.groups(this.algorithms.value).map(([heading, all]) => make("optgroup", { label: heading }, ...all.map(item)));
+    this.examples.replaceChildren(...first.map(item), ...groups);
+    this.examples.value = keyOf(source);
+
+    if (failure === "") return;
+    this.examples.prepend(option("failure", "The run that failed"));
+    this.examples.value = "failure";
+  }
+
+  private offerBugs({ bug }: State, { bugs, choices }: Checked): void {
+    const known = new Set(bugs.map(([id]) => id));
+    const short = (this.library.offer(choices!.algorithm)?.bugs ?? []).filter(([id]) => known.has(id));
+    const more = bugs.filter(([id]) => short.every(([other]) => other !== id));
+
+    this.bugs.replaceChildren(
+      option("", bug === "" ? "Plant a bug …" : "No planted bug"),
+      ...short.map(([id, title]) => option(id, `Bug: ${title}`)),
+      make("optgroup", { label: "More" }, ...more.map(([id, about]) => option(id, `${id}: ${about}`))),
+    );
+    this.bugs.value = bug;
+  }
+}
+
+function keyOf(source: Source): string {
+  return source.kind === "own" ? "own" : `${source.kind}=${source.name}`;
+}
+
+function option(value: string, text: string): HTMLOptionElement {
+  return make("option", { value }, label(text, 100));
+}

@@ -1,0 +1,112 @@
+// The next steps that a result offers.
+
+import { download } from "../page/command";
+import { button, make } from "../page/dom";
+import { count, label } from "../page/words";
+import { commandOf, FAILURE, rivalOf, sidesOf } from "./commands";
+import type { Checked, Shown } from "./format";
+import type { Library } from "./library";
+import type { Result } from "./result";
+import { NO_CLICKS, NO_OPTIONS, type State } from "./state";
+
+/** A comparison offers to watch at most this many of its sides. Watch has a list of all. */
+const SIDES = 3;
+
+export class NextSteps {
+  private readonly rivals = make("select", { name: "rival" });
+  private readonly rival = make("label", {}, "Compare with ", this.rivals);
+
+  constructor(
+    private readonly library: Library,
+    private readonly result: Result,
+    private readonly go: (changes: Partial<State>) => void,
+  ) {
+    this.rivals.addEventListener("change", () => go({ rival: this.rivals.value, side: "" }));
+  }
+
+  /** What stays on the screen while a command runs, and after an error. */
+  controls(state: State, checked: Checked): HTMLElement[] {
+    const current = rivalOf(state, checked);
+    if (state.view !== "compare" || current === undefined || current.name === "") return [];
+
+    const short = this.library.offer(checked.choices!.algorithm)?.rivals ?? [];
+    const names = checked.choices!.rivals.map(({ name }) => name);
+    const option = (name: string) => make("option", { value: name }, this.library.titleOf(name));
+    const more = names.filter((name) => !short.includes(name)).map(option);
+
+    this.rivals.replaceChildren(...names.filter((name) => short.includes(name)).map(option));
+    if (more.length > 0) this.rivals.append(make("optgroup", { label: "More" }, ...more));
+    this.rivals.value = current.name;
+    return [this.rival];
+  }
+
+  afterFailure({ scenario, sound }: NonNullable<Shown["failure"]>): HTMLElement[] {
+    const watch = button("Watch it", "Watch this run in the cluster", () => this.go({ view: "watch" }));
+    watch.classList.add("main");
+    const save = button("Save the failure", "Save this run as a scenario file", () => {
+      download(FAILURE, scenario);
+      this.result.advise(`Open ${FAILURE} in this page, or repeat the run with the installed program:`, make("code", {}, `splitbrain replay ${FAILURE}`));
+    });
+    if (sound === null) return [watch, save];
+
+    const without = button("Run without the bug", "Run the same faults with the right algorithm", () => this.go({ view: "run", failure: sound, clicks: NO_CLICKS, bug: "" }));
+    return [watch, without, save];
+  }
+
+  afterComparison(state: State, checked: Checked): HTMLElement[] {
+    const rival = rivalOf(state, checked);
+    if (rival === undefined) return [];
+
+    if (rival.is_standard) {
+      this.result.advise(`${this.library.titleOf(rival.name)} cannot run this scenario, so both algorithms ran a standard one.`);
+      return [];
+    }
+
+    const sides = sidesOf({ ...state, rival: rival.name }, checked).slice(0, SIDES);
+    return sides.map(([name, side]) => {
+      const title = label(this.library.titleOf(name), 30);
+      return button(`Watch ${title}`, "Watch one run of this side", () => this.go({ view: "watch", rival: rival.name, side }));
+    });
+  }
+
+  /** `run` is the run that the report shows, and `side` the place of its contender. */
+  afterPass(state: State, checked: Checked, run: Shown, side: number): HTMLElement[] {
+    if (state.view === "find") {
+      this.adviseSearch(state, checked);
+      return [];
+    }
+
+    if (state.bug !== "" && state.failure === "") {
+      const search = button("Find it with random faults", "Search for this bug", () => this.go(this.search(state, checked)));
+      this.result.advise("The planted bug broke no promise in these runs. It may need other faults.", search);
+    }
+
+    const one = state.failure !== "" || state.seed !== "" ? {} : { seed: run.seed, side: checked.contenders[side]?.[1] ?? "" };
+    return [button("Watch this run", "Watch the run of the report in the cluster", () => this.go({ view: "watch", ...one }))];
+  }
+
+  /** The changes that start a search. A lesson and a free cluster are too short for one. */
+  search(state: State, checked: Checked): Partial<State> {
+    const isShort = state.source.kind === "lesson" || state.source.kind === "cluster";
+    const source = isShort ? this.library.search(checked.choices?.algorithm ?? null) : undefined;
+
+    if (source === undefined || state.failure !== "") return { view: "find", seeds: "" };
+    return { ...NO_OPTIONS, view: "find", source, bug: state.bug };
+  }
+
+  private adviseSearch(state: State, checked: Checked): void {
+    const [first, end] = (state.seeds || commandOf(state, checked)?.seeds || "").split("..").map(Number);
+    const more = 10 * (end === undefined ? first! : end - first!) || 1000;
+    const controls = [button(`Search ${count(more)} seeds`, "Search more seeds", () => this.go({ seeds: String(more) }))];
+
+    const algorithm = checked.choices?.algorithm ?? null;
+    const source = this.library.search(algorithm);
+    if (state.bug !== "" && source !== undefined && !this.library.isSearch(state.source)) {
+      const changes = { ...NO_OPTIONS, source, bug: state.bug };
+      controls.push(button("Search with random settings, too", "Search in the example Random faults", () => this.go(changes)));
+    }
+
+    const words = state.bug === "" ? "These runs show no bug. This is no proof." : "These runs have not shown the planted bug. Some bugs need rare faults or settings.";
+    this.result.advise(words, ...controls);
+  }
+}

@@ -1,0 +1,335 @@
+// The playground has one state. Each choice of the user changes it, and each part of the page shows it.
+
+import { copied, download } from "../page/command";
+import { toggleTheme } from "../page/colours";
+import { button, make } from "../page/dom";
+import type { Choice } from "../play/engine";
+import { Bar } from "./bar";
+import { quoted, REPORT, SCENARIO } from "./commands";
+import { Files } from "./files";
+import type { Data } from "./format";
+import { keep, kept } from "./kept";
+import { Library } from "./library";
+import { install, manual } from "./manual";
+import { onDrop, openFiles } from "./opened";
+import { Panel } from "./panel";
+import { afterClicks, beforeClicks, type Prepared } from "./prepared";
+import { Seeds } from "./seeds";
+import { addressOf, hasClicks, NO_CLICKS, NO_OPTIONS, OPENING, opensEditor, type Source, type State, stateIn, type View } from "./state";
+import { type Outcome, Terminal } from "./terminal";
+import { pageOf, Views } from "./views";
+
+/** The pause in typing after which the scenario is checked, in milliseconds. */
+const PAUSE = 250;
+
+export class Playground {
+  private readonly library: Library;
+  private readonly files: Files;
+  private readonly terminal: Terminal;
+  private readonly panel: Panel;
+  private readonly seeds = new Seeds((seeds) => this.go({ ...seeds, ...(this.state.view === "compare" ? {} : this.withoutFailure()) }));
+  private readonly bar: Bar;
+  private readonly notice = make("p", { class: "notice", role: "alert", hidden: "" });
+  readonly views: Views;
+  readonly elements: HTMLElement[];
+
+  private state = OPENING;
+  /** The scenario of the state, as far as it is known. */
+  private prepared: Prepared | null = null;
+  /** The latest result, and the state that it belongs to. Going back to this state runs nothing. */
+  private latest: { key: string; outcome: Outcome } | null = null;
+  /** Ends the work for the state before this one. */
+  private work = new AbortController();
+  private addressed: Promise<void> = Promise.resolve();
+  /** For tests: how many requests of the user are not done, and the exit code of the last command. */
+  pending = 0;
+  code: number | null = null;
+
+  constructor(data: Data) {
+    const typed = (line: string) => this.track(this.typed(line));
+    const lookUp = (line: string) => {
+      this.terminal.element.open = true;
+      typed(line);
+    };
+
+    this.library = new Library(data);
+    this.files = new Files({ command: typed, edit: (text) => this.edit(text), show: (path) => this.showFile(path) });
+    this.terminal = new Terminal(this.files, typed);
+    this.panel = new Panel({
+      edited: (text) => this.track(this.edited(text)),
+      apply: () => this.chooseView(this.state.view),
+      editFailure: () => this.edit(this.state.failure),
+      lookUp,
+    });
+    this.views = new Views(this.library, this.files, this.terminal, {
+      go: (changes) => this.go(changes),
+      clicked: (choice) => this.track(this.clicked(choice)),
+      openEditor: () => this.panel.show(true, true),
+    });
+
+    const chooser = make("input", { type: "file", multiple: "", hidden: "" });
+    chooser.addEventListener("change", () => this.track(this.open([...chooser.files!]).then(() => void (chooser.value = ""))));
+    const open = button("Open", "Open a scenario, a failure file from CI, or a table of round trips", () => chooser.click());
+    const share = button("Share", "Copy a link to what you see", () => void this.share());
+    const dialogs = [manual(lookUp), install(data)];
+    const choosing = {
+      algorithm: (name: string) => this.chooseAlgorithm(name),
+      source: (source: Source) => this.chooseSource(source),
+      bug: (bug: string) => this.go({ bug, ...this.withoutFailure() }),
+      side: (side: string) => this.go({ side, clicks: NO_CLICKS }),
+      view: (view: View) => this.chooseView(view),
+    };
+    this.bar = new Bar(this.library, choosing, [this.panel.toggle, open, share, ...dialogs.map(({ opener }) => opener), chooser]);
+
+    const theme = button("Light or dark", "Change the colours", toggleTheme);
+    const licences = button("Licences", `Save the licences of splitbrain ${data.version} and of its libraries`, () => download("licences.txt", data.licences));
+    const last = make("div", { class: "bar last" }, this.seeds.element, theme, licences, make("span", { class: "quiet" }, data.version));
+    const window = make("div", { class: "window" }, this.bar.element, this.notice, make("div", { class: "work" }, this.views.element, this.panel.element));
+    this.elements = [window, make("div", { class: "folds" }, this.terminal.element, this.files.element, last), ...dialogs.map(({ element }) => element)];
+    onDrop(window, (files) => this.track(this.open(files)));
+  }
+
+  /** Shows the state in the address. */
+  async follow(): Promise<void> {
+    const { hash } = location;
+    this.say("");
+    try {
+      const named = await stateIn(hash);
+      if (named !== null) this.library.text(named.source);
+      this.state = named ?? (opensEditor(hash) ? this.keptState() : OPENING);
+    } catch (error) {
+      this.say((error as Error).message);
+    }
+
+    if (opensEditor(hash)) this.panel.show(true);
+    await this.show();
+  }
+
+  track(work: Promise<void>): void {
+    this.pending++;
+    void work.finally(() => this.pending--);
+  }
+
+  /** The text that the user has edited last, or else the first example. */
+  private keptState(): State {
+    const draft = kept();
+    if (draft === null) return { ...OPENING, source: { kind: "example", name: this.library.data.examples[0]!.name } };
+
+    return { ...OPENING, source: { kind: "own", text: draft.text }, seed: draft.seed, bug: draft.bug };
+  }
+
+  /** Changes the state as a new step in the history of the browser, and shows it. */
+  private go(changes: Partial<State>): void {
+    this.say("");
+    this.panel.makeRoom();
+    this.set(changes, "pushState");
+    this.track(this.show());
+  }
+
+  private set(changes: Partial<State>, how: "pushState" | "replaceState"): void {
+    const state = (this.state = { ...this.state, ...changes });
+
+    // Packing takes a moment, and the addresses must keep their order.
+    this.addressed = this.addressed.then(async () => {
+      const address = await addressOf(state);
+      if (address !== location.hash) history[how](null, "", address);
+    }).catch(() => this.say("This scenario is too long for the address of the page. Save it as a file."));
+    this.track(this.addressed);
+  }
+
+  private chooseAlgorithm(name: string): void {
+    const source = this.state.view === "find" ? this.library.search(name)! : this.library.lessons(name)[0]!.source;
+    this.go({ ...NO_OPTIONS, source });
+  }
+
+  private chooseSource(source: Source): void {
+    const { view, bug, rival } = this.state;
+    const isShort = source.kind === "lesson" || source.kind === "cluster";
+
+    // A search goes on with its bug in another example.
+    if (view === "find" && !isShort) this.go({ ...NO_OPTIONS, source, bug });
+    else this.go({ ...NO_OPTIONS, source, rival, view: view === "find" ? "watch" : view });
+  }
+
+  private chooseView(view: View): void {
+    const { state, prepared } = this;
+    if (view === "find" && state.view !== "find" && prepared !== null) return this.go(this.views.next.search(state, prepared.checked));
+    if (view !== state.view) return this.go({ view, seeds: "" });
+
+    // A second press starts again, with all seeds.
+    const isSearch = view === "find" && state.failure !== "" && this.library.isSearch(state.source);
+    this.latest = null;
+    this.go(view === "run" || view === "find" ? { ...this.withoutFailure(), ...(isSearch ? { bug: "", seeds: "" } : {}) } : {});
+  }
+
+  /** The changes that go back from a failure to its source. */
+  private withoutFailure(): Partial<State> {
+    return this.state.failure === "" ? {} : { failure: "", clicks: NO_CLICKS };
+  }
+
+  /** Ends all work for the state before, and returns the signal for the new work. */
+  private begin(): AbortSignal {
+    this.work.abort();
+    this.work = new AbortController();
+    return this.work.signal;
+  }
+
+  private async show(): Promise<void> {
+    const signal = this.begin();
+    const hadFocus = this.views.element.contains(document.activeElement);
+    this.terminal.cancel();
+    this.bar.showView(this.state.view);
+
+    try {
+      const { before, after } = await this.describe(signal);
+      if (this.state.view === "watch") await this.views.watch(this.state, before, this.state === OPENING, signal);
+      else await this.showResult(after, signal);
+    } catch (error) {
+      if (!signal.aborted) this.views.refuse((error as Error).message);
+    }
+
+    // The button that the user has pressed may be gone.
+    if (hadFocus && !signal.aborted && document.activeElement === document.body) {
+      this.views.element.querySelector<HTMLElement>(":scope > :not([hidden]) button:not([hidden], .progress *)")?.focus();
+    }
+  }
+
+  /** Reads the scenario of the state, and shows it in the bar and in the editor. */
+  private async describe(signal: AbortSignal): Promise<{ before: Prepared; after: Prepared }> {
+    const before = await beforeClicks(this.state, this.library, this.files, signal);
+    const { bugs, choices } = before.checked;
+    const isUnknown = choices !== null && this.state.bug !== "" && bugs.every(([id]) => id !== this.state.bug);
+    if (isUnknown) {
+      this.say("This scenario has no bug of the chosen name, so none is planted.");
+      this.set({ bug: "" }, "replaceState");
+    }
+
+    const after = await afterClicks(this.state, before, this.files, signal);
+    this.prepared = after;
+    this.bar.show(this.state, this.state.view === "watch" ? before.checked : after.checked);
+    this.seeds.show(this.state, after.checked);
+
+    const { editor } = this.panel;
+    if (editor.text !== after.text.replace(/\r\n?/g, "\n")) editor.text = after.text;
+    editor.mark(this.state.failure === "" ? after.checked.problems : []);
+    this.panel.showsFailure(this.state.failure !== "");
+    return { before, after };
+  }
+
+  private async showResult(prepared: Prepared, signal: AbortSignal): Promise<void> {
+    const { state, views } = this;
+    if (views.asksForBug(state)) return views.offerBugs(prepared.checked);
+
+    const outcome = this.latest?.key === JSON.stringify(state) ? this.latest.outcome : await views.run(state, prepared);
+    if (outcome === null || signal.aborted) return;
+    this.code = outcome.code;
+    views.showOutcome(outcome, state, prepared.checked);
+
+    const failure = pageOf(outcome)?.run?.failure?.scenario;
+    if (failure !== undefined && state.failure === "") await this.adopt(failure, prepared.text, signal);
+    this.latest = outcome.code === null ? null : { key: JSON.stringify(this.state), outcome };
+  }
+
+  /** A failure becomes the state, so that each view shows this run. `text` is the scenario in which it was found. */
+  private async adopt(failure: string, text: string, signal: AbortSignal): Promise<void> {
+    const source: Source = hasClicks(this.state) ? { kind: "own", text } : this.state.source;
+    this.set({ source, failure, clicks: NO_CLICKS }, "replaceState");
+    await this.describe(signal);
+  }
+
+  private async clicked({ acts, without, seed }: Choice): Promise<void> {
+    const clicks = { acts, without };
+    if (seed !== null) return this.go({ clicks, seed: String(seed), ...this.withoutFailure() });
+
+    this.set({ clicks }, hasClicks(this.state) ? "replaceState" : "pushState");
+    const signal = this.begin();
+    await this.describe(signal).catch((error: Error) => void (signal.aborted || this.say(error.message)));
+  }
+
+  private async edited(text: string): Promise<void> {
+    const signal = this.begin();
+    const { seed, bug, source, view } = this.state;
+    this.terminal.cancel();
+    this.say("");
+    this.set({ source: { kind: "own", text }, failure: "", clicks: NO_CLICKS }, source.kind === "own" ? "replaceState" : "pushState");
+    keep({ text, seed, bug });
+
+    if (view !== "watch") this.views.result.outdate(() => this.chooseView(view));
+    await new Promise((done) => setTimeout(done, PAUSE));
+
+    try {
+      const { before } = await this.describe(signal);
+      if (view === "watch" && before.checked.choices !== null) await this.views.watch(this.state, before, false, signal);
+    } catch (error) {
+      if (!signal.aborted) this.views.refuse((error as Error).message);
+    }
+  }
+
+  private edit(text: string): void {
+    this.go({ ...NO_OPTIONS, source: { kind: "own", text }, view: this.state.view === "find" ? "run" : this.state.view });
+    this.panel.show(true, true);
+  }
+
+  /** Runs a command of the user. Its report takes the place of the result. */
+  private async typed(line: string): Promise<void> {
+    const text = this.panel.editor.text;
+    const outcome = await this.terminal.run(line, this.files.forEngine(text, this.state.failure));
+    if (outcome === null) return;
+    this.code = outcome.code;
+
+    if (outcome.watched !== null) {
+      const { lesson: name, scenario } = outcome.watched;
+      scrollTo(0, 0);
+      return this.go({ ...NO_OPTIONS, view: "watch", source: name === null ? { kind: "own", text: scenario } : { kind: "lesson", name, next: false } });
+    }
+
+    const page = pageOf(outcome);
+    if (page === undefined) return this.terminal.element.scrollIntoView({ block: "nearest" });
+
+    const failure = page.run?.failure?.scenario;
+    const signal = this.begin();
+    if (this.state.view === "watch") this.set({ view: "run" }, "pushState");
+    if (failure !== undefined && !line.includes(SCENARIO)) this.set({ ...NO_OPTIONS, source: { kind: "own", text: failure } }, "pushState");
+    this.bar.showView(this.state.view);
+    this.views.showOutcome(outcome, this.state, null);
+    scrollTo(0, 0);
+    await (failure === undefined ? this.describe(signal) : this.adopt(failure, text, signal)).catch(() => {});
+  }
+
+  private showFile(path: string): void {
+    this.begin();
+    this.views.reveal(this.views.result);
+    this.views.result.showFile(path, this.files.get(path)!);
+    this.views.result.offer();
+    scrollTo(0, 0);
+  }
+
+  private async open(chosen: File[]): Promise<void> {
+    try {
+      const { scenario, failure } = await openFiles(chosen, this.files);
+      if (failure === undefined) return scenario === undefined ? this.go({}) : this.edit(scenario);
+
+      await this.typed(`replay ${quoted(failure)} ${REPORT}`);
+      // Without a report, the text says what is wrong with the file.
+      if (this.code !== 0 && this.code !== 1) this.terminal.element.open = true;
+    } catch (error) {
+      this.say((error as Error).message);
+    }
+  }
+
+  private async share(): Promise<void> {
+    this.set({}, "replaceState");
+    await this.addressed;
+
+    const field = make("input", { readonly: "", "aria-label": "The link", value: location.href });
+    const isLocal = location.protocol === "file:";
+    const where = isLocal ? " It leads to the file on this computer. Other users add the part from the # on to the address of their copy." : "";
+    this.say(`${(await copied(location.href)) ? "The link is copied." : "Copy this link."}${where}`, field);
+    field.select();
+  }
+
+  private say(text: string, ...more: HTMLElement[]): void {
+    this.notice.hidden = text === "";
+    this.notice.replaceChildren(text, ...more);
+  }
+}

@@ -1,0 +1,79 @@
+//! Gives a web page the results of a command as data, so that it need not read the text.
+
+use crate::cli::app::App;
+use crate::cli::host::{self, Event, ShownFailure};
+use crate::cli::output::single_run::One;
+use scenarios::explicit::as_it_ran;
+use scenarios::format::{self, Scenario};
+use sim_core::compared::Compared;
+use sim_core::judge::Judgement;
+use sim_core::outcome::Verdict;
+use sim_core::summary::Summary;
+use std::path::Path;
+
+/// Reports the verdict on the runs of one protocol or variant.
+pub fn summary(name: &str, summary: &Summary) {
+    let Some(page) = host::page() else { return };
+
+    let words = &reports::verdict::headline(summary);
+    page.report(&Event::Verdict { name, verdict: summary.verdict(), words }, &[]);
+}
+
+/// Reports the verdict on a replay. That of a failure file can differ from that of its run.
+pub fn replay(summary: &Summary, judgement: &Judgement) {
+    let Some(page) = host::page() else { return };
+
+    let verdict = judgement.verdict;
+    let words = &match verdict == summary.verdict() {
+        true => reports::verdict::headline(summary),
+        false => "the text of the command has the reason".to_owned(),
+    };
+    page.report(&Event::Verdict { name: &summary.scenario, verdict, words }, &[]);
+}
+
+/// Reports the verdict on a comparison.
+pub fn comparison(compared: &Compared) {
+    let Some(page) = host::page() else { return };
+
+    let (verdict, words) = reports::compared::verdict(compared);
+    page.report(&Event::Verdict { name: "", verdict, words: &words }, &[]);
+}
+
+/// Reports which run the page with this path shows.
+pub fn shown(app: &App, run: &One<'_>, path: &Path) {
+    let Some(page) = host::page() else { return };
+
+    let path = &path.to_string_lossy();
+    let seed = &run.case.seed.to_string();
+    page.report(&Event::Shown { path, seed, failure: failure(app, run) }, &[]);
+}
+
+/// None if the run has passed, or if a scenario file cannot repeat it.
+fn failure(app: &App, run: &One<'_>) -> Option<ShownFailure> {
+    let One { runner, case, outcome, trace, .. } = *run;
+    let is_broken = |judgement: &Judgement| judgement.verdict == Verdict::Broken;
+    if !is_broken(run.judgement) || !is_broken(&runner.sum_up_one(case, outcome).judgement()) {
+        return None;
+    }
+
+    let mut scenario = as_it_ran(runner, case);
+    scenario.expect.each.clone_from(&case.scenario.expect.each);
+    scenario.expect.breaks.clone_from(&case.scenario.expect.breaks);
+    if let Some(variant) = &runner.scenario.variant {
+        scenario.title += &format!(" ({})", variant.name);
+    }
+
+    let written = |scenario: &Scenario| format::write(scenario, &app.catalogue, &[]).ok();
+    let sound = runner.without_bugs(&scenario.subjects[0].options).and_then(|options| {
+        let mut sound = scenario.clone();
+        sound.title = "The same faults, without the planted bug".into();
+        sound.subjects[0].options = options;
+        written(&sound)
+    });
+
+    // A reduced run names its property, and gets the same story again.
+    if trace.details.is_reduced {
+        scenario.keys.regression = runner.scenario.keys.regression.clone();
+    }
+    Some(ShownFailure { scenario: written(&scenario)?, sound })
+}
