@@ -37,6 +37,7 @@ function comparison(name, ...what) {
 /** Takes a picture of a page, at this time of its run if it is the live page. */
 async function picture(browser, name, page, options, time) {
   const shown = await browser.open(page, options);
+  await shown.waitForFunction(() => window.splitbrain.isIdle?.() ?? true);
   if (time !== undefined) await shown.evaluate((time) => window.splitbrain.goTo(time), time);
   await shown.screenshot({ path: join(pictures, `${name}.png`) });
   await shown.context().close();

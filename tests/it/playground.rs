@@ -87,8 +87,9 @@ fn sized_no_offered_scenario_or_rival_is_refused() {
         assert!(names == [""] || names.starts_with(offer.rivals), "{names:?} for {scenario}");
 
         let short = rivals.iter().take(offer.rivals.len()).map(|rival| &rival["compare"]);
+        let options = ["--seeds", "1", "--quiet", "--bug", offer.bugs[0].0];
         for command in short.chain([&choices["run"], &choices["search"]]) {
-            let said = room.run_words(&words(command, &["--seeds", "1", "--quiet"]));
+            let said = room.run_words(&words(command, &options));
             assert!(matches!(said.code, Some(0 | 1)), "{command}\n{scenario}\n{}", said.err);
         }
     }

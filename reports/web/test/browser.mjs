@@ -116,3 +116,19 @@ export async function complaints(page) {
   const { violations } = await page.evaluate(() => window.axe.run());
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(" ").slice(0, 400)}`);
 }
+
+/** A laptop with the bars of its browser, a tablet, and a phone. */
+export const SCREENS = [{ width: 1366, height: 650 }, { width: 1024, height: 768 }, { width: 390, height: 664 }];
+
+/** Checks that each element of these selectors lies wholly in its window, without scrolling. `place` is a page or a frame. */
+export async function assertInSight(place, ...selectors) {
+  for (const selector of selectors) {
+    const boxes = await place.$$eval(selector, (all) => all.map((element) => {
+      const { left, top, right, bottom, height } = element.getBoundingClientRect();
+      return { left, top: top + scrollY, right: innerWidth - right, bottom: innerHeight - bottom - scrollY, height: height - 1 };
+    }));
+
+    assert.ok(boxes.length > 0, `there is no ${selector}`);
+    for (const box of boxes) assert.ok(Object.values(box).every((room) => room > -0.6), `${selector}: ${JSON.stringify(box)}`);
+  }
+}

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { after, afterEach, before, describe, test } from "node:test";
-import { Browser, complaints, frames, press } from "./browser.mjs";
+import { assertInSight, Browser, complaints, frames, press, SCREENS } from "./browser.mjs";
 
 const command = process.env.SPLITBRAIN_COMMAND;
 const ROUNDS = Number(process.env.SPLITBRAIN_ROUNDS ?? 5);
@@ -54,6 +54,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
   };
   const digest = (page) => page.evaluate(() => window.splitbrain.digest());
   const runs = (page) => page.evaluate(() => window.splitbrain.runs());
+  const stops = (page) => page.evaluate(() => window.splitbrain.stops());
   const changed = (page, was) => page.waitForFunction((was) => window.splitbrain.runs() > was, was);
   /** The states of the nodes and the messages on their way. */
   const seen = async (page) => `${await page.textContent(".states")} ${await page.textContent(".traffic")}`;
@@ -89,7 +90,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
       const end = await page.evaluate(() => window.splitbrain.time());
       for (let i = 0; i <= 8; i++) {
         await goTo(page, (end * i) / 8);
-        const [state, controls] = [await page.locator(".states").boundingBox(), await page.locator("div.time").boundingBox()];
+        const [state, controls] = [await page.locator(".logs:visible, .states:visible").first().boundingBox(), await page.locator("div.time").boundingBox()];
         assert.ok(state.y >= 0 && state.y + state.height <= Math.min(controls.y, LAPTOP.height), `at ${i}/8`);
         assert.ok(state.x + state.width <= LAPTOP.width);
       }
@@ -97,9 +98,83 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     });
   }
 
-  test("the lessons of the current protocol come first", async () => {
-    const page = await open(LAPTOP, "#lesson=saga-undo");
-    assert.equal(await page.locator(".lessons a[href^='#lesson']").first().getAttribute("href"), "#lesson=saga-undo");
+  for (const size of SCREENS) {
+    test(`the caption, the cluster and Continue are visible together at ${size.width} x ${size.height}`, async () => {
+      for (const lesson of ["minority", "rival-proposers", "pbft-liar", "two-phase-blocks", "saga-undo", "expired-lock"]) {
+        const page = await open(size, `#lesson=${lesson}`);
+        for (const time of await stops(page)) {
+          await goTo(page, time);
+          await assertInSight(page, ".caption", ".narration .main", ".stage .node");
+        }
+        await page.context().close();
+      }
+    });
+  }
+
+  test("Continue takes about two seconds however far the next caption is, and keeps the focus", async () => {
+    const page = await open({}, "#lesson=two-phase-blocks");
+    const times = await stops(page);
+    await page.clock.install();
+    await page.clock.pauseAt(Date.now() + 60_000);
+    await page.focus(".narration .main");
+
+    for (const time of times) {
+      await page.keyboard.press("Enter");
+      await page.clock.runFor(1000);
+      assert.ok(await page.evaluate(() => window.splitbrain.isPlaying()));
+      await page.clock.runFor(2000);
+      assert.equal(await page.evaluate(() => window.splitbrain.time()), time);
+    }
+  });
+
+  test("the drawing shows what the caption says", async () => {
+    const at = async (lesson, caption) => {
+      const page = await open(LAPTOP, `#lesson=${lesson}`);
+      await goTo(page, (await stops(page))[caption - 1]);
+      return page;
+    };
+
+    const blocked = await at("two-phase-blocks", 4);
+    assert.deepEqual(await labels(blocked, ".node.blocked"), ["n2, in doubt, holds locks", "n4, in doubt, holds locks"]);
+    assert.deepEqual(await texts(blocked, ".arrow text"), ["inquiry: lost"]);
+
+    const lying = await at("pbft-liar", 2);
+    assert.deepEqual(await labels(lying, ".node.lies"), ["n1, primary, lies"]);
+    assert.deepEqual((await texts(lying, ".arrow text")).map((name) => name.at(-1)).sort().join("").replace("AAB", "ABB"), "ABB");
+
+    const saga = await at("saga-undo", 4);
+    assert.deepEqual(await texts(saga, ".node:not(.leader) .role"), ["✓ c1#1 done", "↩ c1#1 undone", "✗ c1#1 refused", ""]);
+
+    // The old leader has an entry of term 1 in a column in which the others have one of term 2.
+    const logs = await at("log-repair", 3);
+    const rows = await logs.$$eval(".logs tbody tr", (all) => all.map((row) => [...row.querySelectorAll("td")].map((cell) => cell.textContent)));
+    assert.ok(rows[0].some((_, column) => ["1", "2"].every((term) => rows.some((row) => row[column] === term))), JSON.stringify(rows));
+  });
+
+  test("after a click, the captions of a lesson give way to those of the run", async () => {
+    const page = await open({}, "#lesson=bully");
+    await goTo(page, 0.5e9);
+    await choose(page, '[data-node="0"]', "Pause");
+    await goTo(page, 1e9);
+    assert.match(await page.textContent(".caption"), /^fault 1: n5 crashes/);
+  });
+
+  test("a node of PBFT can lie, and a request can go to a chosen node", async () => {
+    const page = await open({}, "#lesson=pbft-liar");
+    assert.equal(await page.locator(".lessons option[value^='#lesson']").first().getAttribute("value"), "#lesson=pbft-liar");
+    await page.selectOption(".lessons", "#cluster=pbft");
+    await page.getByRole("heading", { name: "your own faults" }).waitFor();
+    await choose(page, '[data-node="1"]', "Lie");
+    await goTo(page, 1e9);
+    assert.deepEqual(await labels(page, ".node.lies"), ["n2, lies"]);
+
+    const was = await runs(page);
+    await press(page, "a");
+    await page.selectOption("[name=receiver]", { label: "n3" });
+    await page.click(".ask .main");
+    await changed(page, was);
+    assert.match(await page.evaluate(() => window.splitbrain.scenario()), /@ n3/);
+    await isClean(page);
   });
 
   test("the services of a saga have names", async () => {
@@ -139,19 +214,17 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
   const choose = async (page, target, item) => {
     const was = await runs(page);
     await page.click(target);
-    await page.click(`.menu button:has-text("${item}")`);
+    await page.click(`.menu button:has-text("${item}") >> nth=0`);
     await changed(page, was);
   };
   const labels = (page, selector) => page.$$eval(selector, (all) => all.map((one) => one.getAttribute("aria-label")));
   const rows = async (page, node) => texts(page, `.states tr:nth-child(${node}) .pair`);
   /** When the first fault of the run starts. */
   const pausedAt = async (page) => parseFloat(await page.textContent(".acts .link")) * 1e9;
-  /** Plays the lesson quickly to its next text. */
+  /** Jumps to the next text of the lesson. */
   const nextText = async (page, number) => {
-    await press(page, "+", "+", "+");
-    await page.click(".lesson .main");
-    await page.waitForFunction((number) => document.querySelector(".lesson").textContent.includes(`${number} of `), number);
-    await press(page, "-", "-", "-");
+    if (!(await page.textContent(".place")).startsWith(`${number} of `)) await page.dblclick(".narration .main");
+    await page.waitForFunction((number) => document.querySelector(".place").textContent.startsWith(`${number} of `), number);
   };
 
   test("workers show their lock and its time left, and the database its writes", async () => {
@@ -230,7 +303,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
         for (let time = 0; time < 4e9; time += 7e6) {
           window.splitbrain.goTo(time);
           document.querySelectorAll(".pair").forEach((one) => found.pairs.add(one.textContent));
-          document.querySelectorAll(".states td, .step, .asked li, .event").forEach((one) => found.all.add(one.textContent));
+          document.querySelectorAll(".states td, .step, .asked li, .caption").forEach((one) => found.all.add(one.textContent));
         }
         return { pairs: [...found.pairs], all: [...found.all] };
       });
@@ -401,19 +474,19 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
 
   test("a lesson stops at each of its texts, and its proposal changes the run", async () => {
     const page = await open({}, "#lesson=kill-leader");
-    const caption = () => page.textContent(".lesson .caption");
+    const caption = () => page.textContent(".caption");
     const seen = [await caption()];
     for (let text = 1; text <= 5; text++) {
       await nextText(page, text);
-      assert.ok((await page.textContent(".lesson")).includes(`${text} of 5`));
+      assert.ok((await page.textContent(".place")).includes(`${text} of 5`));
       seen.push(await caption());
     }
     assert.equal(new Set(seen).size, 6);
-    await page.click(".lesson button:first-child");
+    await page.click(".narration button:has-text('Back')");
     assert.equal(await caption(), seen[4]);
     const before = await digest(page);
     await goTo(page, 4e9);
-    await page.click(".proposal a");
+    await page.click(".narration a");
     await page.waitForFunction((before) => window.splitbrain.digest() !== before, before);
     assert.match(await page.evaluate(() => window.splitbrain.scenario()), /for\s+= "forever"/);
     isFine(page);
@@ -473,6 +546,7 @@ test("the page in one file elects a leader without a server", async () => {
   const browser = await Browser.launch();
   try {
     const page = await browser.open(new URL("../../../docs/playground.html", import.meta.url).pathname);
+    await page.waitForSelector(".node");
     await page.evaluate(() => window.splitbrain.goTo(1e9));
     await frames(page);
     assert.equal(await page.locator(".node.leader").count(), 1);

@@ -8,7 +8,7 @@ import { dirname, join, resolve } from "node:path";
 import { after, before, test } from "node:test";
 import { deflateRawSync } from "node:zlib";
 import { decompress } from "fzstd";
-import { Browser, complaints, frames, press } from "./browser.mjs";
+import { assertInSight, Browser, complaints, frames, press, SCREENS } from "./browser.mjs";
 
 const file = resolve(process.env.SPLITBRAIN_PLAYGROUND ?? "../../target/playground/playground.html");
 const command = resolve(process.env.SPLITBRAIN_COMMAND ?? "../../target/release/splitbrain");
@@ -27,8 +27,9 @@ after(async () => {
 function onPage(name, look, options = { hash: "#edit" }) {
   test(name, async () => {
     const page = await browser.open(options.file ?? file, options);
-    page.setDefaultTimeout(60_000);
+    page.setDefaultTimeout(120_000);
     try {
+      if (!options.isEndless) await idle(page);
       await look(page, mkdtempSync(join(root, "case-")));
       assert.deepEqual([page.faults, page.asked.filter((url) => !url.startsWith("blob:") && !/^file:.*\/(playground|raft)\.html/.test(url))], [[], []]);
     } finally {
@@ -43,22 +44,37 @@ function installed(folder, ...words) {
 
 const editor = (page) => page.getByLabel("The scenario", { exact: true });
 const button = (place, name) => place.getByRole("button", { name, exact: true });
-const example = (page, name) => page.getByLabel("Examples").selectOption(name);
-const ready = (page) => page.waitForFunction(() => window.splitbrain?.ready);
+const idle = (page) => page.waitForFunction(() => window.splitbrain?.isIdle());
+const digest = (page) => page.evaluate(() => window.splitbrain.digest());
+const verdict = (page) => page.textContent(".result [role=status]");
 
-/** Starts a command, and returns its exit code and its output. */
+/** Does something, waits for its result, and returns the exit code and the text of the last command. */
 async function done(page, start) {
-  const was = await page.evaluate(() => window.splitbrain.commands());
   await start();
-  await page.waitForFunction((was) => window.splitbrain.commands() > was, was);
-  return { code: await page.evaluate(() => window.splitbrain.exitCode()), text: await page.textContent(".output") };
+  await idle(page);
+  return { code: await page.evaluate(() => window.splitbrain.exitCode()), text: await page.textContent(".folds .output") };
 }
 
-const pressed = (page, name, place = page.locator(".commands")) => done(page, () => button(place, name).click());
+const pressed = (page, name) => done(page, () => button(page, name).click());
+const chosen = (page, list, value) => done(page, () => page.selectOption(`[name=${list}]`, value));
+const example = (page, name) => chosen(page, "example", `example=${name}`);
+const edited = (page, text) => done(page, () => editor(page).fill(text));
+
+async function entered(page, field, text) {
+  await page.fill(`[name=${field}]`, text);
+  return done(page, () => page.press(`[name=${field}]`, "Enter"));
+}
 
 async function typed(page, line) {
-  await page.fill("[name=command]", line);
-  return done(page, () => page.press("[name=command]", "Enter"));
+  await page.$eval("[name=command]", (field) => (field.closest("details").open = true));
+  return entered(page, "command", line);
+}
+
+/** The frame of the report, once it is drawn. */
+async function report(page) {
+  const frame = await (await page.waitForSelector("iframe")).contentFrame();
+  await frame.waitForFunction(() => window.splitbrain?.ready);
+  return frame;
 }
 
 async function saved(page, control, folder) {
@@ -68,16 +84,23 @@ async function saved(page, control, folder) {
   return path;
 }
 
-/** Presses a button. The installed command must give the same exit code, text and report for the same command line. */
-async function asInstalled(page, folder, name) {
-  const ours = await pressed(page, name);
-  await saved(page, button(page.locator(".bar"), "Save"), folder);
+/** Saves a file from the list of files. */
+async function savedFile(page, name, folder) {
+  await page.$eval(".files", (files) => (files.open = true));
+  return saved(page, button(page.locator(".files li", { hasText: name }).first(), "Save"), folder);
+}
+
+/** The installed command must give the same exit code, text and report for the last command line of the page. */
+async function asInstalled(page, folder, action) {
+  const ours = await action;
+  await saved(page, button(page.locator(".panel"), "Save"), folder);
   const theirs = installed(folder, ...(await page.inputValue("[name=command]")).split(" "));
   assert.equal(ours.code, theirs.status, ours.text);
   assert.ok(theirs.stdout.length > 100 && ours.text.includes(theirs.stdout), `${ours.text}\n${theirs.stdout}`);
-  const report = readFileSync(join(folder, "report.html"));
-  assert.ok(report.equals(readFileSync(await saved(page, button(page, "Save the report"), folder))));
-  await page.frameLocator("iframe").locator("h1").waitFor();
+
+  const written = readFileSync(join(folder, "report.html"));
+  assert.ok(written.equals(readFileSync(await savedFile(page, "report.html", folder))));
+  await report(page);
   return ours;
 }
 
@@ -93,55 +116,85 @@ test("the page has at most 5 MB, and no path of the machine that built it", () =
 });
 
 onPage("it runs, fuzzes, replays and compares as the installed command does", async (page, folder) => {
-  assert.equal((await asInstalled(page, folder, "Run")).code, 0);
-  await example(page, "exercise");
-  assert.equal((await asInstalled(page, folder, "Run")).code, 0);
-  await page.fill("[name=seed]", "7");
-  assert.match((await asInstalled(page, folder, "Replay")).text, /seed 7/);
-  await example(page, "placements");
-  assert.equal((await asInstalled(page, folder, "Compare")).code, 0);
-  await example(page, "planted-bug");
-  await page.selectOption("[name=bug]", "vote-not-persisted");
-  assert.equal((await asInstalled(page, folder, "Fuzz")).code, 1);
+  const same = (action) => asInstalled(page, folder, action);
+  assert.equal((await same(pressed(page, "Run"))).code, 0);
+  assert.match((await same(entered(page, "seed", "7"))).text, /seed 7/);
+  assert.match((await same(pressed(page, "Compare"))).text, /raft +multi-paxos/);
+  assert.match((await same(chosen(page, "rival", "pbft"))).text, /raft +pbft/);
+  assert.equal((await same(example(page, "placements"))).code, 0);
+
+  await example(page, "raft/swarm");
+  await pressed(page, "Find a bug");
+  assert.equal((await same(chosen(page, "bug", "vote-not-persisted"))).code, 1);
   const last = await typed(page, "splitbrain replay last");
   assert.deepEqual([last.code, last.text], [1, installed(folder, "replay", "last").stdout]);
   assert.equal((await typed(page, "shrink last -o small.toml")).code, 0);
   assert.equal((await typed(page, "run small.toml")).code, 1);
-  await example(page, "first");
-  await page.selectOption("[name=rival]", "pbft");
-  assert.match((await asInstalled(page, folder, "Compare")).text, /raft +pbft/);
-  await page.selectOption("[name=member]", { label: "pbft" });
-  assert.match((await asInstalled(page, folder, "Replay")).text, /· pbft · seed 0/);
 });
 
 for (const algorithm of ALGORITHMS) {
+  onPage(`${algorithm}: three choices lead to each story, which fits the screen and becomes the state`, async (page, folder) => {
+    await chosen(page, "algorithm", algorithm);
+    for (const card of [0, 1, 2]) {
+      await pressed(page, "Find a bug");
+      if (card > 0) await pressed(page, "Find a bug");
+      assert.equal((await done(page, () => page.locator(".cards button").nth(card).click())).code, 1);
+      assert.match(await verdict(page), /Broken.* runs failed.*planted bug/);
+
+      // On a phone, each step takes several lines, so only the start of the story fits.
+      const frame = await report(page);
+      for (const size of SCREENS.toReversed()) {
+        await page.setViewportSize(size);
+        await frames(frame);
+        await assertInSight(page, ".result .said", ".result .actions", "iframe");
+        await assertInSight(frame, "h1", size.width < 600 ? ".storyline li:first-child .storyrow" : ".storyrow");
+      }
+
+      // The file, Watch and Run have the run of the report.
+      const steps = await frame.locator(".storyrow").allTextContents();
+      const file = await saved(page, button(page, "Save the failure"), folder);
+      const replayed = installed(folder, "replay", file, "--format", "json");
+      await pressed(page, "Watch");
+      assert.deepEqual([replayed.status, JSON.parse(replayed.stdout).digest.slice(0, 12)], [1, await digest(page)]);
+      await button(page, "Go to the moment").waitFor();
+      assert.equal((await pressed(page, "Run")).code, 1);
+      assert.deepEqual(await (await report(page)).locator(".storyrow").allTextContents(), steps);
+    }
+    assert.equal((await pressed(page, "Run without the bug")).code, 0);
+  }, SCREENS[0]);
+
   onPage(`${algorithm} has the digests of the installed command, and failures replay in both`, async (page, folder) => {
-    await example(page, `${algorithm}/swarm`);
-    await saved(page, button(page.locator(".bar"), "Save"), folder);
-    const line = "run scenario.toml --seeds 10 --format json";
+    const line = `run ${algorithm}/swarm --seeds 10 --format json`;
     const theirs = installed(folder, ...line.split(" ")).stdout;
     assert.match(theirs, /"digest":"/);
     assert.equal((await typed(page, line)).text, theirs);
 
     const { bugs } = JSON.parse(installed(folder, "mutants", `${algorithm}/swarm`, "--protocol", algorithm, "--seeds", "5", "--format", "json").stdout);
-    await page.selectOption("[name=bug]", bugs.find((bug) => bug.caught).id);
-    await page.fill("[name=seeds]", "5");
-    assert.equal((await pressed(page, "Fuzz")).code, 1);
-    const failure = await saved(page, button(page.locator(".files li", { hasText: ".json" }).first(), "Save"), folder);
+    const failing = ["run", `${algorithm}/swarm`, "--seeds", "5", "--bug", bugs.find((bug) => bug.caught).id];
+    assert.equal((await typed(page, failing.join(" "))).code, 1);
+    const failure = await savedFile(page, ".json", folder);
     const replayed = installed(folder, "replay", failure, "--format", "json");
     assert.deepEqual([replayed.status, JSON.parse(replayed.stdout).digest], [1, JSON.parse(readFileSync(failure, "utf8")).digest]);
 
-    installed(folder, "run", "scenario.toml", "--seeds", "5", "--bug", await page.inputValue("[name=bug]"), "--failures", "ci");
+    installed(folder, ...failing, "--failures", "ci");
     const fromCi = join(folder, "ci", readdirSync(join(folder, "ci")).find((name) => name.endsWith(".json")));
+    const stored = JSON.parse(readFileSync(fromCi, "utf8")).digest;
     const opened = await done(page, () => page.setInputFiles("[type=file]", fromCi));
-    assert.deepEqual([opened.code, await page.inputValue("[name=seed]")], [1, String(JSON.parse(readFileSync(fromCi, "utf8")).seed)]);
-    assert.ok(opened.text.includes(JSON.parse(readFileSync(fromCi, "utf8")).digest));
+    assert.deepEqual([opened.code, opened.text.includes(stored)], [1, true]);
+    await pressed(page, "Watch it");
+    assert.equal(await digest(page), stored.slice(0, 12));
   });
 }
 
 onPage("the first seed of each shipped example is that of the installed command", async (page, folder) => {
-  const names = await page.locator(".examples option").evaluateAll((all) => all.map((option) => option.value).filter((name) => name.includes("/")));
-  assert.ok(names.length > 150);
+  const names = new Set();
+  for (const algorithm of ALGORITHMS) {
+    await chosen(page, "algorithm", algorithm);
+    const values = await page.locator("[name=example] option").evaluateAll((all) => all.map((option) => option.value));
+    for (const value of values.filter((value) => value.includes("/"))) names.add(value.replace("example=", ""));
+  }
+
+  assert.ok(names.size > 150);
   for (const name of names) {
     const line = `run ${name} --seed 0 --format json --quiet`;
     const theirs = installed(folder, ...line.split(" "));
@@ -151,44 +204,116 @@ onPage("the first seed of each shipped example is that of the installed command"
   }
 });
 
-onPage("each algorithm has a lesson, and the user's faults reach the editor", async (page, folder) => {
-  const links = page.locator(".algorithms a");
-  assert.equal(await links.count(), ALGORITHMS.length);
-  for (const [i, algorithm] of ALGORITHMS.entries()) {
-    await links.nth(i).click();
-    await page.getByText(new RegExp(`^${algorithm}, seed`)).waitFor();
-    await page.locator(".lesson").waitFor();
-  }
-  await page.evaluate(() => window.splitbrain.goTo(1e8));
-  await press(page, "1", "c");
-  await page.waitForFunction(() => window.splitbrain.runs() > 1);
-  const digest = await page.evaluate(() => window.splitbrain.digest());
-  await button(page, "Edit and test this scenario").click();
-  await saved(page, button(page.locator(".bar"), "Save"), folder);
-  assert.equal(JSON.parse(installed(folder, "run", "scenario.toml", "--format", "json").stdout).digest.slice(0, 12), digest);
-  await editor(page).fill(SMALL);
-  await button(page.locator(".commands"), "Watch").click();
-  await page.getByRole("heading", { name: "Small" }).waitFor();
+for (const size of SCREENS) {
+  onPage(`each view is in sight after its button at ${size.width} x ${size.height}`, async (page) => {
+    assert.match(await page.textContent(".caption"), /^splitbrain finds bugs/);
+    await assertInSight(page, "nav.top :is(button, select):visible", ".caption", ".narration .main", ".stage .node");
+
+    for (const algorithm of ALGORITHMS.toReversed()) {
+      await chosen(page, "algorithm", algorithm);
+      for (const time of await page.evaluate(() => window.splitbrain.stops())) {
+        await page.evaluate((time) => window.splitbrain.goTo(time), time);
+        await assertInSight(page, ".caption", ".narration .main", ".stage .node");
+      }
+    }
+
+    for (const view of ["Run", "Compare"]) {
+      await pressed(page, "Edit");
+      assert.equal((await pressed(page, view)).code, 0);
+      await assertInSight(page, ".result .verdict", "iframe");
+      await assertInSight(await report(page), "h1");
+      if (await editor(page).isVisible()) await pressed(page, "Edit");
+    }
+  }, size);
+}
+
+onPage("one click crashes the leader, and the fault is in the address, the editor and each view", async (page, folder) => {
+  await button(page, "Crash the leader").click();
+  await page.waitForFunction(() => window.splitbrain.runs() > 1 && window.splitbrain.isIdle());
+  const crashed = await digest(page);
+
+  await chosen(page, "algorithm", "ring");
+  await done(page, () => page.goBack());
+  await page.getByText(/^raft, seed/).waitFor();
+  assert.equal(await digest(page), crashed);
+  await done(page, () => page.reload());
+  assert.equal(await digest(page), crashed);
+
+  await pressed(page, "Edit");
+  await saved(page, button(page.locator(".panel"), "Save"), folder);
+  assert.equal(JSON.parse(installed(folder, "run", "scenario.toml", "--format", "json").stdout).digest.slice(0, 12), crashed);
+  assert.match((await pressed(page, "Run")).text, /all 20 runs[^]*crashes/);
 }, {});
 
-onPage("watching a variant names it, shows a missed requirement, and keeps the report", async (page) => {
+onPage("a link opens the same comparison, and the same failure", async (page) => {
+  const inOtherTab = async (look) => {
+    await button(page, "Share").click();
+    const other = await browser.open(file, { hash: new URL(await page.getByLabel("The link").inputValue()).hash });
+    await idle(other);
+    assert.equal(await look(other), await look(page));
+    await other.context().close();
+  };
+
+  await chosen(page, "rival", "raft");
+  await inOtherTab((one) => one.textContent(".folds .output"));
+  await pressed(page, "Find a bug");
+  await done(page, () => page.click(".cards button"));
+  await inOtherTab(async (one) => (await report(one)).textContent(".storyline"));
+}, { hash: "#lesson=bully&view=compare" });
+
+onPage("a search in the user's scenario adds random faults, and keeps its text", async (page) => {
+  await edited(page, SMALL.replace('"2s"', '"8s"'));
+  await chosen(page, "bug", "vote-not-persisted");
+  assert.equal((await pressed(page, "Run")).code, 0);
+  assert.equal((await pressed(page, "Find it with random faults")).code, 1);
+  assert.equal(await editor(page).inputValue(), SMALL.replace('"2s"', '"8s"'));
+  await pressed(page, "Edit that run");
+  assert.match(await editor(page).inputValue(), /reduced from/);
+  assert.match(await verdict(page), /Broken/);
+});
+
+onPage("a failed variant decides the verdict, and each side can be watched", async (page) => {
   await example(page, "placements");
-  await editor(page).fill(`expect.each.unavailable.max = "< 5s"\n${await editor(page).inputValue()}`);
-  const report = await pressed(page, "Compare");
-  assert.equal(report.code, 1);
+  await edited(page, `expect.each.unavailable.max = "< 5s"\n${await editor(page).inputValue()}`);
+  assert.equal((await pressed(page, "Run")).code, 1);
+  assert.match(await verdict(page), /Broken.*1 of 2.*two-regions/);
+  await pressed(page, "Watch it");
+  assert.equal((await page.textContent(".promises"))[0], "✗");
+
+  await chosen(page, "example", "own");
+  const compared = await pressed(page, "Compare");
+  assert.equal(compared.code, 1);
   for (const [variant, sign] of [["three-regions", "✓"], ["two-regions", "✗"]]) {
-    await page.selectOption("[name=member]", { label: variant });
-    await button(page.locator(".commands"), "Watch").click();
-    await page.getByRole("heading", { name: `(${variant})` }).waitFor();
+    await pressed(page, `Watch ${variant}`);
+    assert.match(await page.textContent("aside h1"), new RegExp(`\\(${variant}\\)`));
     assert.equal((await page.textContent(".promises"))[0], sign);
-    await page.goBack();
-    assert.equal(await page.textContent(".output"), report.text);
+    await done(page, () => page.goBack());
+    await button(page, `Watch ${variant}`).waitFor();
+    assert.match(await verdict(page), /Broken/);
   }
 });
 
+onPage("the keyboard reaches a failure, and keeps its focus", async (page) => {
+  const focused = () => page.evaluate(() => document.activeElement.textContent);
+  await button(page, "Find a bug").focus();
+  await done(page, () => press(page, "Enter"));
+  assert.equal(await focused(), "Find a bug");
+  await page.focus(".cards button");
+  await done(page, () => press(page, "Enter"));
+  assert.equal(await focused(), "Watch it");
+  await done(page, () => press(page, "Enter"));
+  assert.equal(await page.locator(".narration :focus").count(), 1);
+
+  await pressed(page, "Run");
+  await pressed(page, "Edit");
+  await edited(page, SMALL);
+  await done(page, () => press(page, "Control+Enter"));
+  assert.match(await verdict(page), /Holds/);
+}, { hash: "#lesson=bully" });
+
 onPage("a link to the page for Raft keeps its lesson", async (page) => {
   assert.match(page.url(), /playground\.html#lesson=minority$/);
-  assert.equal(await page.locator(".lesson").count(), 1);
+  assert.equal(await page.textContent(".place"), "0 of 6");
 }, { file: join(dirname(file), "raft.html"), hash: "#lesson=minority" });
 
 onPage("errors stand at their lines", async (page) => {
@@ -198,43 +323,40 @@ onPage("errors stand at their lines", async (page) => {
   assert.match(await page.textContent(".problems"), /crash/);
   assert.ok(await editor(page).evaluate((field) => field.value.slice(field.selectionStart).startsWith("crahs")));
   assert.equal((await pressed(page, "Run")).code, 2);
+  assert.match(await page.textContent(".result .output"), /crahs/);
   await editor(page).fill(SMALL);
   await page.locator(".problems li").waitFor({ state: "detached" });
 });
 
-onPage("a link has the scenario and the seed, and a reload keeps the text", async (page) => {
-  await editor(page).fill(`${SMALL}# für 中\n`);
-  await page.fill("[name=seed]", "18446744073709551000");
-  await button(page, "Copy a link").click();
-  const other = await browser.open(file, { hash: new URL(await page.getByLabel("The link").inputValue()).hash });
-  assert.deepEqual([await editor(other).inputValue(), await other.inputValue("[name=seed]")], [`${SMALL}# für 中\n`, "18446744073709551000"]);
-  await editor(other).fill(SMALL);
-  await other.reload();
-  await ready(other);
-  assert.equal(await editor(other).inputValue(), SMALL);
-  await other.context().close();
-  await page.evaluate((hash) => (location.hash = hash), link("# another\n"));
-  await button(page, "Undo").click();
-  assert.equal(await editor(page).inputValue(), `${SMALL}# für 中\n`);
-});
+onPage("a released link opens the editor with its seed and bug, and the browser keeps the user's text", async (page) => {
+  assert.deepEqual([await editor(page).inputValue(), await page.inputValue("[name=bug]")], [`${SMALL}# für 中\n`, "quorum-half"]);
+  assert.match(await page.textContent("aside header"), /seed 18446744073709551000, with the planted bug quorum-half/);
+
+  await edited(page, SMALL);
+  await done(page, () => page.reload());
+  await pressed(page, "Edit");
+  assert.equal(await editor(page).inputValue(), SMALL);
+  await example(page, "first");
+  await chosen(page, "example", "kept");
+  assert.equal(await editor(page).inputValue(), SMALL);
+}, { hash: link(`${SMALL}# für 中\n`, "&seed=18446744073709551000&bug=quorum-half") });
 
 const MARKUP = "<img src=x onerror=alert(1)></script><b id=planted>";
-onPage("markup in a link stays text, and a link starts no run", async (page) => {
-  await page.waitForTimeout(1000);
-  assert.deepEqual([await page.evaluate(() => window.splitbrain.commands()), await page.isHidden(".bench .progress")], [0, true]);
-  await page.fill("[name=seed]", "");
-  assert.ok((await pressed(page, "Run")).text.includes(MARKUP));
-  const report = page.frameLocator("iframe");
-  await report.getByText(MARKUP).first().waitFor();
-  assert.equal(await report.locator("#planted, img").count(), 0);
-  await button(page.locator(".commands"), "Watch").click();
-  await page.getByRole("heading", { name: MARKUP }).waitFor();
+onPage("markup in a link stays text", async (page) => {
+  assert.ok((await page.textContent(".result .output")).includes(MARKUP));
+  await entered(page, "seed", "");
+  assert.ok((await page.textContent("aside h1")).includes(MARKUP));
   assert.equal(await page.locator("#planted, img").count(), 0);
-}, { hash: link(SMALL.replace("Small", MARKUP), `&seed=${encodeURIComponent(MARKUP)}&bug=${encodeURIComponent(MARKUP)}`) });
+
+  assert.ok((await pressed(page, "Run")).text.includes(MARKUP));
+  const frame = await report(page);
+  await frame.getByText(MARKUP).first().waitFor();
+  assert.equal(await frame.locator("#planted, img").count() + await page.locator("#planted, img").count(), 0);
+}, { hash: link(SMALL.replace("Small", MARKUP), ["seed", "bug", "rival", "side"].map((name) => `&${name}=${encodeURIComponent(MARKUP)}`).join("")) });
 
 onPage("a damaged or huge link is refused, and the text stays", async (page) => {
   const text = await editor(page).inputValue();
-  for (const [hash, words] of [[link(SMALL).slice(0, -9), "damaged"], [link("#".repeat(50e6)), "link has more than"]]) {
+  for (const [hash, words] of [[link(SMALL).slice(0, -9), "damaged"], [link("#".repeat(50e6)), "link has more than"], ["#lesson=unknown", "no lesson called"]]) {
     await page.evaluate((hash) => (location.hash = hash), hash);
     await page.getByText(words).waitFor();
     assert.equal(await editor(page).inputValue(), text);
@@ -243,18 +365,17 @@ onPage("a damaged or huge link is refused, and the text stays", async (page) => 
 
 onPage("an endless scenario shows its progress, and can be stopped", async (page) => {
   const [long, many] = [SMALL.replace('"2s"', '"20h"'), SMALL.replace("seeds = 2", "seeds = 10000000")];
-  for (const [endless, name, progress] of [[long, "Run", /for [2-9] s/], [many, "Fuzz", /of 10\s000\s000 runs/]]) {
-    await editor(page).fill(endless);
+  for (const [endless, name, progress] of [[long, "Run", /for [2-9] s/], [many, "Find a bug", /of 10\s000\s000 runs/]]) {
+    await edited(page, endless);
     await button(page, name).click();
-    await page.locator(".bench .progress").getByText(progress).waitFor();
-    const stopped = await pressed(page, "Stop", page);
-    assert.equal(stopped.code, null);
-    assert.doesNotMatch(stopped.text, /HOLDS/);
+    await page.locator(".result .progress").getByText(progress).waitFor();
+    assert.equal((await pressed(page, "Stop")).code, null);
+    assert.match(await verdict(page), /^Stopped/);
   }
-  await editor(page).fill(SMALL);
+  await edited(page, SMALL);
   assert.equal((await pressed(page, "Run")).code, 0);
   await editor(page).fill(`${SMALL}# changed`);
-  await page.getByText("an earlier text").waitFor();
+  await page.getByText("the earlier text").waitFor();
 });
 
 onPage("what needs the installed program says so", async (page) => {
@@ -266,7 +387,7 @@ onPage("what needs the installed program says so", async (page) => {
     await refused(typed(page, line));
   }
   for (const protocol of ["server", "program", "etcd"]) {
-    await editor(page).fill(SMALL.replace("raft", protocol));
+    await edited(page, SMALL.replace("raft", protocol));
     await refused(pressed(page, "Run"));
   }
 });
@@ -277,29 +398,36 @@ onPage("it opens files as people save them", async (page) => {
     { name: "Mine.TOML", mimeType: "text/plain", buffer: Buffer.from(`\ufeff${sites.replaceAll("\n", "\r\n")}`, "utf16le") },
     { name: "trips.csv", mimeType: "text/csv", buffer: Buffer.from("from;west;east\r\nwest;;6,5\r\neast;7;\r\n") },
   ];
-  await page.setInputFiles("[type=file]", files);
-  await page.getByText("trips.csv", { exact: true }).waitFor();
+  await done(page, () => page.setInputFiles("[type=file]", files));
   assert.equal(await editor(page).inputValue(), sites);
   assert.equal((await pressed(page, "Run")).code, 0);
 });
 
-onPage("each command of its help works", async (page) => {
-  for (const line of await page.locator(".output button").allTextContents()) assert.equal((await typed(page, line)).code, 0, line);
+onPage("each command of its manual works", async (page) => {
+  for (const line of await page.locator(".manual .commands button").allTextContents()) {
+    await pressed(page, "Manual");
+    assert.equal((await pressed(page, line)).code, 0, line);
+    assert.ok(await page.isVisible(".folds .output"));
+  }
 });
 
-for (const options of [{}, { colorScheme: "dark" }, { width: 390, height: 844 }]) {
+for (const options of [{}, { colorScheme: "dark" }, SCREENS[2]]) {
   onPage(`it is accessible with ${JSON.stringify(options)}`, async (page) => {
     const check = async () => {
       await frames(page);
       assert.deepEqual(await complaints(page), []);
       assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
     };
+
     await check();
-    await page.getByRole("link", { name: "Edit and test" }).click();
+    await pressed(page, "Find a bug");
     await check();
-    await typed(page, "run raft/soak --seeds 5 --bug vote-not-persisted");
-    await editor(page).fill(`${SMALL}wrong = "text" # comment`);
-    await button(page, "Line 6").waitFor();
+    await done(page, () => page.click(".cards button"));
+    await check();
+    await pressed(page, "Edit");
+    await edited(page, `${SMALL}wrong = "text" # comment`);
+    await check();
+    await pressed(page, "Install");
     await check();
   }, options);
 }

@@ -28,7 +28,7 @@ export function drawClients({ run, statuses }: Scene, nodes: Place[]): Clients {
   // The last one is the database.
   const carded = withRole.length <= CARDS ? withRole : [...withRole.slice(0, CARDS - 1), withRole.at(-1)!];
   const others = run.clients.filter((lane) => !carded.includes(lane));
-  const top = Math.max(0, ...nodes.map(({ y, r }) => y + r)) + 52;
+  const top = Math.max(0, ...nodes.map(({ y, r }) => y + r)) + 58;
   const columns = carded.length <= 3 ? carded.length : 4;
   const wide = Math.min(190, WIDTH / columns - GAP);
   const drawn = carded.map((lane, i) => {

@@ -59,7 +59,9 @@ export function commandOf(state: State, checked: Checked): Command | undefined {
 /** The command line that gives the result of Run, Find a bug or Compare. */
 export function resultLine(state: State, checked: Checked): string {
   const command = commandOf(state, checked);
-  const bug = state.failure === "" ? option("bug", state.bug) : "";
+  // A failure has its bug, but the standard scenario of a comparison does not.
+  const isStandard = state.view === "compare" && rivalOf(state, checked)?.is_standard === true;
+  const bug = state.failure === "" || isStandard ? option("bug", state.bug) : "";
 
   if (command !== undefined) return `${command.line}${option("seeds", state.seeds || command.seeds)}${bug} ${REPORT}`;
   if (state.failure !== "") return `replay ${FAILURE} ${REPORT}`;

@@ -12,6 +12,8 @@ import { NO_CLICKS, NO_OPTIONS, type State } from "./state";
 /** A comparison offers to watch at most this many of its sides. Watch has a list of all. */
 const SIDES = 3;
 
+const UNHARMED = "The planted bug broke no promise in these runs. It may need other faults.";
+
 export class NextSteps {
   private readonly rivals = make("select", { name: "rival" });
   private readonly rival = make("label", {}, "Compare with ", this.rivals);
@@ -53,14 +55,13 @@ export class NextSteps {
     return [watch, without, save];
   }
 
-  afterComparison(state: State, checked: Checked): HTMLElement[] {
+  afterComparison(state: State, checked: Checked, holds: boolean): HTMLElement[] {
     const rival = rivalOf(state, checked);
     if (rival === undefined) return [];
 
-    if (rival.is_standard) {
-      this.result.advise(`${this.library.titleOf(rival.name)} cannot run this scenario, so both algorithms ran a standard one.`);
-      return [];
-    }
+    const standard = rival.is_standard ? `${this.library.titleOf(rival.name)} cannot run this scenario, so both algorithms ran a standard one. ` : "";
+    this.result.advise(standard + (holds && state.bug !== "" ? UNHARMED : ""));
+    if (rival.is_standard) return [];
 
     const sides = sidesOf({ ...state, rival: rival.name }, checked).slice(0, SIDES);
     return sides.map(([name, side]) => {
@@ -78,7 +79,7 @@ export class NextSteps {
 
     if (state.bug !== "" && state.failure === "") {
       const search = button("Find it with random faults", "Search for this bug", () => this.go(this.search(state, checked)));
-      this.result.advise("The planted bug broke no promise in these runs. It may need other faults.", search);
+      this.result.advise(UNHARMED, search);
     }
 
     const one = state.failure !== "" || state.seed !== "" ? {} : { seed: run.seed, side: checked.contenders[side]?.[1] ?? "" };

@@ -29,7 +29,7 @@ export class Panel {
     const apply = button("Show the result", "Show the result of this text (Ctrl+Enter)", editing.apply);
     apply.classList.add("main");
     const save = button("Save", "Save the scenario as a file", () => download(SCENARIO, this.editor.text));
-    const faults = button("List the faults", "Show all faults that a scenario can have", () => editing.lookUp("list faults"));
+    const faults = button("Faults", "Show all faults that a scenario can have", () => editing.lookUp("list faults"));
     const close = button("Close", "Hide the editor", () => this.show(false, true));
 
     const edit = button("Edit that run", "Put the scenario of the failure into the editor", editing.editFailure);

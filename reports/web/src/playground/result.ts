@@ -6,6 +6,7 @@ import { counted, shown } from "../page/words";
 import { withColours } from "./ansi";
 import { textOf } from "./engine";
 import type { Bytes, Judged } from "./format";
+import inFrame from "./in-frame.css?inline";
 import { Progress } from "./progress";
 import type { Outcome } from "./terminal";
 
@@ -14,9 +15,6 @@ const [HELD, BROKEN, MISUSED] = [0, 1, 2];
 
 /** From the best to the worst. */
 const VERDICTS: Verdict[] = ["holds", "not-judged", "unknown", "broken"];
-
-/** The playground has its own verdict, its own switch of the colours, and its own file of a failure. */
-const WITHOUT_REPEATS = ".verdictline > :is(.verdict, button), .failed > .reproduce, div.lead > .verdict { display: none; }";
 
 export class Result {
   /** It stays in the page, so that screen readers announce each verdict. */
@@ -96,7 +94,7 @@ function summary(code: number, all: Judged[]): { verdict: Verdict; words: string
 }
 
 function frame(page: Bytes): HTMLElement {
-  const srcdoc = `${textOf(page)}<style>${WITHOUT_REPEATS}</style>`;
+  const srcdoc = `${textOf(page)}<style>${inFrame}</style>`;
 
   // In this frame, a report cannot reach the playground or what it has stored.
   return make("iframe", { title: "The report", sandbox: "allow-scripts", allow: "clipboard-write *", srcdoc });

@@ -107,7 +107,7 @@ export class Views {
     else if (checked === null) controls.length = 0;
     else if (outcome.code === null) controls.push(button("Start again", "Run this command again", () => this.steer.go({})));
     else if (page === undefined) controls.push(this.editButton());
-    else if (page.run === undefined) controls.push(...this.next.afterComparison(state, checked));
+    else if (page.run === undefined) controls.push(...this.next.afterComparison(state, checked, outcome.code === 0));
     else if (outcome.code === 0) controls.push(...this.next.afterPass(state, checked, page.run, outcome.pages.indexOf(page)));
     this.result.offer(...controls);
   }
