@@ -40,7 +40,7 @@ enum Deed {
     Pause {
         nodes: Vec<NodeId>,
     },
-    /// Become Byzantine, in one of the protocol's ways or in any of them.
+    /// Become Byzantine for ever, in one of the protocol's ways or in any of them.
     Lie {
         nodes: Vec<NodeId>,
         how: Option<String>,
@@ -103,7 +103,10 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
             Deed::Wipe { nodes } => fault(crash(nodes, DiskLoss::Wiped)),
             Deed::Restart { nodes } => fault(Fault::Restart { nodes: targets(nodes) }),
             Deed::Pause { nodes } => fault(Fault::Pause { nodes: targets(nodes) }),
-            Deed::Lie { nodes, how } => fault(lie(nodes, how.clone())),
+            Deed::Lie { nodes, how } => {
+                let line = line(id, at, None, lie(nodes, how.clone()));
+                scenario.faults.push(FaultLine { lasts: LineLasts::Forever, ..line });
+            }
             Deed::Cut { sides } => fault(Fault::Cut { sides: groups(sides) }),
             Deed::Slow { sides, by } => fault(Fault::Delay {
                 of: Links::Between(groups(sides)).into(),

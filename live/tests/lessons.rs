@@ -90,14 +90,13 @@ fn the_labels_show_what_a_caption_says() {
 }
 
 #[test]
-fn a_click_makes_a_node_lie_until_the_user_ends_it() {
+fn a_click_makes_a_node_lie() {
     let scenario = live::example(protocols::all().get("pbft").expect("PBFT"));
-    let lie =
-        json!({ "id": 1, "at": 1_000_000, "until": 2_000_000_000, "verb": "lie", "nodes": [0] });
+    let lie = json!({ "id": 1, "at": 1_000_000, "verb": "lie", "nodes": [0] });
     let run = answer(&json!({ "scenario": scenario, "acts": [lie] }));
 
     let fault = &run["run"]["faults"][0];
     assert!(run["lying"].as_array().expect("a list").contains(&fault["kind"]), "{fault}");
-    assert_eq!((&fault["hit"], &fault["until"]), (&json!([0]), &json!(2_000_000_000)));
+    assert_eq!(fault["hit"], json!([0]));
     assert_eq!(run["run"]["head"]["verdict"], "holds");
 }

@@ -161,6 +161,8 @@ for (const algorithm of ALGORITHMS) {
       assert.deepEqual(await (await report(page)).locator(".storyrow").allTextContents(), steps);
     }
     assert.equal((await pressed(page, "Run without the bug")).code, 0);
+    await pressed(page, "Find a bug");
+    assert.equal(await page.locator(".cards button").count(), 3);
   }, SCREENS[0]);
 
   onPage(`${algorithm} has the digests of the installed command, and failures replay in both`, async (page, folder) => {
@@ -330,7 +332,7 @@ onPage("errors stand at their lines", async (page) => {
 
 onPage("a released link opens the editor with its seed and bug, and the browser keeps the user's text", async (page) => {
   assert.deepEqual([await editor(page).inputValue(), await page.inputValue("[name=bug]")], [`${SMALL}# für 中\n`, "quorum-half"]);
-  assert.match(await page.textContent("aside header"), /seed 18446744073709551000, with the planted bug quorum-half/);
+  assert.match(await page.textContent("aside header"), /seed 9007199254740993, with the planted bug quorum-half/);
 
   await edited(page, SMALL);
   await done(page, () => page.reload());
@@ -339,7 +341,7 @@ onPage("a released link opens the editor with its seed and bug, and the browser 
   await example(page, "first");
   await chosen(page, "example", "kept");
   assert.equal(await editor(page).inputValue(), SMALL);
-}, { hash: link(`${SMALL}# für 中\n`, "&seed=18446744073709551000&bug=quorum-half") });
+}, { hash: link(`${SMALL}# für 中\n`, "&seed=9007199254740993&bug=quorum-half") });
 
 const MARKUP = "<img src=x onerror=alert(1)></script><b id=planted>";
 onPage("markup in a link stays text", async (page) => {
@@ -424,7 +426,7 @@ for (const options of [{}, { colorScheme: "dark" }, SCREENS[2]]) {
     await check();
     await done(page, () => page.click(".cards button"));
     await check();
-    await pressed(page, "Edit");
+    await done(page, () => button(page.locator(".tools"), "Edit").click());
     await edited(page, `${SMALL}wrong = "text" # comment`);
     await check();
     await pressed(page, "Install");

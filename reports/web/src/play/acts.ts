@@ -12,7 +12,7 @@ export function addressOf(lane: number, nodes: number): Address {
 
 export type Deed =
   | { verb: "crash" | "wipe" | "restart" | "pause"; nodes: Address[] }
-  /** Without `how`, the node lies in all ways that its protocol knows. */
+  /** It lasts for ever. Without `how`, the node lies in all ways that its protocol knows. */
   | { verb: "lie"; nodes: Address[]; how?: string }
   | { verb: "cut"; sides: [Address[], Address[]] }
   | { verb: "slow"; sides: [Address[], Address[]]; by: string }
@@ -38,7 +38,7 @@ export type Act = Deed & {
 
 /** Whether a deed lasts, so that the user can end it. */
 export function lasts({ verb }: Deed): boolean {
-  return ["crash", "wipe", "pause", "lie", "cut", "slow"].includes(verb);
+  return ["crash", "wipe", "pause", "cut", "slow"].includes(verb);
 }
 
 /** `first` is the name of the first node. Programs call it n0. */

@@ -113,7 +113,7 @@ function nodeItems(session: Session, node: number, openLies: () => void): Item[]
   if (node >= run.nodes.length) {
     return [item("pause", "Pause", "Continue", "p"), item("crash", "Crash", "Restart", "c"), item("isolate", "Cut off from all nodes", "Reconnect", "i")];
   }
-  const lies: Item[] = [item("lie", "Lie", "Stop lying", "b"), ["Lie in one way …", openLies]];
+  const lies: Item[] = [["Lie", () => toggle(session, "lie", node), "b"], ["Lie in one way …", openLies]];
   return [
     item("crash", "Crash", "Restart", "c"),
     item("wipe", "Crash and lose the disk", "Restart", "w"),

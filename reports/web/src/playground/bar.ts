@@ -6,7 +6,7 @@ import { sideOf, sidesOf } from "./commands";
 import type { Checked } from "./format";
 import { kept } from "./kept";
 import type { Library, Listed } from "./library";
-import { type Source, type State, type View, VIEWS } from "./state";
+import { hasClicks, type Source, type State, type View, VIEWS } from "./state";
 
 const TABS: Record<View, [name: string, about: string]> = {
   watch: ["Watch", "Watch one run, and inject faults with a click"],
@@ -74,7 +74,8 @@ export class Bar {
     this.sides.hidden = sides.length < 2 || !(state.view === "watch" || (state.view === "run" && state.seed !== ""));
   }
 
-  private offerExamples({ source, failure }: State, title: string): void {
+  private offerExamples(state: State, title: string): void {
+    const { source, failure } = state;
     const draft = kept();
     const first: Listed[] = [];
     if (source.kind === "own") first.push({ source, title: `Your scenario${failure === "" && title !== "" ? `: ${title}` : ""}` });
@@ -92,9 +93,11 @@ export class Bar {
     this.examples.replaceChildren(...first.map(item), ...groups);
     this.examples.value = keyOf(source);
 
-    if (failure === "") return;
-    this.examples.prepend(option("failure", "The run that failed"));
-    this.examples.value = "failure";
+    // The user can then choose the example itself again.
+    const derived = derivedTitle(state, this.examples.selectedOptions[0]?.text ?? "");
+    if (derived === "") return;
+    this.examples.prepend(option("derived", derived));
+    this.examples.value = "derived";
   }
 
   private offerBugs({ bug }: State, { bugs, choices }: Checked): void {
@@ -109,6 +112,15 @@ export class Bar {
     );
     this.bugs.value = bug;
   }
+}
+
+/** What the page shows instead of the example itself; empty if it shows that. */
+function derivedTitle(state: State, title: string): string {
+  if (state.failure !== "") return state.isControl ? "The same run without the bug" : "The run that failed";
+  if (hasClicks(state)) return `${title} (with your changes)`;
+
+  const isOneRun = state.seed !== "" && (state.view === "watch" || state.view === "run");
+  return isOneRun ? `${title} (seed ${state.seed})` : "";
 }
 
 function keyOf(source: Source): string {

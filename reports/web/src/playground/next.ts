@@ -7,7 +7,7 @@ import { commandOf, FAILURE, rivalOf, sidesOf } from "./commands";
 import type { Checked, Shown } from "./format";
 import type { Library } from "./library";
 import type { Result } from "./result";
-import { NO_CLICKS, NO_OPTIONS, type State } from "./state";
+import { hasClicks, NO_CLICKS, NO_OPTIONS, type State, withoutFailure } from "./state";
 
 /** A comparison offers to watch at most this many of its sides. Watch has a list of all. */
 const SIDES = 3;
@@ -51,7 +51,7 @@ export class NextSteps {
     });
     if (sound === null) return [watch, save];
 
-    const without = button("Run without the bug", "Run the same faults with the right algorithm", () => this.go({ view: "run", failure: sound, clicks: NO_CLICKS, bug: "" }));
+    const without = button("Run without the bug", "Run the same faults with the right algorithm", () => this.go({ view: "run", failure: sound, isControl: true, clicks: NO_CLICKS, bug: "" }));
     return [watch, without, save];
   }
 
@@ -82,7 +82,13 @@ export class NextSteps {
       this.result.advise(UNHARMED, search);
     }
 
-    const one = state.failure !== "" || state.seed !== "" ? {} : { seed: run.seed, side: checked.contenders[side]?.[1] ?? "" };
+    const one: Partial<State> = {};
+    if (state.failure === "" && state.seed === "") {
+      one.seed = run.seed;
+      one.side = checked.contenders[side]?.[1] ?? "";
+      // With clicks, all seeds have run the faults that were drawn for the watched one.
+      if (hasClicks(state)) Object.assign(one, { source: { kind: "own", text: checked.text }, clicks: NO_CLICKS });
+    }
     return [button("Watch this run", "Watch the run of the report in the cluster", () => this.go({ view: "watch", ...one }))];
   }
 
@@ -91,14 +97,14 @@ export class NextSteps {
     const isShort = state.source.kind === "lesson" || state.source.kind === "cluster";
     const source = isShort ? this.library.search(checked.choices?.algorithm ?? null) : undefined;
 
-    if (source === undefined || state.failure !== "") return { view: "find", seeds: "" };
+    if (source === undefined) return { ...withoutFailure(state), view: "find", seeds: "", bug: state.bug };
     return { ...NO_OPTIONS, view: "find", source, bug: state.bug };
   }
 
   private adviseSearch(state: State, checked: Checked): void {
     const [first, end] = (state.seeds || commandOf(state, checked)?.seeds || "").split("..").map(Number);
     const more = 10 * (end === undefined ? first! : end - first!) || 1000;
-    const controls = [button(`Search ${count(more)} seeds`, "Search more seeds", () => this.go({ seeds: String(more) }))];
+    const controls = [button(`Search ${count(more)} seeds`, "Search more seeds", () => this.go({ ...withoutFailure(state), seeds: String(more) }))];
 
     const algorithm = checked.choices?.algorithm ?? null;
     const source = this.library.search(algorithm);

@@ -5,7 +5,7 @@ import { toggleTheme } from "../page/colours";
 import { button, make } from "../page/dom";
 import type { Choice } from "../play/engine";
 import { Bar } from "./bar";
-import { quoted, REPORT, SCENARIO } from "./commands";
+import { FAILURE, quoted, REPORT, SCENARIO } from "./commands";
 import { Files } from "./files";
 import type { Data } from "./format";
 import { keep, kept } from "./kept";
@@ -15,7 +15,7 @@ import { onDrop, openFiles } from "./opened";
 import { Panel } from "./panel";
 import { afterClicks, beforeClicks, type Prepared } from "./prepared";
 import { Seeds } from "./seeds";
-import { addressOf, hasClicks, NO_CLICKS, NO_OPTIONS, OPENING, opensEditor, type Source, type State, stateIn, type View } from "./state";
+import { addressOf, hasClicks, NO_CLICKS, NO_OPTIONS, OPENING, opensEditor, type Source, type State, stateIn, type View, withoutFailure } from "./state";
 import { type Outcome, Terminal } from "./terminal";
 import { pageOf, Views } from "./views";
 
@@ -27,7 +27,7 @@ export class Playground {
   private readonly files: Files;
   private readonly terminal: Terminal;
   private readonly panel: Panel;
-  private readonly seeds = new Seeds((seeds) => this.go({ ...seeds, ...(this.state.view === "compare" ? {} : this.withoutFailure()) }));
+  private readonly seeds = new Seeds((seeds) => this.go({ ...seeds, ...(this.state.view === "compare" ? {} : withoutFailure(this.state)) }));
   private readonly bar: Bar;
   private readonly notice = make("p", { class: "notice", role: "alert", hidden: "" });
   readonly views: Views;
@@ -57,7 +57,7 @@ export class Playground {
     this.terminal = new Terminal(this.files, typed);
     this.panel = new Panel({
       edited: (text) => this.track(this.edited(text)),
-      apply: () => this.chooseView(this.state.view),
+      apply: () => this.refresh(),
       editFailure: () => this.edit(this.state.failure),
       lookUp,
     });
@@ -75,7 +75,7 @@ export class Playground {
     const choosing = {
       algorithm: (name: string) => this.chooseAlgorithm(name),
       source: (source: Source) => this.chooseSource(source),
-      bug: (bug: string) => this.go({ bug, ...this.withoutFailure() }),
+      bug: (bug: string) => this.go({ bug, ...withoutFailure(this.state) }),
       side: (side: string) => this.go({ side, clicks: NO_CLICKS }),
       view: (view: View) => this.chooseView(view),
     };
@@ -153,18 +153,25 @@ export class Playground {
 
   private chooseView(view: View): void {
     const { state, prepared } = this;
-    if (view === "find" && state.view !== "find" && prepared !== null) return this.go(this.views.next.search(state, prepared.checked));
-    if (view !== state.view) return this.go({ view, seeds: "" });
+    const isAgain = view === state.view;
+    if (isAgain) this.latest = null;
 
-    // A second press starts again, with all seeds.
-    const isSearch = view === "find" && state.failure !== "" && this.library.isSearch(state.source);
-    this.latest = null;
-    this.go(view === "run" || view === "find" ? { ...this.withoutFailure(), ...(isSearch ? { bug: "", seeds: "" } : {}) } : {});
+    // Find a bug shows the failure that it has found. A second press starts again, and so does that of Run.
+    const hasStory = state.failure !== "" && !state.isControl && !hasClicks(state);
+    if (view === "find" && prepared !== null && (isAgain || !hasStory)) {
+      const bug = isAgain && hasStory && this.library.isSearch(state.source) ? "" : state.bug;
+      this.go(this.views.next.search({ ...state, bug }, prepared.checked));
+    } else if (view === "run" && isAgain) {
+      this.go({ ...withoutFailure(state), seed: "" });
+    } else {
+      this.go(isAgain ? {} : { view, seeds: "" });
+    }
   }
 
-  /** The changes that go back from a failure to its source. */
-  private withoutFailure(): Partial<State> {
-    return this.state.failure === "" ? {} : { failure: "", clicks: NO_CLICKS };
+  /** Computes the result of the state again. */
+  private refresh(): void {
+    this.latest = null;
+    this.go({});
   }
 
   /** Ends all work for the state before, and returns the signal for the new work. */
@@ -212,7 +219,7 @@ export class Playground {
     const { editor } = this.panel;
     if (editor.text !== after.text.replace(/\r\n?/g, "\n")) editor.text = after.text;
     editor.mark(this.state.failure === "" ? after.checked.problems : []);
-    this.panel.showsFailure(this.state.failure !== "");
+    this.panel.showsFailure(this.state.failure !== "" && !this.state.isControl);
     return { before, after };
   }
 
@@ -220,7 +227,8 @@ export class Playground {
     const { state, views } = this;
     if (views.asksForBug(state)) return views.offerBugs(prepared.checked);
 
-    const outcome = this.latest?.key === JSON.stringify(state) ? this.latest.outcome : await views.run(state, prepared);
+    if (this.latest?.key !== JSON.stringify(state)) this.latest = null;
+    const outcome = this.latest?.outcome ?? (await views.run(state, prepared));
     if (outcome === null || signal.aborted) return;
     this.code = outcome.code;
     views.showOutcome(outcome, state, prepared.checked);
@@ -233,13 +241,13 @@ export class Playground {
   /** A failure becomes the state, so that each view shows this run. `text` is the scenario in which it was found. */
   private async adopt(failure: string, text: string, signal: AbortSignal): Promise<void> {
     const source: Source = hasClicks(this.state) ? { kind: "own", text } : this.state.source;
-    this.set({ source, failure, clicks: NO_CLICKS }, "replaceState");
+    this.set({ source, failure, isControl: false, clicks: NO_CLICKS }, "replaceState");
     await this.describe(signal);
   }
 
   private async clicked({ acts, without, seed }: Choice): Promise<void> {
     const clicks = { acts, without };
-    if (seed !== null) return this.go({ clicks, seed: String(seed), ...this.withoutFailure() });
+    if (seed !== null) return this.go({ clicks, seed: String(seed), ...withoutFailure(this.state) });
 
     this.set({ clicks }, hasClicks(this.state) ? "replaceState" : "pushState");
     const signal = this.begin();
@@ -254,7 +262,7 @@ export class Playground {
     this.set({ source: { kind: "own", text }, failure: "", clicks: NO_CLICKS }, source.kind === "own" ? "replaceState" : "pushState");
     keep({ text, seed, bug });
 
-    if (view !== "watch") this.views.result.outdate(() => this.chooseView(view));
+    if (view !== "watch") this.views.result.outdate(() => this.refresh());
     await new Promise((done) => setTimeout(done, PAUSE));
 
     try {
@@ -273,6 +281,10 @@ export class Playground {
   /** Runs a command of the user. Its report takes the place of the result. */
   private async typed(line: string): Promise<void> {
     const text = this.panel.editor.text;
+    this.latest = null;
+
+    // The command of the view ends here.
+    if (!this.views.result.progress.element.hidden) this.views.result.say("Stopped by the command that you typed.");
     const outcome = await this.terminal.run(line, this.files.forEngine(text, this.state.failure));
     if (outcome === null) return;
     this.code = outcome.code;
@@ -289,7 +301,8 @@ export class Playground {
     const failure = page.run?.failure?.scenario;
     const signal = this.begin();
     if (this.state.view === "watch") this.set({ view: "run" }, "pushState");
-    if (failure !== undefined && !line.includes(SCENARIO)) this.set({ ...NO_OPTIONS, source: { kind: "own", text: failure } }, "pushState");
+    const isOfOther = !line.includes(SCENARIO) && !line.includes(FAILURE);
+    if (failure !== undefined && isOfOther) this.set({ ...NO_OPTIONS, source: { kind: "own", text: failure } }, "pushState");
     this.bar.showView(this.state.view);
     this.views.showOutcome(outcome, this.state, null);
     scrollTo(0, 0);
@@ -307,7 +320,7 @@ export class Playground {
   private async open(chosen: File[]): Promise<void> {
     try {
       const { scenario, failure } = await openFiles(chosen, this.files);
-      if (failure === undefined) return scenario === undefined ? this.go({}) : this.edit(scenario);
+      if (failure === undefined) return scenario === undefined ? this.refresh() : this.edit(scenario);
 
       await this.typed(`replay ${quoted(failure)} ${REPORT}`);
       // Without a report, the text says what is wrong with the file.

@@ -44,7 +44,7 @@ export async function liveChoice(state: State, { files, checked }: Prepared, sig
   const bug = bugOfSide(state, checked);
   const choice: Choice = { scenario: "", lesson: null, next: false, seed: null, bugs: bug === "" ? [] : [bug], ...clicks };
 
-  const isOwnRun = state.failure === "" && state.seed === "" && (state.side === "" || state.side === SCENARIO);
+  const isOwnRun = state.failure === "" && ["", checked.first_seed].includes(state.seed) && ["", SCENARIO].includes(state.side);
   if (source.kind === "lesson" && isOwnRun) return { ...choice, lesson: source.name, next: source.next };
 
   let error = "";

@@ -22,6 +22,8 @@ export interface State {
   source: Source;
   /** A scenario with one run, which was found in the source and has its planted bugs. It takes the place of the source. */
   failure: string;
+  /** Whether `failure` is the control run instead: the same faults without the planted bugs. */
+  isControl: boolean;
   clicks: Clicks;
   bug: string;
   /** One seed to watch or to run, or else the seeds to run. */
@@ -35,7 +37,7 @@ export interface State {
 export const NO_CLICKS: Clicks = { acts: [], without: [] };
 
 /** The options that belong to one scenario. */
-export const NO_OPTIONS = { failure: "", clicks: NO_CLICKS, bug: "", seed: "", seeds: "", rival: "", side: "" };
+export const NO_OPTIONS = { failure: "", isControl: false, clicks: NO_CLICKS, bug: "", seed: "", seeds: "", rival: "", side: "" };
 
 export const OPENING: State = { view: "watch", source: { kind: "cluster", name: "raft" }, ...NO_OPTIONS };
 
@@ -46,9 +48,14 @@ export function hasClicks({ clicks }: State): boolean {
   return clicks.acts.length + clicks.without.length > 0;
 }
 
+/** The changes that go back from a failure to its source. */
+export function withoutFailure({ failure }: State): Partial<State> {
+  return failure === "" ? {} : { failure: "", isControl: false, clicks: NO_CLICKS };
+}
+
 /** The part of the address from the `#` on. */
 export async function addressOf(state: State): Promise<string> {
-  const { source, view, failure, clicks, bug, seed, seeds, rival, side } = state;
+  const { source, view, failure, isControl, clicks, bug, seed, seeds, rival, side } = state;
   const parts = new URLSearchParams();
 
   if (source.kind === "own") parts.set("scenario", await pack(source.text));
@@ -61,7 +68,7 @@ export async function addressOf(state: State): Promise<string> {
     if (value !== "") parts.set(name, value);
   }
 
-  if (failure !== "") parts.set("failure", await pack(failure));
+  if (failure !== "") parts.set(isControl ? "control" : "failure", await pack(failure));
   if (hasClicks(state)) parts.set("clicks", await pack(JSON.stringify(clicks)));
   return `#${parts}`.replaceAll("%2F", "/");
 }
@@ -88,7 +95,8 @@ export async function stateIn(hash: string): Promise<State | null> {
   return {
     view: VIEWS.find((view) => view === parts.get("view")) ?? "watch",
     source,
-    failure: await packed("failure"),
+    failure: (await packed("failure")) || (await packed("control")),
+    isControl: !parts.has("failure") && parts.has("control"),
     clicks: clicksIn(await packed("clicks")),
     bug: option("bug"),
     seed: option("seed"),
