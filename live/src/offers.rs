@@ -49,8 +49,8 @@ pub const OFFERS: &[Offer] = &[
         examples: &[("exercise", "An exercise with exact requests")],
         search: "paxos/swarm",
         bugs: [
-            ("own-value-despite-promises", "A proposer ignores earlier votes"),
             ("acceptor-forgets-vote", "A vote is not saved to disk"),
+            ("own-value-despite-promises", "A proposer ignores earlier votes"),
             ("quorum-half", "Half counts as a majority"),
         ],
         rivals: &["raft", "multi-paxos"],

@@ -107,6 +107,12 @@ impl Headline {
     }
 }
 
+/// Whether the scenario holds because a failure that it demonstrates has occurred.
+#[doc(hidden)]
+pub fn fails_as_expected(summary: &Summary) -> bool {
+    summary.verdict() == Verdict::Holds && !meant(summary).is_empty()
+}
+
 /// The headline with its caveats, as one text.
 #[doc(hidden)]
 pub fn headline(summary: &Summary) -> String {

@@ -26,8 +26,8 @@ pub enum Event<'a> {
     File { path: &'a str },
     Removed { path: &'a str },
     Watch { scenario: &'a str, lesson: Option<&'a str> },
-    Verdict { name: &'a str, verdict: Verdict, words: &'a str },
-    Shown { path: &'a str, seed: &'a str, failure: Option<ShownFailure> },
+    Verdict { name: &'a str, verdict: Verdict, words: &'a str, is_expected: bool },
+    Shown { path: &'a str, seed: &'a str, has_violation: bool, failure: Option<ShownFailure> },
 }
 
 /// The failure in a report, as scenarios with one seed.

@@ -27,13 +27,17 @@ fn example(name: &str) -> String {
 
 /// What the engine of the page offers for a scenario.
 fn choices(room: &Room, scenario: &str) -> Value {
+    checked(room, scenario)["choices"].clone()
+}
+
+fn checked(room: &Room, scenario: &str) -> Value {
     room.write("scenario.toml", scenario);
     let path = room.path("scenario.toml");
 
     let checked = splitbrain::in_page::check(protocols::all(), &path.to_string_lossy());
     let checked: Value = serde_json::from_str(&checked).expect("JSON");
     assert_eq!(checked["problems"], json!([]), "{scenario}");
-    checked["choices"].clone()
+    checked
 }
 
 fn words<'a>(command: &'a Value, more: &[&'a str]) -> Vec<&'a str> {
@@ -65,9 +69,11 @@ fn sized_each_offered_bug_is_found_and_reduced() {
         let found = room.run_words(&words(search, &options)).ended(1).json();
         assert_eq!(found["verdict"], "broken", "{bug}");
 
-        // `last` is the reduced run, which the page shows.
-        let replayed = room.run_words(&["replay", "last", "--format", "json"]).ended(1).json();
-        assert!(replayed["steps"].as_u64() < Some(2_000), "{bug}: {}", replayed["steps"]);
+        let files = room.files("failures");
+        assert!(
+            files.iter().any(|file| file.ends_with(".toml")),
+            "{bug} is not reduced: {files:?}"
+        );
     }
 }
 
@@ -78,7 +84,8 @@ fn sized_no_offered_scenario_or_rival_is_refused() {
 
     for (offer, scenario) in support::one_in(9, all) {
         let room = Room::new();
-        let choices = choices(&room, &scenario);
+        let checked = checked(&room, &scenario);
+        let choices = &checked["choices"];
         assert_eq!(choices["algorithm"], offer.algorithm, "{scenario}");
 
         // A scenario with variants compares these.
@@ -87,7 +94,13 @@ fn sized_no_offered_scenario_or_rival_is_refused() {
         assert!(names == [""] || names.starts_with(offer.rivals), "{names:?} for {scenario}");
 
         let short = rivals.iter().take(offer.rivals.len()).map(|rival| &rival["compare"]);
-        let options = ["--seeds", "1", "--quiet", "--bug", offer.bugs[0].0];
+        // Only some forms of an algorithm have its bugs.
+        let (bug, _) = offer.bugs[0];
+        let mut options = vec!["--seeds", "1", "--quiet"];
+        if list(&checked["bugs"]).iter().any(|known| known[0] == bug) {
+            options.extend(["--bug", bug]);
+        }
+
         for command in short.chain([&choices["run"], &choices["search"]]) {
             let said = room.run_words(&words(command, &options));
             assert!(matches!(said.code, Some(0 | 1)), "{command}\n{scenario}\n{}", said.err);

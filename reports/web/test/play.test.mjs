@@ -138,6 +138,10 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     assert.deepEqual(await labels(blocked, ".node.blocked"), ["n2, in doubt, holds locks", "n4, in doubt, holds locks"]);
     assert.deepEqual(await texts(blocked, ".arrow text"), ["inquiry: lost"]);
 
+    await goTo(blocked, 0);
+    assert.deepEqual(await texts(blocked, ".arrow text"), []);
+    assert.deepEqual(new Set(await texts(await at("elect", 3), ".arrow text")), new Set(["request-vote"]));
+
     const lying = await at("pbft-liar", 2);
     assert.deepEqual(await labels(lying, ".node.lies"), ["n1, primary, lies"]);
     assert.deepEqual((await texts(lying, ".arrow text")).map((name) => name.at(-1)).sort().join("").replace("AAB", "ABB"), "ABB");

@@ -295,6 +295,33 @@ onPage("a failed variant decides the verdict, and each side can be watched", asy
   }
 });
 
+onPage("a demonstrated failure is never shown as a pass", async (page) => {
+  assert.equal(await page.locator("[name=bug] option:checked").textContent(), "Has the bug quorum-half");
+  for (const view of ["Run", "Find a bug"]) {
+    assert.equal((await pressed(page, view)).code, 0);
+    assert.match(await verdict(page), /^! Fails as expected/);
+    assert.ok(await page.isHidden(".result > .notice"));
+  }
+}, { hash: "#example=consensus/split-brain" });
+
+onPage("the control run has its own file, and Back shows the search again", async (page, folder) => {
+  const found = await verdict(page);
+  await pressed(page, "Watch it");
+  await pressed(page, "Go to the moment");
+  assert.match(await page.textContent(".caption.broken"), /violation of/);
+  await pressed(page, "Watch without the bug");
+  assert.equal((await page.textContent(".promises"))[0], "✓");
+
+  await pressed(page, "Run");
+  await saved(page, button(page, "Save this run"), folder);
+  const [, ...words] = (await (await report(page)).textContent(".reproduce code")).split(" ");
+  assert.equal(installed(folder, ...words).status, 0);
+
+  await done(page, () => page.evaluate(() => history.go(-3)));
+  await button(page, "Watch it").waitFor();
+  assert.equal(await verdict(page), found);
+}, { hash: "#example=bully/swarm&view=find&bug=bully-recover-silently" });
+
 onPage("the keyboard reaches a failure, and keeps its focus", async (page) => {
   const focused = () => page.evaluate(() => document.activeElement.textContent);
   await button(page, "Find a bug").focus();

@@ -1,6 +1,6 @@
 //! The commands that the buttons of the playground type for a scenario. They offer only what fits it.
 
-use crate::cli::output::invocation;
+use crate::cli::output::{invocation, page_events};
 use crate::cli::select::model_of_file;
 use crate::cli::select::scenario_files::{self, Source};
 use live::editor::ALGORITHMS;
@@ -8,6 +8,7 @@ use live::offers::{OFFERS, algorithm_of};
 use protocols::{Catalogue, Entry};
 use scenarios::library::{LIBRARY, fitting_forms};
 use scenarios::nearby::property_of;
+use scenarios::run::Runner;
 use serde::Serialize;
 
 /// The seeds for a scenario that has only one, and the most for a shipped one. A page should answer within seconds.
@@ -25,6 +26,8 @@ const RANDOM_FAULTS: &str = "--set nemesis.kinds=promised --set nemesis.swarm=tr
 pub struct Choices {
     title: String,
     algorithm: Option<&'static str>,
+    planted: Vec<String>,
+    sound: Option<String>,
     run: Command,
     search: Command,
     adds_faults: bool,
@@ -69,8 +72,19 @@ impl Choices {
         };
 
         let rivals = rivals(catalogue, source, algorithm);
-        Choices { title: scenario.title.clone(), algorithm, run, search, adds_faults, rivals }
+        let (planted, sound) = own_bugs(catalogue, source).unwrap_or_default();
+        let title = scenario.title.clone();
+        Choices { title, algorithm, planted, sound, run, search, adds_faults, rivals }
     }
+}
+
+/// The bugs that a scenario with one protocol plants itself, and its text without them.
+fn own_bugs(catalogue: Catalogue, source: &Source) -> Option<(Vec<String>, Option<String>)> {
+    let [(scenario, subject)] = Vec::from_iter(source.scenario.members())[..] else { return None };
+    let runner = Runner::new(catalogue, &source.name, scenario, subject, &[]).ok()?;
+
+    let planted = runner.entry().planted(&subject.options);
+    Some((planted, page_events::without_bugs(catalogue, &runner, scenario)))
 }
 
 fn is_shipped(source: &Source) -> bool {

@@ -3,8 +3,10 @@
 use crate::cli::app::App;
 use crate::cli::host::{self, Event, ShownFailure};
 use crate::cli::output::single_run::One;
+use protocols::Catalogue;
 use scenarios::explicit::as_it_ran;
 use scenarios::format::{self, Scenario};
+use scenarios::run::Runner;
 use sim_core::compared::Compared;
 use sim_core::judge::Judgement;
 use sim_core::outcome::Verdict;
@@ -16,7 +18,8 @@ pub fn summary(name: &str, summary: &Summary) {
     let Some(page) = host::page() else { return };
 
     let words = &reports::verdict::headline(summary);
-    page.report(&Event::Verdict { name, verdict: summary.verdict(), words }, &[]);
+    let is_expected = reports::verdict::fails_as_expected(summary);
+    page.report(&Event::Verdict { name, verdict: summary.verdict(), words, is_expected }, &[]);
 }
 
 /// Reports the verdict on a replay. That of a failure file can differ from that of its run.
@@ -28,7 +31,8 @@ pub fn replay(summary: &Summary, judgement: &Judgement) {
         true => reports::verdict::headline(summary),
         false => "the text of the command has the reason".to_owned(),
     };
-    page.report(&Event::Verdict { name: &summary.scenario, verdict, words }, &[]);
+    let is_expected = verdict == Verdict::Holds && reports::verdict::fails_as_expected(summary);
+    page.report(&Event::Verdict { name: &summary.scenario, verdict, words, is_expected }, &[]);
 }
 
 /// Reports the verdict on a comparison.
@@ -36,7 +40,10 @@ pub fn comparison(compared: &Compared) {
     let Some(page) = host::page() else { return };
 
     let (verdict, words) = reports::compared::verdict(compared);
-    page.report(&Event::Verdict { name: "", verdict, words: &words }, &[]);
+    let mut summaries = compared.contenders.iter().map(|contender| &contender.summary);
+    let is_expected =
+        verdict == Verdict::Holds && summaries.any(reports::verdict::fails_as_expected);
+    page.report(&Event::Verdict { name: "", verdict, words: &words, is_expected }, &[]);
 }
 
 /// Reports which run the page with this path shows.
@@ -45,7 +52,9 @@ pub fn shown(app: &App, run: &One<'_>, path: &Path) {
 
     let path = &path.to_string_lossy();
     let seed = &run.case.seed.to_string();
-    page.report(&Event::Shown { path, seed, failure: failure(app, run) }, &[]);
+    let findings = &run.outcome.findings;
+    let has_violation = findings.iter().any(|finding| finding.verdict == Verdict::Broken);
+    page.report(&Event::Shown { path, seed, has_violation, failure: failure(app, run) }, &[]);
 }
 
 /// None if the run has passed, or if a scenario file cannot repeat it.
@@ -63,17 +72,27 @@ fn failure(app: &App, run: &One<'_>) -> Option<ShownFailure> {
         scenario.title += &format!(" ({})", variant.name);
     }
 
-    let written = |scenario: &Scenario| format::write(scenario, &app.catalogue, &[]).ok();
-    let sound = runner.without_bugs(&scenario.subjects[0].options).and_then(|options| {
-        let mut sound = scenario.clone();
-        sound.title = "The same faults, without the planted bug".into();
-        sound.subjects[0].options = options;
-        written(&sound)
-    });
+    let sound = without_bugs(app.catalogue, runner, &scenario);
 
     // A reduced run names its property, and gets the same story again.
     if trace.details.is_reduced {
         scenario.keys.regression = runner.scenario.keys.regression.clone();
     }
-    Some(ShownFailure { scenario: written(&scenario)?, sound })
+    Some(ShownFailure { scenario: format::write(&scenario, &app.catalogue, &[]).ok()?, sound })
+}
+
+/// The text of a scenario with one protocol, without its planted bugs. None if it has none.
+pub fn without_bugs(
+    catalogue: Catalogue,
+    runner: &Runner<'_>,
+    scenario: &Scenario,
+) -> Option<String> {
+    let mut sound = scenario.clone();
+    sound.subjects[0].options = runner.without_bugs(&scenario.subjects[0].options)?;
+
+    // Nothing may say any more that it fails.
+    sound.title = "The same faults, without the planted bug".into();
+    sound.keys.regression = Default::default();
+    sound.expect.breaks.clear();
+    format::write(&sound, &catalogue, &[]).ok()
 }

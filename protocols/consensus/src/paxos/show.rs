@@ -40,7 +40,7 @@ pub(super) fn proposal(proposal: &Proposal<Ballot>) -> Option<String> {
 
 /// What a node does for its newest decision, in a few words.
 pub(super) fn label(node: &Node<Ballot>) -> Label {
-    if let Some(proposal) = node.proposals.values().last() {
+    if let Some(proposal) = node.proposals.values().next_back() {
         let ballot = proposal.duel.ballot;
         match proposal.phase {
             Phase::Preparing => return Label::plain(format_args!("prepares {ballot}")),

@@ -63,8 +63,10 @@ function syncAfter({ steps }: Run, step: number): number[] {
 
   const own = steps.ofLane[steps.lane[step]!]!;
   const later = own.subarray(upperBound(own, step));
-  const end = later.find((place) => steps.cause[place] === Cause.Synced || steps.cause[place] === Cause.Boot);
-  return end !== undefined && steps.cause[end] === Cause.Synced ? [end] : [];
+
+  // A sync for which no message waits has no such step.
+  const end = later.find((place) => steps.cause[place] === Cause.Synced);
+  return end !== undefined && steps.by[end] === step ? [end] : [];
 }
 
 function arrow(from: Place, to: Place, name: string, isLost: boolean): SVGElement {

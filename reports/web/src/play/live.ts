@@ -16,7 +16,7 @@ import { locks } from "./locks";
 import { logs } from "./logs";
 import { listenToStage, menu, openNode } from "./menu";
 import { narration } from "./narration";
-import { promises } from "./promises";
+import { promiseList, promises } from "./promises";
 import { saved } from "./saved";
 import { events } from "./sentences";
 import { Session } from "./session";
@@ -31,6 +31,8 @@ export interface Host {
   welcome?: string;
   /** Whether the page has its own list of bugs. */
   plantsBugs?: boolean;
+  /** A further step, which the page offers below the caption. */
+  action?: HTMLElement;
 }
 
 /** A leader needs about this long until all nodes follow it, in nanoseconds. */
@@ -89,7 +91,7 @@ function mount(session: Session, data: Start, host: Host): void {
   const ask = asking(session);
   const actions = menu(session);
   const lesson = data.lessons.find(({ name }) => name === session.choice.lesson);
-  const caption = narration(session, lesson, host.welcome ?? "");
+  const caption = narration(session, lesson, host.welcome ?? "", host.action ?? null);
   const notice = make("p", { class: "notice", role: "alert", hidden: "" });
 
   const cluster = stage(() => session.scene, "The cluster. Choose a node or a client to inject a fault.");
@@ -106,12 +108,13 @@ function mount(session: Session, data: Start, host: Host): void {
   const happened = events(session);
   const onTheWay = traffic();
   const scenario = saved(session, data.program, host.plantsBugs !== true);
+  const checked = promiseList(session);
   // The logs show the main part of the memory.
   const stored = fold("Nodes and clients", steady(make("div", {}, memory.element, asked.element)));
   stored.open = session.scene.logs.about === "" || !session.scene.statuses.isEmpty;
   happened.element.append(onTheWay.element);
   const title = make("header", {}, make("h1", {}, foreign(head.title)), about);
-  const aside = make("aside", { tabindex: "0", "aria-label": "The state of the run" }, title, grid.element, stored, scenario.faults, happened.element, scenario.file, legend());
+  const aside = make("aside", { tabindex: "0", "aria-label": "The state of the run" }, title, grid.element, stored, scenario.faults, happened.element, checked.element, scenario.file, legend());
 
   const strip = promises(session);
   const times = axis(session);
@@ -134,6 +137,7 @@ function mount(session: Session, data: Start, host: Host): void {
       views = viewsOf(session.scene);
       first.hidden = session.other === null;
       scenario.render();
+      checked.render();
     }
 
     const message = session.stops.find((stop) => stop.at === session.time)?.message ?? null;

@@ -11,6 +11,11 @@ export function link(a: number, b: number): Link {
   return a < b ? `${a}-${b}` : `${b}-${a}`;
 }
 
+/** The first moment that the page can show at which an event is over. The times of steps are rounded to microseconds. */
+export function roundedUp(time: number): number {
+  return Math.ceil(time / 1000) * 1000;
+}
+
 /** Timers that are looked at. A node has few at a time. */
 const RECENT = 40;
 

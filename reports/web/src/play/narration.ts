@@ -5,6 +5,7 @@ import { moment, shown, span } from "../page/words";
 import { lessonLink } from "./address";
 import type { LessonAbout } from "./format";
 import { toggle } from "./menu";
+import { brokenPromises } from "./promises";
 import type { Session } from "./session";
 import { skipped } from "./speed";
 import { passed } from "./stops";
@@ -18,7 +19,7 @@ export interface Narration {
 }
 
 /** `welcome` is the caption until the user does something. The main button then crashes the leader. */
-export function narration(session: Session, lesson: LessonAbout | undefined, welcome: string): Narration {
+export function narration(session: Session, lesson: LessonAbout | undefined, welcome: string, action: HTMLElement | null): Narration {
   const caption = make("p", { class: "caption", role: "status" });
   const hint = make("span");
   const proposal = make("a");
@@ -39,7 +40,7 @@ export function narration(session: Session, lesson: LessonAbout | undefined, wel
   });
   main.classList.add("main");
 
-  const words = make("div", {}, caption, make("p", { class: "note quiet" }, hint, " ", proposal));
+  const words = make("div", {}, caption, make("p", { class: "note quiet" }, hint, " ", proposal, action));
   const element = make("section", { class: "narration", "aria-label": "What happens" }, words, make("p", { class: "actions" }, place, back, main));
 
   const renderWelcome = () => {
@@ -58,6 +59,7 @@ export function narration(session: Session, lesson: LessonAbout | undefined, wel
     const isLesson = stops.length > 0 && stops.every((stop) => stop.isOfLesson);
     const start = lesson?.question ?? "The cluster starts.";
     setText(caption, shown(stops[count - 1]?.text ?? start, 300));
+    caption.classList.toggle("broken", count > 0 && stops[count - 1]!.at === brokenPromises(session.scene.run)[0]?.at);
     setText(place, isLesson ? `${count} of ${stops.length}` : moment(time));
 
     if (lesson === undefined) setText(hint, HINT);

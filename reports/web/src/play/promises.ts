@@ -1,16 +1,18 @@
 // What the protocol promises, up to the moment that is shown.
 
-import { button, make, setText } from "../page/dom";
-import { counted, moment, shown } from "../page/words";
+import { button, fold, make, setText } from "../page/dom";
+import { verdictSign } from "../page/verdicts";
+import { counted, label, moment, shown } from "../page/words";
 import type { Run } from "../run/model/run";
 import type { Beside } from "./format";
+import { roundedUp } from "./moment";
 import type { Session } from "./session";
 import type { View } from "./view";
 
 /** The promises that the run breaks, the first violation first. */
 export function brokenPromises({ page, end }: Run): { property: string; why: string; at: number }[] {
   const broken = page.findings.filter((finding) => finding.promised && finding.verdict === "broken");
-  return broken.map(({ property, why, at }) => ({ property, why, at: at ?? end })).sort((a, b) => a.at - b.at);
+  return broken.map(({ property, why, at }) => ({ property, why, at: Math.min(roundedUp(at ?? end), end) })).sort((a, b) => a.at - b.at);
 }
 
 export function promises(session: Session): { element: HTMLElement; render: (view: View) => void } {
@@ -38,6 +40,19 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
   };
 
   return { element, render };
+}
+
+/** The checked properties, each with its verdict for the whole run. */
+export function promiseList(session: Session): { element: HTMLElement; render: () => void } {
+  const list = make("ul", { class: "checked" });
+
+  const render = () => {
+    const { run, isPart } = session.scene;
+    const lines = run.page.findings.map(({ property, verdict, promised }) => make("li", {}, label(property, 60), " ", verdictSign(verdict), promised ? "" : " (not promised)"));
+    list.replaceChildren(...(isPart ? [] : lines));
+  };
+
+  return { element: fold("The promises of this run", list), render };
 }
 
 /** The properties that fail because the faults are more than the protocol tolerates. */

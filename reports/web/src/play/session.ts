@@ -5,6 +5,7 @@
 import { shown } from "../page/words";
 import type { Act, Deed } from "./acts";
 import { type Choice, compute, Refused, type Scene } from "./engine";
+import { roundedUp } from "./moment";
 import { brokenPromises } from "./promises";
 import { firstSpeed, glideLength, SPEEDS } from "./speed";
 import { passed, type Stop, stopsOf } from "./stops";
@@ -157,7 +158,7 @@ export class Session {
     const refusals = [...scene.statuses.writes.values()].map((writes) => writes.find((write) => !write.isMade)?.at);
     // The texts of a lesson explain these moments.
     const texts = this.stops.filter((stop) => stop.isOfLesson).map((stop) => stop.at);
-    const surprises = texts.length === this.stops.length ? [] : [scene.run.violation?.at, ...refusals];
+    const surprises = texts.length === this.stops.length ? [] : [scene.run.violation?.at, ...refusals].map((at) => at && roundedUp(at));
     const stops = [brokenPromises(scene.run)[0]?.at, ...surprises, ...texts];
     const ahead = stops.filter((at): at is number => typeof at === "number" && time < at && at <= until);
     this.time = Math.min(...ahead, until, scene.end);

@@ -1,6 +1,7 @@
 // The moments at which Continue stops, each with its caption.
 
 import type { Choice, Scene } from "./engine";
+import { roundedUp } from "./moment";
 
 export interface Stop {
   at: number;
@@ -21,8 +22,7 @@ export function stopsOf(choice: Choice, { captions, sentences }: Scene): Stop[] 
   }
 
   for (const { at: exactly, words } of sentences) {
-    // The times of steps are rounded to microseconds, and the event must be over.
-    const at = Math.ceil(exactly / 1000) * 1000;
+    const at = roundedUp(exactly);
     const last = stops.at(-1);
     if (at < changed) continue;
 

@@ -2,7 +2,7 @@
 
 import { button, make } from "../page/dom";
 import { label } from "../page/words";
-import { sideOf, sidesOf } from "./commands";
+import { rivalOf, sideOf, sidesOf } from "./commands";
 import type { Checked } from "./format";
 import { kept } from "./kept";
 import type { Library, Listed } from "./library";
@@ -63,19 +63,20 @@ export class Bar {
   show(state: State, checked: Checked): void {
     const { choices } = checked;
     if (choices?.algorithm) this.algorithms.value = choices.algorithm;
-    this.offerExamples(state, choices?.title ?? "");
+    this.offerExamples(state, checked);
     if (choices === null) return;
 
     this.offerBugs(state, checked);
 
     const sides = sidesOf(state, checked);
-    this.sides.replaceChildren(...sides.map(([name, words]) => option(words, name)));
+    this.sides.replaceChildren(...sides.map(([name, words]) => option(words, `Run by: ${this.library.titleOf(name)}`)));
     this.sides.value = sideOf(state, checked)?.[1] ?? "";
     this.sides.hidden = sides.length < 2 || !(state.view === "watch" || (state.view === "run" && state.seed !== ""));
   }
 
-  private offerExamples(state: State, title: string): void {
+  private offerExamples(state: State, checked: Checked): void {
     const { source, failure } = state;
+    const title = checked.choices?.title ?? "";
     const draft = kept();
     const first: Listed[] = [];
     if (source.kind === "own") first.push({ source, title: `Your scenario${failure === "" && title !== "" ? `: ${title}` : ""}` });
@@ -94,7 +95,7 @@ export class Bar {
     this.examples.value = keyOf(source);
 
     // The user can then choose the example itself again.
-    const derived = derivedTitle(state, this.examples.selectedOptions[0]?.text ?? "");
+    const derived = derivedTitle(state, checked, this.examples.selectedOptions[0]?.text ?? "");
     if (derived === "") return;
     this.examples.prepend(option("derived", derived));
     this.examples.value = "derived";
@@ -106,7 +107,7 @@ export class Bar {
     const more = bugs.filter(([id]) => short.every(([other]) => other !== id));
 
     this.bugs.replaceChildren(
-      option("", bug === "" ? "Plant a bug …" : "No planted bug"),
+      option("", bug !== "" ? "No planted bug" : choices!.planted.length > 0 ? `Has the bug ${choices!.planted.join(", ")}` : "Plant a bug …"),
       ...short.map(([id, title]) => option(id, `Bug: ${title}`)),
       make("optgroup", { label: "More" }, ...more.map(([id, about]) => option(id, `${id}: ${about}`))),
     );
@@ -115,7 +116,9 @@ export class Bar {
 }
 
 /** What the page shows instead of the example itself; empty if it shows that. */
-function derivedTitle(state: State, title: string): string {
+function derivedTitle(state: State, checked: Checked, title: string): string {
+  if (state.view === "compare" && rivalOf(state, checked)?.is_standard) return "A standard scenario for both";
+  if (state.failure !== "" && state.view === "compare") return "The faults of the run that failed";
   if (state.failure !== "") return state.isControl ? "The same run without the bug" : "The run that failed";
   if (hasClicks(state)) return `${title} (with your changes)`;
 

@@ -3,7 +3,7 @@
 import { button, make } from "../page/dom";
 import { type Choice, type Reply, useEngine } from "../play/engine";
 import type { Start } from "../play/format";
-import { open } from "../play/live";
+import { type Host, open } from "../play/live";
 import type { Session } from "../play/session";
 import { askForText } from "./engine";
 
@@ -20,9 +20,9 @@ export class Cluster {
   }
 
   /** Throws an error with a message for the user if there is no such run. `changed` gets all that the user does to it. */
-  async show(choice: Choice, welcome: string | undefined, changed: (choice: Choice) => void, signal: AbortSignal): Promise<void> {
+  async show(choice: Choice, extras: Pick<Host, "welcome" | "action">, changed: (choice: Choice) => void, signal: AbortSignal): Promise<void> {
     this.close();
-    const session = await open(this.data, choice, { element: this.element, welcome, plantsBugs: true }, signal);
+    const session = await open(this.data, choice, { element: this.element, plantsBugs: true, ...extras }, signal);
     this.session = session;
 
     let known = session.choice;

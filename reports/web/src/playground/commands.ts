@@ -3,10 +3,16 @@
 import type { Checked, Command, Rival } from "./format";
 import type { State } from "./state";
 
-/** The names under which commands find the text of the editor, and the failure that was found in it. */
+/** The names under which commands find the text of the editor, the failure that was found in it, and its control run. */
 export const SCENARIO = "scenario.toml";
 export const FAILURE = "failure.toml";
+export const CONTROL = "without-bug.toml";
 export const REPORT = "--report report.html";
+
+/** The file that takes the place of the editor's text, with its name. */
+export function pinnedFile({ failure, isControl }: State): [name: string, text: string] | null {
+  return failure === "" ? null : [isControl ? CONTROL : FAILURE, failure];
+}
 
 /** A word as a shell takes it. */
 export function quoted(word: string): string {
@@ -15,6 +21,12 @@ export function quoted(word: string): string {
 
 function option(name: string, value: string): string {
   return value.trim() === "" ? "" : ` --${name} ${quoted(value.trim())}`;
+}
+
+/** The number of seeds in a value of `--seeds`; NaN if it has another form. */
+export function seedCount(seeds: string): number {
+  const [first = NaN, end] = seeds.split("..").map((part) => parseInt(part));
+  return end === undefined ? first : end - first;
 }
 
 /** A protocol or variant that can be watched, and the arguments that choose it. */
@@ -64,7 +76,7 @@ export function resultLine(state: State, checked: Checked): string {
   const bug = state.failure === "" || isStandard ? option("bug", state.bug) : "";
 
   if (command !== undefined) return `${command.line}${option("seeds", state.seeds || command.seeds)}${bug} ${REPORT}`;
-  if (state.failure !== "") return `replay ${FAILURE} ${REPORT}`;
+  if (state.failure !== "") return `replay ${pinnedFile(state)![0]} ${REPORT}`;
   // Each command describes the errors of a scenario.
   if (checked.choices === null) return `run ${SCENARIO}`;
   if (state.view === "compare") return `compare ${SCENARIO} ${REPORT}`;

@@ -3,7 +3,7 @@
 import { download } from "../page/command";
 import { button, fold, foreign, make } from "../page/dom";
 import { label } from "../page/words";
-import { FAILURE, quoted, REPORT, SCENARIO } from "./commands";
+import { quoted, REPORT, SCENARIO } from "./commands";
 import { textOf } from "./engine";
 import type { Bytes, Request } from "./format";
 
@@ -47,9 +47,9 @@ export class Files {
   }
 
   /** What the engine can read. The texts of the page are the oldest files, so that `last` never means them. */
-  forEngine(scenario: string, failure: string): Request["files"] {
+  forEngine(scenario: string, pinned: [name: string, text: string] | null): Request["files"] {
     const files: Request["files"] = [[SCENARIO, new TextEncoder().encode(scenario)]];
-    if (failure !== "") files.push([FAILURE, new TextEncoder().encode(failure)]);
+    if (pinned !== null) files.push([pinned[0], new TextEncoder().encode(pinned[1])]);
 
     const own = files.map(([path]) => path);
     for (const [path, { content }] of this.all) {

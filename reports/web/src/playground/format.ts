@@ -9,6 +9,8 @@ export interface Data {
   version: string;
   /** The oldest version of Rust that builds splitbrain. */
   rust: string;
+  /** The address of the repository; null if the page was built without one. */
+  repository: string | null;
   live: Start;
   /** The protocols that the page offers first: name and title. It also has their other forms. */
   algorithms: [name: string, title: string][];
@@ -29,6 +31,8 @@ export interface Offer {
 }
 
 export interface Example {
+  /** The heading under which it stands. */
+  group: string;
   /** The algorithms that it runs. */
   algorithms: string[];
   name: string;
@@ -72,6 +76,8 @@ export interface Judged {
   name: string;
   verdict: Verdict;
   words: string;
+  /** Whether it holds because a failure that the scenario demonstrates has occurred. */
+  is_expected: boolean;
 }
 
 /** The run that the report with this path shows. */
@@ -79,6 +85,8 @@ export interface Shown {
   event: "shown";
   path: string;
   seed: string;
+  /** Whether a property has failed, also one that is expected to fail, or is not promised. */
+  has_violation: boolean;
   /** If it fails: a scenario that repeats it, and the same without its planted bugs. */
   failure: { scenario: string; sound: string | null } | null;
 }
@@ -106,6 +114,9 @@ export interface Choices {
   title: string;
   /** The algorithm of which its first protocol is a form. */
   algorithm: string | null;
+  /** The bugs that its text plants, and the text without them. */
+  planted: string[];
+  sound: string | null;
   run: Command;
   search: Command;
   /** Whether the search adds random faults, because the scenario has none. */

@@ -44,6 +44,11 @@ export class Library {
     return source.kind === "example" && this.data.offers.some((offer) => offer.search === source.name);
   }
 
+  /** Whether the text of an example is what matters. */
+  invitesChanges(source: Source): boolean {
+    return source.kind === "example" && this.data.offers.some((offer) => offer.examples.some(([name]) => name === source.name));
+  }
+
   lessons(algorithm: string): Listed[] {
     const own = this.data.live.lessons.filter(({ protocol }) => protocol === algorithm);
     return own.map(({ name, question }) => ({ source: { kind: "lesson", name, next: false }, title: question }));
@@ -58,11 +63,13 @@ export class Library {
     const short: Offer["examples"] = [[offer.search, "Random faults"], ...offer.examples];
     const free: Listed = { source: { kind: "cluster", name: algorithm }, title: "A free cluster" };
     const more = this.data.examples.filter(({ name, algorithms }) => algorithms.includes(algorithm) && short.every(([other]) => other !== name));
+    const topics = [...new Set(more.map(({ group }) => group))];
+    const ofTopic = (topic: string) => more.filter(({ group }) => group === topic).map(({ name, title }) => example(name, title));
 
     return [
       ["Lessons", this.lessons(algorithm)],
       ["Try it yourself", [free, ...short.map(([name, title]) => example(name, title))]],
-      ["More", more.map(({ name, title }) => example(name, title))],
+      ...topics.map((topic): [string, Listed[]] => [`More: ${topic}`, ofTopic(topic)]),
     ];
   }
 }

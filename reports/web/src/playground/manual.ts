@@ -7,7 +7,7 @@ import type { Data } from "./format";
 const TERMS: [term: string, meaning: string][] = [
   ["Scenario", "describes a cluster, its clients and its faults. Edit shows its text."],
   ["Seed", "is the number of a run. It decides all that is random, so the same seed gives the same run."],
-  ["Promise", "is what an algorithm guarantees under the faults of a run. If one fails, the verdict is Broken."],
+  ["Promise", "is what an algorithm guarantees under the faults of a run. If one fails, the verdict is Broken, unless the scenario demonstrates this failure."],
   ["Watch", "shows one run. Click a node, a link or a message to inject a fault."],
   ["Run", "runs the scenario with many seeds, and checks each run."],
   ["Find a bug", "adds random faults, and reduces a failure to a short story. Plant a bug to see how."],
@@ -42,15 +42,19 @@ export function manual(lookUp: (line: string) => void): Dialog {
   return made;
 }
 
-export function install({ rust }: Data): Dialog {
+export function install({ rust, repository }: Data): Dialog {
+  const needs = `You need Rust ${rust} or newer, and a C compiler. The build takes about ten minutes.`;
+  const source = "There is no download yet. splitbrain is built from its repository, which has this page as docs/playground.html. Get the repository from the place where you got the page, and run this in it:";
+
   return dialog(
     "Install",
     "Install splitbrain",
     make("p", {}, "The installed program also tests your own programs and containers, has more algorithms, and uses all cores."),
-    make("p", {}, `You need the repository of splitbrain, Rust ${rust} or newer, and a C compiler. Run this in the repository:`),
-    command("cargo install --locked --path .", "installs splitbrain"),
-    make("p", {}, "Then save a scenario in the editor of this page, and run it. The same seed gives the same run:"),
+    make("p", {}, repository === null ? `${needs} ${source}` : needs),
+    command(`cargo install --locked ${repository === null ? "--path ." : `--git ${repository} splitbrain`}`, "installs splitbrain"),
+    make("p", {}, "Then save a scenario or a failure from this page, and run it. The same seed gives the same run:"),
     command("splitbrain run scenario.toml", "runs a scenario"),
+    command("splitbrain replay failure.toml", "repeats a failure"),
     pageOfManual("Platforms and packages", "guides/install", "guides/install"),
   );
 }

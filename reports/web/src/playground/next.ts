@@ -3,7 +3,7 @@
 import { download } from "../page/command";
 import { button, make } from "../page/dom";
 import { count, label } from "../page/words";
-import { commandOf, FAILURE, rivalOf, sidesOf } from "./commands";
+import { commandOf, CONTROL, FAILURE, rivalOf, seedCount, sidesOf } from "./commands";
 import type { Checked, Shown } from "./format";
 import type { Library } from "./library";
 import type { Result } from "./result";
@@ -45,14 +45,22 @@ export class NextSteps {
   afterFailure({ scenario, sound }: NonNullable<Shown["failure"]>): HTMLElement[] {
     const watch = button("Watch it", "Watch this run in the cluster", () => this.go({ view: "watch" }));
     watch.classList.add("main");
-    const save = button("Save the failure", "Save this run as a scenario file", () => {
-      download(FAILURE, scenario);
-      this.result.advise(`Open ${FAILURE} in this page, or repeat the run with the installed program:`, make("code", {}, `splitbrain replay ${FAILURE}`));
-    });
-    if (sound === null) return [watch, save];
+    const save = this.save("Save the failure", FAILURE, scenario);
 
-    const without = button("Run without the bug", "Run the same faults with the right algorithm", () => this.go({ view: "run", failure: sound, isControl: true, clicks: NO_CLICKS, bug: "" }));
-    return [watch, without, save];
+    return sound === null ? [watch, save] : [watch, this.withoutBug("Run", sound), save];
+  }
+
+  /** A button that shows the control run of a failure. */
+  withoutBug(verb: "Run" | "Watch", sound: string): HTMLElement {
+    const changes: Partial<State> = { view: verb === "Run" ? "run" : "watch", failure: sound, isControl: true, clicks: NO_CLICKS, bug: "" };
+    return button(`${verb} without the bug`, "The same faults with the right algorithm", () => this.go(changes));
+  }
+
+  private save(words: string, name: string, scenario: string): HTMLElement {
+    return button(words, "Save this run as a scenario file", () => {
+      download(name, scenario);
+      this.result.advise(`Open ${name} in this page, or repeat the run with the installed program:`, make("code", {}, `splitbrain replay ${name}`));
+    });
   }
 
   afterComparison(state: State, checked: Checked, holds: boolean): HTMLElement[] {
@@ -73,11 +81,12 @@ export class NextSteps {
   /** `run` is the run that the report shows, and `side` the place of its contender. */
   afterPass(state: State, checked: Checked, run: Shown, side: number): HTMLElement[] {
     if (state.view === "find") {
-      this.adviseSearch(state, checked);
+      // The report has its own explanation of a failure that is expected, or not promised.
+      if (!run.has_violation) this.adviseSearch(state, checked);
       return [];
     }
 
-    if (state.bug !== "" && state.failure === "") {
+    if (state.bug !== "" && state.failure === "" && !run.has_violation) {
       const search = button("Find it with random faults", "Search for this bug", () => this.go(this.search(state, checked)));
       this.result.advise(UNHARMED, search);
     }
@@ -89,7 +98,8 @@ export class NextSteps {
       // With clicks, all seeds have run the faults that were drawn for the watched one.
       if (hasClicks(state)) Object.assign(one, { source: { kind: "own", text: checked.text }, clicks: NO_CLICKS });
     }
-    return [button("Watch this run", "Watch the run of the report in the cluster", () => this.go({ view: "watch", ...one }))];
+    const watch = button("Watch this run", "Watch the run of the report in the cluster", () => this.go({ view: "watch", ...one }));
+    return state.failure !== "" && state.isControl ? [watch, this.save("Save this run", CONTROL, checked.text)] : [watch];
   }
 
   /** The changes that start a search. A lesson and a free cluster are too short for one. */
@@ -102,8 +112,7 @@ export class NextSteps {
   }
 
   private adviseSearch(state: State, checked: Checked): void {
-    const [first, end] = (state.seeds || commandOf(state, checked)?.seeds || "").split("..").map(Number);
-    const more = 10 * (end === undefined ? first! : end - first!) || 1000;
+    const more = 10 * seedCount(state.seeds || commandOf(state, checked)?.seeds || "") || 1000;
     const controls = [button(`Search ${count(more)} seeds`, "Search more seeds", () => this.go({ ...withoutFailure(state), seeds: String(more) }))];
 
     const algorithm = checked.choices?.algorithm ?? null;

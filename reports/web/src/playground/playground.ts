@@ -5,7 +5,7 @@ import { toggleTheme } from "../page/colours";
 import { button, make } from "../page/dom";
 import type { Choice } from "../play/engine";
 import { Bar } from "./bar";
-import { FAILURE, quoted, REPORT, SCENARIO } from "./commands";
+import { FAILURE, pinnedFile, quoted, REPORT, SCENARIO } from "./commands";
 import { Files } from "./files";
 import type { Data } from "./format";
 import { keep, kept } from "./kept";
@@ -21,6 +21,8 @@ import { pageOf, Views } from "./views";
 
 /** The pause in typing after which the scenario is checked, in milliseconds. */
 const PAUSE = 250;
+/** The most results that the page keeps for Back. */
+const RESULTS = 8;
 
 export class Playground {
   private readonly library: Library;
@@ -36,8 +38,8 @@ export class Playground {
   private state = OPENING;
   /** The scenario of the state, as far as it is known. */
   private prepared: Prepared | null = null;
-  /** The latest result, and the state that it belongs to. Going back to this state runs nothing. */
-  private latest: { key: string; outcome: Outcome } | null = null;
+  /** The latest results, by the address of their state. Going back to such a state runs nothing. */
+  private readonly results = new Map<string, Outcome>();
   /** Ends the work for the state before this one. */
   private work = new AbortController();
   private addressed: Promise<void> = Promise.resolve();
@@ -61,7 +63,7 @@ export class Playground {
       editFailure: () => this.edit(this.state.failure),
       lookUp,
     });
-    this.views = new Views(this.library, this.files, this.terminal, {
+    this.views = new Views(this.library, this.terminal, {
       go: (changes) => this.go(changes),
       clicked: (choice) => this.track(this.clicked(choice)),
       openEditor: () => this.panel.show(true, true),
@@ -145,6 +147,7 @@ export class Playground {
   private chooseSource(source: Source): void {
     const { view, bug, rival } = this.state;
     const isShort = source.kind === "lesson" || source.kind === "cluster";
+    if (this.library.invitesChanges(source)) this.panel.show(true);
 
     // A search goes on with its bug in another example.
     if (view === "find" && !isShort) this.go({ ...NO_OPTIONS, source, bug });
@@ -154,7 +157,7 @@ export class Playground {
   private chooseView(view: View): void {
     const { state, prepared } = this;
     const isAgain = view === state.view;
-    if (isAgain) this.latest = null;
+    if (isAgain) this.results.clear();
 
     // Find a bug shows the failure that it has found. A second press starts again, and so does that of Run.
     const hasStory = state.failure !== "" && !state.isControl && !hasClicks(state);
@@ -170,7 +173,7 @@ export class Playground {
 
   /** Computes the result of the state again. */
   private refresh(): void {
-    this.latest = null;
+    this.results.clear();
     this.go({});
   }
 
@@ -219,7 +222,7 @@ export class Playground {
     const { editor } = this.panel;
     if (editor.text !== after.text.replace(/\r\n?/g, "\n")) editor.text = after.text;
     editor.mark(this.state.failure === "" ? after.checked.problems : []);
-    this.panel.showsFailure(this.state.failure !== "" && !this.state.isControl);
+    this.panel.showsFailure(this.state.failure !== "" && !this.state.isControl && this.state.view !== "compare");
     return { before, after };
   }
 
@@ -227,15 +230,20 @@ export class Playground {
     const { state, views } = this;
     if (views.asksForBug(state)) return views.offerBugs(prepared.checked);
 
-    if (this.latest?.key !== JSON.stringify(state)) this.latest = null;
-    const outcome = this.latest?.outcome ?? (await views.run(state, prepared));
+    const known = this.results.get(await addressOf(state));
+    signal.throwIfAborted();
+    if (known !== undefined) this.terminal.restore(known);
+
+    const outcome = known ?? (await views.run(state, prepared));
     if (outcome === null || signal.aborted) return;
     this.code = outcome.code;
     views.showOutcome(outcome, state, prepared.checked);
 
     const failure = pageOf(outcome)?.run?.failure?.scenario;
-    if (failure !== undefined && state.failure === "") await this.adopt(failure, prepared.text, signal);
-    this.latest = outcome.code === null ? null : { key: JSON.stringify(this.state), outcome };
+    const adopted = failure !== undefined && state.failure === "" ? this.adopt(failure, prepared.text, signal) : null;
+    if (outcome.code !== null) this.results.set(await addressOf(this.state), outcome);
+    if (this.results.size > RESULTS) this.results.delete(this.results.keys().next().value!);
+    await adopted;
   }
 
   /** A failure becomes the state, so that each view shows this run. `text` is the scenario in which it was found. */
@@ -281,11 +289,10 @@ export class Playground {
   /** Runs a command of the user. Its report takes the place of the result. */
   private async typed(line: string): Promise<void> {
     const text = this.panel.editor.text;
-    this.latest = null;
 
     // The command of the view ends here.
     if (!this.views.result.progress.element.hidden) this.views.result.say("Stopped by the command that you typed.");
-    const outcome = await this.terminal.run(line, this.files.forEngine(text, this.state.failure));
+    const outcome = await this.terminal.run(line, this.files.forEngine(text, pinnedFile(this.state)));
     if (outcome === null) return;
     this.code = outcome.code;
 

@@ -1,7 +1,7 @@
 // Turns the state of the page into what the engine needs: texts, files, and the choice of the live page.
 
 import { type Choice, compute } from "../play/engine";
-import { bugOfSide, FAILURE, playLine, SCENARIO } from "./commands";
+import { bugOfSide, pinnedFile, playLine, SCENARIO } from "./commands";
 import { ask, check, textOf } from "./engine";
 import type { Files } from "./files";
 import type { Checked, Request } from "./format";
@@ -20,7 +20,7 @@ export interface Prepared {
 
 /** The scenario without what the user has done to the cluster. The live page adds this. */
 export async function beforeClicks(state: State, library: Library, files: Files, signal: AbortSignal): Promise<Prepared> {
-  return prepare(library.text(state.source), state.failure, files, signal);
+  return prepare(library.text(state.source), state, files, signal);
 }
 
 /** The scenario with the user's faults and requests as lines of its text. */
@@ -30,12 +30,14 @@ export async function afterClicks(state: State, before: Prepared, files: Files, 
   // Commands plant the bug themselves.
   const choice = { ...(await liveChoice(state, before, signal)), bugs: [] };
   const { scenario } = await compute(choice, signal, 0);
-  return state.failure === "" ? prepare(scenario, "", files, signal) : prepare(before.text, scenario, files, signal);
+  return state.failure === "" ? prepare(scenario, state, files, signal) : prepare(before.text, { ...state, failure: scenario }, files, signal);
 }
 
-async function prepare(text: string, failure: string, all: Files, signal: AbortSignal): Promise<Prepared> {
-  const files = all.forEngine(text, failure);
-  return { text, files, checked: await check(failure === "" ? SCENARIO : FAILURE, files, signal) };
+async function prepare(text: string, state: State, all: Files, signal: AbortSignal): Promise<Prepared> {
+  const pinned = pinnedFile(state);
+  const files = all.forEngine(text, pinned);
+
+  return { text, files, checked: await check(pinned?.[0] ?? SCENARIO, files, signal) };
 }
 
 /** The run to watch. Throws an error with the message of the command `play` if there is none. */

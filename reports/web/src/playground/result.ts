@@ -46,7 +46,10 @@ export class Result {
     if (outcome.code === MISUSED) return this.replace([make("p", { class: "refused" }, "This command cannot run.")], [text]);
 
     const { verdict, words } = summary(outcome.code, outcome.verdicts);
-    this.replace([verdictBadge(verdict, "The verdict on all runs"), make("p", {}, shown(words, 400))], [page === undefined ? text : frame(page)]);
+    const isExpected = verdict === "holds" && outcome.verdicts.some((judged) => judged.is_expected);
+    const badge = isExpected ? verdictBadge("unknown", "This scenario demonstrates a failure, and the failure occurred.", "Fails as expected") : verdictBadge(verdict, "The verdict on all runs");
+    if (isExpected) badge.firstElementChild!.textContent = "!";
+    this.replace([badge, make("p", {}, shown(words, 400))], [page === undefined ? text : frame(page)]);
   }
 
   /** Shows a report without the command that has written it. */
@@ -89,8 +92,14 @@ function summary(code: number, all: Judged[]): { verdict: Verdict; words: string
   if (worst?.verdict !== verdict) return { verdict, words: "The reason is under “Text and command”, below the report." };
   if (all.length === 1) return worst;
 
-  const alike = all.filter((one) => one.verdict === verdict).length;
-  return { verdict, words: `in ${alike} of ${counted(all.length, "variant")}. ${worst.name}: ${worst.words}` };
+  const expected = all.filter((judged) => judged.is_expected);
+  if (verdict === "holds" && expected.length > 0) return { verdict, words: among(expected, all) };
+
+  return { verdict, words: among(all.filter((judged) => judged.verdict === verdict), all) };
+}
+
+function among(some: Judged[], all: Judged[]): string {
+  return `in ${some.length} of ${counted(all.length, "variant")}. ${some[0]!.name}: ${some[0]!.words}`;
 }
 
 function frame(page: Bytes): HTMLElement {

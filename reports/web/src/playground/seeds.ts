@@ -1,7 +1,7 @@
 // The fields for the number of runs, and for one seed.
 
 import { make } from "../page/dom";
-import { commandOf } from "./commands";
+import { commandOf, seedCount } from "./commands";
 import type { Checked } from "./format";
 import type { State } from "./state";
 
@@ -19,7 +19,7 @@ export class Seeds {
   /** The placeholders are what the commands take otherwise. */
   show(state: State, checked: Checked): void {
     this.many.value = state.seeds;
-    this.many.placeholder = commandOf({ ...state, seed: "" }, checked)?.seeds ?? "";
+    this.many.placeholder = String(seedCount(commandOf({ ...state, seed: "" }, checked)?.seeds ?? "") || "");
     this.labels[0].hidden = state.view === "watch";
 
     this.one.value = state.seed;

@@ -5,7 +5,7 @@ import { button, fold, make } from "../page/dom";
 import { withColours } from "./ansi";
 import { ask, Crashed, textOf } from "./engine";
 import type { Files } from "./files";
-import type { Event, Judged, Request, Shown, Watched } from "./format";
+import type { Bytes, Event, Judged, Request, Shown, Watched } from "./format";
 import { Progress } from "./progress";
 
 /** A longer output is cut on the screen. The saved text is complete. */
@@ -17,6 +17,7 @@ In a command, scenario.toml is the text of the editor, and failure.toml is the r
 
 /** What a command has given. */
 export interface Outcome {
+  line: string;
   /** Null if it did not finish. `problem` then says why. */
   code: number | null;
   problem: string;
@@ -24,7 +25,7 @@ export interface Outcome {
   text: string;
   verdicts: Judged[];
   /** The web pages that it has written, and the run that each shows. A comparison shows none. */
-  pages: { path: string; run?: Shown }[];
+  pages: { path: string; content: Bytes; run?: Shown }[];
   watched: Watched | null;
 }
 
@@ -59,7 +60,7 @@ export class Terminal {
   async run(line: string, files: Request["files"], progress = this.progress): Promise<Outcome | null> {
     this.cancel();
     const own = (this.running = new AbortController());
-    const outcome: Outcome = { code: null, problem: "", text: "", verdicts: [], pages: [], watched: null };
+    const outcome: Outcome = { line, code: null, problem: "", text: "", verdicts: [], pages: [], watched: null };
     this.line.value = line.replace(/^\s*splitbrain\s+/, "");
     this.text = "";
     this.output.replaceChildren();
@@ -80,6 +81,14 @@ export class Terminal {
     return { ...outcome, text: this.text.slice(0, MOST_CHARACTERS) };
   }
 
+  /** Shows an earlier command again, with its reports. */
+  restore({ line, text, pages }: Outcome): void {
+    [this.line.value, this.text] = [line, ""];
+    this.output.replaceChildren();
+    this.print(text);
+    for (const { path, content } of pages) this.files.set(path, content);
+  }
+
   private take(event: Event, outcome: Outcome, progress: Progress): void {
     switch (event.event) {
       case "progress": return progress.show(event.done, event.all, event.words);
@@ -87,11 +96,10 @@ export class Terminal {
       case "note": return this.print(textOf(event.body));
       case "removed": return this.files.set(event.path, null);
       case "file":
-        if (/\.html?$/i.test(event.path)) outcome.pages.push({ path: event.path });
+        if (/\.html?$/i.test(event.path)) outcome.pages = [...outcome.pages.filter(({ path }) => path !== event.path), { path: event.path, content: event.body }];
         return this.files.set(event.path, event.body);
       case "shown":
-        // A later run replaces the page of the same name.
-        outcome.pages = [...outcome.pages.filter(({ path }) => path !== event.path), { path: event.path, run: event }];
+        for (const page of outcome.pages) if (page.path === event.path) page.run = event;
         return;
       case "verdict": return void outcome.verdicts.push(event);
       case "watch": return void (outcome.watched = event);

@@ -5,7 +5,6 @@ import type { Choice } from "../play/engine";
 import { withColours } from "./ansi";
 import { Cluster } from "./cluster";
 import { resultLine } from "./commands";
-import type { Files } from "./files";
 import type { Checked } from "./format";
 import type { Library } from "./library";
 import { NextSteps } from "./next";
@@ -36,7 +35,6 @@ export class Views {
 
   constructor(
     private readonly library: Library,
-    private readonly files: Files,
     private readonly terminal: Terminal,
     private readonly steer: Steering,
   ) {
@@ -61,7 +59,9 @@ export class Views {
     // The drawing needs its size.
     if (this.cluster.element.hidden) this.cluster.element.replaceChildren();
     this.reveal(this.cluster);
-    await this.cluster.show(choice, isOpening ? WELCOME : undefined, this.steer.clicked, signal);
+    const sound = state.failure === "" ? null : (prepared.checked.choices?.sound ?? null);
+    const action = sound === null ? undefined : this.next.withoutBug("Watch", sound);
+    await this.cluster.show(choice, { welcome: isOpening ? WELCOME : undefined, action }, this.steer.clicked, signal);
   }
 
   /** Shows why there is no run. */
@@ -100,14 +100,14 @@ export class Views {
   showOutcome(outcome: Outcome, state: State, checked: Checked | null): void {
     const page = pageOf(outcome);
     this.reveal(this.result);
-    this.result.show(outcome, page && this.files.get(page.path));
+    this.result.show(outcome, page?.content);
 
     const controls = checked === null ? [] : this.next.controls(state, checked);
     if (page?.run?.failure) controls.push(...this.next.afterFailure(page.run.failure));
     else if (checked === null) controls.length = 0;
     else if (outcome.code === null) controls.push(button("Start again", "Run this command again", () => this.steer.go({})));
     else if (page === undefined) controls.push(this.editButton());
-    else if (page.run === undefined) controls.push(...this.next.afterComparison(state, checked, outcome.code === 0));
+    else if (page.run === undefined) controls.push(...this.next.afterComparison(state, checked, outcome.code === 0 && !outcome.verdicts[0]?.is_expected));
     else if (outcome.code === 0) controls.push(...this.next.afterPass(state, checked, page.run, outcome.pages.indexOf(page)));
     this.result.offer(...controls);
   }
