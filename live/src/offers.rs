@@ -104,9 +104,9 @@ pub const OFFERS: &[Offer] = &[
         examples: &[("own-saga/trip", "Your own saga: a trip")],
         search: "saga/swarm",
         bugs: [
-            ("dual-write", "An event is sent outside its transaction"),
             ("compensation-failure-ignored", "A failed undo counts as done"),
             ("compensate-forward-order", "Steps are undone in the wrong order"),
+            ("dual-write", "An event is sent outside its transaction"),
         ],
         rivals: &["two-phase-commit"],
     },

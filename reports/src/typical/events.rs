@@ -329,8 +329,9 @@ impl Teller<'_> {
             _ if is_asked => words,
             // The leader asked for it.
             Some(last) if *last == step.at => words,
+            // The silence need not be the cause: a node can also give up on a leader that sends, but makes no progress.
             Some(last) => {
-                format!("{words}: it received nothing from a leader for {}", brief(step.at - *last))
+                format!("{words}, {} after its last message from a leader", brief(step.at - *last))
             }
             // A proposer needs no leader.
             None if self.trace.details.wording.has_ballots => words,

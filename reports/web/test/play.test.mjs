@@ -181,6 +181,15 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await isClean(page);
   });
 
+  test("a run with too many Byzantine nodes gets no tick", async () => {
+    const page = await open(LAPTOP, "#lesson=pbft-liar");
+    await choose(page, '[data-node="1"]', "Lie");
+
+    await page.waitForSelector(".promises.broken");
+    assert.match(await page.textContent(".promises"), /^Broken: .* does not promise this under these faults/);
+    assert.ok(await page.isVisible(".promises button"));
+  });
+
   test("the services of a saga have names", async () => {
     const page = await open(LAPTOP, "#lesson=saga-undo");
     for (const part of [".stage", ".states"]) assert.match((await texts(page, `${part} .given`)).join(), /^orchestrator,order.*,shipping$/);

@@ -10,15 +10,25 @@ import type { Session } from "./session";
 import type { View } from "./view";
 
 /** The promises that the run breaks, the first violation first. */
-export function brokenPromises({ page, end }: Run): { property: string; why: string; at: number }[] {
-  const broken = page.findings.filter((finding) => finding.promised && finding.verdict === "broken");
+export function brokenPromises(run: Run): Violation[] {
+  return violations(run, true);
+}
+
+interface Violation {
+  property: string;
+  why: string;
+  at: number;
+}
+
+function violations({ page, end }: Run, promised: boolean): Violation[] {
+  const broken = page.findings.filter((finding) => finding.promised === promised && finding.verdict === "broken");
   return broken.map(({ property, why, at }) => ({ property, why, at: Math.min(roundedUp(at ?? end), end) })).sort((a, b) => a.at - b.at);
 }
 
 export function promises(session: Session): { element: HTMLElement; render: (view: View) => void } {
   const words = make("span", { role: "status" });
   const go = button("Go to the moment", "Show the cluster at the violation", () => {
-    const [first] = brokenPromises(session.scene.run);
+    const [first] = [...brokenPromises(session.scene.run), ...violations(session.scene.run, false)];
     session.play(false);
     if (first !== undefined) session.goTo(first.at);
   });
@@ -29,14 +39,16 @@ export function promises(session: Session): { element: HTMLElement; render: (vie
     const isBroken = first !== undefined && first.at <= time;
     const { requirements, isPart } = session.scene;
     const missed = first === undefined ? requirements.find(({ met }) => met === false) : undefined;
-    element.classList.toggle("broken", isBroken || missed !== undefined);
-    go.hidden = first === undefined;
+    const excused = isPart || first !== undefined ? [] : violations(run, false);
+    element.classList.toggle("broken", isBroken || missed !== undefined || excused.length > 0);
+    go.hidden = first === undefined && excused.length === 0;
 
     if (isBroken) setText(words, `✗ ${first.property} is broken: ${shown(first.why, 240)}`);
-    else if (isPart) return;
+    else if (isPart) setText(words, "Checking the promises …");
     else if (first !== undefined) setText(words, `At ${moment(first.at)}, a promise will be broken.`);
     else if (missed !== undefined) setText(words, `✗ This run does not meet a requirement of the scenario: ${shown(missed.name, 120)}${missed.why === "" ? "" : ` (${shown(missed.why, 160)})`}`);
-    else setText(words, unpromised(run) + kept(run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict), requirements));
+    else if (excused.length > 0) setText(words, unpromised(excused));
+    else setText(words, kept(run.page.findings.filter((finding) => finding.promised).map((finding) => finding.verdict), requirements));
   };
 
   return { element, render };
@@ -56,15 +68,16 @@ export function promiseList(session: Session): { element: HTMLElement; render: (
 }
 
 /** The properties that fail because the faults are more than the protocol tolerates. */
-function unpromised({ page }: Run): string {
-  const failed = page.findings.filter((finding) => !finding.promised && finding.verdict === "broken");
-  const names = failed.map((finding) => finding.property).join(", ");
+function unpromised(excused: Violation[]): string {
+  const names = excused.map(({ property }) => property).join(", ");
 
-  return names === "" ? "" : `Not promised under these faults, and broken: ${shown(names, 120)}. `;
+  return `Broken: ${shown(names, 120)}. The protocol does not promise this under these faults.`;
 }
 
 function kept(verdicts: string[], requirements: Beside["requirements"]): string {
   const held = verdicts.filter((verdict) => verdict === "holds").length;
   const open = verdicts.length - held + requirements.filter(({ met }) => met === null).length;
+  if (held === 0) return "No promise was judged in this run";
+
   return `✓ ${counted(held, "promise")} kept in this run${open === 0 ? "" : `, ${open} not judged`}`;
 }

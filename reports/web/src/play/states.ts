@@ -35,7 +35,7 @@ export function states(session: Session): { element: HTMLElement; render: (view:
       if (row.known === shows && row.status === status) return;
       [row.known, row.status] = [shows, status];
       const content = status !== null ? store(status, left) : state === "" ? [] : cells(state);
-      row.cells.replaceChildren(...(content.length > 0 ? content : [make("span", { class: "quiet" }, isDown ? "nothing, because it is down" : "nothing")]));
+      row.cells.replaceChildren(...(content.length > 0 || writes !== "" ? content : [make("span", { class: "quiet" }, isDown ? "nothing, because it is down" : "nothing")]));
       if (writes !== "") row.cells.append(" ", make("span", { class: "unsynced" }, `not yet on disk: ${writes}`));
     });
   };

@@ -35,7 +35,7 @@ export class Panel {
     const edit = button("Edit that run", "Put the scenario of the failure into the editor", editing.editFailure);
     this.failure = make("p", { class: "notice", hidden: "" }, "The page shows one run of this scenario that failed. ", edit);
 
-    const head = make("div", { class: "bar" }, make("h2", {}, "Scenario"), apply, save, faults, close);
+    const head = make("div", { class: "bar" }, make("h1", {}, "Scenario"), apply, save, faults, close);
     this.element = make("section", { id: "panel", class: "panel", "aria-label": "Editor" }, head, this.failure, this.editor.element);
     this.toggle.setAttribute("aria-controls", "panel");
     this.show(false);
