@@ -61,7 +61,8 @@ impl Books {
 
     /// A transfer starts.
     pub fn call(&mut self, id: RequestId, called: Time, [from, to, amount]: [i64; 3]) {
-        let (from, to) = ((from - self.first_account) as usize, (to - self.first_account) as usize);
+        let from = (from - self.first_account) as usize;
+        let to = (to - self.first_account) as usize;
         self.accounts = self.accounts.max(from.max(to).saturating_add(1));
         let money = Move { from, to, amount };
         self.transfers.push(Transfer {
@@ -111,8 +112,10 @@ impl Books {
 
     /// Which transfers have taken effect, by the first read after each unknown one. A wrong guess costs only time.
     fn guess(&self) -> Vec<bool> {
-        let (mut guessed, mut work) = (vec![false; self.transfers.len()], WORK);
-        let (mut audits, mut last) = (self.audits.iter(), Time::ZERO);
+        let mut guessed = vec![false; self.transfers.len()];
+        let mut work = WORK;
+        let mut audits = self.audits.iter();
+        let mut last = Time::ZERO;
         for one in self
             .transfers
             .iter()
@@ -175,8 +178,8 @@ impl Books {
             FinalVerdict::new(RUNS_ONCE, Verdict::NotJudged, "the final balances were wrong");
         let suspect = self.only_suspect(last);
         if let Some((Transfer { id, money, fate, .. }, is_again)) = suspect {
-            let (from, to) =
-                (money.from as i64 + self.first_account, money.to as i64 + self.first_account);
+            let from = money.from as i64 + self.first_account;
+            let to = money.to as i64 + self.first_account;
             let what = match fate {
                 Fate::Refused => "took effect, although it was refused",
                 _ if is_again => "took effect twice",
@@ -194,7 +197,8 @@ impl Books {
 
     /// The transfer that explains a wrong read, if it took effect once more (true) or once less. None if several do.
     fn only_suspect(&self, last: &Audit) -> Option<(&Transfer, bool)> {
-        let (mut search, mut found) = (self.search(last, &self.guess()), None);
+        let mut search = self.search(last, &self.guess());
+        let mut found = None;
         let work = GUESS.min(WORK / (1 + self.transfers.len() as u64));
         for one in self.transfers.iter().filter(|one| one.called <= last.ended) {
             for (money, is_again) in [(one.money, true), (one.money.reversed(), false)] {
@@ -211,7 +215,8 @@ impl Books {
 
     /// Whether reads often have the right balances in another order. A transfer exchanges two balances only rarely.
     pub fn has_unordered_reads(&self) -> bool {
-        let (mut ordered, mut unordered) = (0, 0);
+        let mut ordered = 0;
+        let mut unordered = 0;
         for audit in self.audits.iter().filter(|it| it.balances.len() >= self.accounts).take(200) {
             let expected = self.acknowledged(audit.balances.len(), audit.called);
             let count = |all: &[i64], value: &i64| all.iter().filter(|one| *one == value).count();
@@ -234,8 +239,8 @@ mod tests {
 
     fn add(books: &mut Books, transfer: [i64; 3], fate: Fate) {
         let number = books.transfers.len() as u32 + 1;
-        let (id, at) =
-            (RequestId { client: NodeId::client(0), number }, Time(u64::from(number) * 10));
+        let id = RequestId { client: NodeId::client(0), number };
+        let at = Time(u64::from(number) * 10);
         books.call(id, at, transfer);
         books.end(id, at, fate);
     }
@@ -252,9 +257,12 @@ mod tests {
 
     #[test]
     fn the_search_agrees_with_trying_each_subset() {
-        let (mut rng, mut fitting) = (Rng::at(1), 0);
+        let mut rng = Rng::at(1);
+        let mut fitting = 0;
         for _ in 0..2_000 {
-            let (mut books, mut real, mut possible) = (Books::new(0, 10), [10; 4], vec![[10; 4]]);
+            let mut books = Books::new(0, 10);
+            let mut real = [10; 4];
+            let mut possible = vec![[10; 4]];
             for _ in 0..10 {
                 let transfer = [4, 4, 6].map(|limit| rng.below(limit) as i64);
                 let fate = [Fate::Done, Fate::Refused, Fate::Unknown, Fate::Unknown][rng.index(4)];
@@ -298,7 +306,9 @@ mod tests {
     #[test]
     fn hundreds_of_unknown_transfers_need_earlier_reads() {
         for (has_reads, verdict) in [(true, Verdict::Holds), (false, Verdict::Unknown)] {
-            let (mut rng, mut books, mut real) = (Rng::at(2), Books::new(0, 100), [100; 12]);
+            let mut rng = Rng::at(2);
+            let mut books = Books::new(0, 100);
+            let mut real = [100; 12];
             for number in 1..=400 {
                 let transfer = [12, 12, 1_000].map(|limit| rng.below(limit) as i64);
                 add(&mut books, transfer, Fate::Unknown);

@@ -118,7 +118,8 @@ impl CatchUp {
     /// A machine has decided a slot.
     #[doc(hidden)]
     pub fn reach(&mut self, machine: Machine, slot: u64, at: Time) {
-        let (place, is_due) = (machine as usize, at <= self.healed);
+        let place = machine as usize;
+        let is_due = at <= self.healed;
         match &mut self.decided {
             Decided::InOrder { goal, by } => {
                 if by.len() <= place {
@@ -309,7 +310,8 @@ mod tests {
     #[test]
     fn transactions_must_end_unless_their_node_forgot_them_in_a_crash() {
         let mut end = AllEnd::new(Time(10));
-        let (one, two) = (NodeId(0), NodeId(1));
+        let one = NodeId(0);
+        let two = NodeId(1);
         end.note(one, Time(1), &Fact::Begins { transaction: 1 });
         end.note(two, Time(2), &Fact::Votes { transaction: 1, yes: true });
         end.note(two, Time(11), &Fact::Acquires { transaction: 2 });

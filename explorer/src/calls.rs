@@ -133,7 +133,9 @@ impl Calls {
     }
 
     fn once(&mut self, call: &Call, draws: u64) -> (Called, bool) {
-        let (mut rng, mut outputs, mut process) = (Rng::at(draws), Vec::new(), None);
+        let mut rng = Rng::at(draws);
+        let mut outputs = Vec::new();
+        let mut process = None;
         does_panic(&mut || process = Some(self.handlers.call(call, &mut rng, &mut outputs)));
         let times = Vec::from_iter(outputs.iter().filter_map(|output| match output {
             Output::SetTimer { after, .. } => Some([*after; 2]),

@@ -69,7 +69,8 @@ pub(crate) struct Successors<'a, F> {
 
 impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
     pub fn all(mut self) -> Result<(), Missing> {
-        let (state, model) = (self.state, &self.tables.model);
+        let state = self.state;
+        let model = &self.tables.model;
         // Starts cannot influence each other, so one order of them is enough.
         if has(state, START) {
             return self.event(model.nodes - state[LEFT] / START, Event::Start, START, None);
@@ -122,7 +123,8 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
     }
 
     fn messages(&mut self) -> Result<(), Missing> {
-        let (state, model) = (self.state, &self.tables.model);
+        let state = self.state;
+        let model = &self.tables.model;
         let mut last = None;
         for (place, &letter) in state.iter().enumerate().skip(NODES + model.nodes as usize) {
             if last.replace(self.rank(letter)) == Some(self.rank(letter)) {
@@ -143,7 +145,8 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
     }
 
     fn requests(&mut self) -> Result<(), Missing> {
-        let (state, model) = (self.state, &self.tables.model);
+        let state = self.state;
+        let model = &self.tables.model;
         let called = self.tables.seen[state[SEEN]].called;
         for (client, (_, first)) in (0..).zip(&model.requests) {
             let cost = if called >> client & 1 == 1 { DUPLICATE } else { OPERATION };
@@ -174,7 +177,9 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
         cost: u32,
         arrives: Option<usize>,
     ) -> Result<(), Missing> {
-        let (tables, state, at) = (self.tables, self.state, NODES + node as usize);
+        let tables = self.tables;
+        let state = self.state;
+        let at = NODES + node as usize;
         let flight = NODES + tables.model.nodes as usize;
         let is_timely = tables.scope.is_timely;
         let frees_link = arrives.is_some_and(|place| is_timely || self.is_ordered(state[place]));
@@ -242,7 +247,8 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
 
     /// Lets the clocks of a timely search agree, and forgets what the remaining bounds cannot use.
     fn update_nodes(&mut self, clock: Time, cost: u32) -> Result<(), Missing> {
-        let (tables, unused) = (self.tables, [TIMEOUT, CRASH].map(|unit| !has(self.next, unit)));
+        let tables = self.tables;
+        let unused = [TIMEOUT, CRASH].map(|unit| !has(self.next, unit));
         let reduces = !has(self.next, cost) && tables.model.uses(Reduction::UnusedParts);
         for node in &mut self.next[NODES..][..tables.model.nodes as usize] {
             if tables.scope.is_timely {

@@ -121,7 +121,8 @@ impl Node {
     /// Carries out the effects of a step, and returns those that leave the node. Unless its `syncs` end, the node
     /// stops at the first one that has something to store.
     pub fn apply<'a>(&mut self, called: &'a Called, syncs: bool) -> Vec<&'a Output> {
-        let (mut leaving, mut times) = (Vec::new(), called.times.iter());
+        let mut leaving = Vec::new();
+        let mut times = called.times.iter();
         for output in &called.outputs {
             match (output, &mut self.disk) {
                 (&Output::SetTimer { timer: name, after }, _) => {
@@ -166,10 +167,8 @@ mod tests {
 
     /// The timers that can expire first after these steps. Each timer is named after its milliseconds.
     fn first(steps: &[&[u32]]) -> Vec<u32> {
-        let (mut node, time) =
-            (Node { process: Some(0), ..Node::new(NodeId(0), Timing::Order) }, |ms: &u32| {
-                Span::millis((*ms).into())
-            });
+        let mut node = Node { process: Some(0), ..Node::new(NodeId(0), Timing::Order) };
+        let time = |ms: &u32| Span::millis((*ms).into());
         for step in steps {
             let outputs =
                 step.iter().map(|ms| Output::SetTimer { timer: *ms, after: time(ms) }).collect();

@@ -164,7 +164,8 @@ impl Known {
 
     /// Notes what the checkers see in this order, which ends with this edge.
     fn judged(&mut self, state: &[u32], order: Order, edge: Edge, watch: &mut dyn Watch) -> Order {
-        let (step, scope) = (&self.tables.moves[edge.number()], &self.tables.scope);
+        let step = &self.tables.moves[edge.number()];
+        let scope = &self.tables.scope;
         self.judged_seen.set(state[SEEN]);
         self.judged_calls.set(step.call);
         self.judged_steps.extend(scope.judges_steps.then_some((step.call, state[SEEN])));
@@ -233,10 +234,13 @@ impl Known {
 
     fn order(&self, tree: &Tree, last: Origin) -> Order {
         let before = |(number, _): &Origin| (*number > 0).then(|| tree.origins[*number as usize]);
-        let (tables, mut turns, mut seen) = (&self.tables, Vec::new(), 0);
+        let tables = &self.tables;
+        let mut turns = Vec::new();
+        let mut seen = 0;
         for (_, edge) in Vec::from_iter(std::iter::successors(Some(last), before)).into_iter().rev()
         {
-            let (step, returned) = (&tables.moves[edge.number()], tables.seen[seen].returned);
+            let step = &tables.moves[edge.number()];
+            let returned = tables.seen[seen].returned;
             seen = tables.seen_after(seen, step.notes[edge.loses()]).unwrap_or(seen);
             turns.extend_from_slice(&step.turns);
             let turn = turns.last_mut().expect("a move has a turn");
@@ -285,8 +289,8 @@ impl Search {
     #[doc(hidden)]
     pub fn random_order(&mut self, bounds: Bounds, length: u32, rng: &mut Rng) -> Order {
         let Search { known, calls } = self;
-        let (mut tree, mut state) =
-            (Tree::default(), cluster::first(bounds, known.tables.model.nodes));
+        let mut tree = Tree::default();
+        let mut state = cluster::first(bounds, known.tables.model.nodes);
         tree.add(&state, Origin::default());
         while tree.origins.len() as u32 <= length + known.tables.model.nodes {
             let mut all = Vec::new();
@@ -325,8 +329,9 @@ impl Search {
 
     /// Searches all states within these bounds.
     pub fn stage(&mut self, bounds: Bounds, watch: &mut dyn Watch) -> (Stage, Option<Ended>) {
-        let (mut stage, mut tree, nodes) =
-            (Stage::default(), Tree::default(), self.known.tables.model.nodes);
+        let mut stage = Stage::default();
+        let mut tree = Tree::default();
+        let nodes = self.known.tables.model.nodes;
         stage.bounds = bounds;
         self.known.visited.fill_with(FxHashSet::default);
         let first = cluster::first(bounds, nodes);
@@ -367,13 +372,15 @@ impl Search {
     ) -> Vec<Order> {
         let Search { known, calls } = self;
         let expanded = batch.par_iter().map(|chunk| {
-            let (mut new, mut next) = (States::NONE, Vec::new());
+            let mut new = States::NONE;
+            let mut next = Vec::new();
             let lacking = Vec::from_iter(
                 chunk.iter().filter(|state| known.expand(*state, &mut next, &mut new).is_err()),
             );
             (new, lacking)
         });
-        let (mut orders, mut next) = (Vec::new(), Vec::new());
+        let mut orders = Vec::new();
+        let mut next = Vec::new();
         for (mut new, lacking) in expanded.collect::<Vec<_>>() {
             for state in lacking {
                 while let Err(missing) = known.expand(state, &mut next, &mut new) {

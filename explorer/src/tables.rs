@@ -222,7 +222,8 @@ impl Tables {
             for called in calls.results(&call).iter() {
                 for syncs in [true, false] {
                     let turn = |event: &Happening| {
-                        let (event, draws) = (event.clone(), called.draws);
+                        let event = event.clone();
+                        let draws = called.draws;
                         Turn { node: node.id, event, clock: node.clock, draws, syncs, returns: 0 }
                     };
                     self.add_move(
@@ -273,7 +274,8 @@ impl Tables {
                 expired
             })),
             Event::Message(letter) | Event::Lie(letter) => {
-                let (from, message) = (NodeId(link(letter).0), letter & 0xff_ffff);
+                let from = NodeId(link(letter).0);
+                let message = letter & 0xff_ffff;
                 let hash = calls.handlers.hash(Sort::Message, message);
                 let arrives = |message, lie| {
                     one(
@@ -297,7 +299,8 @@ impl Tables {
         called: &Called,
         turns: Box<[Turn]>,
     ) {
-        let (mut node, stops) = (Node { process: called.process, ..node.clone() }, !turns[0].syncs);
+        let mut node = Node { process: called.process, ..node.clone() };
+        let stops = !turns[0].syncs;
         let leaving = node.apply(called, !stops);
         let claims = |sought: &crate::Sought| {
             leaving.iter().any(|it| matches!(it, Output::Claim(fact) if sought.is(node.id, fact)))
@@ -325,13 +328,16 @@ impl Tables {
         let unanswered =
             notes.iter().copied().filter(|note| !matches!(note, Note::Reply { .. })).collect();
         let notes = [notes, unanswered].map(|notes| self.notes.of(notes));
-        let (sent, panics, call) = (sent.into(), called.process.is_none(), called.number);
+        let sent = sent.into();
+        let panics = called.process.is_none();
+        let call = called.number;
         self.moves.push(Move { next, sent, notes, is_idle, stops, panics, reaches, call, turns });
     }
 
     /// What leaves a node, as messages and as notes for the checkers.
     fn sorted(&self, from: NodeId, leaving: Vec<&Output>) -> (Vec<Letter>, Vec<Note>) {
-        let (mut sent, mut notes) = (Vec::new(), Vec::new());
+        let mut sent = Vec::new();
+        let mut notes = Vec::new();
         for output in leaving {
             match *output {
                 Output::Send { to, message, .. } => {

@@ -196,7 +196,9 @@ impl History {
 
     /// The same clients and keys with other operations, none of them packed.
     pub(crate) fn with_operations(&self, operations: Vec<Operation>) -> History {
-        let (clients, keys, names) = (self.clients.clone(), self.keys.clone(), self.names.clone());
+        let clients = self.clients.clone();
+        let keys = self.keys.clone();
+        let names = self.names.clone();
         History {
             operations,
             clients,

@@ -25,8 +25,10 @@ pub fn candidates(history: &History, model: Model, options: &Options) -> Vec<Val
 /// The first value that was read before any write of it, even a failed one. Then 0, if it was read and nil never was.
 fn of_registers(history: &History) -> Vec<Value> {
     let mut written = FxHashMap::<(u32, Value, Value), u32>::default();
-    let (mut first_reads, mut read_keys) = (Vec::new(), FxHashSet::default());
-    let (mut has_nil, mut has_zero) = (false, false);
+    let mut first_reads = Vec::new();
+    let mut read_keys = FxHashSet::default();
+    let mut has_nil = false;
+    let mut has_zero = false;
     for one in &history.operations {
         for (verb, key, value) in accesses(history, one) {
             if verb != Verb::Read {

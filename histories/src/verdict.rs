@@ -50,9 +50,11 @@ fn judge_at(
     level: Level,
     watch: Watch<'_>,
 ) -> Result<Checked, Error> {
-    let (progress, all) = (Progress::default(), &history.operations);
+    let progress = Progress::default();
+    let all = &history.operations;
     let go_on = |ordered: u64| progress.ask(watch, ordered);
-    let (notes, figures) = (RefCell::new(history.notes.clone()), RefCell::default());
+    let notes = RefCell::new(history.notes.clone());
+    let figures = RefCell::default();
     let task =
         Task { history, options, model, level, go_on: &go_on, progress: &progress, notes, figures };
     let mut found = match &history.stopped {
@@ -124,8 +126,9 @@ fn advise(task: &Task<'_>, found: &mut Finding) {
             turns.replace(turns.get() + 1) < 200 + task.history.operations() / 20
                 && (task.go_on)(ordered)
         };
-        let (notes, figures, progress) =
-            (RefCell::default(), RefCell::default(), &Progress::default());
+        let notes = RefCell::default();
+        let figures = RefCell::default();
+        let progress = &Progress::default();
         let task =
             Task { options: &options, level, go_on: &go_on, progress, notes, figures, ..*task };
         models::judge(&task).is_ok_and(|found| found.verdict == Verdict::Holds)
@@ -158,7 +161,8 @@ fn advise(task: &Task<'_>, found: &mut Finding) {
 }
 
 fn note_stored_level(task: &Task<'_>) {
-    let (level, test) = (task.level.name(), &task.options.test);
+    let level = task.level.name();
+    let test = &task.options.test;
     let names =
         Vec::from_iter(test.isolation.iter().map(|one| format!("{:.60}", one.name))).join(" and ");
     let what = match test.isolation.as_slice() {
@@ -183,7 +187,8 @@ fn note_stored_level(task: &Task<'_>) {
 
 /// Each key is judged alone, so a slip in a key can hide a violation.
 fn note_doubtful_keys(task: &Task<'_>) {
-    let (history, mut notes) = (task.history, task.notes.borrow_mut());
+    let history = task.history;
+    let mut notes = task.notes.borrow_mut();
     let plain = |key: &Value| match key {
         Value::Text(text) | Value::Word(text) => Some(text.trim().to_owned()),
         Value::Int(number) => Some(number.to_string()),
@@ -210,7 +215,8 @@ fn note_doubtful_keys(task: &Task<'_>) {
 }
 
 fn note_stored_end(task: &Task<'_>) {
-    let (test, mut notes) = (&task.options.test, task.notes.borrow_mut());
+    let test = &task.options.test;
+    let mut notes = task.notes.borrow_mut();
     if test.is_interrupted {
         notes.add(
             "the log ends before the end of its test; only the logged operations are judged",
@@ -312,7 +318,9 @@ pub fn bars(history: &History, checked: &Checked) -> Vec<Bar> {
     });
     let faults = history.faults.iter().filter(|fault| from == 0 || fault.place >= all[from].call);
     let faults = faults.filter(|fault| fault.place <= last_place).map(|fault| {
-        let (line, client, text) = (fault.line, "nemesis".into(), fault.text.clone());
+        let line = fault.line;
+        let client = "nemesis".into();
+        let text = fault.text.clone();
         Bar {
             operation: Cited { index: all.len(), file: None, line, end_line: None, client, text },
             key: String::new(),

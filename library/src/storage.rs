@@ -34,20 +34,23 @@ impl Memory {
 
     /// The place of a file by age, and its content.
     fn find(&self, path: &Path) -> Option<(usize, Arc<[u8]>)> {
-        let (path, files) = (plain(path), self.files());
+        let path = plain(path);
+        let files = self.files();
         let place = files.iter().position(|(known, _)| *known == path)?;
         Some((place, files[place].1.clone()))
     }
 
     fn set(&self, path: &Path, content: Option<&[u8]>) {
-        let (path, mut files) = (plain(path), self.files());
+        let path = plain(path);
+        let mut files = self.files();
         (self.watcher)(&path, content);
         files.retain(|(known, _)| *known != path);
         files.extend(content.map(|bytes| (path, bytes.into())));
     }
 
     fn list(&self, folder: &Path) -> Vec<PathBuf> {
-        let (own, files) = (plain(folder), self.files());
+        let own = plain(folder);
+        let files = self.files();
         let inside = files.iter().filter(|(path, _)| path.parent() == Some(&own));
         inside.filter_map(|(path, _)| Some(folder.join(path.file_name()?))).collect()
     }

@@ -90,7 +90,8 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
     let own = scenario.clients.count;
     let mut asks = Vec::new();
     for Act { id, at, until, deed } in acts {
-        let (id, at) = (last.saturating_add(*id), Time(*at));
+        let id = last.saturating_add(*id);
+        let at = Time(*at);
         // A restart happens at one moment.
         let until = until.filter(|_| !matches!(deed, Deed::Restart { .. })).map(Time);
         let mut fault = |fault| scenario.faults.push(line(id, at, until, fault));

@@ -176,7 +176,8 @@ fn requirements(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) -> Vec<
 
 /// A scenario without faults, for users who name none.
 pub fn example(entry: &dyn Entry) -> String {
-    let (least, most) = (*entry.sizes().start(), *entry.sizes().end());
+    let least = *entry.sizes().start();
+    let most = *entry.sizes().end();
     let clients = match entry.loads().is_empty() {
         true => "",
         false => "\n[clients]\ncount = 3\nthink = \"50ms..150ms\"\n",
@@ -218,7 +219,8 @@ fn written(catalogue: Catalogue, scenario: &Scenario, bugs: &[String]) -> Result
 }
 
 fn check_size(case: &Case<'_>) -> Result<(), String> {
-    let (nodes, clients) = (case.nodes, case.scenario.clients.count);
+    let nodes = case.nodes;
+    let clients = case.scenario.clients.count;
     let duration = case.scenario.duration;
     if nodes <= NODES && clients <= CLIENTS && duration <= LONGEST {
         return Ok(());

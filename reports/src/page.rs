@@ -167,7 +167,8 @@ pub fn in_context(
     let mut words = steps;
     let mut best = packed(steps, words);
     if size(&best) > largest {
-        let (all, mut bare) = (size(&best), size(&packed(steps, 0)));
+        let all = size(&best);
+        let mut bare = size(&packed(steps, 0));
         if bare > most_bare {
             // All steps need about the same space.
             steps = (steps as u128 * most_bare as u128 / bare as u128) as usize;
@@ -218,7 +219,8 @@ impl Part {
             let from = place.saturating_sub(count * 4 / 5).min(all - count);
             from..from + count
         };
-        let (steps, words) = (some(steps), some(words));
+        let steps = some(steps);
+        let words = some(words);
         Part { words: words.start.max(steps.start)..words.end.min(steps.end), steps }
     }
 }

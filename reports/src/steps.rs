@@ -68,8 +68,8 @@ fn one_step(trace: &Trace, place: usize, with_state: bool, layout: Layout) -> St
 /// The states of the nodes before the step at this place of the trace, and then that step.
 #[doc(hidden)]
 pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) -> String {
-    let (mut lives, mut states) =
-        (crate::steps::node_states::Lives::default(), vec![None; nodes as usize]);
+    let mut lives = crate::steps::node_states::Lives::default();
+    let mut states = vec![None; nodes as usize];
     for step in &trace.steps[..place] {
         lives.advance(step);
         if let Some(state) = step.node.and_then(|node| states.get_mut(node.0 as usize)) {

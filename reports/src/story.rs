@@ -254,7 +254,8 @@ pub(crate) fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) 
 
     let mut out = String::new();
     for request in named.iter().take(MAX_OPERATIONS) {
-        let (mut begun, mut ended) = (None, None);
+        let mut begun = None;
+        let mut ended = None;
         for step in &trace.steps {
             for effect in &step.effects {
                 match effect {

@@ -262,7 +262,9 @@ impl Report<'_> {
         let mut seeds: Vec<u64> = self.summary.undecided.iter().map(|one| one.seed).collect();
         seeds.dedup();
         self.out.push('\n');
-        let (seeds, property, why) = (words::seeds(&seeds), &first.property, &first.why);
+        let seeds = words::seeds(&seeds);
+        let property = &first.property;
+        let why = &first.why;
         self.paragraph(&format!("Undecided in {seeds}. {property}: {why}"), WARN);
         if !first.replay.is_empty() {
             let command = self.layout.colour.paint(NAME, &first.replay);
@@ -341,7 +343,8 @@ impl Report<'_> {
         self.paragraph(&text, anstyle::Style::new());
         let run = summary.seeds.run;
         for one in written {
-            let (number, kind) = (one.fault.unwrap_or_default(), one.kind);
+            let number = one.fault.unwrap_or_default();
+            let kind = one.kind;
             let seeds = in_runs(one.seeds, run);
             let text = format!("Fault {number} ({kind}) had no effect in {seeds}: {}.", one.why);
             let is_always = one.seeds == run;
@@ -494,7 +497,8 @@ impl Report<'_> {
             let source = if product.is_measured { "" } else { " (according to its documents)" };
             Some(format!(" like {}{source}", product.like.as_ref()?))
         });
-        let (protocol, like) = (&summary.protocol, like.unwrap_or_default());
+        let protocol = &summary.protocol;
+        let like = like.unwrap_or_default();
         let run = format!("Each run: {protocol}{like}, {nodes}, {clients}, {phases}.");
         let digest = format!(
             "{}. Digest {}: identical runs have the same digest.",

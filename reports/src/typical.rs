@@ -195,7 +195,8 @@ fn leaders(trace: &Trace, takeovers: u64) -> String {
             nodes.push(step.node);
         }
     }
-    let (nodes, leader) = (nodes.len() as u64, trace.details.wording.leader);
+    let nodes = nodes.len() as u64;
+    let leader = trace.details.wording.leader;
     let text = match leader.strip_suffix('y').filter(|_| nodes > 1) {
         Some(stem) => format!("{} {stem}ies", count(nodes)),
         None => counted(nodes, leader),
@@ -207,8 +208,10 @@ fn leaders(trace: &Trace, takeovers: u64) -> String {
 fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
     let number = |name: &str| outcome.counts.get(name).copied().unwrap_or_default();
     let mut parts = vec![counted(number("faults-struck"), "fault")];
-    let (elections, campaigns) = (number("elections"), number("campaigns"));
-    let (operations, ok) = (number("operations"), number("ok"));
+    let elections = number("elections");
+    let campaigns = number("campaigns");
+    let operations = number("operations");
+    let ok = number("ok");
     if elections > 0 {
         parts.push(leaders(trace, elections));
     } else if campaigns > 0 && ok == 0 {

@@ -121,7 +121,8 @@ pub fn headline(summary: &Summary) -> String {
 }
 
 fn result(summary: &Summary, judgement: &Judgement) -> String {
-    let (seeds, meant) = (summary.seeds, meant(summary));
+    let seeds = summary.seeds;
+    let meant = meant(summary);
     let runs = |some| in_runs(some, seeds.run);
     match judgement.verdict {
         _ if seeds.run == 0 => "no run was completed".to_owned(),
@@ -345,7 +346,8 @@ pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
 
 /// The result of a protocol in a comparison: the worst thing that happened to it, promised or not.
 pub(crate) fn standing(summary: &Summary) -> Standing {
-    let (seeds, unserved) = (summary.seeds, unserved(summary));
+    let seeds = summary.seeds;
+    let unserved = unserved(summary);
     let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
     let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
     let judgement = summary.judgement();

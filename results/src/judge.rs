@@ -79,7 +79,8 @@ pub struct Claim {
 
 impl Claim {
     pub fn open(source: Source, name: &str, why: &str) -> Claim {
-        let (name, why) = (name.to_owned(), why.to_owned());
+        let name = name.to_owned();
+        let why = why.to_owned();
         Claim {
             name,
             source,

@@ -112,7 +112,8 @@ impl Notes {
     /// Each kind of request with each possible action, and whether it was tried. They are sorted by request.
     #[doc(hidden)]
     pub fn actions_at_requests(&self) -> Vec<(&str, &str, bool)> {
-        let (mut all, tried) = (Vec::new(), self.0.get(TRIED_PAIRS));
+        let mut all = Vec::new();
+        let tried = self.0.get(TRIED_PAIRS);
         for pair in self.0.get(POSSIBLE_PAIRS).into_iter().flatten() {
             if let Some((request, action)) = pair.split_once('\t') {
                 all.push((request, action, tried.is_some_and(|tried| tried.contains(pair))));
@@ -123,7 +124,8 @@ impl Notes {
 
     fn requests(&self) -> Option<String> {
         let pairs = self.actions_at_requests();
-        let (all, tried) = (pairs.len(), pairs.iter().filter(|pair| pair.2).count());
+        let all = pairs.len();
+        let tried = pairs.iter().filter(|pair| pair.2).count();
         let percent = (100 * tried).checked_div(all)?;
         let kinds = pairs.chunk_by(|one, next| one.0 == next.0).count();
         let s = if kinds == 1 { "" } else { "s" };
@@ -147,10 +149,12 @@ impl Notes {
     }
 
     fn crash_points(&self) -> Option<String> {
-        let (reached, tried) = (self.0.get(REACHED)?, self.0.get(TRIED)?);
+        let reached = self.0.get(REACHED)?;
+        let tried = self.0.get(TRIED)?;
         let left = reached.iter().filter(|it| !tried.contains(*it));
         let left = Vec::from_iter(left.take(MOST_NODES).map(|name| format!("`{name}`")));
-        let (reached, tried) = (reached.len(), tried.len());
+        let reached = reached.len();
+        let tried = tried.len();
         let such = if reached > tried + MOST_NODES { "ones include" } else { "so far:" };
         Some(match left.is_empty() {
             true => format!(

@@ -148,7 +148,9 @@ impl<K: Ord, V> VecMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let (mut low, mut high, mut probe) = (0, self.len(), self.len().wrapping_sub(1));
+        let mut low = 0;
+        let mut high = self.len();
+        let mut probe = self.len().wrapping_sub(1);
         while low < high {
             match self.0[probe].0.borrow().cmp(key) {
                 Ordering::Less => low = probe + 1,

@@ -263,7 +263,8 @@ impl fmt::Display for InOneUnit {
             n if n >= 1_000 => ("us", 1_000),
             _ => ("ns", 1),
         };
-        let (whole, part) = (self.0 / scale, self.0 % scale);
+        let whole = self.0 / scale;
+        let part = self.0 % scale;
         if part == 0 {
             return write!(f, "{whole}{unit}");
         }
@@ -287,7 +288,8 @@ impl fmt::Display for SpanRange {
 }
 impl fmt::Display for Chance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (whole, part) = (self.0 / 10_000_000, self.0 % 10_000_000);
+        let whole = self.0 / 10_000_000;
+        let part = self.0 % 10_000_000;
         if part == 0 {
             return write!(f, "{whole}%");
         }
@@ -374,7 +376,8 @@ impl FromStr for SpanRange {
         let Some((from, to)) = text.split_once("..") else {
             return text.parse().map(SpanRange::exactly);
         };
-        let (from, to) = (from.trim(), to.trim_start_matches('=').trim());
+        let from = from.trim();
+        let to = to.trim_start_matches('=').trim();
         let range = SpanRange { from: from.parse()?, to: to.parse()? };
         if range.from > range.to {
             return Err(format!("`{text}` runs backwards; write \"{to}..{from}\""));
@@ -452,7 +455,8 @@ macro_rules! as_text {
 }
 
 fn range_in_one_unit(range: &SpanRange) -> String {
-    let (from, to) = (InOneUnit(range.from.0), InOneUnit(range.to.0));
+    let from = InOneUnit(range.from.0);
+    let to = InOneUnit(range.to.0);
     if range.from == range.to { from.to_string() } else { format!("{from}..{to}") }
 }
 

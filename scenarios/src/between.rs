@@ -46,7 +46,8 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
             let named = sides.iter().filter_map(|side| Some((side.rest(name)?, side.summary)));
             named.map(|(rest, summary)| (rest.to_owned(), summary)).collect()
         };
-        let (lefts, rights) = (of(&comparison.left), of(&comparison.right));
+        let lefts = of(&comparison.left);
+        let rights = of(&comparison.right);
         let pairs: Vec<_> = lefts
             .iter()
             .filter_map(|(rest, left)| {
@@ -89,7 +90,8 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
     // Without values, a comparison is open. It fails if a side lacks the measure, or if it needs their mean.
     let is_absent = [left, right].iter().any(|side| side.measure(&comparison.measure).is_none())
         || comparison.statistic == Some(Statistic::Mean);
-    let (left, right) = (reading(left, comparison, runs), reading(right, comparison, runs));
+    let left = reading(left, comparison, runs);
+    let right = reading(right, comparison, runs);
     let met = left.zip(right).map_or(is_absent.then_some(false), |(left, right)| {
         let beside = |right: u64| {
             left.passes(|left| comparison.op.holds(left as f64, comparison.factor * right as f64))
@@ -101,7 +103,8 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
     } else {
         ""
     };
-    let (left, right) = (left.map(|it| it.value), right.map(|it| it.value));
+    let left = left.map(|it| it.value);
+    let right = right.map(|it| it.value);
     let show = |value: Option<u64>, open| match value {
         Some(value) => {
             mark_open(show(unit, comparison.statistic, value), value, comparison.statistic, open)
@@ -177,7 +180,8 @@ mod tests {
             factor,
             right: "raft".into(),
         };
-        let (raft, pbft) = (summary("raft", 5_300), summary("pbft", 26_100));
+        let raft = summary("raft", 5_300);
+        let pbft = summary("pbft", 26_100);
         let sides = [&raft, &pbft].map(|summary| Side { variant: None, summary });
         judge(&[comparison], &sides, seeds).remove(0)
     }

@@ -16,7 +16,8 @@ use sim_core::{Span, SpanRange};
 pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut scenario = case.scenario.clone().into_owned();
     let protocol = runner.entry().name().to_owned();
-    let (mut options, load) = (case.options.clone(), case.load.clone());
+    let mut options = case.options.clone();
+    let load = case.load.clone();
     if runner.scenario.nemesis.as_ref().is_some_and(|it| it.swarm) {
         options = (runner.entry().adapter().under_swarm)(&options);
     }

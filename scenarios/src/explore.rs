@@ -47,8 +47,10 @@ pub fn with_witnesses<'a>(
 ) -> (Exploration, Vec<(Case<'a>, Option<Failure>)>) {
     let mut result = started(runner, &setup);
     let Setup { case, model, handlers, bounds, scope, reach, properties, .. } = setup;
-    let (judge, stops) = (Judge { runner, case, properties }, &mut |stage: &Stage| stops(stage));
-    let (draws, mut watch) = (model.draws, Watching::new(&judge, model.samples > 0, stops));
+    let judge = Judge { runner, case, properties };
+    let stops = &mut |stage: &Stage| stops(stage);
+    let draws = model.draws;
+    let mut watch = Watching::new(&judge, model.samples > 0, stops);
     let mut search = Search::within(scope, model, handlers);
     let ended = explorer::stages(bounds).into_iter().find_map(|bounds| {
         watch.bounds = bounds;
@@ -156,7 +158,8 @@ pub fn smallest_cluster(entry: &dyn common::Entry) -> u32 {
 /// The first sentence is about the messages.
 fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
     let Model { has_streams, liars, judges_combinations, .. } = &setup.model;
-    let (Scope { is_timely, stays_down, spared, .. }, scenario) = (&setup.scope, runner.scenario);
+    let Scope { is_timely, stays_down, spared, .. } = &setup.scope;
+    let scenario = runner.scenario;
     let has_faults =
         !scenario.faults.is_empty() || !scenario.messages.is_empty() || scenario.nemesis.is_some();
     let names = |nodes: &[NodeId]| join(&Vec::from_iter(nodes.iter().map(NodeId::to_string)));

@@ -415,7 +415,9 @@ pub fn schema() -> serde_json::Value {
     let text = || serde_json::json!({ "type": "string" });
     let number = || serde_json::json!({ "type": "integer", "minimum": 0 });
     let digest = || serde_json::json!({ "type": "string", "pattern": "^[0-9a-f]{16}$" });
-    let (overrides, verdict, asked) = (part::<Overrides>(), part::<Broke>(), part::<Asked>());
+    let overrides = part::<Overrides>();
+    let verdict = part::<Broke>();
+    let asked = part::<Asked>();
     serde_json::json!({
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "A run that violated a property",

@@ -77,7 +77,8 @@ impl crate::failure::Failure {
     /// written for all seeds, and for faults that a search may have changed.
     #[doc(hidden)]
     pub fn judge_replay(&self, runner: &Runner<'_>, of_seed: Judgement) -> Judgement {
-        let (mut claims, name) = (of_seed.claims, &self.verdict.property);
+        let mut claims = of_seed.claims;
+        let name = &self.verdict.property;
         let is_limit = !runner.scenario.expect.holds.contains(name);
         claims.retain(|one| one.source != Source::Expectation || one.name == *name && is_limit);
         if self.needs_native_engine(runner) {

@@ -107,7 +107,9 @@ impl<'a> Search<'a> {
             Some(_) => FOR_PROGRAMS,
             None => (STEPS / steps.max(1)).clamp(BATCH.into(), FOR_RUST) as u16,
         };
-        let (name, bugs, property) = (&*runner.name, &*runner.planted, property.to_owned());
+        let name = &*runner.name;
+        let bugs = &*runner.planted;
+        let property = property.to_owned();
         Search {
             catalogue,
             name,
@@ -263,7 +265,8 @@ fn with_same_machines(entry: &dyn Entry, scenario: &Scenario) -> Scenario {
 }
 
 fn vary(scenario: &Scenario, number: u16) -> Scenario {
-    let (mut near, own) = (scenario.clone(), scenario.own_seeds().start);
+    let mut near = scenario.clone();
+    let own = scenario.own_seeds().start;
     near.keys.regression = Regression::default();
     if number % 4 == 3 {
         near.operations = None;

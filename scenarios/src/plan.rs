@@ -43,7 +43,8 @@ pub(crate) fn with_patterns(
     seed: u64,
     message_types: Option<&dyn Fn() -> Vec<String>>,
 ) -> (Plan, Vec<(&'static str, &'static str)>) {
-    let (stream, mut heal) = (key(seed, Stream::Plan), Time(scenario.duration.0));
+    let stream = key(seed, Stream::Plan);
+    let mut heal = Time(scenario.duration.0);
     let mut strikes: Vec<PlannedFault> =
         scenario.faults.iter().flat_map(|line| repeated(line, stream, heal)).collect();
     let hosts = Hosts::of(scenario, cluster.words, with_bugs, cluster.nodes);

@@ -542,7 +542,8 @@ impl<'a> Runner<'a> {
         is_stopped: &dyn Fn(Time) -> bool,
         unconfirmed: &dyn Fn(&Outcome),
     ) -> Option<RunOutput> {
-        let (was_stopped, has_ended) = (Cell::new(false), Cell::new(false));
+        let was_stopped = Cell::new(false);
+        let has_ended = Cell::new(false);
         let go_on = |at| {
             was_stopped.set(was_stopped.get() || is_stopped(at));
             !was_stopped.get()

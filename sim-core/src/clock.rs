@@ -32,7 +32,9 @@ impl Clock {
             return Time(self.local.0 + passed);
         }
         // Nodes and checks read the clock in every step, and a division of 128 bits is slow.
-        let (millions, rest, speed) = (passed / 1_000_000, passed % 1_000_000, self.speed() as u64);
+        let millions = passed / 1_000_000;
+        let rest = passed % 1_000_000;
+        let speed = self.speed() as u64;
         Time(self.local.0 + millions.wrapping_mul(speed).wrapping_add(rest * speed / 1_000_000))
     }
 

@@ -66,7 +66,8 @@ pub struct Backlog {
 
 /// A time cannot be negative. So all wall clocks start late enough that the one which is furthest behind still runs.
 fn epoch(settings: &Settings, plan: &Plan) -> Span {
-    let (mut jumps, mut drifts) = (Vec::new(), settings.clocks.drift_ppm > 0);
+    let mut jumps = Vec::new();
+    let mut drifts = settings.clocks.drift_ppm > 0;
     for planned in &plan.strikes {
         match planned.fault {
             Fault::ClockJump { by, back: true, .. } => jumps.push((planned.at.0, by.0)),
@@ -75,7 +76,8 @@ fn epoch(settings: &Settings, plan: &Plan) -> Span {
         }
     }
     jumps.sort_unstable();
-    let (mut behind, mut sum) = (settings.clocks.skew.0, settings.clocks.skew.0);
+    let mut behind = settings.clocks.skew.0;
+    let mut sum = settings.clocks.skew.0;
     for (at, by) in jumps {
         sum = sum.saturating_add(by);
         // The slowest clock has a tenth of the correct speed.
@@ -135,9 +137,11 @@ impl Environment {
         if clocks == Default::default() {
             return;
         }
-        let (key, drift) = (key(seed, Stream::Clock), i64::from(clocks.drift_ppm));
+        let key = key(seed, Stream::Clock);
+        let drift = i64::from(clocks.drift_ppm);
         for node in 0..self.settings.nodes as usize {
-            let (mut rng, mut clock) = (Rng::named(key, node as u64), Clock::default());
+            let mut rng = Rng::named(key, node as u64);
+            let mut clock = Clock::default();
             clock.set_rate(Time::ZERO, rng.below(2 * drift as u64 + 1) as i64 - drift);
             self.drift = self.drift.max(clock.rate().unsigned_abs());
             clock.jump(rng.below(2 * clocks.skew.0 + 1) as i64 - clocks.skew.0 as i64);

@@ -240,7 +240,8 @@ impl FileSystem {
             self.edit(id, Edit::Write(offset as usize, bytes.to_vec()));
             let mut hash = Fold::default();
             hash.write_long(bytes);
-            let (path, length) = (self.path(id), bytes.len() as u64);
+            let path = self.path(id);
+            let length = bytes.len() as u64;
             self.changes.push(Change::Write { path, offset, length, hash: hash.finish() });
         }
     }
@@ -256,7 +257,8 @@ impl FileSystem {
     }
 
     fn edit(&mut self, id: FileId, edit: Edit) {
-        let (stamp, memory) = (self.stamp(), edit.memory());
+        let stamp = self.stamp();
+        let memory = edit.memory();
         if !matches!(edit, Edit::Write(..)) {
             self.log_inode(id, InodeChange::Length);
         }
@@ -275,7 +277,9 @@ impl FileSystem {
 
     /// Gives a file or a directory another name, and replaces what had this name.
     pub fn rename(&mut self, from: &str, to: &str) -> Result<()> {
-        let (id, old, new) = (self.find(from)?, self.name(from)?, self.name(to)?);
+        let id = self.find(from)?;
+        let old = self.name(from)?;
+        let new = self.name(to)?;
         if self.find(to) == Ok(id) {
             return Ok(());
         }
@@ -401,7 +405,8 @@ impl FileSystem {
         if self.find(path).is_ok() {
             return Err(ErrorKind::AlreadyExists);
         }
-        let (name, id) = (self.name(path)?, FileId(self.tick()));
+        let name = self.name(path)?;
+        let id = FileId(self.tick());
         if self.attributes(name.0).is_in_memory {
             self.attributes_mut(id).is_in_memory = true;
         } else if self.is_full {

@@ -264,7 +264,8 @@ impl Measures {
     }
 
     fn note_fault(&mut self, step: &FaultStep<'_>) {
-        let (at, starts) = (step.at, step.phase == FaultPhase::Strikes);
+        let at = step.at;
+        let starts = step.phase == FaultPhase::Strikes;
         self.clients.fault(step);
         match step.phase {
             FaultPhase::Strikes => self.beats.strikes(step.id, step.kind, at),
@@ -379,7 +380,8 @@ impl Measures {
     /// The measures that depend on the length of a run, with their values so far.
     #[doc(hidden)]
     pub fn totals(&self, now: Time) -> Vec<(&'static str, u64)> {
-        let (counts, clients) = (&self.counts, &self.clients);
+        let counts = &self.counts;
+        let clients = &self.clients;
         let per_op = |n: u64| (n * 1_000).checked_div(clients.ok).unwrap_or(0);
         let own = [
             ("commits", self.catch_up.decided),
@@ -438,7 +440,8 @@ impl Measures {
             !self.recovered() && self.wanting(end) > Span(end.since(self.healed).0 / 2);
         self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);
         let most = self.counts.handled.most();
-        let (counts, clients) = (&self.counts, &self.clients);
+        let counts = &self.counts;
+        let clients = &self.clients;
         let busiest = (most * 1_000).checked_div(counts.messages).unwrap_or(0);
         let numbers = [
             ("commits-after-heal", counts.commits_after_heal),

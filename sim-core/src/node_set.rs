@@ -26,7 +26,8 @@ impl NodeSet {
     /// Adds a node. Returns false if the set already contains it or cannot contain it.
     #[inline]
     pub fn insert(&mut self, node: NodeId) -> bool {
-        let (word, bit) = (node.index() / 64, 1 << (node.index() % 64));
+        let word = node.index() / 64;
+        let bit = 1 << (node.index() % 64);
         let Some(word) = self.0.get_mut(word) else { return false };
         let is_missing = *word & bit == 0;
         *word |= bit;
@@ -134,7 +135,8 @@ mod tests {
 
     #[test]
     fn union_intersection_and_difference() {
-        let (left, right) = (set(&[0, 1, 70]), set(&[1, 2, 70]));
+        let left = set(&[0, 1, 70]);
+        let right = set(&[1, 2, 70]);
         assert_eq!(left.or(right), set(&[0, 1, 2, 70]));
         assert_eq!(left.and(right), set(&[1, 70]));
         assert_eq!(left.without(right), set(&[0]));

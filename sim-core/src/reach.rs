@@ -98,7 +98,8 @@ impl Reach {
 
     fn message(&mut self, nodes: &dyn Roster, from: u32, to: u32, kind: usize) {
         let role = |node: u32| nodes.role(node).map_or(3, |(role, _)| role as u64);
-        let (to, from) = (role(to), role(from));
+        let to = role(to);
+        let from = role(from);
         let about = (kind as u64) << 8 | to << 4 | from;
         self.meet((4, about, self.together));
     }
@@ -151,7 +152,10 @@ impl Reach {
     /// old epoch. The summary does not depend on which nodes these are, nor on the size of the cluster.
     fn look_at_all(&mut self, nodes: &dyn Roster) {
         self.unseen = 0;
-        let (mut leaders, mut candidates, mut down, mut newest) = (0_u64, 0_u64, 0_u64, 0);
+        let mut leaders = 0_u64;
+        let mut candidates = 0_u64;
+        let mut down = 0_u64;
+        let mut newest = 0;
         for node in 0..nodes.len() as u32 {
             match nodes.role(node) {
                 None => down += 1,

@@ -73,8 +73,10 @@ impl Seal {
 }
 
 fn changed_places(length: usize, draw: u64) -> Vec<usize> {
-    let (mut places, mut rng) = (Vec::from_iter(0..length), crate::random::Rng::named(draw, 0));
-    let (one, other) = (rng.index(length), rng.index(length));
+    let mut places = Vec::from_iter(0..length);
+    let mut rng = crate::random::Rng::named(draw, 0);
+    let one = rng.index(length);
+    let other = rng.index(length);
     match rng.below(9) {
         _ if length == 0 => {}
         0 => places.insert(other, one),

@@ -17,7 +17,9 @@ mod tests {
         fn forms(all: &(impl Debug + Serialize + std::hash::Hash)) -> (String, u64, u64) {
             (format!("{all:?}"), stable_hash(all), hash_of(all))
         }
-        let (mut ours, mut std, mut rng) = (VecMap::new(), BTreeMap::new(), Rng::at(1));
+        let mut ours = VecMap::new();
+        let mut std = BTreeMap::new();
+        let mut rng = Rng::at(1);
         for value in 0..5_000_u64 {
             let key = rng.below(40);
             match rng.below(12) {

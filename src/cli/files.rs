@@ -86,7 +86,8 @@ fn read(
     go_on: &dyn Fn() -> bool,
 ) -> Result<Vec<u8>, String> {
     const PART: u64 = 1 << 20;
-    let (mut from, mut bytes) = (from.take(most as u64 + 1), Vec::new());
+    let mut from = from.take(most as u64 + 1);
+    let mut bytes = Vec::new();
     // If this fails, the vector grows in steps, and `go_on` can end the reading in time.
     let _ = bytes.try_reserve_exact(expected);
     while from.by_ref().take(PART).read_to_end(&mut bytes).map_err(|e| e.to_string())? > 0 {

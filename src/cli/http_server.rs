@@ -178,7 +178,8 @@ struct Request {
 impl Request {
     /// Reads the head of a request; none if the client sends nothing.
     fn read(from: &mut impl BufRead) -> io::Result<Option<Result<Request, Refusal>>> {
-        let (mut text, mut from) = (Vec::new(), from.take(HEAD));
+        let mut text = Vec::new();
+        let mut from = from.take(HEAD);
         loop {
             let start = text.len();
             if from.read_until(b'\n', &mut text)? == 0 {

@@ -70,7 +70,8 @@ impl Archive {
         progress: &dyn Fn(&str, u64, u64),
     ) -> Result<Archive, String> {
         let placed = |error: String| format!("{}: {error}", path.display());
-        let (limit, cache) = (trim::limit()?, cache::root(cache)?);
+        let limit = trim::limit()?;
+        let cache = cache::root(cache)?;
         let copy = store::copy_folder(path, &cache).map_err(placed)?;
         let lease = Lease::take(&cache, std::slice::from_ref(&copy))?;
         let refused = |error| {
@@ -153,7 +154,8 @@ impl Archive {
         for layer in &manifest.layers {
             sizes.push(self.store.member(&layer.blob.name)?.limit());
         }
-        let (mut done, total) = (0, sizes.iter().sum());
+        let mut done = 0;
+        let total = sizes.iter().sum();
         let mut tree = merge::Tree::new();
         progress(what, 0, total);
         for (at, layer) in manifest.layers.iter().enumerate() {

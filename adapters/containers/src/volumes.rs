@@ -99,7 +99,8 @@ pub fn notes(users: &[User<'_>], all: &[Placed]) -> Vec<String> {
 
 /// Docker creates a service after those that it depends on.
 fn order_of_start(users: &[User<'_>]) -> Vec<usize> {
-    let (mut left, mut order) = (Vec::from_iter(0..users.len()), Vec::new());
+    let mut left = Vec::from_iter(0..users.len());
+    let mut order = Vec::new();
     while !left.is_empty() {
         let is_left = |name: &str| left.iter().any(|at| users[*at].0.name == name);
         let free = left
@@ -216,7 +217,8 @@ pub fn is_filled(mount: &Mount) -> bool {
 
 /// The users that Docker must create before this one.
 fn dependencies(user: usize, users: &[User<'_>]) -> Vec<usize> {
-    let (mut all, mut open) = (Vec::new(), vec![user]);
+    let mut all = Vec::new();
+    let mut open = vec![user];
     while let Some(next) = open.pop() {
         for (name, _) in &users[next].0.depends_on {
             let new = users.iter().position(|it| it.0.name == *name).filter(|it| !all.contains(it));

@@ -87,7 +87,8 @@ fn on_new_thread(
     go_on: &dyn Fn(Time) -> bool,
     simulate: Simulate<'_>,
 ) -> RunOutput {
-    let (now, is_stopped) = (&AtomicU64::new(0), &AtomicBool::new(!go_on(Time::ZERO)));
+    let now = &AtomicU64::new(0);
+    let is_stopped = &AtomicBool::new(!go_on(Time::ZERO));
     let (running, ended) = mpsc::channel();
     let run = move || {
         let _ = running.send(STEP.with(Arc::clone));

@@ -36,7 +36,8 @@ fn name_and_version(folder: &[u8]) -> Option<(&str, &str)> {
     let is_plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.+".contains(byte);
     let folder = str::from_utf8(folder).ok().filter(|_| folder.iter().all(is_plain))?;
     let dash = folder[..folder.find('.')?].rfind('-')?;
-    let (name, version) = (&folder[..dash], &folder[dash + 1..]);
+    let name = &folder[..dash];
+    let version = &folder[dash + 1..];
     version.starts_with(|first: char| first.is_ascii_digit()).then_some((name, version))
 }
 

@@ -31,11 +31,12 @@ impl Project {
 
     /// The project in the current directory. The root directory is no project.
     pub fn here() -> Project {
-        let (mut project, folder) =
-            (Project::default(), std::env::current_dir().unwrap_or_default());
+        let mut project = Project::default();
+        let folder = std::env::current_dir().unwrap_or_default();
         let Some(real) = folder.to_str().filter(|path| path.len() > 1) else { return project };
         project.folders.push((HERE.into(), real.into()));
-        let (mut fixed, mut real) = (parent(HERE), parent(real));
+        let mut fixed = parent(HERE);
+        let mut real = parent(real);
         while !fixed.is_empty() {
             project.above.push((fixed.into(), real.into()));
             (fixed, real) = (parent(fixed), parent(real));

@@ -29,7 +29,9 @@ impl fmt::Debug for Json {
 
 /// The value of a text, or null if it is no JSON.
 pub fn parse(text: &str) -> Value {
-    let (mut exact, mut copied, mut at) = (String::new(), 0, 0);
+    let mut exact = String::new();
+    let mut copied = 0;
+    let mut at = 0;
     let bytes = text.as_bytes();
     while at < bytes.len() {
         let start = at;
@@ -72,7 +74,8 @@ fn abridge(value: &Value, most: usize, is_outer: bool) -> Value {
     let more = |all: usize| Value::from(format!("{} more", all - most));
     match value {
         Value::Array(items) if items.len() > most + 1 => {
-            let (start, end) = (&items[..most / 2], &items[items.len() - most / 2..]);
+            let start = &items[..most / 2];
+            let end = &items[items.len() - most / 2..];
             start
                 .iter()
                 .map(inner)

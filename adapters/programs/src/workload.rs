@@ -138,7 +138,8 @@ impl Model for Requests {
     const FINAL_CHECK: Option<FinalCheck<Self>> =
         FinalCheck::new(checkers::balances::PROPERTIES, bank::judge);
     const JUDGED: Judged<Self> = Judged::ByLoad(&{
-        let (mut names, mut place) = ([""; JUDGED.len()], 0);
+        let mut names = [""; JUDGED.len()];
+        let mut place = 0;
         while place < names.len() {
             names[place] = JUDGED[place].0;
             place += 1;
@@ -168,7 +169,8 @@ impl Model for Requests {
         Some(Box::<check::Check>::default())
     }
     fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
-        let (workload, unused) = (clients.load.workload, "this workload does not use it");
+        let workload = clients.load.workload;
+        let unused = "this workload does not use it";
         Vec::from_iter(SettingWarning::all_ignored(&[
             (true, "clients.patience", "these clients give up after `timeout`"),
             (clients.interval.is_none(), "clients.bursts", "it needs `interval`"),

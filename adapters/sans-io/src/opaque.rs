@@ -20,7 +20,8 @@ struct Parcel<M> {
 
 impl<M: Debug> Sent<M> {
     pub(crate) fn new<L: Library<Message = M>>(message: M) -> Sent<M> {
-        let (kind, size) = (L::kind(&message), L::size(&message));
+        let kind = L::kind(&message);
+        let size = L::size(&message);
         assert!(kind < L::KINDS.len(), "`kind` returns {kind}, which is no place in `KINDS`");
         Sent(Rc::new(Parcel {
             message: RefCell::new(Some(message)),

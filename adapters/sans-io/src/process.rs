@@ -34,7 +34,8 @@ impl<L: Library> SansIo<L> {
 
 /// Runs code of the library with the clocks of its node.
 fn inside<L: Library, R>(mut io: Io<'_, L>, code: impl FnOnce(&mut Io<'_, L>) -> R) -> R {
-    let (id, clocks) = (io.id(), linked::clocks((io.now(), io.wall()), io.rng().bits()));
+    let id = io.id();
+    let clocks = linked::clocks((io.now(), io.wall()), io.rng().bits());
     let (result, escape) =
         linked::inside(id, clocks, || catch_unwind(AssertUnwindSafe(|| code(&mut io))));
     // After an escape, a panic is only its result.

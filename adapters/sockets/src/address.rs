@@ -156,8 +156,8 @@ pub(crate) fn receiver<'a, T>(
         if sockets.contains_key(&wanted) {
             return Some(wanted);
         }
-        let (mut rng, all) =
-            (Rng::named(from.into(), 0), members.iter().filter(|it| it.0 == wanted));
+        let mut rng = Rng::named(from.into(), 0);
+        let all = members.iter().filter(|it| it.0 == wanted);
         all.map(|it| it.1).max_by_key(|own| (rank(&sockets[own]), rng.bits()))
     })?;
     sockets.get_mut(&binding)

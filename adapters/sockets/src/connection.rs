@@ -115,7 +115,9 @@ impl Connection {
             heard: wire.now,
             ..Incoming::default()
         };
-        let (outgoing, is_open, queued) = (Outgoing::default(), !ends.is_server, Time::NEVER);
+        let outgoing = Outgoing::default();
+        let is_open = !ends.is_server;
+        let queued = Time::NEVER;
         let timeouts = Timeouts { patience: PATIENCE, keepalive: None };
         let mut connection = Connection {
             ends,

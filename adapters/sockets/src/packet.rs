@@ -124,7 +124,9 @@ pub enum Body {
 impl Segment {
     /// The answer of a machine that does not know this connection.
     pub(crate) fn reset(&self) -> Option<Packet> {
-        let (from, to, is_reply) = (self.to, self.from, !self.is_reply);
+        let from = self.to;
+        let to = self.from;
+        let is_reply = !self.is_reply;
         let reset = Segment { from, to, is_reply, number: 0, ack: 0, body: Body::Reset, ..*self };
         (self.body != Body::Reset).then_some(Packet::Tcp(reset))
     }

@@ -43,7 +43,8 @@ pub struct Listener {
 impl Tcp {
     pub fn new(rng: &mut Rng) -> Tcp {
         let (connections, accepted, listeners, timers) = Default::default();
-        let (last_id, rng) = (rng.bits() >> 1, Rng::at(rng.bits()));
+        let last_id = rng.bits() >> 1;
+        let rng = Rng::at(rng.bits());
         Tcp {
             last_id,
             rng,

@@ -141,7 +141,8 @@ impl Starting {
         shims::allow_thread();
         self.count += 1;
         let name = format!("blocking-{}", self.count);
-        let (turn, reports) = (Arc::<Turn>::default(), mpsc::channel());
+        let turn = Arc::<Turn>::default();
+        let reports = mpsc::channel();
         self.threads.push(Thread {
             turn: turn.clone(),
             reports: reports.1,

@@ -79,7 +79,8 @@ impl<A: App> Client<A> {
     async fn until_given_up(&mut self, id: RequestId, waiting: &mut VecDeque<Asked<A::Service>>) {
         loop {
             let (node, next) = self.receive().await;
-            let (repeated, oldest) = (next.id, next.oldest);
+            let repeated = next.id;
+            let oldest = next.oldest;
             let is_over = |id: RequestId| id == repeated || id.number < oldest;
             waiting.retain(|(_, request)| !is_over(request.id));
             waiting.push_back((node, next));

@@ -103,7 +103,8 @@ pub async fn hard_link(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io
 pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<()> {
     let to = text(to);
     on(from, |files, from| {
-        let (from, to) = (resolve(files, from)?, resolve(files, &to)?);
+        let from = resolve(files, from)?;
+        let to = resolve(files, &to)?;
         check_rename(files, [&from, &to], true)?;
         files.rename(&from.path, &to.path)
     })

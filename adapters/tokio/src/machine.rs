@@ -61,7 +61,8 @@ impl Machine {
         let now = self.kernel().now;
         let (before, _) = std::mem::replace(&mut self.clocks, (now, wall));
         let passed = if self.runtime.is_some() { now.since(before) } else { Span::ZERO };
-        let (seed, mut sleep) = (self.seeds.bits(), None);
+        let seed = self.seeds.bits();
+        let mut sleep = None;
         self.kernel().woken.reverse();
         let failure = self.enter(|runtime, clocks| {
             let runtime = runtime.get_or_insert_with(|| Runtime::new(seed));
@@ -79,8 +80,8 @@ impl Machine {
 
     /// Records whether the node still has something to do.
     pub fn note_progress(&mut self) {
-        let (id, has_tasks) =
-            (self.kernel().id, self.runtime.as_ref().is_some_and(Runtime::has_tasks));
+        let id = self.kernel().id;
+        let has_tasks = self.runtime.as_ref().is_some_and(Runtime::has_tasks);
         let is_idle = self.next_due() == Time::NEVER && self.kernel().syncs.is_empty();
         let has_real_threads = self.runtime.as_ref().is_some_and(Runtime::has_real_threads);
         run::with(|run| {
@@ -91,7 +92,8 @@ impl Machine {
     }
 
     fn enter(&mut self, code: impl FnOnce(&mut Option<Runtime>, Virtual)) -> Option<String> {
-        let (id, clocks) = (self.kernel().id, linked::clocks(self.clocks, self.seeds.bits()));
+        let id = self.kernel().id;
+        let clocks = linked::clocks(self.clocks, self.seeds.bits());
         let runtime = &mut self.runtime;
         let code = || {
             if catch_unwind(AssertUnwindSafe(|| code(runtime, clocks))).is_err() {

@@ -54,7 +54,8 @@ impl<A: App> Tokio<A> {
         let mut machine = Machine::new(ctx.id(), ctx.nodes(), ctx.rng());
         ctx.files().follow(A::DISK);
         machine.kernel().host_names = A::host_names;
-        let (id, is_watched) = (ctx.id(), run::with(|run| run.finishes.has_only_assertions));
+        let id = ctx.id();
+        let is_watched = run::with(|run| run.finishes.has_only_assertions);
         let process =
             Tokio(Shared::new(Running { machine, requests, alarm: Time::NEVER, is_watched }));
         let spawn = || {
@@ -152,7 +153,9 @@ impl<A: App> Process for Tokio<A> {
     const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
 
     fn boot(config: &A::Config, _: &[()], ctx: &mut Context<Self>) -> Self {
-        let (id, nodes, config) = (ctx.id(), ctx.nodes(), config.clone());
+        let id = ctx.id();
+        let nodes = ctx.nodes();
+        let config = config.clone();
         let has_only_assertions = has_only_assertions::<A>(&config);
         run::with(|run| run.finishes.starts(id, has_only_assertions));
         Self::start(ctx, |requests| A::node(Node { id, nodes, config, requests }))
@@ -201,7 +204,9 @@ impl<A: App> Foreign for Tokio<A> {
         packet.reset()
     }
     fn boot_library(config: &A::Config, ctx: &mut Context<Self>) -> Option<Self> {
-        let (id, nodes, config) = (ctx.id(), ctx.nodes(), config.clone());
+        let id = ctx.id();
+        let nodes = ctx.nodes();
+        let config = config.clone();
         let main = |calls| A::client(Client { id, nodes, config, calls });
         has_client::<A>().then(|| Self::start(ctx, main))
     }

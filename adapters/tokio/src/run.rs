@@ -79,7 +79,8 @@ pub(crate) fn isolated<A: crate::App>(
 fn prepare(seed: u64, recovery: Span, has_driver: bool) {
     let mut rng = Rng::named(seed, 0);
     // Seeds differ in how much they disturb: some bugs need long calm stretches.
-    let (preempts, splits_reads) = ([0, 0, 32, 4][rng.index(4)], rng.below(4) == 0);
+    let preempts = [0, 0, 32, 4][rng.index(4)];
+    let splits_reads = rng.below(4) == 0;
     RUN.set(Run { preempts, splits_reads, has_driver, is_isolated: true, ..Run::default() });
     with(|run| run.served.patience = Span(recovery.0 / 2));
 }

@@ -59,8 +59,8 @@ impl Search {
 
     pub fn run(&mut self, limit: u64) -> Verdict {
         (self.work, self.limit) = (0, limit);
-        let (mut depth, is_total_right) =
-            (1, self.excess.iter().fold(0, |sum: i64, it| sum.wrapping_add(*it)) == 0);
+        let mut depth = 1;
+        let is_total_right = self.excess.iter().fold(0, |sum: i64, it| sum.wrapping_add(*it)) == 0;
         while self.work < limit {
             self.is_cut = false;
             if is_total_right && self.close(0, depth) {
@@ -103,7 +103,8 @@ impl Search {
         // Each wrong account needs one of its helpers, so the one with the fewest has the fewest branches.
         let mut narrowest = None;
         for account in (0..self.excess.len()).filter(|account| self.excess[*account] != 0) {
-            let (mut count, mut sum) = (0, 0);
+            let mut count = 0;
+            let mut sum = 0;
             for place in self.helpers(first, account) {
                 (count, sum) = (count + 1, sum + self.offers[place].1.amount);
             }

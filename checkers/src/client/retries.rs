@@ -41,7 +41,8 @@ mod tests {
 
     #[test]
     fn pauses_double_up_to_the_limit_and_jitter_spreads_them() {
-        let (rng, backoff) = (&mut Rng::named(1, 1), Some(SpanRange::millis(100, 500)));
+        let rng = &mut Rng::named(1, 1);
+        let backoff = Some(SpanRange::millis(100, 500));
         let plain = Backoff { backoff, jitter: false };
         let pauses = [1, 2, 3, 4, 200].map(|failures| plain.pause(failures, rng).unwrap());
         assert_eq!(pauses, [100, 200, 400, 500, 500].map(Span::millis));

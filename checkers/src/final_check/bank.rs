@@ -29,8 +29,10 @@ pub(crate) fn check(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
 
 /// Tries only the kinds of operation that the protocol has served.
 fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
-    let (mut accounts, mut lists) = (Used::default(), Used::default());
-    let (mut last_transfer, mut has_lists) = (None, false);
+    let mut accounts = Used::default();
+    let mut lists = Used::default();
+    let mut last_transfer = None;
+    let mut has_lists = false;
     for one in cluster.history().iter().filter(|_| exam.tries_keys) {
         let works = one.invoked >= exam.healed && has_succeeded(one);
         match one.op {
@@ -67,7 +69,8 @@ fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
 
 /// A saga may still be on its way, so the audit is repeated until it fits.
 fn audit(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam, accounts: u32) {
-    let (op, mut last) = (BankOp::Audit { accounts }, None);
+    let op = BankOp::Audit { accounts };
+    let mut last = None;
     exam.is_new_question = !cluster
         .history()
         .iter()

@@ -179,7 +179,8 @@ impl<'t> Parser<'t> {
 
     #[inline(always)]
     fn skip(&mut self, class: u8) {
-        let (bytes, mut at) = (self.text.as_bytes(), self.at);
+        let bytes = self.text.as_bytes();
+        let mut at = self.at;
         while at < bytes.len() && self.classes[usize::from(bytes[at])] == class {
             at += 1;
         }
@@ -216,8 +217,12 @@ impl<'t> Parser<'t> {
     /// Adds the next words, keywords and texts without escapes on this line, and returns their number. Nearly all of a
     /// history passes through this loop.
     fn push_simple_values(&mut self) -> usize {
-        let (text, classes, line, before) = (self.text, self.classes, self.line, self.tokens.len());
-        let (bytes, mut at) = (text.as_bytes(), self.at);
+        let text = self.text;
+        let classes = self.classes;
+        let line = self.line;
+        let before = self.tokens.len();
+        let bytes = text.as_bytes();
+        let mut at = self.at;
         while let Some(&first) = bytes.get(at) {
             let (kind, start) = match (classes[usize::from(first)], first) {
                 (SPACE, _) => {
@@ -245,7 +250,8 @@ impl<'t> Parser<'t> {
     }
 
     fn push_nested(&mut self, depth: usize) -> Result<bool, Error> {
-        let (line, first) = (self.line, self.tokens.len());
+        let line = self.line;
+        let first = self.tokens.len();
         let error = |message: &str| Err(Error::new(line as usize, message));
         let (kind, open, close) = match self.text.as_bytes()[self.at..] {
             _ if depth > DEEPEST => return error("the values are nested too deeply"),
@@ -274,7 +280,9 @@ impl<'t> Parser<'t> {
 
     /// `#tag value`, `#_ discarded`, or a number such as `##Inf`.
     fn push_tagged(&mut self, depth: usize) -> Result<bool, Error> {
-        let (line, first, start) = (self.line, self.tokens.len(), self.at);
+        let line = self.line;
+        let first = self.tokens.len();
+        let start = self.at;
         let tag = self.word(start);
         if tag.starts_with("##") {
             self.tokens.push(Token { kind: Kind::Word, line, size: 1, text: tag });
@@ -296,7 +304,8 @@ impl<'t> Parser<'t> {
 
     #[inline(always)]
     fn string(&mut self) -> Result<&'t str, Error> {
-        let (line, start) = (self.line, self.at + 1);
+        let line = self.line;
+        let start = self.at + 1;
         let mut at = start;
         while let Some(byte) = self.text.as_bytes().get(at) {
             match byte {

@@ -64,7 +64,9 @@ impl Ledger {
     /// Records a violation, unless the property has one already. This counts no case.
     pub fn fail(&mut self, property: Property, why: String) {
         if self.violation(property.name).is_none() {
-            let (violation, at, step) = (property.violation(why), self.now, self.step);
+            let violation = property.violation(why);
+            let at = self.now;
+            let step = self.step;
             let is_earlier =
                 |old: &TimedViolation| (old.step, old.violation.property) < (step, property.name);
             let place = self.found.partition_point(is_earlier);

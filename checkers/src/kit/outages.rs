@@ -43,7 +43,8 @@ struct Outage {
 impl Outages {
     /// Call this for every fault that starts or heals.
     pub fn see(&mut self, step: &FaultStep<'_>) {
-        let (starts, is_crash) = (step.phase == FaultPhase::Strikes, step.kind.is_crash());
+        let starts = step.phase == FaultPhase::Strikes;
+        let is_crash = step.kind.is_crash();
         self.open.retain(|Outage { fault, process, .. }| {
             let restarts = starts && step.kind == FaultKind::Restart && step.hit.contains(process);
             let ends = restarts || step.phase == FaultPhase::Heals && *fault == step.id;
@@ -95,7 +96,9 @@ mod tests {
     const NODE: NodeId = NodeId(1);
 
     fn see(outages: &mut Outages, at: u64, nth: u32, kind: FaultKind, phase: FaultPhase) {
-        let (at, id, hit) = (Time(at), FaultId { fault: 1, nth }, &[NODE]);
+        let at = Time(at);
+        let id = FaultId { fault: 1, nth };
+        let hit = &[NODE];
         outages.see(&FaultStep { at, number: 0, next_event: 0, id, kind, phase, hit, words: "" });
     }
 

@@ -232,7 +232,8 @@ impl<'t> Dfs<'t> {
         self.most_ordered = self.most_ordered.max(self.ordered);
         let (call, ret) = self.nodes[number];
         for node in [call as usize, ret as usize] {
-            let (prev, next) = (self.prev[node], self.next[node]);
+            let prev = self.prev[node];
+            let next = self.next[node];
             self.next[prev as usize] = next;
             self.prev[next as usize] = prev;
         }
@@ -242,7 +243,8 @@ impl<'t> Dfs<'t> {
         self.ordered -= 1;
         let (call, ret) = self.nodes[number];
         for node in [ret as usize, call as usize] {
-            let (prev, next) = (self.prev[node], self.next[node]);
+            let prev = self.prev[node];
+            let next = self.next[node];
             self.next[prev as usize] = node as u32;
             self.prev[next as usize] = node as u32;
         }

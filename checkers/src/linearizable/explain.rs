@@ -109,7 +109,8 @@ fn bisect(
     let mut returns: Vec<u64> =
         seen.iter().map(|one| one.ret).filter(|ret| *ret != u64::MAX).collect();
     returns.sort_unstable();
-    let (mut low, mut high) = (0, returns.len().checked_sub(1)?);
+    let mut low = 0;
+    let mut high = returns.len().checked_sub(1)?;
     if let Some(blamed) = blamed {
         // The known culprits suffice for a violation, so it has occurred by the time when the last of them has
         // returned.
@@ -243,7 +244,8 @@ impl<S: Model> Describer<'_, '_, S> {
     /// A sentence for a read of a register, if its mistake is a common one.
     fn of_read(&self, read: &KeyOp<'_, S>, value: &S::Reply) -> Option<String> {
         let only = self.fewest.iter().all(|one| S::access(one.act.op) != Access::Other);
-        let (who, text) = (self.name(read), S::show_reply(value));
+        let who = self.name(read);
+        let text = S::show_reply(value);
         if S::has_siblings(value) {
             return Some(format!(
                 "{who} returned the siblings {text}, but a single copy has only one value"
@@ -313,7 +315,8 @@ impl<S: Model> Describer<'_, '_, S> {
             }
             None => return None,
         };
-        let (who, other) = (self.name(read), self.name(newer));
+        let who = self.name(read);
+        let other = self.name(newer);
         let answer = S::show_reply(self.value_read(newer)?);
         Some(format!(
             "{who} returned the old value {text} after {other} had returned {answer}: {known}"
@@ -331,7 +334,8 @@ impl<S: Model> Describer<'_, '_, S> {
         if self.fewest.len() > 1 {
             return None;
         }
-        let (read, mut failed) = (self.fewest.first()?, None);
+        let read = self.fewest.first()?;
+        let mut failed = None;
         for one in self.history {
             match S::access(&one.op) {
                 Access::Other => return None,

@@ -166,7 +166,8 @@ impl Lists<'_> {
 
     /// A number was never written, or only later.
     fn unwritten(&self) -> Option<Conflict> {
-        let (who, text) = (self.name(self.read), self.list(self.read));
+        let who = self.name(self.read);
+        let text = self.list(self.read);
         for number in self.saw {
             match self.writers.get(number) {
                 Some(Some(writer)) if self.seen[*writer].call > self.seen[self.read].ret => {
@@ -216,7 +217,9 @@ impl Lists<'_> {
             self.seen[*one].call > since && self.seen[*one].ret < self.seen[self.read].call
         });
         let by = before.find(|one| shows(*one))?;
-        let (who, text, other) = (self.name(self.read), self.text(self.saw), self.name(by));
+        let who = self.name(self.read);
+        let text = self.text(self.saw);
+        let other = self.name(by);
         let verb = self.verb(self.read);
         let started_later = |number: &u64| {
             self.writer(*number).is_some_and(|writer| self.seen[writer].call > self.seen[by].ret)
@@ -257,7 +260,8 @@ impl Lists<'_> {
         };
         self.writer(*self.saw.first()?)?;
         let longer = self.over.iter().copied().find(is_longer)?;
-        let (text, other) = (self.text(self.saw), self.name(longer));
+        let text = self.text(self.saw);
+        let other = self.name(longer);
         let sentence = format!(
             "{} {} the old value {text} after {other} had returned {}",
             self.name(self.read),

@@ -147,7 +147,8 @@ fn judge_specified<S: Model>(
     order: &[RequestId],
     budget: Budget<'_>,
 ) -> (Judgement, Option<Explanation>) {
-    let (initial, witness) = (S::default(), Witness::of(order));
+    let initial = S::default();
+    let witness = Witness::of(order);
     let mut wrong: Option<Explanation> = None;
     let mut explained = |seen: &[KeyOp<'_, S>]| {
         let order = witness.linearization(&initial, history, seen);

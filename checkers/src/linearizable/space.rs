@@ -23,7 +23,8 @@ impl<'a> Space<'a> {
     /// operations, relaxed or not, cannot distinguish them.
     #[inline(never)]
     pub fn new<S: Model>(initial: &S, seen: &[KeyOp<'a, S>]) -> (Self, Timeline) {
-        let (mut all, mut acts) = (Vec::new(), Numbers::new());
+        let mut all = Vec::new();
+        let mut acts = Numbers::new();
         let mut timeline = Timeline::default();
         for one in seen {
             all.push(one.act);

@@ -34,7 +34,8 @@ pub(super) fn violation<S: Model>(
             Some((at, Ending::Ok(received))) if *received == reply => (*at, "returned"),
             _ => (operation.invoked, "makes the service return"),
         };
-        let (who, reply) = (S::cite(operation), S::show_reply(&reply));
+        let who = S::cite(operation);
+        let reply = S::show_reply(&reply);
         return Some(Explanation {
             key: S::key(&operation.op),
             operations: vec![operation.id],
@@ -52,7 +53,8 @@ pub(super) fn violation<S: Model>(
 /// the witness. One without a place stays behind the operation that was called before it.
 fn completed(mut found: Vec<usize>, all: Vec<(Option<u64>, usize)>) -> Vec<usize> {
     let known: rustc_hash::FxHashSet<usize> = found.iter().copied().collect();
-    let (mut rest, mut last) = (Vec::new(), 0);
+    let mut rest = Vec::new();
+    let mut last = 0;
     for (place, index) in all {
         last = place.unwrap_or(last);
         rest.extend((!known.contains(&index)).then_some((last, index)));

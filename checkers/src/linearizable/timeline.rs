@@ -71,7 +71,8 @@ impl Timeline {
     /// Sorts the calls and returns by time, and gives operations that overlap different slots.
     pub fn give_slots(&mut self) {
         self.points.sort_by_key(|(place, _)| *place);
-        let (mut free, mut slots) = (Vec::new(), 0);
+        let mut free = Vec::new();
+        let mut slots = 0;
         for (_, point) in &self.points {
             match *point {
                 Point::Call(number) => {

@@ -98,9 +98,11 @@ impl<'a, S: Model> Key<'a, S> {
         let mut sweep = Sweep::new(&timeline);
         let budget = budget + 64 * self.seen.len() as u64;
         // Looking at a window takes linear time, so it waits until the search has stalled for about as long.
-        let (mut stalled, patience) = (0, 4 + self.seen.len() as u64 / (16 * TURN));
+        let mut stalled = 0;
+        let patience = 4 + self.seen.len() as u64 / (16 * TURN);
         loop {
-            let (turn, before) = (dfs.spent.clamp(64, TURN), dfs.most_ordered);
+            let turn = dfs.spent.clamp(64, TURN);
+            let before = dfs.most_ordered;
             let mut found = dfs.run(&mut space, dfs.spent + turn);
             // While the depth-first search advances quickly, the sweep would only repeat its work.
             if found.is_none() && (dfs.most_ordered - before) * 16 < turn {
@@ -133,7 +135,8 @@ impl<'a, S: Model> Key<'a, S> {
             let later = seen.iter().filter(|one| one.ret > write.call && one.index != write.index);
             let later = later
                 .filter_map(|one| if one.call > write.ret { Some(*one) } else { one.relaxed() });
-            let (later, mut state) = (later.collect::<Vec<_>>(), initial.clone());
+            let later = later.collect::<Vec<_>>();
+            let mut state = initial.clone();
             state.apply(write.act.op);
             explain::is_broken(&state, &later).then_some((write, state, later))
         })
@@ -197,7 +200,8 @@ fn stale_read<'a, S: Model>(
 ) -> Option<Blamed<'a, S>> {
     let read = seen.iter().find(|one| one.ret == place)?;
     let value = read.act.reply.filter(|_| S::access(read.act.op) == Access::Read)?;
-    let (mut writes, mut newer) = (Vec::<&KeyOp<'a, S>>::new(), None);
+    let mut writes = Vec::<&KeyOp<'a, S>>::new();
+    let mut newer = None;
     for one in seen.iter().take_while(|one| one.call < place) {
         let differs = match S::access(one.act.op) {
             Access::Other => return None,
@@ -248,10 +252,12 @@ mod tests {
 
     /// Four clients use a correct register, and some results get lost.
     fn linearizable(rng: &mut Rng) -> History<CasRegister> {
-        let (mut history, mut register) = (History::new(), CasRegister(None));
+        let mut history = History::new();
+        let mut register = CasRegister(None);
         let mut clients = [None; 4];
         for number in 0..120 {
-            let (client, value) = (rng.index(4), rng.below(3) as i64);
+            let client = rng.index(4);
+            let value = rng.below(3) as i64;
             clients[client] = match clients[client] {
                 None => {
                     let id = RequestId { client: NodeId::client(client as u32), number };

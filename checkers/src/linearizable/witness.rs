@@ -61,7 +61,8 @@ impl Witness {
         seen: &[Interval],
         request: &dyn Fn(usize) -> (RequestId, bool),
     ) -> Option<(Vec<Numbered>, Vec<Numbered>)> {
-        let (mut placed, mut reads) = (Vec::new(), Vec::new());
+        let mut placed = Vec::new();
+        let mut reads = Vec::new();
         for (one, interval) in seen.iter().enumerate() {
             let (id, is_read) = request(one);
             match self.0.get(&id) {
@@ -129,13 +130,15 @@ fn with_reads(
     reads: &[Numbered],
     explains: &mut dyn FnMut(usize) -> bool,
 ) -> Option<Vec<usize>> {
-    let (bounds, mut order) = (Bounds::of(placed), Vec::new());
+    let bounds = Bounds::of(placed);
+    let mut order = Vec::new();
     let mut take = |one| {
         let fits = explains(one);
         order.extend(fits.then_some(one));
         fits
     };
-    let (mut reads, mut open) = (reads.iter().peekable(), Vec::<Numbered>::new());
+    let mut reads = reads.iter().peekable();
+    let mut open = Vec::<Numbered>::new();
     for place in 0..=placed.len() {
         open.retain(|(one, _)| !take(*one));
         // A read comes after those that returned before its call.

@@ -209,7 +209,8 @@ impl DecisionWorkload {
         let DecisionLoad { rivals, proposals, reads, .. } = self.load;
         let clients = self.count.max(1);
         let rivals = if rivals == 0 { clients } else { rivals.min(clients) };
-        let (group, groups) = (self.index / rivals, clients.div_ceil(rivals));
+        let group = self.index / rivals;
+        let groups = clients.div_ceil(rivals);
         let shares = u64::from(proposals) + u64::from(reads);
         if ctx.rng().below(shares.max(1)) < u64::from(reads) {
             let back = (ctx.rng().below(2) as u32).min(self.proposed);

@@ -75,7 +75,8 @@ impl Agreement {
         match known.value {
             None => known.value = Some((node, epoch, value)),
             Some((first, before, other)) if other != value => {
-                let (epoch, before) = (name_of(epoch, wording), name_of(before, wording));
+                let epoch = name_of(epoch, wording);
+                let before = name_of(before, wording);
                 return Err(format!(
                     "{node} decided {value:016x} for slot {slot} in {epoch}, \
                      but {first} had decided {other:016x} in {before}"

@@ -49,7 +49,8 @@ impl AtomicCommitment {
         let all = (transaction, NodeId(0))..=(transaction, NodeId(u32::MAX));
         let mut found: Vec<Violation> = Vec::new();
         for ((_, other), _) in self.concluded.range(all).filter(|(_, other)| **other != commits) {
-            let (before, now) = (outcome(!commits), outcome(commits));
+            let before = outcome(!commits);
+            let now = outcome(commits);
             let what = format!("{node} {now} transaction {name}");
             let violation = if *other == node {
                 OUTCOME_STANDS.violation(format!("{what}, but it had {before} it earlier"))

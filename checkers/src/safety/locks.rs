@@ -155,7 +155,9 @@ mod tests {
     #[test]
     fn a_pause_of_the_holder_explains_an_overlap_and_its_crash_prevents_one() {
         let see = |locks: &mut Locks, kind, client| {
-            let (at, id, phase) = (Time(2), FaultId { fault: 1, nth: 1 }, FaultPhase::Strikes);
+            let at = Time(2);
+            let id = FaultId { fault: 1, nth: 1 };
+            let phase = FaultPhase::Strikes;
             locks.see_fault(&FaultStep {
                 at,
                 number: 0,

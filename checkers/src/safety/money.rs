@@ -20,7 +20,8 @@ pub struct AuditsAddUp {
 
 impl AuditsAddUp {
     fn judge(&self, node: NodeId, id: RequestId, balances: &[u64]) -> Result<(), String> {
-        let (held, opened) = (balances.iter().sum::<u64>(), balances.len() as u64 * OPENING);
+        let held = balances.iter().sum::<u64>();
+        let opened = balances.len() as u64 * OPENING;
         if held == opened || balances.len() < self.highest as usize {
             return Ok(());
         }
@@ -73,7 +74,8 @@ impl<P: Teller> Invariant<P> for ConservesMoney {
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, nodes: &Nodes<P>, _: &Step<'_, P>) -> Result<(), Violation> {
-        let (mut up, mut surplus) = (0, 0);
+        let mut up = 0;
+        let mut surplus = 0;
         for (_, process) in nodes.live() {
             let Some(own) = process.surplus() else { return Ok(()) };
             (up, surplus) = (up + 1, surplus + own);

@@ -32,7 +32,8 @@ struct Inferred<'h> {
 impl Check<'_> {
     /// The verdict, and whether its first forbidden anomaly proves it alone. The conflict is not shrunk.
     pub fn decide(self, history: &[Transaction]) -> (Judgement, bool) {
-        let (mut guesses, mut involved) = (Guesses::default(), Vec::new());
+        let mut guesses = Guesses::default();
+        let mut involved = Vec::new();
         for _ in 0..self.demand.guesses.max(1) {
             let Some(mut judgement) = self.attempt(history, None, &mut guesses) else { break };
             if judgement.verdict != Verdict::Broken {
@@ -170,7 +171,8 @@ impl Check<'_> {
             }
             orders.push(order);
         }
-        let (mut graph, mut unseen) = (Graph::new(history.len()), Vec::new());
+        let mut graph = Graph::new(history.len());
+        let mut unseen = Vec::new();
         for (key, order) in known.keys.iter().zip(orders) {
             self.meter.spend(key.reads.len() + key.writes.len())?;
             match order {
@@ -198,7 +200,8 @@ impl Check<'_> {
         graph: &mut Graph,
         unseen: &[Vec<At>],
     ) -> Option<Stage> {
-        let (mut stage, mut order) = (Stage::Data, Vec::new());
+        let mut stage = Stage::Data;
+        let mut order = Vec::new();
         let [plain, with_sessions] = match self.demand.level.has_snapshots() {
             true => [Level::SnapshotIsolation, Level::StrongSessionSnapshotIsolation],
             false => [Level::Serializable, Level::StrongSessionSerializable],

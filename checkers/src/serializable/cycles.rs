@@ -96,7 +96,8 @@ impl View {
             }
         }
         for edge in graph.edges.edge_references() {
-            let (from, to) = (places[edge.source().index()], places[edge.target().index()]);
+            let from = places[edge.source().index()];
+            let to = places[edge.target().index()];
             let kind = edge.weight().kind;
             if from == u32::MAX || to == u32::MAX || !follows(class, stage, kind) {
                 continue;
@@ -109,7 +110,8 @@ impl View {
                     (_, Class::Apart) => u32::from(anti),
                     _ => 0,
                 };
-                let (from, to) = (from + layer, to + next);
+                let from = from + layer;
+                let to = to + next;
                 view.edges.add_edge(
                     NodeIndex::new(from as usize),
                     NodeIndex::new(to as usize),
@@ -255,7 +257,8 @@ fn name(graph: &Graph, path: &[EdgeIndex]) -> Cycle {
     let mut steps: Vec<Step> = Vec::new();
     for edge in path {
         let Some((from, to)) = graph.edges.edge_endpoints(*edge) else { continue };
-        let (from, to) = (from.index() as u32, to.index() as u32);
+        let from = from.index() as u32;
+        let to = to.index() as u32;
         let edge = graph.edges[*edge];
         match steps.last_mut() {
             Some(step) if edge.kind == Kind::Through => {

@@ -231,7 +231,8 @@ mod tests {
             let mut rng = Rng::named(1, seed);
             let size = 1 + rng.below(12) as u32;
             let mut draw = || (0..size).filter(|_| rng.below(2) == 0).collect::<Vec<u32>>();
-            let (sources, targets) = (draw(), draw());
+            let sources = draw();
+            let targets = draw();
             let mut graph = Graph::new(size as usize);
             let from: Vec<_> = sources.iter().map(|source| (*source, edge)).collect();
             let to: Vec<_> = targets.iter().map(|target| At { txn: *target, micro: 0 }).collect();

@@ -101,7 +101,8 @@ impl<'h> Known<'h> {
             meter.spend(transaction.micros.len())?;
             let mut own = FxHashMap::<u32, Own<'h>>::default();
             for (step, micro) in transaction.micros.iter().zip(0..) {
-                let (name, fresh) = (step.key(), known.keys.len() as u32);
+                let name = step.key();
+                let fresh = known.keys.len() as u32;
                 let key = *known.numbers.entry(name).or_insert(fresh);
                 if key == fresh {
                     known.keys.push(Key { name, ..Key::default() });
@@ -118,7 +119,8 @@ impl<'h> Known<'h> {
     }
 
     fn take(&mut self, key: u32, at: At, own: &mut Own<'h>, findings: &mut Findings) {
-        let (step, number) = (self.step(at), self.number(at.txn));
+        let step = self.step(at);
+        let number = self.number(at.txn);
         let key = &mut self.keys[key as usize];
         match step {
             Micro::Append { .. } | Micro::List { .. } => key.lists = true,
@@ -145,7 +147,8 @@ impl<'h> Known<'h> {
                 )
             });
         }
-        let (mine, first) = (own.written.len(), own.written.is_empty());
+        let mine = own.written.len();
+        let first = own.written.is_empty();
         let is_repeated = own.read.replace((step, mine)) == Some((step, mine));
         let base = match step {
             _ if is_repeated => return,

@@ -31,7 +31,8 @@ pub fn order<'h>(
         key.reads.iter().max_by_key(|read| (known.list(read).len(), Reverse(read.at.txn)));
     let Some(longest) = longest else { return Some(Order::default()) };
     let mut order = Order { values: known.list(longest), appends: Vec::new() };
-    let (mut seen, mut is_sound) = (Vec::new(), true);
+    let mut seen = Vec::new();
+    let mut is_sound = true;
     for read in &key.reads {
         if read.at != longest.at && order.values.starts_with(known.list(read)) {
             continue;
@@ -53,8 +54,8 @@ pub fn order<'h>(
 fn incompatible(known: &Known<'_>, key: &Key<'_>, reads: [&Read; 2], findings: &mut Findings) {
     let readers = reads.map(|read| read.at.txn);
     let prose = || {
-        let ([one, other], [t1, t2]) =
-            (reads.map(|read| known.step(read.at)), readers.map(|txn| known.number(txn)));
+        let [one, other] = reads.map(|read| known.step(read.at));
+        let [t1, t2] = readers.map(|txn| known.number(txn));
         format!("T{t1} {one} and T{t2} {other}: neither is a prefix of the other")
     };
     findings.add(Name::IncompatibleOrder, &readers, prose);
@@ -76,8 +77,10 @@ fn appends_in(
     guesses: &mut Guesses,
     findings: &mut Findings,
 ) -> (Vec<Option<At>>, bool) {
-    let (reader, step) = (known.number(read.at.txn), known.step(read.at));
-    let (mut met, mut used) = (FxHashMap::<i64, usize>::default(), FxHashSet::default());
+    let reader = known.number(read.at.txn);
+    let step = known.step(read.at);
+    let mut met = FxHashMap::<i64, usize>::default();
+    let mut used = FxHashSet::default();
     let mut are_distinct = true;
     let list = known.list(read);
     let append_of = |(place, value): (usize, &i64)| {
@@ -185,7 +188,8 @@ pub fn infer(
         let mut end = order.appends[length as usize..known.list(read).len()].iter();
         if end.any(|append| append.is_some_and(|at| at.txn != read.at.txn)) {
             findings.add(Name::OwnWriteMissing, &[read.at.txn], || {
-                let (reader, step) = (known.number(read.at.txn), known.step(read.at));
+                let reader = known.number(read.at.txn);
+                let step = known.step(read.at);
                 format!("T{reader} {step}, which does not end with its own appends")
             });
         }
@@ -211,8 +215,10 @@ fn aborted_read(known: &Known<'_>, read: &Read, appends: &[Option<At>], findings
         return;
     };
     findings.add(Name::AbortedRead, &[append.txn, read.at.txn], || {
-        let (reader, step) = (known.number(read.at.txn), known.step(read.at));
-        let (writer, value) = (known.number(append.txn), known.value(*append));
+        let reader = known.number(read.at.txn);
+        let step = known.step(read.at);
+        let writer = known.number(append.txn);
+        let value = known.value(*append);
         format!("T{reader} {step}, but T{writer}, which appended {value}, was aborted")
     });
 }
@@ -255,7 +261,8 @@ fn missing(
     let places =
         order.appends.iter().enumerate().filter_map(|(place, append)| Some(((*append)?, place)));
     let places: FxHashMap<At, usize> = places.collect();
-    let (mut missing, mut previous) = (BTreeMap::<u32, At>::new(), None::<(At, usize)>);
+    let mut missing = BTreeMap::<u32, At>::new();
+    let mut previous = None::<(At, usize)>;
     for append in key.committed_writes(known) {
         let Some(&place) = places.get(&append) else {
             missing.entry(append.txn).or_insert(append);

@@ -19,7 +19,8 @@ pub fn describe(known: &Known<'_>, cycle: &Cycle) -> String {
         }
     }
     for (place, step) in cycle.steps.iter().enumerate() {
-        let (from, to) = (known.number(step.from), known.number(step.to));
+        let from = known.number(step.from);
+        let to = known.number(step.to);
         let then = if place == 0 { "" } else { "but " };
         let end = if place + 1 == cycle.steps.len() { ": a contradiction." } else { ";\n" };
         let _ =
@@ -36,7 +37,8 @@ fn micros<'h>(known: &Known<'h>, step: &Step) -> [&'h Micro; 2] {
 
 /// The lines that say which order of the writes the cycle assumes, and where real time proves it.
 fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
-    let (mut facts, mut orders) = (BTreeSet::new(), BTreeSet::new());
+    let mut facts = BTreeSet::new();
+    let mut orders = BTreeSet::new();
     for step in cycle.steps.iter().filter(|step| step.edge.basis == Basis::Assumed) {
         let [before, after] = micros(known, step);
         let seen = if let Micro::Register { seen, .. } = before { *seen } else { None };
@@ -49,7 +51,8 @@ fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
                 if cycle.stage == Stage::RealTime
                     && known.original(txn).ret < known.original(step.to).call =>
             {
-                let (writer, later) = (known.number(txn), known.number(step.to));
+                let writer = known.number(txn);
+                let later = known.number(step.to);
                 facts.insert(format!(
                     "{order}, because T{writer} had ended when T{later} started.\n"
                 ))
@@ -83,8 +86,10 @@ fn transaction(known: &Known<'_>, txn: u32) -> String {
 }
 
 fn reason(known: &Known<'_>, step: &Step) -> String {
-    let (from, to) = (known.number(step.from), known.number(step.to));
-    let (earlier, later) = (known.original(step.from), known.original(step.to));
+    let from = known.number(step.from);
+    let to = known.number(step.to);
+    let earlier = known.original(step.from);
+    let later = known.original(step.to);
     match (step.edge.kind, earlier.returned) {
         (Kind::Process, _) => format!(
             "T{from} had ended when T{to} started in the same session (process {})",
@@ -99,10 +104,12 @@ fn reason(known: &Known<'_>, step: &Step) -> String {
 }
 
 fn data_reason(known: &Known<'_>, step: &Step) -> String {
-    let (from, to) = (known.number(step.from), known.number(step.to));
+    let from = known.number(step.from);
+    let to = known.number(step.to);
     let [first, second] = micros(known, step);
     let [before, after] = [first, second].map(|micro| micro.written().unwrap_or_default());
-    let (key, lists) = (first.key(), matches!(first, Micro::Append { .. } | Micro::List { .. }));
+    let key = first.key();
+    let lists = matches!(first, Micro::Append { .. } | Micro::List { .. });
     match (step.edge.kind, step.edge.basis) {
         (Kind::WriteWrite, Basis::Unseen) => format!(
             "T{from} appended {before} to {key}, which is the last element in any read, and T{to} \

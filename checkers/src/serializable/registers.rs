@@ -124,8 +124,10 @@ pub fn infer(known: &Known<'_>, key: &Key<'_>, graph: &mut Graph, findings: &mut
 fn seen(known: &Known<'_>, read: &Read, write: At, graph: &mut Graph, findings: &mut Findings) {
     if known.status(write.txn) == Status::Fail {
         findings.add(Name::AbortedRead, &[write.txn, read.at.txn], || {
-            let (reader, step) = (known.number(read.at.txn), known.step(read.at));
-            let (writer, value) = (known.number(write.txn), known.value(write));
+            let reader = known.number(read.at.txn);
+            let step = known.step(read.at);
+            let writer = known.number(write.txn);
+            let value = known.value(write);
             format!("T{reader} {step}, but T{writer}, which wrote {value}, was aborted")
         });
     } else if write.txn == read.at.txn {
@@ -139,8 +141,8 @@ fn seen(known: &Known<'_>, read: &Read, write: At, graph: &mut Graph, findings: 
 /// The chains of a register without a lost update and without a cycle of reads. The first starts with the initial
 /// state.
 pub fn chains(known: &Known<'_>, key: &Key<'_>) -> Vec<Chain> {
-    let (mut readers, mut successors) =
-        (FxHashMap::<Base, Vec<At>>::default(), FxHashMap::default());
+    let mut readers = FxHashMap::<Base, Vec<At>>::default();
+    let mut successors = FxHashMap::default();
     for read in &key.reads {
         match known.own_writes(read.at).last() {
             Some(write) => _ = successors.insert(read.base, write),
@@ -151,8 +153,8 @@ pub fn chains(known: &Known<'_>, key: &Key<'_>) -> Vec<Chain> {
     let mut blind = key.committed_writes(known);
     blind.retain(|write| known.last_write(*write) == *write && !replacing.contains(write));
     let chain = |start: Option<At>| {
-        let (mut writes, mut version) =
-            (Vec::from_iter(start), start.map_or(Base::Initial, Base::Written));
+        let mut writes = Vec::from_iter(start);
+        let mut version = start.map_or(Base::Initial, Base::Written);
         while let Some(next) = successors.remove(&version) {
             writes.push(next);
             version = Base::Written(next);

@@ -7,7 +7,8 @@ use rustc_hash::FxHashMap;
 
 /// A read shows a write of its own transaction that it cannot show yet.
 pub fn future_read(known: &Known<'_>, read: &Read, own: At, findings: &mut Findings) {
-    let (reader, step) = (known.number(read.at.txn), known.step(read.at));
+    let reader = known.number(read.at.txn);
+    let step = known.step(read.at);
     let value = known.value(own);
     findings.add(Name::Internal, &[own.txn], || match step {
         Micro::List { .. } => format!(
@@ -33,8 +34,11 @@ pub fn intermediate_read(known: &Known<'_>, read: &Read, write: At, findings: &m
         return;
     }
     findings.add(Name::IntermediateRead, &[write.txn, read.at.txn], || {
-        let (reader, step) = (known.number(read.at.txn), known.step(read.at));
-        let (writer, value, last) = (known.number(write.txn), known.value(write), known.value(last));
+        let reader = known.number(read.at.txn);
+        let step = known.step(read.at);
+        let writer = known.number(write.txn);
+        let value = known.value(write);
+        let last = known.value(last);
         let wrote = if matches!(step, Micro::List { .. }) { "appended" } else { "wrote" };
         format!(
             "T{reader} {step}, but T{writer}, which {wrote} {value}, then {wrote} {last}: the read saw only a part \

@@ -49,8 +49,10 @@ fn violation(
     given: Option<i64>,
     first_transfer: Option<u32>,
 ) -> Option<Finding> {
-    let (history, &(first, first_total, _)) = (task.history, audits.first()?);
-    let (expected, reference) = (given.map_or(first_total, i128::from), &history.operations[first]);
+    let history = task.history;
+    let &(first, first_total, _) = audits.first()?;
+    let expected = given.map_or(first_total, i128::from);
+    let reference = &history.operations[first];
     if given.is_none() {
         let what = format!("assumed the total {expected} of the first read; --initial sets it");
         task.notes.borrow_mut().add(&what, reference.end_line);

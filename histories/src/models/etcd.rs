@@ -25,7 +25,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     }
     let revisions = Rc::new(revisions);
     let found = search(task, vec![1, 0], &mut |one| {
-        let (request, revisions) = (names.request(one), revisions.clone());
+        let request = names.request(one);
+        let revisions = revisions.clone();
         let mut response = one.is_ok().then(|| names.response(one));
         let wanted = number(one.value.get("Input").get("Range"), "Revision");
         if let Some(response) = response.as_mut().filter(|_| wanted > 0) {
@@ -297,7 +298,8 @@ impl Names<'_> {
     fn steps(&mut self, steps: &Value) -> Vec<Step> {
         let step = |step: &Value| match (step.get("Type").text(), step.get("Put")) {
             ("put-operation", put) => {
-                let (key, value) = (self.key(put, "Key"), self.value(put));
+                let key = self.key(put, "Key");
+                let value = self.value(put);
                 Step::Put { key, value, lease: self.lease(put) }
             }
             ("delete-operation", _) => Step::Delete(self.key(step.get("Delete"), "Key")),
@@ -355,7 +357,8 @@ fn fails(output: &Value) -> bool {
 
 /// A request and its response in a few words.
 pub fn describe(one: &Operation) -> String {
-    let (input, output) = (one.value.get("Input"), one.value.get("Output"));
+    let input = one.value.get("Input");
+    let output = one.value.get("Output");
     let step = |step: &Value| match step.get("Type").text() {
         "put-operation" => match number(step.get("Put"), "LeaseID") {
             0 => format!("put {}", step.get("Put").get("Key")),

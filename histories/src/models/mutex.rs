@@ -27,7 +27,8 @@ fn twice(history: &History, indices: &[usize], verb: Verb) -> Option<Finding> {
     same.retain(|at| all[*at].is_ok());
     let mut others = others.iter().map(|at| &all[*at]).peekable();
     let pair = same.windows(2).find(|pair| {
-        let (first, second) = (&all[pair[0]], &all[pair[1]]);
+        let first = &all[pair[0]];
+        let second = &all[pair[1]];
         while others.next_if(|other| other.ret() < first.call).is_some() {}
         others.peek().is_none_or(|other| other.call > first.end.max(second.end))
     })?;
@@ -35,7 +36,8 @@ fn twice(history: &History, indices: &[usize], verb: Verb) -> Option<Finding> {
         Verb::Acquire => ("acquired-twice", "release"),
         _ => ("released-twice", "acquire"),
     };
-    let (first, second) = (history.cite(pair[0]), history.cite(pair[1]));
+    let first = history.cite(pair[0]);
+    let second = history.cite(pair[1]);
     let why = format!("{first} and {second} both succeeded, and no {other} can be between them");
     Some(Finding::anomaly(name, pair.into(), why))
 }

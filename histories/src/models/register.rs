@@ -13,7 +13,8 @@ use std::fmt;
 use std::rc::Rc;
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    let (all, initial) = (&task.history.operations, &task.options.initial);
+    let all = &task.history.operations;
+    let initial = &task.options.initial;
     let forms = Form::of_keys(task);
     // Jepsen's clients report a read without a result as nil, and Knossos accepts it in any state.
     let skips_nil = !initial.is_nil()
@@ -26,7 +27,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     {
         skips_nil[one.key as usize] = false;
     }
-    let (mut operations, mut observes) = (Vec::with_capacity(all.len()), false);
+    let mut operations = Vec::with_capacity(all.len());
+    let mut observes = false;
     for one in all {
         if !task.spend(0) {
             return Ok(Finding::undecided(""));

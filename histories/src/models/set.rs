@@ -33,7 +33,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
             seen.sort_unstable();
             return Ok(Effect::reads(move |state| state == seen));
         }
-        let (element, adds) = (number(&one.value), one.verb == Verb::Add);
+        let element = number(&one.value);
+        let adds = one.verb == Verb::Add;
         Ok(Effect::changes(move |state| {
             let mut next = state.to_vec();
             match state.binary_search(&element) {
@@ -59,7 +60,8 @@ type Elements<'h> = FxHashMap<&'h Value, Element>;
 
 fn grows(history: &History, indices: &[usize]) -> Option<Finding> {
     let all = &history.operations;
-    let (mut elements, mut reads) = (Elements::default(), Vec::new());
+    let mut elements = Elements::default();
+    let mut reads = Vec::new();
     for &index in indices {
         let one = &all[index];
         if one.verb == Verb::Add {
@@ -98,7 +100,8 @@ fn chain(history: &History, reads: &[usize], elements: &mut Elements<'_>) -> Opt
         let is_gone =
             |value: &&Value| elements[*value].reads.is_some_and(|(_, last)| last < position);
         if let Some(gone) = items(before).iter().find(is_gone) {
-            let (one, other) = (history.cite(reads[before]), history.cite(read));
+            let one = history.cite(reads[before]);
+            let other = history.cite(read);
             let why = format!(
                 "{one} contains {gone}; {other} lacks it, but has an element that the first lacks"
             );

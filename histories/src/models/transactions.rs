@@ -41,7 +41,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     }
     let mut anomalies: Vec<String> = judged.forbidden().map(|one| one.name.to_string()).collect();
     anomalies.dedup();
-    let (verdict, why) = (judged.verdict, judged.why());
+    let verdict = judged.verdict;
+    let why = judged.why();
     Ok(Finding { verdict, why, anomalies, conflict: judged.conflict, order: Vec::new() })
 }
 
@@ -67,8 +68,8 @@ fn transactions(task: &Task<'_>) -> Result<Option<Vec<Transaction>>, Error> {
     let first = starts.min().filter(|_| !task.options.keeps_times).unwrap_or(0);
     let numbers = history.clients.values.iter().map(|client| u32::try_from(client.int()?).ok());
     let numbers: Option<Vec<u32>> = numbers.collect();
-    let (mut transactions, mut keys) =
-        (Vec::with_capacity(history.operations.len()), Keys::default());
+    let mut transactions = Vec::with_capacity(history.operations.len());
+    let mut keys = Keys::default();
     // A session has its order even where a coarse clock lets its transactions overlap.
     let is_by_index = task.level == Level::Sequential || !task.real_time_suffices();
     for (one, index) in history.operations.iter().zip(0u64..) {
@@ -162,7 +163,8 @@ fn serial_order(
     transactions: &[Transaction],
     initial: Option<i64>,
 ) -> Result<Finding, Error> {
-    let (mut keys, mut values) = (Numbering::default(), Numbering::default());
+    let mut keys = Numbering::default();
+    let mut values = Numbering::default();
     let mut number =
         |value: Option<i64>| i64::from(values.number(&value.map_or(Value::Nil, Value::Int)));
     number(initial);

@@ -4,7 +4,9 @@ use super::{Finding, Task};
 use rustc_hash::FxHashMap;
 
 pub fn judge(task: &Task<'_>) -> Finding {
-    let (mut firsts, mut conflict, mut duplicates) = (FxHashMap::default(), None, 0);
+    let mut firsts = FxHashMap::default();
+    let mut conflict = None;
+    let mut duplicates = 0;
     for (index, one) in task.history.operations.iter().enumerate().filter(|(_, one)| one.is_ok()) {
         if !task.spend(1) {
             return Finding::undecided("");

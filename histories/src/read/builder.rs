@@ -34,7 +34,8 @@ impl Default for Builder {
 impl Builder {
     /// Adds an operation, such as a `read`, with its status and the time of its end.
     pub fn push(&mut self, name: &'static str, call: Call, end: (Status, Option<i64>)) {
-        let (name, line) = (self.0.name(name), self.0.history.operations.len() as u32 + 1);
+        let name = self.0.name(name);
+        let line = self.0.history.operations.len() as u32 + 1;
         self.0.push(name, call, end, line);
     }
 

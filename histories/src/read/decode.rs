@@ -43,7 +43,8 @@ fn with_latin1(bytes: &[u8]) -> String {
 }
 
 fn unpack(bytes: Vec<u8>, go_on: &dyn Fn() -> bool) -> io::Result<Vec<u8>> {
-    let (mut rest, mut plain) = (bytes.as_slice(), Vec::new());
+    let mut rest = bytes.as_slice();
+    let mut plain = Vec::new();
     match rest {
         [0x1f, 0x8b, ..] => append(&mut MultiGzDecoder::new(rest), &mut plain, go_on)?,
         [0x28, 0xb5, 0x2f, 0xfd, ..] => {

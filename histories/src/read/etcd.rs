@@ -20,7 +20,8 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
         map.get(name)
             .ok_or_else(|| Error::new(map.line(), format!("`{name}` is missing; {expected}")))
     };
-    let (input, output) = (field("Input")?, field("Output")?);
+    let input = field("Input")?;
+    let output = field("Output")?;
     let kind = input.get("Type").map_or("", Node::raw);
     let name = reader.name(kind);
     if name.is_ignored || matches!(kind, "compact" | "defragment") {

@@ -58,7 +58,10 @@ fn by_index(events: &[Event<'_>], reader: &mut Reader<'_>) -> impl Iterator<Item
 fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<'t>>, Error> {
     reader.go_on()?;
     let mut event = Event { line: map.line() as u32, ..Event::default() };
-    let (mut kind, mut time, mut index, mut is_mismatch) = ("", None, None, false);
+    let mut kind = "";
+    let mut time = None;
+    let mut index = None;
+    let mut is_mismatch = false;
     for (name, value) in map.pairs() {
         match name.raw() {
             _ if is_nil(value) => {}

@@ -149,8 +149,11 @@ fn is_mismatch(error: Node<'_, '_>) -> bool {
 fn recognise(text: &str) -> Result<Option<Format>, Error> {
     /// A damaged map can reach to the end of the file, so only a few are tried.
     const DAMAGED: usize = 20;
-    let (mut parser, mut errors) = (Parser::new(text), Vec::new());
-    let (mut rest, mut may_be_edn, mut has_ends) = (text, false, false);
+    let mut parser = Parser::new(text);
+    let mut errors = Vec::new();
+    let mut rest = text;
+    let mut may_be_edn = false;
+    let mut has_ends = false;
     for (number, line) in (1..).zip(text.split_inclusive('\n')) {
         let start = line.trim_start_matches([' ', '\t', '[', '(']);
         let here = &rest[line.len() - start.len()..];

@@ -34,7 +34,8 @@ pub(super) fn read<'t>(text: &'t str, reader: &mut Reader<'t>) -> Result<(), Err
 
 fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
     reader.go_on()?;
-    let (mut fields, mut others) = (Fields::default(), Vec::new());
+    let mut fields = Fields::default();
+    let mut others = Vec::new();
     for (name, value) in map.pairs() {
         match name.raw() {
             "value" => fields.value = Some(value),

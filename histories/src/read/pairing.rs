@@ -136,7 +136,9 @@ impl<'t> Pairing<'t> {
         self.has_tuples |=
             matches!(name.verb, Verb::Write | Verb::Append | Verb::Add | Verb::Enqueue)
                 && event.value.items().len() == 2;
-        let (process, key, value) = (event.process.clone(), event.key.clone(), event.value.clone());
+        let process = event.process.clone();
+        let key = event.key.clone();
+        let value = event.value.clone();
         self.call(Event { process, key, value, ..event }, name, client, history)?;
         self.place += 1;
         self.end(event, name, client, history)?;
@@ -268,7 +270,8 @@ impl<'t> Pairing<'t> {
 }
 
 fn without_call(event: &Event<'_>, name: Name, history: &History) -> Error {
-    let (process, name) = (&event.process, history.names.value(name.number));
+    let process = &event.process;
+    let name = history.names.value(name.number);
     let message =
         format!("process {process} ends {name} without a call; expected its `invoke` before");
     Error::new(event.line as usize, message)

@@ -28,7 +28,8 @@ pub fn each<'t>(
     text: &'t str,
     take: &mut dyn FnMut(Node<'_, 't>) -> Result<(), Error>,
 ) -> Result<Notes, Error> {
-    let (mut parser, mut notes) = (Parser::new(text), Notes::default());
+    let mut parser = Parser::new(text);
+    let mut notes = Notes::default();
     loop {
         let (rest, line) = parser.rest();
         if starts_map(rest) {

@@ -92,7 +92,8 @@ fn date(text: &str) -> Option<i64> {
         _ => {}
     }
     let Datetime { date, time, offset } = text.parse().ok()?;
-    let (date, time) = (date?, time?);
+    let date = date?;
+    let time = time?;
     // In a year that starts in March, the leap day is the last one.
     let year = i64::from(date.year) - i64::from(date.month < 3);
     let day = (153 * ((i64::from(date.month) + 9) % 12) + 2) / 5 + i64::from(date.day);
@@ -125,7 +126,8 @@ pub fn order(history: &mut History) {
     let ended = all.iter().zip(0..).filter(|(one, _)| one.end != NEVER);
     let mut ends: Vec<(i64, usize)> = ended.map(|(one, index)| (one.times[1], index)).collect();
     sort_by_time(&mut ends, |(time, _)| *time);
-    let (mut called, mut place) = (0, 0);
+    let mut called = 0;
+    let mut place = 0;
     for end in ends.into_iter().map(Some).chain([None]) {
         let time = end.map_or(i64::MAX, |(time, _)| time);
         while called < all.len() && all[called].times[0] <= time {

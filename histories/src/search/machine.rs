@@ -60,7 +60,8 @@ pub fn search(
     if let Some(last) = found.conflict.iter().max_by_key(|at| (all[**at].observes(), all[**at].end))
         && task.level.is_real_time()
     {
-        let (last, others) = (task.history.cite(*last), found.conflict.len() > 1);
+        let last = task.history.cite(*last);
+        let others = found.conflict.len() > 1;
         let others =
             if others { " together with the other operations of the conflict" } else { "" };
         found.why = format!("no order explains {last}{others}");

@@ -32,7 +32,9 @@ pub fn typed<S: Model>(one: &Operation, op: S::Op, reply: Option<S::Reply>) -> T
 pub fn order<S: Model>(task: &Task<'_>, initial: &S, operations: &[Typed<S>]) -> Finding {
     if task.level.is_real_time() {
         let found = watched::check(initial, operations, !task.options.no_explain, task.go_on);
-        let (verdict, conflict, order) = (found.verdict, found.conflict, found.order);
+        let verdict = found.verdict;
+        let conflict = found.conflict;
+        let order = found.order;
         return Finding { verdict, conflict, order, why: found.sentence, ..Finding::default() };
     }
     // Linearizability implies the weaker levels, and is usually much easier to decide.

@@ -40,7 +40,8 @@ pub fn judge<S: Model>(task: &Task<'_>, initial: &S, operations: &[Operation<S>]
         Operation { op, .. } => Some(Act { op, reply: None }),
     };
     let items = task.history.operations.iter().enumerate().filter_map(|(index, one)| {
-        let (is_inert, is_open) = (S::inert(act(index)?), act(index)?.reply.is_none());
+        let is_inert = S::inert(act(index)?);
+        let is_open = act(index)?.reply.is_none();
         let client = if task.level == Level::Sequential { one.client as usize } else { index };
         let item =
             Item { index, client, key: one.key as usize, is_inert, is_open, is_required: !is_open };
@@ -49,7 +50,8 @@ pub fn judge<S: Model>(task: &Task<'_>, initial: &S, operations: &[Operation<S>]
     let mut states = vec![initial.clone()];
     let mut numbers = FxHashMap::from_iter([(initial.clone(), 0u32)]);
     decide(task, items.collect(), &mut |state, index| {
-        let (act, mut next) = (act(index)?, states[state as usize].clone());
+        let act = act(index)?;
+        let mut next = states[state as usize].clone();
         let answer = next.apply(act.op);
         act.reply.is_none_or(|reply| *reply == answer).then(|| {
             *numbers.entry(next).or_insert_with_key(|next| {
@@ -89,7 +91,8 @@ fn decide(task: &Task<'_>, all: Vec<Item>, step: Step<'_>) -> Finding {
 
 /// The operations that still conflict if the order may leave out any of the others.
 fn shrink(task: &Task<'_>, mut items: Vec<Item>, step: Step<'_>) -> Vec<usize> {
-    let (mut size, mut left) = (items.len(), 10 * BUDGET);
+    let mut size = items.len();
+    let mut left = 10 * BUDGET;
     while size > 1 {
         size = size.div_ceil(2);
         for from in (0..items.len()).step_by(size).rev() {
@@ -139,7 +142,8 @@ struct Search {
 
 impl Search {
     fn new(items: &[Item]) -> Search {
-        let (mut threads, mut of_client) = (Vec::<Thread>::new(), FxHashMap::default());
+        let mut threads = Vec::<Thread>::new();
+        let mut of_client = FxHashMap::default();
         for item in items.iter().filter(|item| item.is_required || !item.is_inert) {
             let own = *of_client.entry(item.client).or_insert_with(|| {
                 threads.push(Thread::default());
@@ -168,8 +172,8 @@ impl Search {
                 path.pop();
                 continue;
             };
-            let (item, mut next) =
-                (self.threads[thread].items[from[thread] as usize], from.clone());
+            let item = self.threads[thread].items[from[thread] as usize];
+            let mut next = from.clone();
             next[thread] += 1;
             if let Some(state) = state {
                 next[self.threads.len() + item.key] = state;
@@ -205,7 +209,8 @@ impl Search {
             if at[thread.after.0] < thread.after.1 {
                 continue;
             }
-            let (state, rank) = (at[self.threads.len() + item.key], (item.is_open, item.index));
+            let state = at[self.threads.len() + item.key];
+            let rank = (item.is_open, item.index);
             match step(state, item.index) {
                 // An operation that changes nothing is never needed later.
                 Some(next) if item.is_inert => return vec![(number, Some(next))],
@@ -223,7 +228,8 @@ impl Search {
     }
 
     fn longest_order(&self) -> Vec<usize> {
-        let (mut order, mut at) = (Vec::new(), self.best);
+        let mut order = Vec::new();
+        let mut at = self.best;
         while at != 0 {
             order.extend(self.visits[at].executed);
             at = self.visits[at].parent;

@@ -122,7 +122,8 @@ impl Shell {
 
 /// Quotes a word for the program, which splits its command line itself. Then `^` hides all special signs from cmd.
 fn for_cmd(word: &str) -> String {
-    let (mut text, mut backslashes) = (String::from('"'), 0);
+    let mut text = String::from('"');
+    let mut backslashes = 0;
     for letter in word.chars() {
         match letter {
             '"' => text = text + &"\\".repeat(backslashes) + "\\\"",

@@ -39,7 +39,8 @@ fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
     }
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
     // Several processes may write to one directory: each has a temporary file of its own.
-    let (name, id) = (name.unwrap_or_default(), std::process::id());
+    let name = name.unwrap_or_default();
+    let id = std::process::id();
     let temporary = path.with_file_name(format!(".{name}.{id}.new"));
     let written = fs::File::create(&temporary)
         .and_then(|mut file| file.write_all(text).and_then(|()| file.sync_all()))

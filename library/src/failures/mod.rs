@@ -344,7 +344,8 @@ impl<'a> FailureStore<'a> {
 
     /// The file that contains this failure. None if another one of its kind was kept, or the file was not written.
     pub fn file_of(&self, breach: &SeedViolation) -> Option<PathBuf> {
-        let (shape, kept) = (shape_of(breach), self.kept.lock().ok()?);
+        let shape = shape_of(breach);
+        let kept = self.kept.lock().ok()?;
         let is_kept = kept.failures.get(&shape).is_some_and(|find| find.seed == breach.seed);
         (is_kept && !kept.unwritten.contains(&shape)).then(|| self.path(&shape))
     }

@@ -81,7 +81,8 @@ pub fn at_step(
 ) -> Result<(Outcome, String), String> {
     let ran =
         runner.run_once(case, Extras { trace: true, show: true, ..Extras::default() }, Some(step));
-    let (outcome, trace) = (ran.outcome, ran.trace.unwrap_or_default());
+    let outcome = ran.outcome;
+    let trace = ran.trace.unwrap_or_default();
     let Some(place) = trace.steps.iter().position(|one| one.number == step) else {
         return Err(format!("this run has the steps 1 to {}; write one of them", outcome.steps));
     };

@@ -31,7 +31,8 @@ impl Default for Limits {
 impl Limits {
     /// Starts the clock. The function returns which limit was reached, if any.
     pub fn start(self) -> impl Fn() -> Option<String> {
-        let (begun, measured) = (Instant::now(), Cell::new(Duration::ZERO));
+        let begun = Instant::now();
+        let measured = Cell::new(Duration::ZERO);
         // A table that grows needs its old and its new memory at once, which is three times its size.
         let space = address_space().and_then(|limit| {
             let used = memory_stats::memory_stats()?.virtual_mem as u64;

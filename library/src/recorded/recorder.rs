@@ -86,7 +86,10 @@ pub struct Client {
 impl Client {
     /// Records the call of any operation, such as `enqueue` or `txn`. Pass `()` for no key or no value.
     pub fn call(&mut self, op: &str, key: impl Into<Value>, value: impl Into<Value>) -> Call<'_> {
-        let (client, op, key, value) = (self.number, op.into(), key.into(), value.into());
+        let client = self.number;
+        let op = op.into();
+        let key = key.into();
+        let value = value.into();
         let mut log = self.recorder.log();
         let start = log.now();
         log.lines.push(Line { client, op, key, value, start, end: None, status: "unknown" });

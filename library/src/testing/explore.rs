@@ -166,7 +166,8 @@ where
     }
 
     fn search(&self) -> Result<Option<String>, String> {
-        let (places, Explore { base, keys, time }) = (Places::new(), self);
+        let places = Places::new();
+        let Explore { base, keys, time } = self;
         if let Ok(path) = std::env::var("SPLITBRAIN_REPLAY") {
             return Ok(base.replay(&places, Path::new(&path)).err());
         }

@@ -334,7 +334,8 @@ where
 
     /// The text of the scenario. Failure files contain it, so the search uses the scenario as it is read from it.
     pub(super) fn written(&self) -> Result<(String, Scenario), String> {
-        let (entry, options) = (self.catalogue.0[0], &self.scenario.subjects[0].options);
+        let entry = self.catalogue.0[0];
+        let options = &self.scenario.subjects[0].options;
         let mut scenario = self.scenario.clone();
         if !self.has_duration && !entry.is_shipped() {
             let nodes = plan::nodes(&scenario.nodes, entry, options, 0);

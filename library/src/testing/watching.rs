@@ -54,7 +54,8 @@ impl Watching<'_> {
 /// After runs without a failure file: why the test fails anyway. It warns of the claims that are open.
 pub(super) fn objection(test: &str, summary: &Summary) -> Option<String> {
     for claim in summary.judgement().claims {
-        let (name, why) = (&claim.name, &claim.why);
+        let name = &claim.name;
+        let why = &claim.why;
         match claim.state {
             State::Failed | State::Open if summary.expects("holds", name) => {
                 return Some(format!(

@@ -98,7 +98,8 @@ mod tests {
 
     #[test]
     fn the_next_ballot_is_the_lowest_higher_one_of_the_proposer() {
-        let (first, third) = (NodeId(0), NodeId(2));
+        let first = NodeId(0);
+        let third = NodeId(2);
         let one = Ballot::default().next(third);
         assert_eq!(format!("{one}"), "1.n3");
         assert_eq!(format!("{}", one.next(first)), "2.n1");

@@ -195,7 +195,8 @@ impl<S: Service> WatchesAndTimeouts<S> {
         epoch: u64,
         ctx: &mut Context<P>,
     ) -> Vec<Request<S>> {
-        let (now, mut due) = (ctx.now(), Vec::new());
+        let now = ctx.now();
+        let mut due = Vec::new();
         self.track(service, now);
         if let Some(next) = self.next_check.filter(|_| self.rules.expiry_check != Span::ZERO) {
             if now < next {

@@ -105,7 +105,8 @@ mod tests {
             let least = Span::millis(150);
             let held = length(least, drift);
             // True time runs at these rates, in nanoseconds times a million.
-            let (slow, fast) = (1_000_000 - u128::from(drift), 1_000_000 + u128::from(drift));
+            let slow = 1_000_000 - u128::from(drift);
+            let fast = 1_000_000 + u128::from(drift);
             assert!(u128::from(held.0) * fast <= u128::from(least.0) * slow, "{drift}");
         }
         assert_eq!(length(Span::millis(150), 0), Span::millis(150));

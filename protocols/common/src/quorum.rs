@@ -29,7 +29,8 @@ pub fn agreed_beyond(
     values: impl Iterator<Item = u64> + Clone,
     quorum: usize,
 ) -> Option<u64> {
-    let (mut count, mut least) = (0, u64::MAX);
+    let mut count = 0;
+    let mut least = u64::MAX;
     for value in values.clone() {
         if value > known {
             (count, least) = (count + 1, least.min(value));

@@ -302,7 +302,8 @@ fn run_with<P: Protocol>(
     go_on: &dyn Fn(Time) -> bool,
     follow: Option<Follow<P>>,
 ) -> RunOutput {
-    let (config, mut added) = (additions::base::<P::Config>(job.options), job.added());
+    let config = additions::base::<P::Config>(job.options);
+    let mut added = job.added();
     let mut own = config.clone();
     let mut limits = Vec::new();
     let clients = clients::settings::<P>(job, (&mut own, &mut added), &mut limits);
@@ -329,9 +330,11 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     let mut settle = job.settle.unwrap_or_else(|| {
         sim.recovery_time() + clients::search(job, rules.fixed.nodes_to_tolerate)
     });
-    let (mut ended, order, mut is_complete) =
-        (Ended::default(), ordered::order_of(job.options), true);
-    let (mut within_duration, mut goals) = (Vec::new(), Goals::default());
+    let mut ended = Ended::default();
+    let order = ordered::order_of(job.options);
+    let mut is_complete = true;
+    let mut within_duration = Vec::new();
+    let mut goals = Goals::default();
     let panicked = panics::catch(&mut || match &order {
         Some(order) => {
             is_complete = sim.follow(order);
@@ -345,7 +348,8 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         }
     });
     ended.panicked = panicked.is_some();
-    let (is_ordered, was_stopped) = (order.is_some(), ended.panicked || ended.at_limit);
+    let is_ordered = order.is_some();
+    let was_stopped = ended.panicked || ended.at_limit;
     let starved = ended
         .lacking
         .map(|kind| final_check::Starved { kind, measures: sim.observers().measures.clone() });

@@ -30,13 +30,15 @@ pub fn execute<S: Service, P: Process<Service = S>>(
     if id.client.names_a_leader() {
         // The service ignores it if it is outdated, so a second execution does no harm. No client waits for the reply.
         service.apply(&request.op);
-        let (client, number) = (id.client.index() as u32, id.number);
+        let client = id.client.index() as u32;
+        let number = id.number;
         return ctx.claim(Fact::Executes { slot, client, number });
     }
     match sessions.find(id) {
         Known::New => {
             let reply = service.apply(&request.op);
-            let (client, number) = (id.client.index() as u32, id.number);
+            let client = id.client.index() as u32;
+            let number = id.number;
             ctx.claim(Fact::Executes { slot, client, number });
             if leads {
                 if S::is_read(&request.op) {
@@ -163,7 +165,8 @@ impl<R: Data> Sessions<R> {
             self.expire_one();
         }
         let expired = self.closed.remove(&client).unwrap_or(0);
-        let (highest, replies) = (expired, Vec::new());
+        let highest = expired;
+        let replies = Vec::new();
         let mut session = Session { oldest, expired, highest, used: index, replies };
         session.record(id.number, oldest, reply, index);
         self.open.insert(client, session);

@@ -51,7 +51,8 @@ struct Run<S: Model> {
 
 impl<S: Model> Run<S> {
     fn new(load: &str) -> Self {
-        let (mut check, client) = (S::client_check().unwrap(), NodeId::client(0));
+        let mut check = S::client_check().unwrap();
+        let client = NodeId::client(0);
         check.start(&clients::<S>(load), &settings());
         Run { check, service: S::default(), order: Vec::new(), client, now: Time::ZERO, steps: 0 }
     }
@@ -60,14 +61,17 @@ impl<S: Model> Run<S> {
         let (answered, answer) =
             answer.map(|(id, reply)| ((SERVER, id), Answer::Done(reply))).unzip();
         let cause = answer.as_ref().map_or(ClientCause::Itself, ClientCause::Answer);
-        let (at, number, client) = (self.now, self.steps.into(), self.client);
+        let at = self.now;
+        let number = self.steps.into();
+        let client = self.client;
         self.check.see(&ClientAct { at, number, client, answered, cause, effects });
     }
     fn call(&mut self, op: S::Op) {
-        let (id, reply) =
-            (RequestId { client: self.client, number: self.steps }, self.service.apply(&op));
+        let id = RequestId { client: self.client, number: self.steps };
+        let reply = self.service.apply(&op);
         self.step(None, &[ClientEffect::Invoke { id, op: op.clone() }]);
-        let (invoked, ending) = (self.now, Ending::Ok(reply.clone()));
+        let invoked = self.now;
+        let ending = Ending::Ok(reply.clone());
         self.step(Some((id, reply)), &[ClientEffect::Return { id, ending: ending.clone() }]);
         self.order.push(Operation {
             id,
@@ -87,8 +91,10 @@ impl<S: Model> Run<S> {
         self.now = self.now + Span::secs(seconds);
     }
     fn pause(&mut self, process: NodeId) {
-        let (at, id, kind, phase) =
-            (self.now, FaultId { fault: 1, nth: 1 }, FaultKind::Pause, FaultPhase::Strikes);
+        let at = self.now;
+        let id = FaultId { fault: 1, nth: 1 };
+        let kind = FaultKind::Pause;
+        let phase = FaultPhase::Strikes;
         self.check.fault(&FaultStep {
             at,
             number: 0,
@@ -138,7 +144,8 @@ fn node(path: &str) -> tree::Edit {
 const CONNECT: ZooKeeperOp = ZooKeeperOp::Tree(TreeOp::Connect { timeout: EXPIRY });
 
 fn conforms<S: Model>(bugs: &[String], ops: &[S::Op]) -> bool {
-    let (mut service, mut rules) = (S::with_bugs(bugs), S::specification().unwrap());
+    let mut service = S::with_bugs(bugs);
+    let mut rules = S::specification().unwrap();
     ops.iter().all(|op| rules.check(op, &service.apply(op)).is_ok())
 }
 
@@ -173,7 +180,8 @@ fn the_specifications_reject_mistakes_in_the_state_machines() {
     let ops = ops.map(EtcdOp::Store);
     assert!(conforms::<EtcdService>(&[], &ops));
     assert!(!conforms::<EtcdService>(&["expire-ignores-renewal".into()], &ops));
-    let (mut rules, op) = (Recipes::<Store>::specification().unwrap(), Op::Call(create("a/b", "")));
+    let mut rules = Recipes::<Store>::specification().unwrap();
+    let op = Op::Call(create("a/b", ""));
     let twice = [0, 1].map(|_| rules.check(&op, &Reply::Call(CallResult::Done)));
     assert_eq!(twice, [Ok(()), Err("conflict".into())]);
 }
@@ -318,7 +326,8 @@ fn answered_renewals_are_no_progress_and_no_evidence() {
 
 #[test]
 fn a_version_that_no_client_uses_is_an_open_wait() {
-    let (run, mut outcome) = (recipe("config", &[publish("1 good")]), Outcome::default());
+    let run = recipe("config", &[publish("1 good")]);
+    let mut outcome = Outcome::default();
     run.check.add_measures(run.now, &mut outcome);
     assert_eq!(outcome.open_waits["rollout-time"].0, [Span::millis(50).0; 2]);
 }

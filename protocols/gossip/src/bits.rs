@@ -12,7 +12,8 @@ impl Bits {
     }
 
     pub fn set(&mut self, machine: Machine, on: bool) {
-        let (word, bit) = (machine as usize / 64, machine % 64);
+        let word = machine as usize / 64;
+        let bit = machine % 64;
         if self.0.len() <= word {
             self.0.resize(word + 1, 0);
         }

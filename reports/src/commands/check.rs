@@ -31,7 +31,8 @@ pub fn text(checked: &Checked, colour: Colour, columns: usize) -> String {
         Verdict::Broken => BAD,
         Verdict::Unknown | Verdict::NotJudged => WARN,
     };
-    let (file, verdict) = (colour.paint(NAME, file), colour.paint(style, word(*verdict)));
+    let file = colour.paint(NAME, file);
+    let verdict = colour.paint(style, word(*verdict));
     let mut lines = vec![colour.paint(DIM, &size(checked))];
     let wrapped = |text: &str| wrap(&cut(text, 1_000), columns.saturating_sub(2));
     lines.extend(why.lines().flat_map(wrapped));
@@ -116,7 +117,8 @@ fn listed(operations: &[Cited], all: usize) -> Vec<String> {
     let places = shown.iter().map(|one| width(&place(one))).max().unwrap_or(0);
     let clients = shown.iter().map(|one| width(&one.client).min(40)).max().unwrap_or(0);
     let rows = shown.iter().map(|one| {
-        let (place, client) = (place(one), &one.client);
+        let place = place(one);
+        let client = &one.client;
         cut(&format!("  {place:places$}  client {client:clients$}  {}", one.text), 240)
     });
     let earlier = all.saturating_sub(shown.len()) as u64;
@@ -137,7 +139,9 @@ struct Page<'a> {
 
 /// One HTML page that needs no other files.
 pub fn page(checked: &Checked, bars: &[Bar]) -> String {
-    let (word, size, remarks) = (word(checked.verdict), size(checked), remarks(checked));
+    let word = word(checked.verdict);
+    let size = size(checked);
+    let remarks = remarks(checked);
     let page = Page { schema: "splitbrain.check-page/1", checked, word, size, remarks, bars };
     let json = serde_json::to_vec(&page).unwrap_or_default();
     filled(include_str!("../../web/check.html"), "@@CHECK@@", &json)

@@ -150,7 +150,8 @@ fn covered(result: &Exploration) -> Vec<String> {
         |one: &&Stage| earlier.iter().filter(|other| other.bounds.include(one.bounds)).count() == 1;
     let complete =
         |one: &Stage| format!("Complete: {} with {}.", counted(one.states, "state"), one.bounds);
-    let (events, states) = (counted(last.depth.into(), "event"), counted(last.states, "state"));
+    let events = counted(last.depth.into(), "event");
+    let states = counted(last.states, "state");
     let partly = format!("Only up to {events}: {states} with {}.", last.bounds);
     let fewer = format!(
         "For fewer states, {}lower a bound, send each request to one node with `@ n1`, or \
@@ -180,7 +181,8 @@ fn checked(result: &Exploration) -> Vec<String> {
                 count(some)
             ),
         };
-        let (goals, states) = (join(&result.goals), counted(result.continued, "state"));
+        let goals = join(&result.goals);
+        let states = counted(result.continued, "state");
         lines.push(format!(
             "No dead end for {goals}: a run without bounds continued from {states}.{ran_out}"
         ));
@@ -203,7 +205,8 @@ fn cluster(result: &Exploration) -> Vec<String> {
         all if all.is_empty() => "without requests".to_owned(),
         all => format!("with {}", join(&all)),
     };
-    let (protocol, nodes) = (&result.protocol, counted(result.nodes.into(), "node"));
+    let protocol = &result.protocol;
+    let nodes = counted(result.nodes.into(), "node");
     let warning = if result.verdict == Verdict::Holds {
         " This is no proof beyond these bounds."
     } else {

@@ -38,7 +38,8 @@ pub struct MutantRow {
 /// The table of planted bugs. The bugs that no checker found are last. With `verbose`, it describes each bug.
 pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> String {
     let layout: Layout = layout.into();
-    let (colour, wide) = (layout.colour, layout.width);
+    let colour = layout.colour;
+    let wide = layout.width;
     let mut out = String::new();
     let column = |of: &dyn Fn(&MutantRow) -> usize| rows.iter().map(of).max().unwrap_or(0) + 2;
     let names = column(&|row| width(&name(row))).min(wide * 44 / 100);
@@ -63,7 +64,8 @@ pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> St
         let column = if is_beside { 8 + names + checkers } else { 8 };
         let mut when = wrap(&when, wide.saturating_sub(column)).into_iter();
         let first = if is_beside { when.next() } else { None };
-        let (word, bug) = (colour.paint(style, word), colour.paint(NAME, &bug));
+        let word = colour.paint(style, word);
+        let bug = colour.paint(NAME, &bug);
         let line = format!("{word}  {bug}{by}{}", first.unwrap_or_default());
         let _ = writeln!(out, "{}", line.trim_end());
         for line in when {
@@ -85,7 +87,8 @@ pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> St
     if !rows.is_empty() {
         out.push('\n');
     }
-    let (some, all) = (caught.len() as u64, rows.len() as u64);
+    let some = caught.len() as u64;
+    let all = rows.len() as u64;
     let _ = writeln!(out, "{} of {} found", count(some), counted(all, "planted bug"));
     if is_race {
         let text = "The numbers are runs until the bug was found: the median of all searches. \
@@ -139,7 +142,8 @@ fn when(row: &MutantRow) -> String {
 
 /// How many runs one kind of search needed for a bug, and how many searches found it unless all did.
 fn runs(race: &Race) -> String {
-    let (median, of) = (count(race.median), race.of);
+    let median = count(race.median);
+    let of = race.of;
     match race.caught {
         0 => format!("never in {median}"),
         caught if caught <= of / 2 => format!(">{median} ({caught}/{of})"),

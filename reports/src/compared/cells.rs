@@ -24,7 +24,8 @@ pub(super) fn row(
     places: &[usize],
     (group, label, source): (&str, &str, Source<'_>),
 ) -> Row {
-    let (mut row, mut better) = (Row::default(), None);
+    let mut row = Row::default();
+    let mut better = None;
     (row.group, row.label) = (group.to_owned(), label.to_owned());
     row.unit.push_str(match source {
         Source::Verdict | Source::Guarantee(_) | Source::Setting(_) => "",
@@ -86,7 +87,8 @@ fn declared(value: Option<u64>, unit: &str, how: &str) -> Cell {
 }
 
 fn verdict(Contender { summary, .. }: &Contender) -> Cell {
-    let (judgement, mut cell) = (summary.judgement(), Cell::default());
+    let judgement = summary.judgement();
+    let mut cell = Cell::default();
     (cell.text, cell.tone) = match judgement.verdict {
         Verdict::Holds => ("kept".into(), Tone::Plain),
         Verdict::Broken => ("BROKEN".into(), Tone::Bad),

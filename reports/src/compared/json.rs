@@ -25,7 +25,8 @@ pub fn json(compared: &Compared) -> String {
 pub(super) fn whole(compared: &Compared, detail: Detail) -> output::Compared {
     let (from, to) = compared.seeds;
     let names: Vec<&str> = compared.contenders.iter().map(|one| one.name.as_str()).collect();
-    let (own, overview) = (own_measures(&compared.contenders), overview::of(compared, detail));
+    let own = own_measures(&compared.contenders);
+    let overview = overview::of(compared, detail);
     let rows = overview.tables.iter().take(1).flat_map(|table| &table.rows);
     let shown = Vec::from_iter(rows.map(|row| row.measure.clone()).filter(|name| !name.is_empty()));
     let declared = |one: &OwnMeasure| output::Declared {
@@ -79,7 +80,8 @@ fn phrases(text: &str, names: &[&str]) -> Vec<output::Phrase> {
 }
 
 fn meaning(own: &[OwnMeasure], measure: &str) -> output::Meaning {
-    let (mut meaning, declared) = (output::Meaning::default(), measure_ranking::of(own, measure));
+    let mut meaning = output::Meaning::default();
+    let declared = measure_ranking::of(own, measure);
     meaning.measure = measure.to_owned();
     meaning.stake = declared.map(measure_ranking::stake);
     meaning.better =

@@ -9,7 +9,8 @@ use results::compared::service::Service;
 use results::compared::{Compared, Contender};
 
 pub(super) fn of(compared: &Compared) -> Vec<String> {
-    let (mut all, contenders) = (Vec::new(), &compared.contenders);
+    let mut all = Vec::new();
+    let contenders = &compared.contenders;
     let services =
         grouped(contenders.iter().map(|one| (Service::of(&one.summary).words().to_owned(), ())));
     let have_all_run = contenders.iter().all(|contender| contender.summary.seeds.run > 0);

@@ -12,7 +12,8 @@ const LOAD: [&str; 4] = ["clients.count", "clients.rate", "clients.think", "clie
 
 /// A plot for each swept number and each measure. The one that the comparison is about is first.
 pub(super) fn of(compared: &Compared, tables: &[Table]) -> Vec<Plot> {
-    let (mut all, asked) = (Vec::new(), rows::asked(compared));
+    let mut all = Vec::new();
+    let asked = rows::asked(compared);
     let axes = compared.contenders.iter().take(1).flat_map(|one| &one.axes);
     for (key, _) in axes.filter(|axis| !["protocol", "variant", "scenario"].contains(&&*axis.0)) {
         if LOAD.contains(&&**key) {

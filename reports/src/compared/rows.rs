@@ -124,7 +124,8 @@ pub(super) fn is_pooled(compared: &Compared, name: &str) -> bool {
 
 /// The group and the measure of each added row. With `all`, each measure gets one that is not always 0.
 pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String)> {
-    let (own, contenders) = (own_measures(&compared.contenders), &compared.contenders);
+    let own = own_measures(&compared.contenders);
+    let contenders = &compared.contenders;
     let has_no_table = Service::all_of(contenders) == [Other];
     let is_main = |one: &OwnMeasure| {
         let mut declaring = contenders.iter().filter(|it| it.summary.own_measures.contains(one));

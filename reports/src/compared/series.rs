@@ -93,7 +93,8 @@ impl<'a> Series<'a> {
 
     /// The median, the smallest and the largest value.
     pub fn range(&self) -> Option<[u64; 3]> {
-        let (least, most) = (*self.values.values().min()?, *self.values.values().max()?);
+        let least = *self.values.values().min()?;
+        let most = *self.values.values().max()?;
         let median = between(self.values.values().copied().collect()).median;
         Some([self.pooled.unwrap_or(median), least, most])
     }
@@ -122,7 +123,8 @@ impl<'a> Series<'a> {
 
     /// How it differs from the first, seed by seed. None if they cannot be compared.
     pub fn beside(&self, first: &Series<'_>) -> Option<Gap> {
-        let (own, base) = (self.range()?[0], first.range()?[0]);
+        let own = self.range()?[0];
+        let base = first.range()?[0];
         // The true length of a wait without an end may be the larger one.
         let is_open = own <= base && self.is_open(own) || base <= own && first.is_open(base);
         if is_open && self.values != first.values

@@ -170,7 +170,8 @@ fn table(table: &Table, layout: Layout) -> String {
     for block in blocks {
         out.push('\n');
         let mut write = |(label, style): (&str, Style), cell: &dyn Fn(usize) -> (String, Style)| {
-            let (mut text, mut used) = (layout.colour.paint(style, label), width(label));
+            let mut text = layout.colour.paint(style, label);
+            let mut used = width(label);
             let mut start = left + 2;
             for column in block.clone() {
                 let (own, style) = cell(column);

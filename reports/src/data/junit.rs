@@ -100,8 +100,11 @@ impl Report {
 
     /// Adds a suite, unless it has no cases.
     pub fn add_cases(&mut self, suite: &str, cases: &[(String, Case)]) {
-        let (suite, mut body) = (escaped(suite), String::new());
-        let (mut failures, mut errors, mut skipped) = (0, 0, 0);
+        let suite = escaped(suite);
+        let mut body = String::new();
+        let mut failures = 0;
+        let mut errors = 0;
+        let mut skipped = 0;
         for (name, case) in cases {
             let _ = write!(body, "    <testcase classname=\"{suite}\" name=\"{}\"", escaped(name));
             let (tag, count, text) = match case {
@@ -114,7 +117,8 @@ impl Report {
                 Case::Skipped(text) => ("skipped", &mut skipped, text),
             };
             *count += 1;
-            let (message, text) = (escaped(text.lines().next().unwrap_or_default()), escaped(text));
+            let message = escaped(text.lines().next().unwrap_or_default());
+            let text = escaped(text);
             let _ = writeln!(body, "><{tag} message=\"{message}\">{text}</{tag}></testcase>");
         }
         if !cases.is_empty() {
@@ -190,7 +194,8 @@ fn regressions(out: &mut String, known: &[Known]) {
     for one in known {
         let Known { file, fate, property, why, replay, .. } = one;
         let property = property.as_deref().unwrap_or_default();
-        let (file, why) = (escaped(file), escaped(why));
+        let file = escaped(file);
+        let why = escaped(why);
         let _ = write!(out, "    <testcase classname=\"regressions\" name=\"{file}\"");
         let _ = match fate {
             Fate::Holds => writeln!(out, "/>"),
@@ -249,7 +254,8 @@ fn suite(
         seconds(summary.virtual_time),
     );
     for claim in &open {
-        let (case, why) = (escaped(&claim.name), escaped(&claim.why));
+        let case = escaped(&claim.name);
+        let why = escaped(&claim.why);
         let _ = writeln!(
             out,
             "    <testcase classname=\"{name}\" name=\"{case}\" time=\"{share}\"><skipped>{why}\

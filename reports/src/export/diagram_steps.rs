@@ -37,7 +37,8 @@ impl Tale {
         let Shown { trace, breach, .. } = shown;
         let RelevantSteps { rows, columns, .. } = relevant_steps(trace, breach);
         let explainer = Explainer::new(trace);
-        let (mut lives, mut next) = (Lives::default(), 0);
+        let mut lives = Lives::default();
+        let mut next = 0;
         let told = rows.into_iter().map(|row| {
             for step in &trace.steps[next..row.step] {
                 lives.advance(step);

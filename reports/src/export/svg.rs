@@ -66,7 +66,8 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
 fn arrows(row: &Line, y: usize, x: &dyn Fn(NodeId) -> Option<usize>) -> String {
     let all =
         row.arrows.iter().filter_map(|(from, to, arrives)| Some((x(*from)?, x(*to)?, *arrives)));
-    let (all, mut out) = (Vec::from_iter(all.filter(|(from, to, _)| from != to)), String::new());
+    let all = Vec::from_iter(all.filter(|(from, to, _)| from != to));
+    let mut out = String::new();
     for &(from, to, arrives) in &all {
         let short = if to > from { to - 7 } else { to + 7 };
         let _ = match arrives {
@@ -75,7 +76,8 @@ fn arrows(row: &Line, y: usize, x: &dyn Fn(NodeId) -> Option<usize>) -> String {
         };
     }
     if let Some((from, to, _)) = all.iter().min_by_key(|(from, to, _)| from.abs_diff(*to)) {
-        let (x, y) = ((from + to) / 2, y - 4);
+        let x = (from + to) / 2;
+        let y = y - 4;
         let _ =
             writeln!(out, "<text x=\"{x}\" y=\"{y}\" class=\"kind\">{}</text>", escaped(&row.kind));
     }

@@ -33,7 +33,8 @@ struct Lane {
 
 impl Lanes {
     pub fn new(nodes: u32, clients: u32, trace: &Trace) -> Lanes {
-        let (nodes, mut services) = (nodes + u32::from(trace.details.tester.is_some()), Vec::new());
+        let nodes = nodes + u32::from(trace.details.tester.is_some());
+        let mut services = Vec::new();
         for effect in trace.steps.iter().flat_map(|step| &step.effects) {
             if let TraceEffect::Send { to: Some(to), .. } = effect
                 && to.as_service().is_some()
@@ -290,7 +291,8 @@ impl Columns {
         fault: Option<usize>,
         in_words: bool,
     ) {
-        let (step, mut timers) = (&trace.steps[place], trace.details.timers_of(place).iter());
+        let step = &trace.steps[place];
+        let mut timers = trace.details.timers_of(place).iter();
         let (cause, what, says) = match &step.cause {
             TraceCause::Boot => (0, 0, ""),
             TraceCause::Message { kind, text, .. } => (1, self.kind(kind), text.as_str()),

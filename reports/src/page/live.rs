@@ -83,7 +83,8 @@ pub fn run(
 
 /// It has no type parameter, so that the code which writes a run is compiled once.
 fn answer(about: &About<'_>, outcome: &Outcome, trace: &Trace, beside: Value) -> Vec<u8> {
-    let (all, senders) = (trace.steps.len(), Senders::of(trace, trace.steps.len()));
+    let all = trace.steps.len();
+    let senders = Senders::of(trace, trace.steps.len());
     let part = Part { steps: 0..all, words: 0..all };
     let run = Run::of(about, (outcome, &outcome.judgement()), &senders, &part);
     let answer = Answer {
@@ -188,7 +189,8 @@ fn timers(trace: &Trace) -> Vec<Timer> {
     let mut pending = BTreeMap::new();
     for (place, step) in trace.steps.iter().enumerate() {
         let Some(node) = step.node.filter(|node| !node.is_client()) else { continue };
-        let (lane, at) = (node.index(), step.at.0);
+        let lane = node.index();
+        let at = step.at.0;
         let mut stop = |timer: usize| found[timer].end = found[timer].end.min(at);
         if step.cause == TraceCause::Boot {
             pending.range((lane, "")..(lane + 1, "")).for_each(|(_, timer)| stop(*timer));

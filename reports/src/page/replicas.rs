@@ -53,12 +53,14 @@ impl<'a> Replicas<'a> {
         let mut known: BTreeMap<usize, BTreeMap<&str, &str>> = BTreeMap::new();
         for step in &trace.steps {
             let (Some(node), Some(state)) = (step.node, &step.state) else { continue };
-            let (at, lane) = (rounded(step.at), lanes.of(node));
+            let at = rounded(step.at);
+            let lane = lanes.of(node);
             if replicas.at.len() * CHANGE + replicas.values.bytes > ROOM {
                 replicas.until = Some(at);
                 break;
             }
-            let (before, now) = (known.entry(lane).or_default(), keys(state));
+            let before = known.entry(lane).or_default();
+            let now = keys(state);
             let gone = before.keys().filter(|key| !now.contains_key(*key));
             for key in now.keys().filter(|key| before.get(*key) != now.get(*key)).chain(gone) {
                 replicas.push(at, lane, key, now.get(key).copied());

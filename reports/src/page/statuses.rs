@@ -54,7 +54,8 @@ impl<'a> Statuses<'a> {
             for fact in facts(step) {
                 if let Fact::Writes { token, .. } | Fact::Rejects { token, .. } = fact {
                     let is_made = matches!(fact, Fact::Writes { .. });
-                    let (lane, at) = (lanes.of(client), rounded(step.at));
+                    let lane = lanes.of(client);
+                    let at = rounded(step.at);
                     all.writes.push((lane, at, token.to_string(), is_made));
                 }
             }

@@ -20,7 +20,8 @@ pub(super) fn text(diagram: &Diagram, layout: Layout) -> String {
     if TIME + lanes.len() * LANE + WORDS > layout.width {
         lanes.clear();
     }
-    let (room, mut out) = (layout.width.saturating_sub(TIME + lanes.len() * LANE), String::new());
+    let room = layout.width.saturating_sub(TIME + lanes.len() * LANE);
+    let mut out = String::new();
     if !lanes.is_empty() {
         let heads = String::from_iter(lanes.iter().map(|node| pad(&node.to_string(), LANE)));
         out += &format!("{:TIME$}{}\n", "", heads.trim_end());

@@ -82,8 +82,8 @@ impl Diagram {
         nodes.extend((0..outcome.nodes).map(NodeId));
         let lanes =
             nodes.iter().map(|node| (*node, trace.details.names.get(node).cloned())).collect();
-        let (mut diagram, mut lives) =
-            (Diagram { lanes, rows: Vec::new(), election: 0 }, Lives::default());
+        let mut diagram = Diagram { lanes, rows: Vec::new(), election: 0 };
+        let mut lives = Lives::default();
         let mut times =
             Vec::from_iter(sequence.arrows.iter().filter_map(|arrow| travel(trace, arrow)));
         times.compact_sort_by(Ord::cmp);
@@ -201,9 +201,11 @@ fn of_step(
     lives: &Lives,
     (arrows, late): (&[Arrow], Span),
 ) -> Vec<Row> {
-    let (step, mut rows) = (&trace.steps[place], Vec::<Row>::new());
+    let step = &trace.steps[place];
+    let mut rows = Vec::<Row>::new();
     for arrow in arrows {
-        let (message, to) = (message(trace, arrow, late), (arrow.to, arrow.received.is_some()));
+        let message = message(trace, arrow, late);
+        let to = (arrow.to, arrow.received.is_some());
         match rows.iter_mut().find(|row| row.message == message && !row.to.contains(&to)) {
             Some(row) => row.to.push(to),
             None => rows.push(Row {
@@ -275,8 +277,9 @@ fn of_client(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> V
 }
 
 fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec<String> {
-    let (step, wording, explainer) =
-        (&trace.steps[place], trace.details.wording, Explainer::new(trace));
+    let step = &trace.steps[place];
+    let wording = trace.details.wording;
+    let explainer = Explainer::new(trace);
     let before = lives.of(step.node.unwrap_or_default());
     let restarts = step.cause == TraceCause::Boot && before.is_down;
     let mut says = Vec::from_iter(restarts.then(|| "restarts".to_owned()));
@@ -347,7 +350,8 @@ fn dropped_entries(trace: &Trace, place: usize, first: u64) -> Option<String> {
         log.iter().any(|new| new.index == old.index && new.label == old.label)
     };
     let change = changes.windows(2).rfind(|pair| {
-        let ((_, before), (changed, after)) = (&pair[0], &pair[1]);
+        let (_, before) = &pair[0];
+        let (changed, after) = &pair[1];
         *changed <= place && before.last().is_some_and(|last| !is_kept(last, after))
     })?;
     let (_, log) = &change[0];

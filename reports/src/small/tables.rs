@@ -71,7 +71,8 @@ pub(crate) fn states(run: &SmallRun) -> Vec<Table> {
 
 /// One table for all contenders whose runs are small: their operations and elections.
 pub(crate) fn compared(compared: &Compared) -> Vec<Table> {
-    let (mut rows, mut notes) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut notes = Vec::new();
     for contender in &compared.contenders {
         let Some(run) = &contender.summary.small else { continue };
         rows.push(
@@ -293,7 +294,8 @@ fn costs(run: &SmallRun) -> Table {
     }
 
     let total = |of: fn(&Cost) -> u64| count(run.costs.iter().map(of).sum());
-    let (messages, syncs) = (total(|cost| sum(&cost.messages)), total(|cost| sum(&cost.syncs)));
+    let messages = total(|cost| sum(&cost.messages));
+    let syncs = total(|cost| sum(&cost.syncs));
     rows.push(vec!["the whole run".into(), messages, syncs, String::new(), String::new()]);
     let mut notes = vec![LEGEND.to_owned()];
     if run.costs.iter().any(|cost| matches!(&cost.cause, Cause::Operations(all) if all.len() > 1)) {

@@ -8,7 +8,8 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
     if !text.contains(char::is_uppercase) || text.contains("{\"") {
         return text.into();
     }
-    let (mut out, mut rest) = (String::new(), text);
+    let mut out = String::new();
+    let mut rest = text;
     // What stands for the closing bracket of each open one, and whether it encloses fields.
     let mut open: Vec<(&str, bool)> = Vec::new();
     while let Some(first) = rest.chars().next() {

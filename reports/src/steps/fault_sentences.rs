@@ -167,7 +167,8 @@ mod tests {
 
     #[test]
     fn the_end_of_a_fault_is_described() {
-        let (one, two) = ([NodeId(0)], [NodeId(0), NodeId(1)]);
+        let one = [NodeId(0)];
+        let two = [NodeId(0), NodeId(1)];
         assert_eq!(ends("pause", &one, "healed: pause n1"), "n1 continues");
         assert_eq!(ends("slow-node", &two, ""), "n1 and n2 run at normal speed again");
         assert_eq!(ends("loss", &[], "healed: lose messages"), "it loses no more messages");

@@ -39,8 +39,10 @@ impl Trail {
     pub fn of(breach: &SeedViolation, trace: &Trace, lines: &[Line<'_>]) -> Option<Trail> {
         let trails =
             trace.details.values.get(&breach.property)?.iter().filter_map(|(key, value)| {
-                let (key, value) = (key.clone(), value.clone());
-                let (from, to) = (Time::ZERO, Time::ZERO);
+                let key = key.clone();
+                let value = value.clone();
+                let from = Time::ZERO;
+                let to = Time::ZERO;
                 let trail = Trail { key, value, others: Vec::new(), from, to, lines: Vec::new() };
                 // The last tests only quote it.
                 let found = Vec::from_iter(
@@ -48,11 +50,9 @@ impl Trail {
                         .iter()
                         .filter(|it| trace.details.tester != Some(it.1) && trail.has(&it.2)),
                 );
-                let (from, to, lines) = (
-                    found.first()?.0,
-                    found.last()?.0,
-                    found.iter().map(|it| (it.0, it.1)).collect(),
-                );
+                let from = found.first()?.0;
+                let to = found.last()?.0;
+                let lines = found.iter().map(|it| (it.0, it.1)).collect();
                 (found.len() <= MAX_LINES).then_some(Trail { from, to, lines, ..trail })
             });
         let mut trails = Vec::from_iter(trails);

@@ -155,7 +155,8 @@ fn timers(trace: &Trace, until: usize, node: NodeId) -> String {
 
 /// The last message of each kind that a node has sent and received shortly before this time.
 fn traffic(steps: &[TraceStep], node: NodeId, at: Time, words: Words) -> String {
-    let (mut sent, mut received) = (Last::default(), Last::default());
+    let mut sent = Last::default();
+    let mut received = Last::default();
     for step in steps
         .iter()
         .rev()

@@ -79,7 +79,8 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     let stuck = trace.highlights.iter().find(|one| one.kind == "last readiness" && focus == end);
     let focus = stuck.map_or(focus, |one| one.at.min(end));
     let trail = Trail::of(breach, trace, &lines_of_servers(trace, steps.len()));
-    let (all_events, focus) = (rows.len(), trail.as_ref().map_or(focus, |it| it.from));
+    let all_events = rows.len();
+    let focus = trail.as_ref().map_or(focus, |it| it.from);
     // Events far from the log lines of the value would only hide the cause. If no event is near them, the cause
     // came later, so all events stay.
     let is_met = |it: &Trail| rows.iter().any(|row| row.weight != Minor && it.is_near(row.at));
@@ -134,10 +135,8 @@ fn folded<'a>(all: impl Iterator<Item = (Time, &'a String)>) -> impl Iterator<It
 pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let (mut rows, all_events, focus) = chosen(breach, trace);
     let until = trace.steps.partition_point(|step| step.at <= breach.at.unwrap_or(Time::NEVER));
-    let (lines, is_of_history) = (
-        lines_of_servers(trace, until),
-        trace.blame.as_ref().is_some_and(|it| it.sentence == breach.why),
-    );
+    let lines = lines_of_servers(trace, until);
+    let is_of_history = trace.blame.as_ref().is_some_and(|it| it.sentence == breach.why);
     let mut values = if is_of_history { stored_text::numbers(&breach.why) } else { Vec::new() };
 
     // The values of registers are single digits, which any line can have.
@@ -145,7 +144,9 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     values.retain(|value| {
         lines.iter().filter(|line| has_value(&line.2, value)).count() <= MAX_WITH_VALUE
     });
-    let (trail, all_lines, mut lines) = (Trail::of(breach, trace, &lines), lines.len(), lines);
+    let trail = Trail::of(breach, trace, &lines);
+    let all_lines = lines.len();
+    let mut lines = lines;
     let neighbours = trail.as_ref().map_or(Vec::new(), |it| it.neighbours(&lines));
     let is_named = |line @ (_, _, text): &Line<'_>| match &trail {
         Some(trail) => {
@@ -284,9 +285,11 @@ fn log_lines(
         let words = text.split(|c: char| !c.is_alphanumeric());
         String::from_iter(words.filter(|word| word.chars().all(char::is_alphabetic)))
     };
-    let (mut ranked, mut alike) = (Vec::new(), BTreeMap::<String, u64>::new());
+    let mut ranked = Vec::new();
+    let mut alike = BTreeMap::<String, u64>::new();
     for (place, (at, _, text)) in all.iter().enumerate().filter(|(_, line)| is_event(&line.2)) {
-        let (gap, weight) = (events.partition_point(|event| event.at < *at), logs::weight(text));
+        let gap = events.partition_point(|event| event.at < *at);
+        let weight = logs::weight(text);
         let is_other = !is_named(&all[place]);
         let is_shown = events
             .iter()
@@ -299,7 +302,8 @@ fn log_lines(
         }
     }
     ranked.compact_sort_by_key(|(rank, place, _)| (*rank, !*place));
-    let (mut in_gap, mut chosen) = (vec![0; events.len() + 1], VecMap::new());
+    let mut in_gap = vec![0; events.len() + 1];
+    let mut chosen = VecMap::new();
     let mut of_tests = 0;
     for ((is_other, ..), place, gap) in ranked {
         let (at, node, text) = &all[place];

@@ -36,7 +36,8 @@ impl Columns {
         if longest.iter().sum::<usize>() <= room {
             return Columns(longest);
         }
-        let (left, right) = (longest[0].min(room * 3 / 8), longest[2].min(room * 3 / 10));
+        let left = longest[0].min(room * 3 / 8);
+        let right = longest[2].min(room * 3 / 10);
         Columns([left, longest[1].min(room - left - right), right])
     }
 
@@ -64,7 +65,9 @@ impl Columns {
 
 /// Divides columns of these widths into blocks that fit into this room. There is at least one block.
 pub(crate) fn blocks(widths: &[usize], room: usize) -> Vec<Range<usize>> {
-    let (mut all, mut start, mut used) = (Vec::new(), 0, 0);
+    let mut all = Vec::new();
+    let mut start = 0;
+    let mut used = 0;
     for (place, width) in widths.iter().enumerate() {
         if place > start && used + width > room {
             all.push(start..place);
@@ -121,7 +124,8 @@ mod tests {
     fn cells_continue_in_their_column() {
         let layout = Layout::new(Colour::Never, Some(60));
         let cells = ["a name".to_owned(), "so it goes ".repeat(9), "100 of 100 runs".to_owned()];
-        let (mut out, row) = (String::new(), Row { cells, style: Style::new() });
+        let mut out = String::new();
+        let row = Row { cells, style: Style::new() };
         Columns::of([&row].into_iter(), layout).write(&mut out, &row, layout);
         let lines: Vec<&str> = out.lines().collect();
         assert!(lines.len() > 2 && lines.iter().all(|line| width(line) <= 60), "{out}");

@@ -63,7 +63,8 @@ pub fn thousandths(n: u64) -> String {
 /// Thousandths of a byte in the largest unit of which there is at least one: `640 B`, `1.4 KiB`.
 pub fn bytes(thousandths_of_a_byte: u64) -> String {
     const UNITS: [&str; 4] = ["B", "KiB", "MiB", "GiB"];
-    let (mut amount, mut unit) = (thousandths_of_a_byte, 0);
+    let mut amount = thousandths_of_a_byte;
+    let mut unit = 0;
     while amount >= 1_024_000 && unit + 1 < UNITS.len() {
         (amount, unit) = (amount / 1_024, unit + 1);
     }
@@ -91,9 +92,11 @@ pub fn seeds(seeds: &[u64]) -> String {
 
 /// The seeds of a summary: `seeds 0..100`, `seed 17`.
 pub fn seed_range(summary: &Summary) -> String {
-    let (first, run) = (summary.first_seed, summary.seeds.run);
+    let first = summary.first_seed;
+    let run = summary.seeds.run;
     if let Some(hunt) = &summary.hunt {
-        let (from, to) = (hunt.seeds.0, hunt.cut.unwrap_or(hunt.seeds.1));
+        let from = hunt.seeds.0;
+        let to = hunt.cut.unwrap_or(hunt.seeds.1);
         let share = hunt.shard.map(|(one, of)| format!(", shard {one} of {of}"));
         return format!("seeds {from}..{to}{}", share.unwrap_or_default());
     }
@@ -106,9 +109,11 @@ pub fn seed_range(summary: &Summary) -> String {
 
 /// The seeds of a summary at the beginning of a sentence: `Seeds 0 to 99`, `Seed 17`.
 pub(crate) fn seeds_run(summary: &Summary) -> String {
-    let (first, run) = (summary.first_seed, summary.seeds.run);
+    let first = summary.first_seed;
+    let run = summary.seeds.run;
     if let Some(hunt) = &summary.hunt {
-        let (from, to) = (hunt.seeds.0, hunt.cut.unwrap_or(hunt.seeds.1));
+        let from = hunt.seeds.0;
+        let to = hunt.cut.unwrap_or(hunt.seeds.1);
         let share = hunt.shard.map(|(one, of)| format!(", shard {one} of {of}"));
         let last = to.saturating_sub(1);
         let seeds = match hunt.after_cut {
@@ -226,7 +231,8 @@ fn wrapping<'a>(to: usize) -> Options<'a> {
 /// The words of a line. A number with separated thousands is one word.
 fn unbroken(line: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     let starts = line.match_indices(' ').filter_map(|(at, _)| {
-        let (before, after) = (&line[..at], &line[at + 1..]);
+        let before = &line[..at];
+        let after = &line[at + 1..];
         let digits = after.chars().take_while(char::is_ascii_digit).count();
         let is_in_number = digits == 3 && before.ends_with(|c: char| c.is_ascii_digit());
         let is_start = after.starts_with(|c| c != ' ') && !before.trim_start().is_empty();

@@ -92,9 +92,12 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
 
 /// One row for each property that a user of the protocol knows or that failed; one for all others.
 fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally]) -> Vec<Row> {
-    let (mut rows, mut held, mut open) = (Vec::new(), Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut held = Vec::new();
+    let mut open = Vec::new();
     for tally in promised {
-        let (runs, about) = (Runs::of(summary, tally), meaning(tally, summary, details));
+        let runs = Runs::of(summary, tally);
+        let about = meaning(tally, summary, details);
         if !is_seen(tally) && runs.held + runs.not_judged == runs.all && !details.verbose {
             if runs.is_open() { &mut open } else { &mut held }.push((*tally, runs));
             continue;
@@ -122,8 +125,8 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
 /// A rule or a test of an application.
 fn rule(summary: &Summary, tally: &PropertyTally) -> Row {
     let runs = Runs::of(summary, tally);
-    let ((result, style), mut about) =
-        (result(&runs), String::from_iter(tally.rule.iter().map(ToString::to_string)));
+    let (result, style) = result(&runs);
+    let mut about = String::from_iter(tally.rule.iter().map(ToString::to_string));
     // One run is enough for the other kinds.
     let is_for_each_run =
         tally.rule.as_ref().is_some_and(|it| matches!(it.kind, RuleKind::Test | RuleKind::Always));
@@ -259,7 +262,8 @@ fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> S
     let has_operations = tally.property == "linearizable" && summary.operations > 0;
     let detail = match tally.detail.is_empty() && has_operations {
         true => {
-            let (operations, keys) = (summary.operations, summary.keys);
+            let operations = summary.operations;
+            let keys = summary.keys;
             format!("{} on {}", counted(operations, "operation"), counted(keys, "key"))
         }
         false => match &tally.evidence {
@@ -286,7 +290,8 @@ pub(crate) fn measured(one: &Expectation) -> String {
 
 /// A requirement, what was measured, and whether it was met. `run` is the number of runs.
 pub(super) fn expected(one: &Expectation, run: u64) -> Row {
-    let (measured, kind) = (measured(one), stored_text::measured(&one.measured));
+    let measured = measured(one);
+    let kind = stored_text::measured(&one.measured);
     let not = one.missed_by.map(|seed| format!(" (fails in seed {seed})")).unwrap_or_default();
     let more = one.needs.map_or_else(
         || "needs more seeds".to_owned(),

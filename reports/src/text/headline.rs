@@ -103,7 +103,8 @@ pub(crate) fn verdict(
     result: &str,
     layout: Layout,
 ) -> String {
-    let (mut out, mut before) = (layout.colour.paint(style, word) + " ", word.len() + 1);
+    let mut out = layout.colour.paint(style, word) + " ";
+    let mut before = word.len() + 1;
     let mut name = whole(name);
     while before + width(&name) >= layout.width {
         let fitting = cut(&name, layout.width - before).chars().count() - 1;

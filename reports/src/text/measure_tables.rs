@@ -137,7 +137,8 @@ fn table_of(summary: &Summary, wanted: Vec<Shown<'_>>, layout: Layout) -> String
 
 fn never_ended(measure: &MeasureSummary, layout: Layout) -> Option<String> {
     let OpenWaits { count: waits, max, .. } = measure.never_ended?;
-    let (longest, all) = (quantity(&measure.unit, max), words::counted(measure.samples, "wait"));
+    let longest = quantity(&measure.unit, max);
+    let all = words::counted(measure.samples, "wait");
     Some(
         layout.colour.paint(
             WARN,

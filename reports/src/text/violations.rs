@@ -71,7 +71,8 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
             };
             sentences.extend(followed(&groups, &run));
             if !seeds.is_empty() && super::causes::of(summary, first).is_empty() {
-                let (seeds, print) = (words::seeds(seeds), &first.fingerprint);
+                let seeds = words::seeds(seeds);
+                let print = &first.fingerprint;
                 sentences.push(format!("Same failure in {seeds} (fingerprint {print})."));
             }
             continue;
@@ -88,8 +89,10 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
         for line in stored_text::exit_in(&first.why).map_or(Vec::new(), |(_, lines)| lines) {
             why += &format!(", `{line}`");
         }
-        let (property, print) = (named(&first.property), &first.fingerprint);
-        let (all, seed) = (words::seeds(&seeds), first.seed);
+        let property = named(&first.property);
+        let print = &first.fingerprint;
+        let all = words::seeds(&seeds);
+        let seed = first.seed;
         let how = if seeds.len() < seeds_of(summary, &first.property).len() {
             " in this way"
         } else {
@@ -129,7 +132,9 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
     let first = groups.first()?[0];
     let seeds_of = |property: &str| seeds_of(summary, property);
     let known = seeds_of(&first.property);
-    let (mut whole, mut parts, mut open) = (0, Vec::new(), Vec::new());
+    let mut whole = 0;
+    let mut parts = Vec::new();
+    let mut open = Vec::new();
     let mut runs_of_all = in_runs(summary.seeds.run, summary.seeds.run);
     for tally in summary.properties.iter().filter(|tally| tally.promised && tally.rule.is_none()) {
         let runs = Runs::of(summary, tally);

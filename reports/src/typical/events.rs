@@ -224,7 +224,8 @@ impl Teller<'_> {
     }
 
     fn node(&mut self, node: NodeId, place: usize, step: &TraceStep) {
-        let (before, wording) = (self.lives.of(node), self.trace.details.wording);
+        let before = self.lives.of(node);
+        let wording = self.trace.details.wording;
         self.candidacy(node, step);
         let mut says: Vec<(u8, String)> = Vec::new();
         if let TraceCause::Message { from, .. } = &step.cause
@@ -309,8 +310,8 @@ impl Teller<'_> {
         if let Some((since, epoch)) =
             self.candidates.remove(&node).filter(|(since, _)| at - *since >= LONG_CAMPAIGN)
         {
-            let (campaigns, leader) =
-                (self.explainer.campaigns(epoch), self.trace.details.wording.leader);
+            let campaigns = self.explainer.campaigns(epoch);
+            let leader = self.trace.details.wording.leader;
             self.add(
                 since,
                 LEADER,
@@ -400,7 +401,8 @@ impl Teller<'_> {
         if outcome.samples.get("election-time").is_some_and(|losses| !losses.0.is_empty()) {
             return None;
         }
-        let (mut lives, mut asked) = (Lives::default(), VecMap::new());
+        let mut lives = Lives::default();
+        let mut asked = VecMap::new();
         // The clients go on waiting if the node restarts after the last request.
         let mut was_down = None;
         for step in self.trace.steps.iter().take_while(|step| step.at <= at) {
@@ -455,7 +457,8 @@ impl Teller<'_> {
             return;
         }
         let details = &self.trace.details;
-        let (slot, is_small) = (details.wording.slot, details.sequence.is_some());
+        let slot = details.wording.slot;
+        let is_small = details.sequence.is_some();
         let all_agree = first.values().all(|one| first.values().all(|other| one.1 == other.1));
         for (node, (at, value)) in first {
             // The tables of a small run have the requests. A hash adds nothing.

@@ -36,7 +36,9 @@ fn outside(count: usize) -> usize {
         return (count as u64).saturating_sub(width + 2) as usize / 2;
     }
     // The number of the 2^count series with up to `heads` heads.
-    let (mut heads, mut ways, mut throws) = (0, 1u128, 1u128);
+    let mut heads = 0;
+    let mut ways = 1u128;
+    let mut throws = 1u128;
     while throws * 40 <= 1u128 << count {
         heads += 1;
         ways = ways * (count - heads + 1) as u128 / heads as u128;

@@ -39,7 +39,8 @@ impl Trace {
     /// For the end of each sync: the step that requested each of its effects. They leave their node in order.
     #[doc(hidden)]
     pub fn origins(&self) -> BTreeMap<usize, Vec<usize>> {
-        let (mut origins, mut waiting) = (BTreeMap::new(), BTreeMap::<usize, Vec<usize>>::new());
+        let mut origins = BTreeMap::new();
+        let mut waiting = BTreeMap::<usize, Vec<usize>>::new();
         for (&place, &(machine, held)) in self.details.causes.iter().flat_map(|causes| &causes.held)
         {
             let queue = waiting.entry(machine as usize).or_default();

@@ -74,7 +74,9 @@ impl Status {
             self.more += 1;
             return None;
         }
-        let (key, value, note) = (key.to_string(), value.to_string(), note.to_string());
+        let key = key.to_string();
+        let value = value.to_string();
+        let note = note.to_string();
         self.rows.push(Row { group, key, value, note, is_warning: false });
         self.rows.last_mut()
     }

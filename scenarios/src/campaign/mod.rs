@@ -108,7 +108,8 @@ impl Portion {
 
     /// The seeds of this share, at most [`RANGE`] at a time.
     fn rounds(&self, division: Division) -> Box<dyn Iterator<Item = StepBy<Range<u64>>>> {
-        let (shard, shards) = (self.shard, self.shards.max(1));
+        let shard = self.shard;
+        let shards = self.shards.max(1);
         match division {
             Division::Ranges => Box::new(self.ranges().map(|range| range.step_by(1))),
             Division::Seeds => Box::new(self.blocks(RANGE * shards).map(move |block| {
@@ -371,7 +372,8 @@ mod tests {
     fn shares_by_seeds_have_each_seed_once_and_equal_sizes() {
         for seeds in [0..200, 130..9_345, 7..9, u64::MAX - 700..u64::MAX] {
             for shards in [1, 3, 4, 64] {
-                let (mut all, mut sizes) = (Vec::new(), Vec::new());
+                let mut all = Vec::new();
+                let mut sizes = Vec::new();
                 for shard in 0..shards {
                     let portion = Portion { seeds: seeds.clone(), shard, shards };
                     let own = Vec::from_iter(portion.rounds(Division::Seeds).flatten());

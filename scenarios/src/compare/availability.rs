@@ -97,7 +97,8 @@ fn spares_a_client(outage: &Outage, outcome: &Outcome, usual: Span) -> bool {
 
 /// `sizes` are those that the seeds have drawn, and `times` the options that are times.
 pub(super) fn declared(runner: &Runner<'_>, sizes: &[u32], times: &[(String, String)]) -> Declared {
-    let (entry, mut declared) = (runner.entry(), Declared::default());
+    let entry = runner.entry();
+    let mut declared = Declared::default();
     if let Some(&nodes) =
         sizes.first().filter(|_| !entry.is_foreign() && runner.scenario.swarm.draw(0).is_empty())
     {

@@ -84,7 +84,8 @@ fn line(
     let closed = form.map(|form| {
         let scale = if unit == Unit::Ratio { 1_000 } else { 1 };
         let values = points.iter().map(|point| (form.of)(point.x as u64) * scale);
-        let (formula, about) = (form.formula.to_owned(), form.about.to_owned());
+        let formula = form.formula.to_owned();
+        let about = form.about.to_owned();
         Closed { formula, about, values: values.collect() }
     });
     let closed = closed.or_else(|| predicted(measure, unit, &points, contenders));
@@ -123,7 +124,8 @@ fn power(measure: &str, family: &Family, contenders: &[Contender]) -> Option<Bet
 fn slope(points: &[(f64, f64)]) -> Option<f64> {
     let count = points.len() as f64;
     let mean = |of: fn(&(f64, f64)) -> f64| points.iter().map(of).sum::<f64>() / count;
-    let (x, y) = (mean(|point| point.0), mean(|point| point.1));
+    let x = mean(|point| point.0);
+    let y = mean(|point| point.1);
     let spread: f64 = points.iter().map(|point| (point.0 - x) * (point.0 - x)).sum();
     let together: f64 = points.iter().map(|point| (point.0 - x) * (point.1 - y)).sum();
     (spread > 0.0).then(|| together / spread)

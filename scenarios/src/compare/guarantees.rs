@@ -86,9 +86,11 @@ pub fn guarantees(
     let services = Service::all_of(&compared.contenders);
     let rows =
         Vec::from_iter(ALL.iter().filter(|row| services.iter().all(|one| row.0.contains(one))));
-    let (mut all, mut files) = (vec![Guarantee::default(); rows.len()], Files::new());
+    let mut all = vec![Guarantee::default(); rows.len()];
+    let mut files = Files::new();
     for (place, (contender, (_, runner))) in compared.contenders.iter().zip(runners).enumerate() {
-        let (summary, mut probes) = (&contender.summary, BTreeMap::new());
+        let summary = &contender.summary;
+        let mut probes = BTreeMap::new();
         for (guarantee, (_, words, names, fault)) in all.iter_mut().zip(&rows) {
             (guarantee.faults, guarantee.about) = (fault.name.into(), fault.about.into());
             guarantee.label = format!("{words} {}", fault.about).trim_end().to_owned();
@@ -155,7 +157,8 @@ fn probe<'a>(
     host: &'a dyn Host,
     files: &mut Files<'a>,
 ) -> Option<Vec<(Outcome, String)>> {
-    let (own, summary) = (runner.scenario, &contender.summary);
+    let own = runner.scenario;
+    let summary = &contender.summary;
     if runner.external().is_some()
         || own.nemesis.is_some()
         || own.operations.is_some()

@@ -125,7 +125,8 @@ pub fn compare_showing(
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Compared {
-    let (mut contenders, mut wanted) = (Vec::new(), expected_statistics(runners));
+    let mut contenders = Vec::new();
+    let mut wanted = expected_statistics(runners);
     wanted.extend(LONGEST.map(|name| (name.to_owned(), Statistic::Max)));
     let axes = axes::of(runners);
     for (_, runner) in runners {
@@ -188,7 +189,8 @@ pub fn compare_showing(
         let quantities = quantities(&contenders);
         for (place, other) in others.iter().enumerate() {
             for (name, unit) in quantities.iter().filter(|one| first.compares_with(other, &one.0)) {
-                let (first, other) = (&first.measured, &other.measured);
+                let first = &first.measured;
+                let other = &other.measured;
                 differences.extend(difference(name, *unit, place + 1, first, other));
             }
         }
@@ -233,7 +235,8 @@ fn in_turns(
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Vec<Runs> {
     let mut all: Vec<Runs> = runners.iter().map(|_| Runs::default()).collect();
-    let (mut from, mut count) = (seeds.start, FIRST_TURN * rayon::current_num_threads() as u64);
+    let mut from = seeds.start;
+    let mut count = FIRST_TURN * rayon::current_num_threads() as u64;
     while from < seeds.end {
         let to = from.saturating_add(count).min(seeds.end);
         for ((_, runner), (collected, each)) in runners.iter().zip(&mut all) {

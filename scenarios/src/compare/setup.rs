@@ -172,7 +172,8 @@ fn faults(contender: &Contender) -> String {
 
 /// The options of a protocol that are times, and the timeout of its clients.
 pub(super) fn timeouts(runner: &Runner<'_>) -> Vec<(String, String)> {
-    let (entry, mut all) = (runner.entry(), Vec::new());
+    let entry = runner.entry();
+    let mut all = Vec::new();
     // A product has defaults of its own.
     let product = entry.product(runner.options());
     all.extend(product.map(|product| ("like".to_owned(), product.name.to_owned())));

@@ -117,8 +117,10 @@ impl<'a> Watching<'a> {
 
     /// Returns whether this finding ends the search.
     fn add(&mut self, finding: Finding, order: &Order) -> bool {
-        let (judge, is_broken) = (self.judge, finding.verdict == Verdict::Broken);
-        let (is_goal, continues) = (judge.is_goal(&finding), order.continuation().is_some());
+        let judge = self.judge;
+        let is_broken = finding.verdict == Verdict::Broken;
+        let is_goal = judge.is_goal(&finding);
+        let continues = order.continuation().is_some();
         let is_within = finding.at.is_some_and(|at| at < order.end(judge.case.nodes));
         // After a panic, no goal is reached.
         let is_fatal =
@@ -160,8 +162,9 @@ impl Watch for Watching<'_> {
             if self.stopped.is_some() {
                 break;
             }
-            let (judge, idle, has_missed) =
-                (self.judge, &self.found.idle_bugs, self.missed_at.is_some());
+            let judge = self.judge;
+            let idle = &self.found.idle_bugs;
+            let has_missed = self.missed_at.is_some();
             let run = |order: &Order| {
                 let (case, outcome) =
                     (!has_missed || order.continuation().is_none()).then(|| judge.run(order))?;

@@ -42,7 +42,8 @@ pub(super) fn goals(entry: &dyn Entry) -> Vec<&'static str> {
 
 /// `[expect]`, with the `breaks` of `[explore]`.
 pub(super) fn expected(runner: &Runner<'_>, keys: &Explore) -> Result<Expect, String> {
-    let (mut expect, known) = (runner.scenario.expect.clone(), runner.entry().properties());
+    let mut expect = runner.scenario.expect.clone();
+    let known = runner.entry().properties();
     for name in keys.breaks.iter().flatten() {
         if !known.contains(&name.as_str()) {
             let help = near::did_you_mean(name, known.iter().copied());
@@ -77,9 +78,11 @@ impl Properties {
         (model, scope): (&Model, &Scope),
     ) -> Properties {
         let entry = runner.entry();
-        let (goals, is_late) = (goals(entry), case.nodes > 1 && !scope.is_timely);
+        let goals = goals(entry);
+        let is_late = case.nodes > 1 && !scope.is_timely;
         let has_many_liars = model.liars.len() > entry.liars(&case.options, case.nodes) as usize;
-        let (mut promised, mut unchecked) = (vec!["no-panic"], Vec::new());
+        let mut promised = vec!["no-panic"];
+        let mut unchecked = Vec::new();
         for promise in entry.promises(&case.options) {
             let faults = [
                 (FaultKind::Delay, is_late),

@@ -51,7 +51,8 @@ impl<'a> Setup<'a> {
         keys: &Explore,
         nodes: Option<u32>,
     ) -> Result<Setup<'a>, String> {
-        let (entry, scenario) = (runner.entry(), runner.scenario);
+        let entry = runner.entry();
+        let scenario = runner.scenario;
         let refused = |why: &str| format!("{} cannot be explored: {why}; use `fuzz`", entry.name());
         let Some(explorable) = entry.explorable() else {
             return Err(refused(match entry.is_foreign() {
@@ -118,12 +119,14 @@ impl<'a> Setup<'a> {
 
 /// The smallest cluster of the scenario, without drawn options and without faults.
 fn case<'a>(runner: &Runner<'a>, nodes: Option<u32>) -> Result<Case<'a>, String> {
-    let (entry, scenario) = (runner.entry(), runner.scenario);
+    let entry = runner.entry();
+    let scenario = runner.scenario;
     let nodes = nodes.unwrap_or_else(|| match &scenario.nodes {
         Count::Any(counts) => counts.iter().copied().min().unwrap_or(1),
         count => crate::plan::nodes(count, entry, runner.options(), 0),
     });
-    let (least, most) = (*entry.sizes().start(), *entry.sizes().end().min(&MOST.into()));
+    let least = *entry.sizes().start();
+    let most = *entry.sizes().end().min(&MOST.into());
     if !(least..=most).contains(&nodes) {
         return Err(format!(
             "{} cannot be explored with {nodes} nodes; choose {least} to {most}",
@@ -205,7 +208,8 @@ fn node(name: &str, nodes: u32) -> Result<NodeId, String> {
 }
 
 fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<NodeId>, String> {
-    let (entry, nodes) = (runner.entry(), case.nodes);
+    let entry = runner.entry();
+    let nodes = case.nodes;
     let names = match &keys.liars {
         Some(_) if keys.lies.is_none() => {
             return Err("`liars` has no effect without `lies`; write lies = 1".into());
@@ -267,7 +271,8 @@ fn scope(
     keys: &Explore,
     expect: &Expect,
 ) -> Result<Scope, String> {
-    let (entry, mut scope) = (runner.entry(), Scope::default());
+    let entry = runner.entry();
+    let mut scope = Scope::default();
     if entry.given_nodes(&case.options).is_some() {
         return Err(
             "`explore` starts with empty disks; remove `start`, or use `run` or `fuzz`".into()

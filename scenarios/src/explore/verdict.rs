@@ -106,8 +106,8 @@ fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Ou
             None if is_goal && result.continued == 0 => {
                 let why = "liveness needs the search for dead ends".to_owned();
                 result.unchecked.push((name.clone(), why.clone()));
-                let (verdict, promised) =
-                    (Verdict::NotJudged, judge.properties.promised.contains(&&*name));
+                let verdict = Verdict::NotJudged;
+                let promised = judge.properties.promised.contains(&&*name);
                 outcome.findings.push(Finding {
                     property: name,
                     verdict,
@@ -127,7 +127,8 @@ fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Ou
 
 /// The kinds of fault that the scenario names, and for which no order stands.
 fn untried(judge: &Judge<'_>) -> Vec<FaultKind> {
-    let (runner, scenario) = (judge.runner, judge.runner.scenario);
+    let runner = judge.runner;
+    let scenario = judge.runner.scenario;
     let mut kinds = BTreeSet::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
     match scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds) {
         Some(FaultKinds::These(these)) => kinds.extend(these),

@@ -66,7 +66,8 @@ impl Bound {
                 Some((from.amount()..=to.amount()).contains(&measured.amount()))
             }
             Bound::ClosedForm { over, gives } => {
-                let (least, measured) = ((*gives)? as f64, measured.amount());
+                let least = (*gives)? as f64;
+                let measured = measured.amount();
                 Some((least..=least * (1.0 + over / 100.0)).contains(&measured))
             }
         }
@@ -212,7 +213,8 @@ impl FromStr for Bound {
                 rest.trim()
             ));
         }
-        let (from, to): (Quantity, Quantity) = (from.parse()?, to.trim_start_matches('=').parse()?);
+        let from: Quantity = from.parse()?;
+        let to: Quantity = to.trim_start_matches('=').parse()?;
         let time = |quantity| matches!(quantity, Quantity::Time(_));
         if time(from) != time(to) {
             return Err(format!(

@@ -23,7 +23,8 @@ pub(super) fn listed(protocols: &[&dyn Entry]) -> String {
 pub(super) fn roles(
     protocols: &[&dyn Entry],
 ) -> (BTreeMap<String, Target>, BTreeMap<String, String>) {
-    let (mut shared, mut foreign) = (BTreeMap::new(), BTreeMap::new());
+    let mut shared = BTreeMap::new();
+    let mut foreign = BTreeMap::new();
     for entry in protocols {
         for (role, target) in entry.roles() {
             let lacks = protocols.iter().find(|other| {
@@ -98,8 +99,10 @@ pub(super) fn nodes(
     for (count, name, works) in counts {
         if !works.contains(&count) {
             let message = format!("{name} does not run on {count} nodes");
-            let (least, most) = (works.start(), works.end());
-            let (least, most) = (grouped(u64::from(*least)), grouped(u64::from(*most)));
+            let least = works.start();
+            let most = works.end();
+            let least = grouped(u64::from(*least));
+            let most = grouped(u64::from(*most));
             return wrong(message, &format!("it runs on {least} to {most} nodes"));
         }
     }
@@ -175,7 +178,8 @@ pub(super) fn nemesis(
         let wrong = Draft::at(every.clone(), "the time between two faults cannot be zero");
         found.say(wrong.help("write every = \"100ms\" or more"));
     } else if strikes > limits::STRIKES {
-        let (strikes, most) = (grouped(strikes), grouped(limits::STRIKES));
+        let strikes = grouped(strikes);
+        let most = grouped(limits::STRIKES);
         let wrong = Draft::at(every.clone(), format!("this makes up to {strikes} faults"));
         found.say(wrong.help(format!("the maximum is {most}; use a longer `every`")));
     }
@@ -275,11 +279,13 @@ impl Run<'_> {
             return;
         }
         for (entry, options) in self.subjects {
-            let (name, tick) = (entry.name(), entry.shortest_timer(options));
+            let name = entry.name();
+            let tick = entry.shortest_timer(options);
             let rings = steps(length, tick).saturating_mul(u64::from(self.nodes));
             if rings > limits::RINGS {
                 let times = if tick == Span::ZERO { "endless".into() } else { grouped(rings) };
-                let (length, nodes) = (length.short(), self.nodes);
+                let length = length.short();
+                let nodes = self.nodes;
                 let message = format!(
                     "in {length}, a timer of {tick} would expire {times} times on {nodes} {name} nodes"
                 );

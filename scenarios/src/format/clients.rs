@@ -77,7 +77,8 @@ pub(super) fn read(
 
     let value = written.unwrap_or_else(nothing);
     let place = value.span();
-    let (mut own, mut rest) = (DeTable::new(), DeTable::new());
+    let mut own = DeTable::new();
+    let mut rest = DeTable::new();
     let own = match value.into_inner() {
         DeValue::Table(table) => {
             for (key, value) in table {

@@ -39,7 +39,8 @@ impl Comparison {
         else {
             return unclear("this has no comparison such as `<` or `>`");
         };
-        let (left, right) = (text[..at].trim(), text[at + sign.len()..].trim());
+        let left = text[..at].trim();
+        let right = text[at + sign.len()..].trim();
         let (factor, right) = match right.split_once(" x ") {
             None => (1.0, right),
             Some((factor, right)) => match factor.trim().parse::<f64>() {
@@ -47,7 +48,8 @@ impl Comparison {
                 _ => return unclear("before `x` there must be a positive number"),
             },
         };
-        let (left, right) = (contenders.spelt(left), contenders.spelt(right));
+        let left = contenders.spelt(left);
+        let right = contenders.spelt(right);
         let kinds = (contenders.kind(&left)?, contenders.kind(&right)?);
         if left == right {
             return unclear("both sides are the same");

@@ -148,7 +148,8 @@ pub fn drawn(
 ) -> Option<(Scenario, Choices)> {
     let table = parse(&swarm.text, catalogue, &mut Diagnostics::default())?;
     let with_first = |count: usize, choices: &Choices| {
-        let (mut found, mut choices) = (Diagnostics::default(), choices.clone());
+        let mut found = Diagnostics::default();
+        let mut choices = choices.clone();
         choices[count..].fill(None);
         let scenario =
             document(&swarm.text, table.clone(), swarm.variant, &choices, catalogue, &mut found);
@@ -204,7 +205,8 @@ fn document<'t>(
         None => Some(Services::default()),
     };
     let nodes = file.nodes(&subjects, services.as_ref(), found);
-    let (has_names, services) = (services.is_some(), services.unwrap_or_default());
+    let has_names = services.is_some();
+    let services = services.unwrap_or_default();
     services.label_nodes(nodes.as_ref().map_or(0, |nodes| nodes.most));
     let mut network = file.network(&protocols, found);
     let costs = file.plain("costs", found);
@@ -255,7 +257,8 @@ fn document<'t>(
     if !has_names {
         scope.protocols.clear();
     }
-    let (aim, forever) = (file.aim(&scope, found), file.forever(found));
+    let aim = file.aim(&scope, found);
+    let forever = file.forever(found);
     let crash_points = file.crash_points(&scope, found);
     let (spared, spared_services) = file.spared(&scope, found).unwrap_or_default();
     let faults = file.faults(scope, duration.clone(), found);

@@ -117,7 +117,8 @@ pub(super) fn section(value: Value<'_>, known: &Known<'_>, found: &mut Diagnosti
         return Expect::default();
     };
     let mut expect = Expect::default();
-    let (mut holds, mut breaks) = (Vec::new(), Vec::new());
+    let mut holds = Vec::new();
+    let mut breaks = Vec::new();
     for (key, value) in table {
         if found.full() {
             break;

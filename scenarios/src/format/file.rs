@@ -80,7 +80,8 @@ impl<'t> File<'t> {
             if found.full() {
                 return None;
             }
-            let (name, at) = (key.get_ref().as_ref(), key.span());
+            let name = key.get_ref().as_ref();
+            let at = key.span();
             if let Some(name) = TOP.into_iter().find(|known| *known == name) {
                 file.places.insert(name.to_string(), at.clone());
                 match name {
@@ -201,13 +202,15 @@ impl<'t> File<'t> {
                 Vec::new()
             }
         };
-        let (mut protocols, mut places) = (Vec::<&dyn Entry>::new(), Vec::new());
+        let mut protocols = Vec::<&dyn Entry>::new();
+        let mut places = Vec::new();
         for name in names {
             if found.full() {
                 break;
             }
             // `RAFT` and `Multi_Paxos` can only mean one protocol.
-            let (written, at) = (name.get_ref().as_str(), name.span());
+            let written = name.get_ref().as_str();
+            let at = name.span();
             let spelt = plain(written);
             let word = if catalogue.get(written).is_some() { written } else { &spelt };
             if let Some(first) = protocols.iter().position(|known| known.name() == word) {
@@ -317,8 +320,9 @@ impl<'t> File<'t> {
             let table = value.get_ref().as_table()?;
             table.get(name).map(Spanned::span)
         };
-        let (topology_at, delay_at, bandwidth_at) =
-            (place("topology"), place("delay"), place("bandwidth"));
+        let topology_at = place("topology");
+        let delay_at = place("delay");
+        let bandwidth_at = place("bandwidth");
         let network = section(
             "network",
             value,
@@ -445,7 +449,8 @@ impl<'t> File<'t> {
     ) -> Option<(Vec<NodeId>, Vec<String>)> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
         let written = table.remove("spare")?;
-        let (place, mut spared) = (written.span(), Vec::new());
+        let place = written.span();
+        let mut spared = Vec::new();
         let mut services = Vec::new();
         for target in scope.nodes(&value(written, found)?, found)? {
             match target {

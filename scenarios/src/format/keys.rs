@@ -84,7 +84,8 @@ impl Keys {
 
     fn add(&mut self, section: &str, table: &DeTable<'_>, text: &str) {
         for (key, value) in table {
-            let (key, inner) = (format!("{section}.{key}"), value.get_ref().as_table());
+            let key = format!("{section}.{key}");
+            let inner = value.get_ref().as_table();
             inner.into_iter().for_each(|inner| self.add(&key, inner, text));
             let is_short = |value: &&str| value.len() <= LONGEST && !value.contains('\n');
             let value = text.get(value.span()).filter(|_| inner.is_none()).filter(is_short);

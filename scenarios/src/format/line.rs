@@ -206,7 +206,8 @@ impl Unresolved<'_> {
 
 /// Gives a name to the nodes that a fault affects. Repetitions of one fault may give the same name.
 fn name(name: &Spanned<String>, id: u32, scope: &mut NameScope<'_>, found: &mut Diagnostics) {
-    let (word, place) = (name.get_ref(), name.span());
+    let word = name.get_ref();
+    let place = name.span();
     if let Some(why) = scope.reserved(word) {
         let wrong = Draft::at(place, format!("`{}` cannot be used as a name", clip(word, 60)));
         found.say(wrong.help(why));
@@ -273,14 +274,15 @@ impl When {
                 return (place_in_file, 1);
             }
         }
-        let (id, nth) = (self.id.as_ref(), self.nth.as_ref());
+        let id = self.id.as_ref();
+        let nth = self.nth.as_ref();
         if let (Some(nth), Some(every)) = (nth, &self.every) {
             let wrong = Draft::at(nth.span(), "a fault with `every` counts its repetitions itself");
             found.say(wrong.also(Some(every.span()), "it repeats").help("remove `nth`"));
         }
         let place = id.map_or(place, Spanned::span);
-        let (id, nth) =
-            (id.map_or(place_in_file, |id| *id.get_ref()), nth.map_or(1, |n| *n.get_ref()));
+        let id = id.map_or(place_in_file, |id| *id.get_ref());
+        let nth = nth.map_or(1, |n| *n.get_ref());
         let repeats = self.every.is_some();
         let others = bounds.ids.entry(id).or_default();
         let same = others.iter().find(|(other, repeat, _)| *other == nth || *repeat || repeats);
@@ -356,7 +358,8 @@ impl When {
             let strikes = 1 + limits::steps(Span(until.0.saturating_sub(at.from.0)), step);
             bounds.strikes = bounds.strikes.saturating_add(strikes);
             if bounds.strikes > limits::STRIKES {
-                let (times, most) = (limits::grouped(strikes), limits::grouped(limits::STRIKES));
+                let times = limits::grouped(strikes);
+                let most = limits::grouped(limits::STRIKES);
                 let wrong =
                     Draft::at(every.span(), format!("this fault occurs up to {times} times"));
                 let help =
@@ -376,10 +379,12 @@ impl Moment {
         bounds: &Bounds<'_>,
         found: &mut Diagnostics,
     ) -> Option<Wait> {
-        let (event, place) = (self.event.get_ref(), self.event.span());
+        let event = self.event.get_ref();
+        let place = self.event.span();
         let missing = bounds.protocols.iter().find(|entry| !has_event(**entry, event));
         if let Some(entry) = missing {
-            let (protocol, events) = (entry.name(), &mut entry.events());
+            let protocol = entry.name();
+            let events = &mut entry.events();
             events.extend(
                 entry.adapter().services.map(|_| sim_core::foreign::CRASH_POINT.to_owned()),
             );

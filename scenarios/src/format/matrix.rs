@@ -22,7 +22,8 @@ pub fn include(
     text: &str,
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
 ) -> Result<String, String> {
-    let (mut all, mut paths) = (text.to_owned(), BTreeSet::new());
+    let mut all = text.to_owned();
+    let mut paths = BTreeSet::new();
     let Ok(table) = DeTable::parse(text).map(|it| DeValue::Table(it.into_inner())) else {
         return Ok(all);
     };

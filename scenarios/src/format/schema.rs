@@ -219,7 +219,8 @@ fn arguments(verb: Verb, generator: &mut SchemaGenerator) -> Value {
     let mut fault = verb.fault();
     let arguments = fault.arguments();
     let is_bare = is_bare(&arguments);
-    let (mut keys, mut required) = (Map::new(), Vec::new());
+    let mut keys = Map::new();
+    let mut required = Vec::new();
     for argument in arguments {
         if !argument.value.is_optional() {
             required.push(argument.key);

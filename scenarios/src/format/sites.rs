@@ -280,8 +280,9 @@ fn place(sites: &mut Sites, listed: &[Site<'_, '_>], cluster: &Cluster<'_>) -> R
                 wrong(item.span(), "a site names its nodes and clients; write \"n1 n2 c1\"")
             })?;
             for word in text.split([' ', ',']).filter(|word| !word.is_empty()) {
-                let (all, nodes, clients) =
-                    (members(word, cluster.services), cluster.nodes.most, cluster.clients);
+                let all = members(word, cluster.services);
+                let nodes = cluster.nodes.most;
+                let clients = cluster.clients;
                 if all.is_empty()
                     || all.iter().any(|one| {
                         one.index() as u32 >= if one.is_client() { clients } else { nodes }

@@ -135,7 +135,8 @@ fn quoted(line: &str) -> String {
     let mut fixed = String::new();
     let mut rest = line;
     // Whether each open bracket is one of a list, and whether a value comes next.
-    let (mut lists, mut value) = (Vec::new(), line.starts_with('{'));
+    let mut lists = Vec::new();
+    let mut value = line.starts_with('{');
     while let Some(letter) = rest.chars().next() {
         let bare =
             value && !letter.is_whitespace() && !matches!(letter, '"' | '\'' | '[' | '{' | ']');

@@ -306,7 +306,8 @@ impl NameScope<'_> {
             return Err(wrong(format!("`{word}` does not mean the same nodes in {all}"))
                 .help(format!("{protocol} does not have this role, or uses it for other nodes")));
         }
-        let (one, all) = (format!("a-{word}"), format!("{word}s"));
+        let one = format!("a-{word}");
+        let all = format!("{word}s");
         if self.roles.contains_key(&one) && self.roles.contains_key(&all) {
             return Err(wrong(format!("`{word}` may mean one node or all of them"))
                 .fix(one, "for one of them")

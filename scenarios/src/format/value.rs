@@ -82,7 +82,8 @@ pub(super) fn section<'t, T>(
         found.say(explain(&error, place, beside));
         return None;
     }
-    let (before, lacking) = (found.len(), read(nothing()).err());
+    let before = found.len();
+    let lacking = read(nothing()).err();
     for (key, value) in table {
         if found.full() {
             return None;

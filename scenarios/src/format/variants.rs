@@ -149,7 +149,8 @@ fn named<'t>(
     };
     let mut all = Vec::new();
     for (key, over) in section {
-        let (name, place) = (key.get_ref().as_ref(), key.span());
+        let name = key.get_ref().as_ref();
+        let place = key.span();
         if !is_name(name) {
             let wrong = format!("`{}` cannot be the name of a variant", clip(name, 60));
             let help = "use at most 60 letters, digits, `-`, `_` and `.`";
@@ -234,7 +235,8 @@ fn cross<'t>(
     let each = all.iter().flat_map(|one| values.iter().map(move |value| (one, value)));
     let with = each.map(|(one, value)| {
         let Over { mut variant, mut axes, values: mut laid } = one.clone();
-        let (written, last) = (&text[value.span()], key.path.last().map_or("", |last| last));
+        let written = &text[value.span()];
+        let last = key.path.last().map_or("", |last| last);
         let name = format!("{last}-{}", plain(written));
         variant.name = match variant.name.as_str() {
             "" => name,

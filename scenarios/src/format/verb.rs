@@ -46,7 +46,8 @@ impl<'t> Verb<'t> {
 
     /// The fault, with the names of nodes and messages looked up.
     pub(super) fn resolve(self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<What> {
-        let (word, kind) = (self.word, self.word.kind());
+        let word = self.word;
+        let kind = self.word.kind();
         if let Some(wrong) = refusal(scope.entries, kind) {
             found.say(Draft::at(self.key, wrong).help("remove this fault"));
             return None;
@@ -97,7 +98,8 @@ impl<'t> Verb<'t> {
 
     /// The arguments as a table. Text or a list of names stands for the first one.
     fn table(self, arguments: &[Argument<'_>], found: &mut Diagnostics) -> Option<DeTable<'t>> {
-        let (name, kind) = (self.name(), self.word.kind());
+        let name = self.name();
+        let kind = self.word.kind();
         let Verb { word, key, value } = self;
         let place = value.span();
         let first = arguments[0].key;
@@ -249,8 +251,8 @@ impl Reader<'_, '_> {
             Target::Node(id) => id.is_client(),
             _ => false,
         };
-        let (kind, tester) =
-            (self.word.kind(), self.scope.nodes.and_then(|it| self.scope.services.tester(it)));
+        let kind = self.word.kind();
+        let tester = self.scope.nodes.and_then(|it| self.scope.services.tester(it));
         let wrong = match kind.verb().disturbs() {
             _ if kind.is_of_connection()
                 && targets

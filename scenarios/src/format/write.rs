@@ -192,10 +192,8 @@ fn departures<T: serde::Serialize + Default>(settings: &T) -> Section {
 /// A reduced scenario can have fewer nodes and clients than its sites.
 fn sites(scenario: &Scenario, sites: &Sites, block: &mut Block) {
     let nodes = if let Count::N(nodes) = scenario.nodes { nodes } else { u32::MAX };
-    let (nodes, clients) = (
-        nodes.min(sites.nodes.len() as u32),
-        if sites.clients.is_empty() { 0 } else { scenario.clients.count },
-    );
+    let nodes = nodes.min(sites.nodes.len() as u32);
+    let clients = if sites.clients.is_empty() { 0 } else { scenario.clients.count };
     let key = |name: &str| if name.is_ascii() { name.to_owned() } else { quoted(name) };
     for name in &sites.names {
         let members =

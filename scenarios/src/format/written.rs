@@ -123,7 +123,8 @@ impl Around<'_> {
             found.say(wrong.help("write link = \"n1 > n2\""));
             return None;
         };
-        let (from, to) = (from.trim(), to.trim());
+        let from = from.trim();
+        let to = to.trim();
         let ids = (self.address(from, link, found), self.address(to, link, found));
         if from == to {
             let wrong =
@@ -144,7 +145,8 @@ impl Around<'_> {
         }
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         let clients = self.clients.count;
-        let (node, client) = (numbered(word, 'n'), numbered(word, 'c'));
+        let node = numbered(word, 'n');
+        let client = numbered(word, 'c');
         match (node.flatten().and_then(NodeId::numbered), client.flatten()) {
             (Some(node), _) if node.0 < nodes => return Some(node),
             (_, Some(n)) if (1..=clients).contains(&n) => return Some(NodeId::client(n - 1)),
@@ -256,7 +258,8 @@ impl Around<'_> {
         let request = self.without_node(&what, found)?;
         let refuses = |entry: &&&dyn Entry| entry.reads_op(request).is_none();
         if let Some(entry) = self.protocols.iter().find(refuses) {
-            let (name, text) = (entry.name(), clip(what.get_ref(), 60));
+            let name = entry.name();
+            let text = clip(what.get_ref(), 60);
             let wrong =
                 Draft::at(what.span(), format!("{name} does not know the request `{text}`"));
             let own = entry.loads().first().copied();
@@ -273,7 +276,8 @@ impl Around<'_> {
         {
             found.say(super::sites::wrong(what.span(), &why));
         }
-        let (at, op) = (at.into_inner(), what.into_inner());
+        let at = at.into_inner();
+        let op = what.into_inner();
         Some(ScriptedOperation { at, client: number? - 1, op, draws })
     }
 
@@ -322,7 +326,8 @@ fn lines<'t, L: Deserialize<'t>, T>(
         return None;
     };
     if tables.len() > most {
-        let (count, most) = (limits::grouped(tables.len() as u64), limits::grouped(most as u64));
+        let count = limits::grouped(tables.len() as u64);
+        let most = limits::grouped(most as u64);
         found.say(
             Draft::at(key, format!("`{name}` has {count} entries"))
                 .help(format!("the maximum is {most}")),

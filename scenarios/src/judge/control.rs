@@ -99,7 +99,8 @@ pub(crate) fn refutations<'a>(
 }
 
 fn is_same(one: &Case<'_>, other: &Case<'_>) -> bool {
-    let (a, b) = (&one.scenario, &other.scenario);
+    let a = &one.scenario;
+    let b = &other.scenario;
     one.plan == other.plan
         && a.network == b.network
         && a.clocks == b.clocks

@@ -120,7 +120,8 @@ fn with_consul(text: &str, protocols: &[&dyn Entry]) -> String {
 
 /// A shipped scenario without its protocols and expectations.
 fn setting(text: &str, names: &[&str]) -> String {
-    let (mut kept, mut is_wanted) = (String::new(), true);
+    let mut kept = String::new();
+    let mut is_wanted = true;
     for line in text.lines() {
         if line.starts_with('[') {
             let section = line.trim_matches(['[', ']']);

@@ -60,7 +60,8 @@ fn draw(
     mut next: u32,
     rng: &mut Rng,
 ) -> Vec<PlannedFault> {
-    let (mut faults, mut at) = (Vec::new(), Time::ZERO + rng.within(Span::ZERO, Span::millis(200)));
+    let mut faults = Vec::new();
+    let mut at = Time::ZERO + rng.within(Span::ZERO, Span::millis(200));
     while at.0 < duration.0 && faults.len() < MOST {
         // A quick restart meets the messages that are still on their way. A long fault outlasts the timeouts.
         // None lasts longer than a fifth of the duration or 0.6 s, whichever is more. `every` and `for` do not apply.

@@ -40,7 +40,8 @@ pub(super) fn draw(
         && faults.len() < MOST
     {
         // A hold is long, and its link then opens briefly. A crash is brief, and a long pause follows.
-        let (long, short) = (rng.within(Span::millis(1), longest), Span::millis(1));
+        let long = rng.within(Span::millis(1), longest);
+        let short = Span::millis(1);
         let (lasts, pause) =
             if fault.kind().is_crash() { (short, long * 4) } else { (long, short) };
         faults.push(numbered((*at, fault.clone(), Lasts::For(lasts)), &mut next));

@@ -27,7 +27,8 @@ pub(crate) enum CrashPoints {
 impl Draft<'_> {
     pub(super) fn all_crash_points(&mut self, rng: &mut Rng) {
         // A program needs some data first, and some of its points need a long life.
-        let (every, start) = (Span::millis([10, 30, 100][rng.index(3)]), self.time(0, 50, rng));
+        let every = Span::millis([10, 30, 100][rng.index(3)]);
+        let start = self.time(0, 50, rng);
         self.at_points(&self.allowed_of(&KINDS), (start, every), &[], rng);
     }
 
@@ -55,7 +56,8 @@ impl Draft<'_> {
 
     pub(super) fn failed_syncs(&mut self, rng: &mut Rng) {
         for start in (5..65).step_by(3) {
-            let (at, lasts) = (self.time(start, start + 6, rng), Lasts::For(Span::millis(3)));
+            let at = self.time(start, start + 6, rng);
+            let lasts = Lasts::For(Span::millis(3));
             self.add(
                 at,
                 Some(moment(CRASH_POINT)),

@@ -30,7 +30,8 @@ impl<'a> Setup<'a> {
         cluster: ClusterInfo<'a>,
         scenario: Option<&'a Scenario>,
     ) -> Setup<'a> {
-        let (mut allowed, keys) = (allowed(nemesis, &cluster), scenario.map(|it| &it.keys));
+        let mut allowed = allowed(nemesis, &cluster);
+        let keys = scenario.map(|it| &it.keys);
         let partitions =
             keys.and_then(|it| it.partitions).filter(|_| allowed.contains(&FaultKind::Cut));
         allowed.retain(|kind| partitions.is_none() || *kind != FaultKind::Cut);

@@ -17,10 +17,12 @@ pub(super) const LOSSES: &[u64] = &[2, 5, 9];
 
 impl Draft<'_> {
     pub(super) fn at_facts(&mut self, rng: &mut Rng) {
-        let (facts, kinds) = (self.cluster.services().facts, self.allowed_of(&KINDS));
+        let facts = self.cluster.services().facts;
+        let kinds = self.allowed_of(&KINDS);
         let earlier = SEEDS.iter().filter(|digit| **digit < self.seed % 10).count();
         let turn = (self.seed / 10 % 1_000) as usize * SEEDS.len() + earlier;
-        let (fact, kind) = (&facts[turn % facts.len()], kinds[turn / facts.len() % kinds.len()]);
+        let fact = &facts[turn % facts.len()];
+        let kind = kinds[turn / facts.len() % kinds.len()];
         let round = turn / facts.len() / kinds.len();
         let is_long = self.has_default_times() && (turn < facts.len() || rng.below(2) == 0);
         self.clear();

@@ -66,7 +66,8 @@ pub(super) fn place(seed: u64) -> Place {
     } else if seed < BLOCK + FIRST_SEEDS {
         return Place::Late(seed - BLOCK);
     }
-    let (later, cycle) = (seed - BLOCK - FIRST_SEEDS, BLOCK + LATER_SEEDS);
+    let later = seed - BLOCK - FIRST_SEEDS;
+    let cycle = BLOCK + LATER_SEEDS;
     match (later / cycle, later % cycle) {
         (round, place) if place < BLOCK => Place::Usual(BLOCK * (1 + round) + place),
         (round, place) => Place::Late(FIRST_SEEDS + LATER_SEEDS * round + place - BLOCK),
@@ -98,7 +99,8 @@ impl Draft<'_> {
     /// Its times count from the end of the warm-up.
     pub(super) fn late_work(&mut self, rng: &mut Rng) {
         let attempts = Vec::from_iter(ATTEMPTS.iter().filter(|it| self.allows(&[it.kind()])));
-        let (round, place) = (self.turn / attempts.len() as u64, self.turn % attempts.len() as u64);
+        let round = self.turn / attempts.len() as u64;
+        let place = self.turn % attempts.len() as u64;
         let at = Time::ZERO + (self.lead() - EARLY.min(self.part(5)));
         let lasts = Lasts::For(self.nemesis.lasts.to + EARLY);
         match *attempts[place as usize] {
@@ -154,7 +156,8 @@ mod tests {
 
     #[test]
     fn each_place_has_one_seed() {
-        let (mut usual, mut late) = (0, 0);
+        let mut usual = 0;
+        let mut late = 0;
         for seed in 0..500 {
             match place(seed) {
                 Place::Usual(place) => {

@@ -48,7 +48,8 @@ impl Liars {
         for liar in &self.nodes {
             let share = between(1, lies.len() as u32, rng) as usize;
             for (lie, _) in rng.choose(lies, share) {
-                let (nodes, lie) = (vec![Target::Node(*liar)], Lie::Forge(Some(lie.to_string())));
+                let nodes = vec![Target::Node(*liar)];
+                let lie = Lie::Forge(Some(lie.to_string()));
                 let about = About { to: Vec::new(), kinds: Vec::new(), rate: Chance::ALWAYS };
                 told.push((Time::ZERO, Fault::Lie { nodes, lie, about }, Lasts::Forever));
             }

@@ -91,7 +91,9 @@ impl<'a> ClusterInfo<'a> {
         nodes: u32,
     ) -> ClusterInfo<'a> {
         let Scenario { duration, clocks, clients, .. } = scenario;
-        let (duration, clients, drift_ppm) = (*duration, clients.count, clocks.drift_ppm);
+        let duration = *duration;
+        let clients = clients.count;
+        let drift_ppm = clocks.drift_ppm;
         ClusterInfo { words: entry, options, nodes, duration, clients, drift_ppm }
     }
 
@@ -126,7 +128,8 @@ impl<'a> ClusterInfo<'a> {
         let most = bound.saturating_sub(self.drift_ppm) as i32;
         let mut drifts: Vec<(Time, Time, i32, Targets)> = Vec::new();
         strikes.retain_mut(|strike| {
-            let (from, until) = (strike.at, self.ends(strike));
+            let from = strike.at;
+            let until = self.ends(strike);
             let Fault::ClockDrift { ppm, nodes } = &mut strike.fault else { return true };
             let meanwhile = drifts.iter().filter(|(began, ends, _, others)| {
                 *began < until && from < *ends && may_meet(nodes, others)
@@ -185,8 +188,8 @@ pub fn draw(
 impl Draft<'_> {
     /// The faults of all nemeses, which choose among these kinds.
     fn nemeses(&mut self, allowed: &[FaultKind]) {
-        let (Setup { nemesis, cluster, .. }, stream) =
-            (self.setup, key(self.seed, Stream::Nemesis));
+        let Setup { nemesis, cluster, .. } = self.setup;
+        let stream = key(self.seed, Stream::Nemesis);
         if let Some(interval) = self.partitions {
             self.faults = partitions::draw(interval, cluster, self.seed, self.first);
             self.next += self.faults.len() as u32;
@@ -222,8 +225,8 @@ impl Draft<'_> {
     /// One fault of this kind by the clock, with drawn targets and arguments.
     fn add_drawn(&mut self, kind: FaultKind, at: Time, lasts: Span, rng: &mut Rng) {
         let Setup { nemesis, cluster, .. } = self.setup;
-        let (style, liars) =
-            (&NemesisStyle::steady(nemesis), &Liars::draw(cluster, nemesis.beyond, rng));
+        let style = &NemesisStyle::steady(nemesis);
+        let liars = &Liars::draw(cluster, nemesis.beyond, rng);
         let hunt = Hunt { cluster, style, nemesis, kinds: &[], liars, stream: 0 };
         if let Some(fault) = hunt.conjure(&[kind], 1, nemesis.beyond, liars, rng) {
             self.add(at, None, fault, Lasts::For(lasts));

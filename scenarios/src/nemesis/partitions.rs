@@ -23,7 +23,8 @@ struct Rhythm {
 impl Rhythm {
     fn of(seed: u64, interval: Span, duration: Span) -> Rhythm {
         let range = |from, to| SpanRange { from, to };
-        let (any, long) = (range(Span::ZERO, interval * 2), range(interval, interval * 2));
+        let any = range(Span::ZERO, interval * 2);
+        let long = range(interval, interval * 2);
         // Even a short run has several short partitions, and a late one.
         let tenth = Span(interval.min(Span(duration.0 / 2)).0 / 10);
         let start = range(AT_ONCE.from.min(tenth), AT_ONCE.to.min(tenth));
@@ -67,7 +68,8 @@ pub(super) fn draw(
 ) -> Vec<PlannedFault> {
     let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 19);
     let rhythm = Rhythm::of(seed, interval, cluster.duration);
-    let (mut at, mut lasts) = (Time::ZERO + rhythm.start.draw(rng), rhythm.first.draw(rng));
+    let mut at = Time::ZERO + rhythm.start.draw(rng);
+    let mut lasts = rhythm.first.draw(rng);
     // The last two shapes share a turn.
     let mut shape = SHAPES[seed as usize % 4 + if seed % 4 == 3 { rng.index(2) } else { 0 }];
     let mut faults = Vec::new();

@@ -89,15 +89,14 @@ impl Draft<'_> {
     }
 
     pub(super) fn earlier_lives(&mut self, rng: &mut Rng) {
-        let (node, longest) = (self.node(rng), [30, 150, 600][rng.index(3)]);
+        let node = self.node(rng);
+        let longest = [30, 150, 600][rng.index(3)];
         let mut at = Time::ZERO;
         while at.0 < self.cluster.duration.0 {
             // Numbers that start again at a restart meet their old values only after a short life.
             at = at + rng.within(Span::millis(40), Span::millis(600));
-            let (kept, down) = (
-                rng.within(Span::millis(5), Span::millis(60)),
-                rng.within(Span::millis(1), Span::millis(20)),
-            );
+            let kept = rng.within(Span::millis(5), Span::millis(60));
+            let down = rng.within(Span::millis(1), Span::millis(20));
             let links = Links::Between(Sides {
                 groups: vec![vec![Target::Rest], vec![node.clone()]],
                 one_way: true,
@@ -116,7 +115,8 @@ impl Draft<'_> {
 
     pub(super) fn torn_steps(&mut self, rng: &mut Rng) {
         let events = moments(self.nemesis, self.cluster.words);
-        let (event, mut at) = (events[rng.index(events.len())].as_str(), Time::ZERO);
+        let event = events[rng.index(events.len())].as_str();
+        let mut at = Time::ZERO;
         while at.0 < self.cluster.duration.0 {
             at = at + rng.within(Span::millis(100), Span::millis(1_000));
             for event in [event, "boots"].into_iter().take(1 + rng.index(2)) {
@@ -133,7 +133,8 @@ impl Draft<'_> {
     }
 
     pub(super) fn long_absence(&mut self, rng: &mut Rng) {
-        let (tenth, fault) = (Span(self.cluster.duration.0 / 10), cut(vec![self.node(rng)], false));
+        let tenth = Span(self.cluster.duration.0 / 10);
+        let fault = cut(vec![self.node(rng)], false);
         let at = Time::ZERO + rng.within(Span::ZERO, tenth);
         self.add(at, None, fault, Lasts::For(rng.within(tenth * 5, tenth * 8)));
     }

@@ -29,7 +29,8 @@ pub(crate) struct Profile<'a> {
 
 impl<'a> Profile<'a> {
     pub(crate) fn of(setup: &'a Setup<'a>, seed: u64) -> Profile<'a> {
-        let ((main, turn), mut additions) = (main_pattern(setup, seed), Vec::new());
+        let (main, turn) = main_pattern(setup, seed);
+        let mut additions = Vec::new();
         for pattern in ADDITIONS.iter().filter(|it| it.share.fits(main)) {
             let (is_drawn, rng) = pattern.share.draw(seed);
             let is_due = is_drawn || seed < BLOCK && pattern.share.stand_in(setup) == Some(seed);
@@ -98,7 +99,8 @@ fn card(seed: u64) -> u64 {
     if seed < BLOCK {
         return FIRST_BLOCK[seed as usize];
     }
-    let (block, half) = (seed / BLOCK, BLOCK / 2);
+    let block = seed / BLOCK;
+    let half = BLOCK / 2;
     let order = Rng::named(block, seed % 2).choose(&Vec::from_iter(0..half), half as usize);
     2 * order[(seed / 2 % half) as usize] + (seed ^ block) % 2
 }
@@ -139,7 +141,8 @@ impl Draft<'_> {
         if !self.has_servers() && !self.faults.is_empty() || self.faults.iter().any(is_sure) {
             return;
         }
-        let (at, lasts) = (self.time(90, 95, rng), self.nemesis.lasts.draw(rng));
+        let at = self.time(90, 95, rng);
+        let lasts = self.nemesis.lasts.draw(rng);
         if let Some(kind) = self.allowed_of(&SURE).first() {
             self.add(at, None, fault_of(*kind, vec![Target::Random]), Lasts::For(lasts));
         } else if self.faults.is_empty()

@@ -111,7 +111,8 @@ impl Draft<'_> {
 
     /// They come late, so that the first outages meet a service that runs.
     pub(super) fn lost_answers(&mut self, rng: &mut Rng) {
-        let (first, by) = (self.faults.len(), self.victim());
+        let first = self.faults.len();
+        let by = self.victim();
         for start in [40, 50, 60, 70] {
             let pick = Pick::InTurn { round: self.turn as u32, times: 1 };
             self.at_request(Time::ZERO + self.part(start), (Kill, BeforeAnswer), pick, rng);
@@ -142,8 +143,10 @@ impl Draft<'_> {
     /// The faults of the action with this turn. `count` actions share the time.
     fn series(&mut self, all: &[Action], turn: u64, count: u64, times: u32, rng: &mut Rng) {
         let actions = self.actions(all);
-        let (round, place) = (turn / actions.len() as u64, turn % actions.len() as u64);
-        let (action, pick) = (actions[place as usize], Pick::InTurn { round: round as u32, times });
+        let round = turn / actions.len() as u64;
+        let place = turn % actions.len() as u64;
+        let action = actions[place as usize];
+        let pick = Pick::InTurn { round: round as u32, times };
         let mut at = Time::ZERO + self.part(START);
         while at < Time::ZERO + self.part(90) {
             for _ in 0..times {
@@ -167,7 +170,8 @@ impl Draft<'_> {
         pick: Pick,
         rng: &mut Rng,
     ) {
-        let (mut fault, mut on) = (fault_of(kind, vec![Target::Doer]), moment(event(stage, pick)));
+        let mut fault = fault_of(kind, vec![Target::Doer]);
+        let mut on = moment(event(stage, pick));
         // Stalls and holds must outlast leases and timeouts. Short outages leave time for more kinds.
         let lasts = match kind {
             HoldConnection if rng.below(6) == 0 && self.has_default_times() => {

@@ -34,7 +34,8 @@ impl Draft<'_> {
     }
 
     pub(super) fn outages(&mut self, rng: &mut Rng) {
-        let (kinds, usual) = (self.allowed_of(&OUTAGES), self.nemesis.lasts);
+        let kinds = self.allowed_of(&OUTAGES);
+        let usual = self.nemesis.lasts;
         let mut at = self.time(10, 30, rng);
         for is_long in [false, true, false, false] {
             let lasts = match is_long && self.has_default_times() {
@@ -69,7 +70,8 @@ impl Draft<'_> {
     }
 
     pub(super) fn wrong_order(&mut self, rng: &mut Rng) {
-        let (at, nodes) = (self.time(75, 80, rng), self.targets());
+        let at = self.time(75, 80, rng);
+        let nodes = self.targets();
         let on = Moment {
             by: nodes.clone(),
             nth: between(1, 8, rng),
@@ -101,11 +103,12 @@ impl Draft<'_> {
         let first = rng.index(nodes.len());
         nodes.rotate_left(first);
         let parts = nodes.chunks(nodes.len().div_ceil(MOST_PARTS));
-        let (mut at, lasts) =
-            (Time::ZERO + self.part(10), Span(self.part(90).0 / parts.len() as u64));
+        let mut at = Time::ZERO + self.part(10);
+        let lasts = Span(self.part(90).0 / parts.len() as u64);
         for senders in parts {
             let sides = Sides { groups: vec![senders.to_vec(), vec![Target::Rest]], one_way: true };
-            let (of, rate) = (Links::Between(sides).into(), Chance::percent(25));
+            let of = Links::Between(sides).into();
+            let rate = Chance::percent(25);
             self.add(
                 at,
                 None,
@@ -119,7 +122,8 @@ impl Draft<'_> {
     pub(super) fn troubled_machine(&mut self, rng: &mut Rng) {
         let mut kinds = self.allowed_of(&TROUBLES).repeat(2);
         let slot = Span(self.cluster.duration.0 / (kinds.len() as u64 + 1));
-        let (first, longest) = (rng.index(kinds.len()), Span(slot.0 / 3).min(Span::secs(2)));
+        let first = rng.index(kinds.len());
+        let longest = Span(slot.0 / 3).min(Span::secs(2));
         kinds.rotate_left(first);
         for (place, kind) in (1..).zip(kinds) {
             let at = Time::ZERO + slot * place + rng.within(Span::ZERO, longest);
@@ -137,12 +141,14 @@ impl Draft<'_> {
 
     /// The node of the tests is only cut off.
     pub(super) fn lost_clients(&mut self, rng: &mut Rng) {
-        let (Setup { nemesis, cluster, .. }, all) = (self.setup, self.callers());
+        let Setup { nemesis, cluster, .. } = self.setup;
+        let all = self.callers();
         // A single node can be cut off from its clients, too.
         let allowed = allowed(nemesis, &ClusterInfo { nodes: cluster.nodes + 1, ..*cluster });
         let mut at = Time::ZERO + nemesis.every.draw(rng);
         while at.0 < cluster.duration.0 && !all.is_empty() && self.faults.len() < MOST {
-            let (node, lasts) = (all[rng.index(all.len())], nemesis.lasts.draw(rng));
+            let node = all[rng.index(all.len())];
+            let lasts = nemesis.lasts.draw(rng);
             let kind =
                 [Cut, OneWayCut, Crash, Kill][rng.index(if node.is_client() { 4 } else { 2 })];
             if allowed.contains(&kind) {
@@ -154,9 +160,11 @@ impl Draft<'_> {
 
     /// Each jump is soon undone.
     pub(super) fn restless_clocks(&mut self, rng: &mut Rng) {
-        let (node, mut at) = (self.node(rng), self.time(0, 50, rng));
+        let node = self.node(rng);
+        let mut at = self.time(0, 50, rng);
         for _ in 0..20 {
-            let (by, first) = (rng.within(Span::secs(1), Span::secs(5)), rng.below(2) == 0);
+            let by = rng.within(Span::secs(1), Span::secs(5));
+            let first = rng.below(2) == 0;
             for back in [first, !first] {
                 at = at + rng.within(Span::millis(10), Span::millis(250));
                 self.add(

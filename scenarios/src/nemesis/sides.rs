@@ -61,7 +61,8 @@ impl Hunt<'_> {
 
     /// A few nodes that cannot send, or cannot receive.
     pub(super) fn one_way(&self, rng: &mut Rng) -> Sides {
-        let (few, others) = (self.few(rng), self.others(rng));
+        let few = self.few(rng);
+        let others = self.others(rng);
         let groups = if rng.below(2) == 0 { vec![few, others] } else { vec![others, few] };
         Sides { groups, one_way: true }
     }

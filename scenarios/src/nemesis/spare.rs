@@ -26,7 +26,8 @@ pub(crate) fn apply(
         if planned.fault.kind().is_of_connection() && planned.on.is_some() {
             return true;
         }
-        let (mut is_left, mut is_first) = (true, true);
+        let mut is_left = true;
+        let mut is_first = true;
         planned.fault.each_targets(&mut |targets| {
             // The other side of a cut is only what the first one cannot reach.
             if targets.is_empty()

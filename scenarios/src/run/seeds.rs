@@ -51,7 +51,8 @@ impl Runner<'_> {
             return self.collect(seeds.clone(), stop, save, seen).sum_up(self, seeds.start);
         }
         // A program often does not work at all. Its first seed shows this before the others run.
-        let (mut first, mut has_unfit_test) = (Collector::default(), false);
+        let mut first = Collector::default();
+        let mut has_unfit_test = false;
         let is_stopped = |at| {
             first_at(at);
             stop.load(Ordering::Relaxed)
@@ -78,7 +79,8 @@ impl Runner<'_> {
             .any(|one| causes.contains(&&*one.property))
         {
             if seeds.end > seeds.start + 1 {
-                let (from, to) = (seeds.start + 1, seeds.end);
+                let from = seeds.start + 1;
+                let to = seeds.end;
                 summary.notes.add(
                     &format!(
                         "the first seed did not work, so the others were left out; \

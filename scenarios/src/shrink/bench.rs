@@ -375,7 +375,8 @@ impl<'a> Bench<'a> {
         let left = usize::try_from(self.budget - self.runs).unwrap_or(usize::MAX);
         let seeds = candidate.seed.into_iter().chain(0..others);
         let seeds: Vec<(usize, u64)> = (1..=left).zip(seeds).collect();
-        let (rig, stop) = (&self.rig, self.stop);
+        let rig = &self.rig;
+        let stop = self.stop;
         let tries = |(number, seed): &(usize, u64)| {
             let on_seed = Scenario { seed: Some(*seed), ..candidate.clone() };
             let is_stopped = stop.load(Ordering::Relaxed);

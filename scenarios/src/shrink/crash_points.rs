@@ -28,7 +28,8 @@ fn move_back(scenario: &mut Scenario, place: usize, by: Span) {
 
 /// The scenario in which one crash waits for a point.
 fn at_point(scenario: &Scenario, place: usize, name: &str) -> Scenario {
-    let (mut scenario, mut by) = (scenario.clone(), Vec::new());
+    let mut scenario = scenario.clone();
+    let mut by = Vec::new();
     move_back(&mut scenario, place, AHEAD);
     scenario.duration += LATER;
     let line = &mut scenario.faults[place];

@@ -100,7 +100,8 @@ impl Bench<'_> {
     /// Clients that draw their requests may at least send fewer.
     pub(super) fn ask_less(&mut self) {
         while self.best.operations.is_none() && self.best.clients.count > 0 {
-            let (count, limit) = (self.best.clients.count, self.best.clients.operations);
+            let count = self.best.clients.count;
+            let limit = self.best.clients.operations;
             let fewer = if limit == 0 { 64 } else { limit / 2 };
             let less = fewer > 0 && self.keep_with(|s| s.clients.operations = fewer);
             if !less && !self.keep_with(|s| s.set_clients(count - 1)) {

@@ -55,7 +55,8 @@ impl Bench<'_> {
             self.cut_time();
         }
         self.fewer_faults();
-        let (last, heal) = (self.best.last_fault().unwrap_or_default(), self.best.duration);
+        let last = self.best.last_fault().unwrap_or_default();
+        let heal = self.best.duration;
         for end in [last, Span(last.0.midpoint(heal.0))].map(Span::in_tenths) {
             if Span::ZERO < end && end < heal && self.keep_with(|s| s.end_at(end)) {
                 return;

@@ -65,7 +65,8 @@ impl<'a> Links<'a> {
     }
 
     fn add_sent(&mut self, trace: &'a Trace, sent: usize, nodes: u32) {
-        let (step, first) = (&trace.steps[sent], self.messages.len());
+        let step = &trace.steps[sent];
+        let first = self.messages.len();
         let from = step.node.unwrap_or_default();
         for (effect, what) in step.effects.iter().enumerate() {
             let mut add = |to, kind, text| {

@@ -74,7 +74,8 @@ impl Operations {
 
     /// Notes a step of a client, which comes after this many delays. Returns the operation that it starts or ends.
     pub fn see_client(&mut self, trace: &Trace, place: usize, delays: u64) -> Option<usize> {
-        let (step, mut seen) = (&trace.steps[place], None);
+        let step = &trace.steps[place];
+        let mut seen = None;
         let client = step.node?.index() as u32;
         if let TraceCause::Answer { from, text } = &step.cause
             && let Some(operation) = self.named(text).filter(|one| self.is_open(*one))
@@ -90,7 +91,8 @@ impl Operations {
                         continue;
                     };
                     self.waiting.remove(next);
-                    let ((id, request), mut call) = (split_id(text), Call::default());
+                    let (id, request) = split_id(text);
+                    let mut call = Call::default();
                     (call.row.id, call.row.request, call.row.at) =
                         (id.into(), request.into(), Some(step.at));
                     seen = Some(self.calls.len());

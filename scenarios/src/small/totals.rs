@@ -105,7 +105,8 @@ fn sequence(walk: &Walk<'_>, run: &SmallRun) -> Sequence {
         }
         _ => false,
     };
-    let (mut sequence, mut steps) = (Sequence::default(), BTreeSet::new());
+    let mut sequence = Sequence::default();
+    let mut steps = BTreeSet::new();
     for (message, mark) in walk.links.messages.iter().zip(&walk.messages) {
         if message.from != message.to && is_shown(walk.cause(*mark)) {
             steps.extend([walk.links.origin(message.sent, message.effect), message.sent]);

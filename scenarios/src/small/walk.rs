@@ -105,7 +105,8 @@ impl<'a> Walk<'a> {
     }
 
     fn step(&mut self, place: usize) {
-        let (trace, mark) = (self.trace, self.trigger(place));
+        let trace = self.trace;
+        let mark = self.trigger(place);
         self.steps.push(mark);
         let Some(node) = trace.steps[place].node else { return };
         if node.is_client()
@@ -346,7 +347,8 @@ impl<'a> Walk<'a> {
                 Some(Purpose::Idle) => return Cause::Idle,
                 _ => return inherited,
             };
-        let (served, mut live) = (self.served(self.steps[origin]), declared.clone());
+        let served = self.served(self.steps[origin]);
+        let mut live = declared.clone();
         live.retain(|one| self.operations.is_open(*one) || served.contains(one));
         live.sort_unstable();
         live.dedup();

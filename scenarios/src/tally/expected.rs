@@ -59,8 +59,8 @@ impl Collector {
 
     /// The value of a limit on all runs: the statistic, the sum, or the mean of a ratio.
     fn reading(&self, wanted: &Wanted, unit: Unit) -> Option<Reading> {
-        let (values, unended) =
-            (self.measures.get(&wanted.measure)?, self.unended.get(&wanted.measure));
+        let values = self.measures.get(&wanted.measure)?;
+        let unended = self.unended.get(&wanted.measure);
         match wanted.statistic {
             Some(statistic) => values.reading(statistic, unended),
             None if unit == Unit::Ratio => values.reading(Statistic::Mean, unended),
@@ -117,7 +117,8 @@ impl Collector {
         entry: &dyn Entry,
         needs: u64,
     ) -> Vec<Expectation> {
-        let (run, own) = (self.tally.run, &entry.own_measures());
+        let run = self.tally.run;
+        let own = &entry.own_measures();
         let judged = self.judged_runs();
         let enough = run >= needs;
         let needs = (!enough).then_some(needs);

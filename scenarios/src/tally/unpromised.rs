@@ -61,7 +61,8 @@ fn too_many_liars(
     sizes: &BTreeSet<u32>,
     runner: &Runner<'_>,
 ) -> Option<String> {
-    let (entry, options) = (runner.entry(), runner.options());
+    let entry = runner.entry();
+    let options = runner.options();
     let tolerated = entry.survives(options);
     let is_only_the_number =
         |kind: &FaultKind| entry.makes_liars(*kind) && tolerated.contains(kind);

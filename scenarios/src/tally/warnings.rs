@@ -46,7 +46,8 @@ impl Warnings {
 
     /// Every change, and the keys of the scenario that had no effect in any of `runs` runs.
     pub fn sum_up(&self, runner: &Runner<'_>, runs: u64) -> Vec<WarningSummary> {
-        let (scenario, keys) = (runner.scenario, &runner.scenario.keys);
+        let scenario = runner.scenario;
+        let keys = &runner.scenario.keys;
         let has_draws = !scenario.swarm.draws.is_empty();
         let is_always =
             |seeds| seeds == runs && (!has_draws || runs >= scenario.seeds.min(ENOUGH_DRAWS));
@@ -130,7 +131,8 @@ fn about_bug(runner: &Runner<'_>, bug: &str, why: &str, runs: u64) -> WarningSum
 
 /// None if the protocol is no model of a product.
 pub(super) fn product(runner: &Runner<'_>) -> Option<ProductSummary> {
-    let (known, like) = (runner.entry().products(), runner.entry().product(runner.options()));
+    let known = runner.entry().products();
+    let like = runner.entry().product(runner.options());
     (!known.is_empty()).then(|| ProductSummary {
         like: like.map(|product| product.name.to_owned()),
         is_measured: like.is_some_and(|product| product.is_measured),
@@ -162,7 +164,8 @@ fn for_bugs(runner: &Runner<'_>) -> Vec<SettingWarning> {
     if runner.planted.is_empty() {
         return Vec::new();
     }
-    let (entry, defaults) = (runner.entry(), runner.entry().defaults());
+    let entry = runner.entry();
+    let defaults = runner.entry().defaults();
     let [written, used] =
         [&runner.subject.options, runner.options()].map(|one| entry.write_options(one));
     let changed = defaults

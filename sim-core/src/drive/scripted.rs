@@ -185,7 +185,8 @@ impl Stage {
                 return Err(format!("unknown Byzantine behaviour `{lie}`; use one of: {known}"));
             }
         };
-        let (node, to) = (self.node(node)?, self.list(to)?);
+        let node = self.node(node)?;
+        let to = self.list(to)?;
         self.0.lie(node, how, &to);
         Ok(())
     }
@@ -278,7 +279,9 @@ impl Stage {
             return Err("name the receiver, for example `n3`".into());
         };
         let to = self.node(to)?;
-        let (mut from, mut kind, mut newest) = (None, None, false);
+        let mut from = None;
+        let mut kind = None;
+        let mut newest = false;
         let mut rest = rest.iter();
         while let Some(word) = rest.next() {
             match *word {

@@ -110,11 +110,14 @@ mod tests {
     #[test]
     fn they_equal_a_plain_vector_after_random_edits() {
         for seed in 0..50 {
-            let (mut rng, mut sparse, mut plain) =
-                (Rng::named(seed, 0), Bytes::default(), Vec::new());
+            let mut rng = Rng::named(seed, 0);
+            let mut sparse = Bytes::default();
+            let mut plain = Vec::new();
             for round in 1..40 {
-                let (before, old) = (sparse.clone(), plain.clone());
-                let (offset, length) = (rng.index(8 * PAGE), 1 + rng.index(2 * PAGE));
+                let before = sparse.clone();
+                let old = plain.clone();
+                let offset = rng.index(8 * PAGE);
+                let length = 1 + rng.index(2 * PAGE);
                 if rng.below(3) == 0 {
                     sparse.resize(offset);
                     plain.resize(offset, 0);

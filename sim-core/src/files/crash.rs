@@ -38,8 +38,10 @@ impl FileSystem {
 
     /// Each file has its own random numbers, so that other rules tear it in a similar way.
     fn tear(&mut self, key: u64) {
-        let (rng, waiting) = (&mut Rng::named(key, 0), self.uncommitted());
-        let (way, place) = (rng.below(3), rng.index(waiting.len() + 1));
+        let rng = &mut Rng::named(key, 0);
+        let waiting = self.uncommitted();
+        let way = rng.below(3);
+        let place = rng.index(waiting.len() + 1);
         let until = waiting.get(place).filter(|_| way > 0).map_or(u64::MAX, |it| it.number);
         if self.rules == DiskRules::Posix && rng.below(2) == 0 {
             self.store_any_names(rng);
@@ -53,7 +55,9 @@ impl FileSystem {
 
     /// Only the changes of one name keep their order.
     fn store_any_names(&mut self, rng: &mut Rng) {
-        let (mut stored, mut missing, mut is_over) = (Vec::new(), VecSet::new(), false);
+        let mut stored = Vec::new();
+        let mut missing = VecSet::new();
+        let mut is_over = false;
         // Most mistakes show if the later changes overtake a single one.
         let single = (rng.below(4) > 0).then(|| rng.index(self.journal.len().max(2) - 1));
         for (place, relink) in std::mem::take(&mut self.journal).into_iter().enumerate() {
@@ -71,7 +75,8 @@ impl FileSystem {
     }
 
     fn lose_power(&mut self, syncing: &[FileId]) {
-        let (mut known, mut what) = (VecSet::new(), Vec::new());
+        let mut known = VecSet::new();
+        let mut what = Vec::new();
         for relink in without_temporary_files(std::mem::take(&mut self.journal)) {
             let is_on_disk = relink.directories().all(|id| !self.attributes(id).is_in_memory);
             if is_on_disk && known.insert(relink.change.to_string()) {
@@ -91,8 +96,9 @@ impl FileSystem {
                 () if syncing.contains(&id) => "its sync had not ended",
                 () => "the file was not synced",
             };
-            let (path, age, s) =
-                (self.path(id), self.age(loss.since), if loss.bytes == 1 { "" } else { "s" });
+            let path = self.path(id);
+            let age = self.age(loss.since);
+            let s = if loss.bytes == 1 { "" } else { "s" };
             what.push(match loss.is_truncation {
                 true => format!("the truncation of `{path}` ({age}; {why})"),
                 false => format!(
@@ -164,7 +170,8 @@ impl FileSystem {
 
     /// Sets the paths to the current names. Returns everything that has a name.
     pub(super) fn name_all(&mut self) -> VecSet<FileId> {
-        let (mut named, mut open) = (VecSet::from_iter([ROOT]), vec![(ROOT, String::new())]);
+        let mut named = VecSet::from_iter([ROOT]);
+        let mut open = vec![(ROOT, String::new())];
         while let Some((id, prefix)) = open.pop() {
             for (name, id) in self.directories.get(&id).into_iter().flat_map(|it| &it.visible) {
                 if named.insert(*id) {

@@ -46,9 +46,11 @@ impl FileSystem {
     ) {
         let named =
             |(directory, name): &Name| self.directories.get(directory)?.visible.get(name).copied();
-        let (old, new) = (removes.as_ref().and_then(named), adds.as_ref().map(|(_, id)| *id));
+        let old = removes.as_ref().and_then(named);
+        let new = adds.as_ref().map(|(_, id)| *id);
         let replaced = adds.as_ref().and_then(|(name, _)| named(name));
-        let (moves_directory, stamp) = (old.is_some_and(|id| self.is_directory(id)), self.stamp());
+        let moves_directory = old.is_some_and(|id| self.is_directory(id));
+        let stamp = self.stamp();
         for (id, links) in [(new, 1), (old, -1), (replaced, -1)] {
             if let Some(file) = id.and_then(|id| self.files.get_mut(&id)) {
                 (file.links, file.touched) =
@@ -95,7 +97,8 @@ impl FileSystem {
 
     /// Stores the names of one directory. A rename also needs the earlier changes of its other directory.
     pub(super) fn store_names(&mut self, directory: FileId, until: u64) {
-        let (mut needed, mut stored) = (VecSet::new(), Vec::new());
+        let mut needed = VecSet::new();
+        let mut stored = Vec::new();
         needed.insert(directory);
         for place in (0..self.journal.len()).rev() {
             let relink = &self.journal[place];

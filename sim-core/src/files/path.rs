@@ -81,7 +81,8 @@ pub fn resolve<T: Tree>(tree: &T, text: &str, follows: bool) -> Result<Found<T::
     let name = rest.first().cloned().unwrap_or_default();
     // Each directory on the way, with the length of its path.
     let mut walked = vec![(0, tree.root()?)];
-    let (mut path, mut links) = (String::new(), 0);
+    let mut path = String::new();
+    let mut links = 0;
     while let Some(next) = rest.pop() {
         let (_, parent) = walked.last().expect("the root stays");
         require::<T>(tree.can_enter(parent), NotADirectory)?;

@@ -29,7 +29,8 @@ impl FileSystem {
     }
 
     fn provide_name(&mut self, path: &str) -> Result<FileId> {
-        let ((parent, name), id) = (self.name(path)?, FileId(self.tick()));
+        let (parent, name) = self.name(path)?;
+        let id = FileId(self.tick());
         self.paths.insert(id, normal(path));
         let parent = self.directories.entry(parent).or_default();
         parent.visible.insert(name.clone(), id);

@@ -31,7 +31,8 @@ impl FileSystem {
         let Some(file) = self.without_space(id, offset.saturating_add(length as u64))? else {
             return Ok(length);
         };
-        let (start, end) = (offset as usize, offset as usize + length);
+        let start = offset as usize;
+        let end = offset as usize + length;
         // Only on ext4 can a file count on the rest of its last block.
         let owned = if self.rules == DiskRules::Ext4 { end } else { file.visible().len() };
         for page in (start / PAGE..end.div_ceil(PAGE)).filter(|page| !file.reserved.contains(page))
@@ -47,8 +48,8 @@ impl FileSystem {
     /// On ext4, a hole needs no space.
     pub(super) fn check_length(&self, id: FileId, length: u64) -> Result<()> {
         let Some(file) = self.without_space(id, length)? else { return Ok(()) };
-        let (old, more) =
-            (file.visible().len(), (length as usize).saturating_sub(file.visible().len()));
+        let old = file.visible().len();
+        let more = (length as usize).saturating_sub(file.visible().len());
         let fits = self.rules == DiskRules::Ext4 || self.room(id, old as u64, more)? == more;
         if fits { Ok(()) } else { Err(ErrorKind::StorageFull) }
     }
@@ -59,8 +60,8 @@ impl FileSystem {
         let mut count = self.room(id, offset, bytes.len())?;
         // The disk fills up in the middle of the first write that needs space.
         if count < bytes.len() && !std::mem::replace(&mut self.is_used_up, true) {
-            let (start, unit) =
-                (offset as usize, if self.rules == DiskRules::Ext4 { PAGE } else { 1 });
+            let start = offset as usize;
+            let unit = if self.rules == DiskRules::Ext4 { PAGE } else { 1 };
             count = count
                 .max(((start + count.midpoint(bytes.len())) / unit * unit).saturating_sub(start));
         }

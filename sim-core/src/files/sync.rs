@@ -77,8 +77,8 @@ impl FileSystem {
         let is_directory = self.is_directory(id);
         // ext4 waits only for the last transaction that has changed this inode (fs/ext4/fsync.c).
         let has_changed = self.files.get_mut(&id).is_some_and(|file| {
-            let (size, changed) =
-                (file.stored_size(), if range.is_some() { file.resized } else { file.touched });
+            let size = file.stored_size();
+            let changed = if range.is_some() { file.resized } else { file.touched };
             file.store_range(number, range.unwrap_or(0..usize::MAX));
             changed >= self.committed || file.stored_size() != size
         });

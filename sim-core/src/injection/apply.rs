@@ -85,7 +85,8 @@ impl dyn Cluster + '_ {
         all: &[NodeId],
         rng: &mut Rng,
     ) -> String {
-        let (kind, crashes) = (fault.kind(), fault.kind().is_crash());
+        let kind = fault.kind();
+        let crashes = fault.kind().is_crash();
         let servers = || all.iter().filter(|node| !node.is_client());
         if crashes {
             servers().for_each(|node| self.lose_inbox(*node));
@@ -288,7 +289,8 @@ impl dyn Cluster + '_ {
     pub fn cancel(&mut self, index: u32, why: &'static str) {
         let faults = &mut self.env().faults;
         faults.had_no_effect(index, why);
-        let (id, kind) = (faults.get(index).id, faults.get(index).fault.kind());
+        let id = faults.get(index).id;
+        let kind = faults.get(index).fault.kind();
         self.report(id, kind, FaultPhase::Idle, &[], &format!("{kind} has no effect: {why}"));
     }
 
@@ -303,7 +305,9 @@ impl dyn Cluster + '_ {
     ) {
         let env = self.env();
         env.steps += 1;
-        let (at, number, next_event) = (env.now, env.steps, env.event_id + 1);
+        let at = env.now;
+        let number = env.steps;
+        let next_event = env.event_id + 1;
         self.observe_fault(&FaultStep { at, number, next_event, id, kind, phase, hit, words });
     }
 
@@ -350,7 +354,8 @@ impl dyn Cluster + '_ {
     fn break_streams(&mut self, crashed: &[NodeId]) {
         let Environment { network, now, .. } = self.env();
         network.reset(&network.addresses(crashed));
-        let (at, mut lost) = (*now, Vec::new());
+        let at = *now;
+        let mut lost = Vec::new();
         // One search for all nodes, because it looks at every pending event.
         self.drop_messages(&mut |from, to, event| {
             let down = [from, to].into_iter().filter(|end| crashed.binary_search(end).is_ok());

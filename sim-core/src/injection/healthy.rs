@@ -36,7 +36,8 @@ impl View<'_> {
     /// The largest group that was found in which no fault affects any link. Each node starts a group and takes in
     /// the others in their order.
     fn connected(&self, nodes: &[NodeId], runs: &dyn Fn(u32) -> bool) -> Vec<NodeId> {
-        let (network, count) = (&self.env.network, self.env.settings.clients);
+        let network = &self.env.network;
+        let count = self.env.settings.clients;
         let is_well = |one: NodeId, other: NodeId| {
             network.is_well(network.address(one), network.address(other))
         };

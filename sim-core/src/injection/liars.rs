@@ -111,7 +111,9 @@ impl dyn Cluster + '_ {
         let kinds = kinds_named(self.env().kinds, &about.kinds).unwrap_or_default();
         for node in nodes {
             self.becomes_liar(*node, kind);
-            let (lie, to, kinds) = (lie.clone(), to.clone(), kinds.clone());
+            let lie = lie.clone();
+            let to = to.clone();
+            let kinds = kinds.clone();
             let (rng, key) = (Rng::named(rng.bits(), u64::from(node.0)), rng.bits());
             let machine = node.0;
             let rate = about.rate;
@@ -137,7 +139,8 @@ impl dyn Cluster + '_ {
         if env.liars.pair(node).is_some() {
             return;
         }
-        let (copy, seed) = (env.node_streams.len() as Machine, rng.bits());
+        let copy = env.node_streams.len() as Machine;
+        let seed = rng.bits();
         env.node_streams.push(Rng::named(key(seed, Stream::Node), u64::from(copy)));
         env.disk_streams.push(Rng::named(key(seed, Stream::Disk), u64::from(copy)));
         let touch = (0..env.settings.nodes + env.settings.clients)

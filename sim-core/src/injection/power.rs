@@ -16,15 +16,17 @@ impl dyn Cluster + '_ {
         }
         let env = self.env();
         env.faults.started += 1;
-        let (at, number, index) =
-            (env.now, env.faults.started, env.faults.plan.strikes.len() as u32);
+        let at = env.now;
+        let number = env.faults.started;
+        let index = env.faults.plan.strikes.len() as u32;
         // The faults of a scenario have numbers from 1.
         let id = FaultId { fault: 0, nth: number as u32 };
         let fault = Fault::Crash { nodes: vec![Target::Node(node)], disk: DiskLoss::Synced };
         let mut rng = Rng::named(env.faults.key, number);
         let words = self.inject((id, number), &fault, &vec![vec![node]], &[node], &mut rng);
         let hit = vec![(node, self.view().nodes.life(node))];
-        let (faults, lasts) = (&mut self.env().faults, Lasts::For(off));
+        let faults = &mut self.env().faults;
+        let lasts = Lasts::For(off);
         faults.plan.strikes.push(PlannedFault { id, at, on: None, fault, lasts, name: None });
         faults.active.push(Active { number, index, hit, words, is_permanent: false });
         self.schedule_heal(at + off, number);

@@ -9,7 +9,8 @@ pub(super) const NO_TIMER: &str =
 impl dyn Cluster + '_ {
     /// Lets the election timers of these nodes expire now, and those of the others late enough for an election.
     pub(super) fn time_out(&mut self, first: &[NodeId]) {
-        let (now, nodes) = (self.env().now, self.env().settings.nodes);
+        let now = self.env().now;
+        let nodes = self.env().settings.nodes;
         for node in (0..nodes).map(NodeId) {
             match self.election_timer(node) {
                 Some(_) if first.contains(&node) => self.set_election_timer(node, now),

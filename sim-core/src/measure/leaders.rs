@@ -154,7 +154,8 @@ impl Leaders {
         if leader.node == node && !leader.is_absent() {
             // In some protocols, a leader that has failed joins the election that replaces it.
             let failed = leader.absent_since(at).or(leader.stalled_since(cluster));
-            let (since, is_voluntary) = (failed.unwrap_or(at), failed.is_none());
+            let since = failed.unwrap_or(at);
+            let is_voluntary = failed.is_none();
             leader.absence = Some(Absence { since, back: None, is_contested: true, is_voluntary });
         }
         leader.absence.iter_mut().for_each(|absence| absence.is_contested = true);

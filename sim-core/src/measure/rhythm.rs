@@ -51,7 +51,8 @@ impl Beats {
     }
 
     fn mark(&mut self, from: Time, until: Time) {
-        let (from, until) = (self.place(from), self.place(until));
+        let from = self.place(from);
+        let until = self.place(until);
         if until >= self.struck.len() {
             self.struck.resize(until + 1, false);
         }

@@ -116,7 +116,8 @@ impl Transactions {
             Some(false) => "another node has aborted it",
             None => "no node has committed or aborted it",
         };
-        let (number, votes) = (Number(transaction), self.describe_votes(transaction));
+        let number = Number(transaction);
+        let votes = self.describe_votes(transaction);
         let since = since.short();
         Some(format!(
             "{node} is in doubt about transaction {number} since {since}: {votes}, and {known}"
@@ -129,7 +130,8 @@ impl Transactions {
         let (lasted, at, text) = match self.longest_doubt.filter(|(lasted, ..)| *lasted >= open) {
             Some((lasted, (node, transaction), at, commits)) => {
                 let verb = if commits { "commits" } else { "aborts" };
-                let (number, votes) = (Number(transaction), self.describe_votes(transaction));
+                let number = Number(transaction);
+                let votes = self.describe_votes(transaction);
                 let time = lasted.short();
                 let text =
                     format!("{node} {verb} transaction {number} after {time} in doubt; {votes}");

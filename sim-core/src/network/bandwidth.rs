@@ -11,7 +11,9 @@ impl Network {
         let takes = u128::from(size) * 1_000_000_000 / u128::from(bandwidth.max(1));
         let line = self.lines.entry((from as u32, to as u32)).or_default();
         line.free = line.free.max(leaves) + Span(takes.min(u128::from(Span::YEAR.0)) as u64);
-        let (free, node, to) = (line.free, self.id(from), Some(self.id(to)));
+        let free = line.free;
+        let node = self.id(from);
+        let to = Some(self.id(to));
         self.slowest.note(Holdup { node, to, at: leaves, takes: free - leaves }, self.heal);
         free
     }

@@ -79,7 +79,8 @@ impl Fitted {
             Fitted::Pareto(curve) => curve.exceeded_by(above_zero(rng)),
             Fitted::Percentiles(table) => table.exceeded_by(above_zero(rng)),
             Fitted::Mixture(parts) => {
-                let (drawn, mut sum) = (rng.below(Chance::ALWAYS.0.into()), 0);
+                let drawn = rng.below(Chance::ALWAYS.0.into());
+                let mut sum = 0;
                 let part = parts.iter().find(|(weight, _)| {
                     sum += u64::from(weight.0);
                     drawn < sum
@@ -155,8 +156,8 @@ mod tests {
     #[test]
     fn messages_are_fast_exactly_within_the_sites_that_faults_target() {
         let topology = Topology::named("three-continents").expect("it is in the list");
-        let (sampler, rng) =
-            (Sampler::new(&Delay::default(), Some(topology.into())), &mut Rng::named(1, 1));
+        let sampler = Sampler::new(&Delay::default(), Some(topology.into()));
+        let rng = &mut Rng::named(1, 1);
         let all = Vec::from_iter((0..5).map(NodeId).chain((0..4).map(NodeId::client)).enumerate());
         for (from, sender) in &all {
             for (to, receiver) in &all {

@@ -32,7 +32,8 @@ impl LogNormal {
     pub fn new(median: Span, p99: Span) -> LogNormal {
         let median = median.0.max(1) as f64;
         let spread = (libm::log(p99.0.max(1) as f64 / median) / NORMAL_P99).max(0.0);
-        let (mut slower, mut faster) = ([[0; CELLS + 1]; LEVELS], [[0; CELLS + 1]; LEVELS]);
+        let mut slower = [[0; CELLS + 1]; LEVELS];
+        let mut faster = [[0; CELLS + 1]; LEVELS];
         let mut beyond = 1.0;
         for level in 0..LEVELS {
             for cell in 0..=CELLS {
@@ -61,7 +62,8 @@ impl LogNormal {
             }
             level += 1;
         };
-        let (from, to) = (table[level][cell], table[level][cell + 1]);
+        let from = table[level][cell];
+        let to = table[level][cell + 1];
         let part = |width: u64| ((u128::from(width) * u128::from(bits)) >> u64::BITS) as u64;
         Span(if to < from { from - part(from - to) } else { from + part(to - from) })
     }

@@ -60,7 +60,8 @@ impl Percentiles {
     /// the tail of a measured delay: a straight line would make most messages far too slow. Only the last piece before
     /// `max` is a straight line. Without `max`, the last piece continues.
     pub(crate) fn exceeded_by(&self, share: f64) -> Span {
-        let (mut from, mut to) = ((1.0, 0.0), (1.0, 0.0));
+        let mut from = (1.0, 0.0);
+        let mut to = (1.0, 0.0);
         for (percentile, delay) in self.0.iter() {
             let beyond = f64::from(Chance::ALWAYS.0 - percentile.0) / f64::from(Chance::ALWAYS.0);
             (from, to) = (to, (beyond, delay.0 as f64));
@@ -176,7 +177,8 @@ impl Delay {
             ));
         };
         for pair in values.windows(2) {
-            let (lower, higher) = (key(pair[0].0), key(pair[1].0));
+            let lower = key(pair[0].0);
+            let higher = key(pair[1].0);
             if pair[0].0 == pair[1].0 {
                 return Err(format!("`{lower}` is set twice; remove one of the two"));
             }

@@ -189,7 +189,8 @@ impl JsonSchema for Delay {
             ),
         ];
         let weight = ("weight", chance, "The share of the messages that take this delay.");
-        let (mut forms, mut parts) = (vec![range.clone()], Vec::new());
+        let mut forms = vec![range.clone()];
+        let mut parts = Vec::new();
         for (place, (about, keys)) in curves.iter().enumerate() {
             forms.extend((place > 0).then(|| table(about, keys)));
             parts.push(table(about, &[&[weight], &keys[..]].concat()));

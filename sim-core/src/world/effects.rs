@@ -117,7 +117,8 @@ impl<P: Process> World<P> {
             let at = (hooks::<P>().local_arrival)(from, Some(&message), leaves);
             return self.push(at, Event::Message { from, to: to.0, message });
         }
-        let (source, target) = (self.env.network.address(from), self.env.network.address(to));
+        let source = self.env.network.address(from);
+        let target = self.env.network.address(to);
         // Code of users finds the kind of a message. It must run equally often, whatever the run records.
         if const { !describes_later::<P>() }
             && let Some(at) = self.env.network.arrival(source, target, leaves)
@@ -149,7 +150,8 @@ impl<P: Process> World<P> {
     /// they stay inside the node. Everything that leaves the node waits.
     fn hold(&mut self, machine: Machine, effects: &mut Vec<Effect<P>>) {
         let node = &mut self.nodes.list[machine as usize];
-        let (process, extras) = (&node.process, node.extras.get_or_insert_with(NodeExtras::new));
+        let process = &node.process;
+        let extras = node.extras.get_or_insert_with(NodeExtras::new);
         extras.newly_held = extras.held.len();
         let mut written = extras.disk.written();
         let goes_ahead = |message: &P::Message| {
@@ -210,7 +212,8 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) {
         let node = &mut self.nodes.list[machine as usize];
-        let (life, is_paused) = (node.life, node.paused > 0);
+        let life = node.life;
+        let is_paused = node.paused > 0;
         let extras = node.extras();
         if !extras.disk.is_under_way(sync) {
             return;
@@ -393,7 +396,8 @@ impl<P: Process> World<P> {
         if const { is_foreign::<P>() } && is_local::<P>(from, to) {
             return self.push((hooks::<P>().local_arrival)(from, None, leaves), event);
         }
-        let (source, target) = (self.env.network.address(from), self.env.network.address(to));
+        let source = self.env.network.address(from);
+        let target = self.env.network.address(to);
         if self.env.network.transport == Transport::Stream
             && self.env.network.is_cut(source, target)
         {

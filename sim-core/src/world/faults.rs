@@ -41,7 +41,8 @@ impl<P: Process> World<P> {
     #[doc(hidden)]
     #[inline(never)]
     pub fn only_nodes(&self, healthy: &[NodeId]) -> Nodes<P> {
-        let (copies, added) = (self.nodes.copies.clone(), self.nodes.added.clone());
+        let copies = self.nodes.copies.clone();
+        let added = self.nodes.added.clone();
         let mut nodes = Nodes { list: Vec::new(), copies, added, ..self.nodes };
         for node in &self.nodes.list {
             let identity = self.nodes.identity(nodes.list.len() as Machine);
@@ -60,7 +61,8 @@ impl<P: Process> World<P> {
     ) -> bool {
         let Some((from, to)) = event.link(&self.nodes) else { return false };
         let Environment { network, fired, now, .. } = &mut self.env;
-        let (source, target) = (network.address(from), network.address(to));
+        let source = network.address(from);
+        let target = network.address(to);
         if const { is_foreign::<P>() } && is_local::<P>(from, to) {
             return false;
         }
@@ -217,7 +219,8 @@ impl<P: Process> Cluster for Observed<'_, P> {
             let alarm = &mut self.0.nodes.list[node.index()].timers[place];
             let runs = alarm.deadline != Time::NEVER && alarm.deadline > self.0.env.now;
             if runs && alarm.set(new(alarm.deadline)) {
-                let (at, timer) = (alarm.deadline, alarm.timer);
+                let at = alarm.deadline;
+                let timer = alarm.timer;
                 self.0.push(at, Event::Timer { node: node.0, timer });
             }
         }
@@ -248,7 +251,8 @@ impl<P: Process> Cluster for Observed<'_, P> {
             match event_id {
                 Some(event_id) => self.0.queue.put_back(now, event_id, event),
                 None => {
-                    let (last, waiting) = (self.0.env.event_id, self.0.stalled.len());
+                    let last = self.0.env.event_id;
+                    let waiting = self.0.stalled.len();
                     self.0.transmit(from, to, event, size, now, self.1);
                     match self.0.stalled.get_mut(waiting) {
                         Some(still) => still.step = step,

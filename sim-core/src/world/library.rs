@@ -55,7 +55,8 @@ impl<P: Process> Library<P> {
     fn alarm(&mut self, timer: P::Timer) -> &mut Alarm<P::Timer> {
         let place =
             self.timers.iter().position(|alarm| alarm.timer == timer).unwrap_or_else(|| {
-                let (deadline, queued) = (Time::NEVER, Time::NEVER);
+                let deadline = Time::NEVER;
+                let queued = Time::NEVER;
                 self.timers.push(Alarm { timer, deadline, queued, expired: false });
                 self.timers.len() - 1
             });
@@ -89,7 +90,8 @@ impl<P: Process> World<P> {
     }
 
     pub(super) fn call_library(&mut self, request: Request<P::Service>) {
-        let (to, spoiled) = (request.id.client.0, Spoiled::default());
+        let to = request.id.client.0;
+        let spoiled = Spoiled::default();
         self.push(self.env.now, Event::Request { to, request, spoiled });
     }
 
@@ -152,7 +154,8 @@ impl<P: Process> World<P> {
         cause: Cause<'_, P>,
         observer: &mut dyn Observer<P>,
     ) {
-        let (client, now) = (ctx.id, self.env.now);
+        let client = ctx.id;
+        let now = self.env.now;
         self.show_aside(client, event, cause, &ctx.effects, observer);
         for effect in ctx.effects.drain(..) {
             let Some(library) = &mut self.clients[client.index()].library else { return };

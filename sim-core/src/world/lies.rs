@@ -148,8 +148,10 @@ impl<P: Process> World<P> {
         mut leaves: Time,
         observer: &mut dyn Observer<P>,
     ) {
-        let (me, kind) = (self.nodes.identity(machine), crate::foreign::kind_of::<P>(&message));
-        let (mut messages, mut targets) = (vec![message], [Some(machine), None]);
+        let me = self.nodes.identity(machine);
+        let kind = crate::foreign::kind_of::<P>(&message);
+        let mut messages = vec![message];
+        let mut targets = [Some(machine), None];
         // Messages of a node to itself are never changed, and stay on the same machine.
         if to != me {
             if !self.env.is_in_touch(machine, me, to) {

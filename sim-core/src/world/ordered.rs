@@ -139,7 +139,8 @@ impl<P: Process> World<P> {
 
     /// The timers of the node keep their ends on its clock.
     fn set_clock(&mut self, machine: u32, local: Time) {
-        let (node, now) = (&mut self.nodes.list[machine as usize], self.env.now);
+        let node = &mut self.nodes.list[machine as usize];
+        let now = self.env.now;
         let old = std::mem::replace(&mut node.extras().clock, Clock::showing(local, now));
         for alarm in node.timers.iter_mut().filter(|it| it.deadline != Time::NEVER) {
             alarm.deadline = now + old.now(alarm.deadline).since(local);
@@ -155,7 +156,8 @@ impl<P: Process> World<P> {
             for place in 0..self.nodes.list[node as usize].timers.len() {
                 let alarm = &mut self.nodes.list[node as usize].timers[place];
                 alarm.queued = alarm.deadline;
-                let (at, timer) = (alarm.deadline, alarm.timer);
+                let at = alarm.deadline;
+                let timer = alarm.timer;
                 if at != Time::NEVER {
                     self.push(at, Event::Timer { node, timer });
                 }
@@ -174,7 +176,8 @@ impl<P: Process> World<P> {
         round: Option<u32>,
         observer: &mut dyn Observer<P>,
     ) -> Option<u32> {
-        let (now, mut first) = (self.env.now, None);
+        let now = self.env.now;
+        let mut first = None;
         let Some(round) = round else {
             let (machine, _) = self.nodes.live().next()?;
             self.release(machine, 0, Cause::Synced, now, &mut Vec::new(), observer);
@@ -209,7 +212,8 @@ impl<P: Process> World<P> {
             clients &= !bit;
             let ending =
                 if P::Service::is_failure(reply) { Ending::Fail } else { Ending::Ok(copy(reply)) };
-            let (effects, answered) = ([ClientEffect::Return { id, ending }], Some((from, id)));
+            let effects = [ClientEffect::Return { id, ending }];
+            let answered = Some((from, id));
             let step = self.step_of_client(client, &effects);
             observer.client(&ClientStep {
                 event,
@@ -226,8 +230,11 @@ impl<P: Process> World<P> {
         effects: &'a [ClientEffect<P::Service>],
     ) -> ClientStep<'a, P> {
         self.env.steps += 1;
-        let (at, number, next_event) = (self.env.now, self.env.steps, self.env.event_id + 1);
-        let (client, cause) = (NodeId::client(client), ClientCause::Itself);
+        let at = self.env.now;
+        let number = self.env.steps;
+        let next_event = self.env.event_id + 1;
+        let client = NodeId::client(client);
+        let cause = ClientCause::Itself;
         ClientStep { at, number, event: 0, next_event, client, answered: None, cause, effects }
     }
 

@@ -147,7 +147,8 @@ impl<P: Process> World<P> {
     ) {
         let count = if to.is_client() { self.clients.len() } else { self.nodes.len() };
         if to.index() < count {
-            let (size, event) = (P::size(&message), Event::Message { from, to: to.0, message });
+            let size = P::size(&message);
+            let event = Event::Message { from, to: to.0, message };
             self.transmit(from, to, event, size, leaves, observer);
         }
     }
@@ -162,8 +163,11 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) {
         self.env.steps += 1;
-        let (at, number, next_event) = (self.env.now, self.env.steps, self.env.event_id + 1);
-        let (machine, kinds) = (node.0, Kinds::of(effects));
+        let at = self.env.now;
+        let number = self.env.steps;
+        let next_event = self.env.event_id + 1;
+        let machine = node.0;
+        let kinds = Kinds::of(effects);
         let step = Step { at, number, event, next_event, node, machine, cause, effects, kinds };
         observer.aside(&self.nodes, &step);
     }

@@ -43,7 +43,8 @@ const INSTEAD: [(&str, &str, &str); 32] = [
 
 /// The error for an option, such as `-o` or `--json`, that this command lacks. None if no command has it.
 pub fn instead(all: &Command, command: &str, typed: &str) -> Option<String> {
-    let (mut owners, mut names) = (Vec::new(), Vec::new());
+    let mut owners = Vec::new();
+    let mut names = Vec::new();
     for other in all.get_subcommands() {
         for arg in other.get_arguments().filter(|arg| !arg.is_hide_set()) {
             let long = arg.get_long().into_iter().chain(arg.get_all_aliases().unwrap_or_default());

@@ -84,7 +84,8 @@ fn with_allow(command: clap::Command) -> clap::Command {
 fn with_run(error: clap::Error, command: &mut clap::Command) -> clap::Error {
     match error.get(ContextKind::InvalidSubcommand) {
         Some(ContextValue::String(word)) if scenario_files::is_known(word) => {
-            let (program, word) = (invocation::typed(), invocation::quoted(word));
+            let program = invocation::typed();
+            let word = invocation::quoted(word);
             let text = format!("`{word}` is a scenario; to run it: {program} run {word}");
             command.error(ErrorKind::InvalidSubcommand, text)
         }

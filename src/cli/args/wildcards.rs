@@ -42,7 +42,8 @@ fn files(word: &str) -> Option<Vec<String>> {
 
 fn matches(pattern: &str, name: &str) -> bool {
     let mut parts = pattern.split('*');
-    let (first, last) = (parts.next().unwrap_or(""), parts.next_back().unwrap_or(""));
+    let first = parts.next().unwrap_or("");
+    let last = parts.next_back().unwrap_or("");
     let middle = name.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
     middle
         .and_then(|all| parts.try_fold(all, |rest, part| Some(rest.split_once(part)?.1)))

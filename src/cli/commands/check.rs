@@ -32,8 +32,10 @@ struct Results {
 
 /// Judges each history, and prints its verdict.
 pub fn run(app: &App, args: &Check) -> Exit {
-    let (mut results, mut exit) = (Results::default(), Exit::Held);
-    let (colour, width) = (app.colour(), terminal::width());
+    let mut results = Results::default();
+    let mut exit = Exit::Held;
+    let colour = app.colour();
+    let width = terminal::width();
     let counter = Counter::new(app.manner.quiet);
     let mut reading = Reading::default();
     (reading.time_unit, reading.ignore) = (args.time_unit, args.ignore.clone());
@@ -41,7 +43,8 @@ pub fn run(app: &App, args: &Check) -> Exit {
     app.junit.expect(inputs.iter().map(Input::name));
     for input in inputs.iter().take_while(|_| !app.is_stopped()) {
         counter.show(|| format!("{}: reading", input.name()));
-        let (begun, reached) = (counter.elapsed(), limits(args).start());
+        let begun = counter.elapsed();
+        let reached = limits(args).start();
         let stop = || if app.is_stopped() { Some("interrupted".into()) } else { reached() };
         let history = input.read(&reading, &|operations| {
             counter.show(|| format!("{}: {} operations read", input.name(), count(operations)));

@@ -146,7 +146,8 @@ fn add_suites(app: &App, compared: &Compared) {
             report.add_summary(&summary, &Vec::from_iter(reasons));
         });
         let name = campaign::suite_name(&contender.summary);
-        let (done, all) = (contender.summary.seeds.run, compared.seeds.1 - compared.seeds.0);
+        let done = contender.summary.seeds.run;
+        let all = compared.seeds.1 - compared.seeds.0;
         if done < all {
             app.junit.skip(&name, &format!("stopped after {done} of {all} runs"));
         }
@@ -161,7 +162,8 @@ fn caveat(app: &App, args: &Compare, sources: &[Source]) -> Option<String> {
         sources.iter().map(|one| one.name.clone()).filter(|name| name.ends_with(".toml")),
     );
     scenario_files::protocols(app.catalogue, &list).filter(|_| files.len() > 1)?;
-    let (files, program) = (reports::words::join(&files), invocation::typed());
+    let files = reports::words::join(&files);
+    let program = invocation::typed();
     Some(format!(
         "this compares the files {files}; `{program} compare {list}` compares the protocols"
     ))
@@ -169,7 +171,8 @@ fn caveat(app: &App, args: &Compare, sources: &[Source]) -> Option<String> {
 
 /// The scenarios of the command line. Names of protocols together are one scenario.
 fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
-    let (all, list) = (&args.scenarios, args.scenarios.join(","));
+    let all = &args.scenarios;
+    let list = args.scenarios.join(",");
     let is_scenario = |what: &String| scenario_files::find(app.catalogue, family(what)).is_ok();
     let is_file = |what: &String| storage::is_file(what);
     let is_protocol = |what: &String| {

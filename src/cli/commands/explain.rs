@@ -82,7 +82,8 @@ fn listed(app: &App, what: &str) -> Option<String> {
                 let name = row["name"].as_str().unwrap_or_default();
                 let of = row["protocol"].as_str().map(|of| format!(" of {of}"));
                 let about = row["summary"].as_str().map(|about| format!(": {about}"));
-                let (of, about) = (of.unwrap_or_default(), about.unwrap_or_default());
+                let of = of.unwrap_or_default();
+                let about = about.unwrap_or_default();
                 lines.push(format!("{name}, {called}{of}{about}"));
             }
         }
@@ -166,7 +167,8 @@ fn with_sites(app: &App, name: &str, text: &str, scenario: &Scenario) -> String 
 /// One variant of a shipped scenario, such as `raft/reads@lease`, as a complete scenario file.
 fn variant(app: &App, name: &str) -> Option<String> {
     let (file, _) = name.rsplit_once('@')?;
-    let (shipped, catalogue) = (scenario_files::shipped(file)?, app.catalogue);
+    let shipped = scenario_files::shipped(file)?;
+    let catalogue = app.catalogue;
     let scenario = read(shipped.text.as_bytes(), file, &catalogue).ok()?;
     let (left, variant) = scenario.called(name);
     let text = write(&variant, &catalogue, &[]).ok().filter(|_| left == file)?;
@@ -204,7 +206,9 @@ fn protocol(entry: &dyn Entry) -> String {
         let head = if at == 0 { "Lies" } else { "" };
         let _ = writeln!(text, "{head:9} {name}: {about}");
     }
-    let (bugs, program, name) = (entry.plantable_bugs().len(), invocation::typed(), entry.name());
+    let bugs = entry.plantable_bugs().len();
+    let program = invocation::typed();
+    let name = entry.name();
     let _ = write!(text, "Bugs      {bugs}: `{program} list bugs --protocol {name}` shows them");
     // Text is wrapped between its words, and continues below the start of the last column.
     let width = terminal::width();
@@ -334,7 +338,8 @@ fn lies() -> String {
 }
 
 fn fault(app: &App, verb: Verb) -> String {
-    let (mut text, kind) = (format!("{}: {}\n", verb.name(), verb.about()), verb.kind());
+    let mut text = format!("{}: {}\n", verb.name(), verb.about());
+    let kind = verb.kind();
     let _ = writeln!(text, "\nAn example:\n  [[faults]]\n  at = \"1s\"\n  {}\n", verb.example());
     let _ = writeln!(text, "`{} explain faults` shows the other keys.", invocation::typed());
     let tolerant = app

@@ -64,7 +64,8 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
     let time = args.max_time.limit.map_or(Duration::MAX, |time| Duration::from_nanos(time.0));
     let limit =
         Limits { time, memory: args.max_memory.limit.unwrap_or(Limits::default().memory) }.start();
-    let (counter, mut exit) = (Counter::new(app.manner.quiet), Exit::Held);
+    let counter = Counter::new(app.manner.quiet);
+    let mut exit = Exit::Held;
     let mut stops = |stage: &Stage| {
         counter.show(|| {
             format!("{}: {} states, {} events deep", stage.bounds, count(stage.states), stage.depth)
@@ -154,7 +155,8 @@ fn stories(
             .details
             .breaks
             .extend((witness.shows == Shows::Expected).then(|| witness.name.clone()));
-        let (outcome, trace) = (&output.outcome, &trace);
+        let outcome = &output.outcome;
+        let trace = &trace;
         if place == 0 {
             wanted.write(
                 app,

@@ -67,7 +67,8 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     let mut told = Vec::new();
     let mut all = Vec::new();
     for (place, result) in results.into_iter().enumerate() {
-        let (target, store) = (&targets[place], &store[place]);
+        let target = &targets[place];
+        let store = &store[place];
         let hunted =
             Hunted { corpus: corpora[place].digest(), ..hunted(args, target, store, result) };
         told.push(campaign::tell(
@@ -127,7 +128,9 @@ struct Stage<'a> {
 }
 
 fn stage<'a>(app: &App, args: &Fuzz, members: &[Member<'a>]) -> Result<Stage<'a>, String> {
-    let (mut targets, mut texts, mut corpora) = (Vec::new(), Vec::new(), Vec::new());
+    let mut targets = Vec::new();
+    let mut texts = Vec::new();
+    let mut corpora = Vec::new();
     for &Member { source, scenario, subject } in members {
         let bugs = protocol_names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;

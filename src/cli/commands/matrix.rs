@@ -134,7 +134,8 @@ fn claims(matrix: &Matrix) -> Vec<Claim> {
 /// Adds each protocol to the JUnit report, with a case for each class of faults.
 fn add_suites(app: &App, scenario: &str, matrix: &Matrix) {
     for row in &matrix.rows {
-        let (suite, mut cases) = (format!("{} {scenario}", row.protocol), Vec::new());
+        let suite = format!("{} {scenario}", row.protocol);
+        let mut cases = Vec::new();
         for (class, cell) in matrix.faults.iter().zip(&row.cells) {
             let shown =
                 cell.shown.as_ref().map(|one| format!(": {}\nReplay it:  {}", one.why, one.replay));

@@ -87,7 +87,8 @@ fn prepare(app: &App, mut cli: Cli) -> Result<Command, String> {
 
 /// The second Ctrl-C ends the process, in case the first one takes long. A replay or a build has nothing to keep.
 fn handle_signals(app: &App, is_replay: bool) {
-    let (stop, junit) = (app.stop.clone(), app.junit.clone());
+    let stop = app.stop.clone();
+    let junit = app.junit.clone();
     let exit = move || {
         let _ = junit.finish(Exit::Interrupted.code());
         std::process::exit(Exit::Interrupted.code().into());

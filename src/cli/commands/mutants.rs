@@ -133,7 +133,8 @@ fn race(
         });
         each.collect()
     };
-    let (uniform, guided) = (hunt(Search::Uniform)?, hunt(Search::Guided)?);
+    let uniform = hunt(Search::Uniform)?;
+    let guided = hunt(Search::Guided)?;
     if app.is_stopped() {
         return Ok(None);
     }

@@ -47,7 +47,8 @@ pub fn is_for_protocol(args: &New) -> bool {
 }
 
 fn write_for(app: &App, compose: &str, file: &Path) -> Result<Exit, String> {
-    let ((text, save), program) = (user_programs::scenario_for(compose), invocation::typed());
+    let (text, save) = user_programs::scenario_for(compose);
+    let program = invocation::typed();
     if text.is_empty() || !Path::new(compose).is_file() {
         return save.map(|_| Exit::Held);
     }
@@ -125,7 +126,8 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
         }
         return Ok(Exit::Held);
     };
-    let (program, name) = (invocation::typed(), entry.name());
+    let program = invocation::typed();
+    let name = entry.name();
     if storage::exists(&file) || file.is_symlink() {
         let free = invocation::quoted(&free_name(&file).to_string_lossy());
         let name = args.protocol.as_ref().and(Some(name)).or(named.map(|named| named.name()));
@@ -143,7 +145,8 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
         file.display()
     ));
     if let Some(other) = named.filter(|other| other.name() != name && args.protocol.is_none()) {
-        let (other, free) = (other.name(), free_name(&file));
+        let other = other.name();
+        let free = free_name(&file);
         app.warn(&format!(
             "without --protocol, a scenario is for {name}; for {other}: {program} new {} \
              --protocol {other}",
@@ -199,7 +202,8 @@ fn free_name(file: &Path) -> PathBuf {
 fn scenario(entry: &dyn Entry) -> String {
     let has_clients = !entry.loads().is_empty();
     let options = entry.default_options();
-    let (kinds, is_timely) = (entry.survives(&options), entry.delay_bound(&options).is_some());
+    let kinds = entry.survives(&options);
+    let is_timely = entry.delay_bound(&options).is_some();
     let takes = |kind| entry.promises(&options).is_empty() || kinds.contains(&kind);
     let is_quick = is_timely || !takes(FaultKind::Delay);
     let title = match (takes(FaultKind::Crash), takes(FaultKind::Cut)) {
@@ -224,7 +228,8 @@ fn scenario(entry: &dyn Entry) -> String {
         (EXPECT, has_clients),
     ];
     let text: String = parts.iter().filter(|(_, wanted)| *wanted).map(|(part, _)| *part).collect();
-    let (least, most) = (*entry.sizes().start(), *entry.sizes().end());
+    let least = *entry.sizes().start();
+    let most = *entry.sizes().end();
     let load = entry.loads().first().copied().unwrap_or_default();
     let product = entry.products().first().map_or("", |product| product.name);
     // The values are padded, so that the comments behind them stay in one column.

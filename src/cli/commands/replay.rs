@@ -109,9 +109,11 @@ fn replay(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
 
 /// Replays a seed of a scenario: that of `--seed`, or the one that the scenario sets.
 fn replay_seed(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
-    let (args, source) = (task.args, scenario_files::or_protocol(app.catalogue, task.what)?);
+    let args = task.args;
+    let source = scenario_files::or_protocol(app.catalogue, task.what)?;
     let seed = args.seed.number.or(source.scenario.seed).ok_or_else(|| {
-        let (program, what) = (invocation::typed(), invocation::quoted(task.what));
+        let program = invocation::typed();
+        let what = invocation::quoted(task.what);
         format!("the seed is missing; for example: {program} replay {what} --seed 0")
     })?;
     let members = variants::select(app, std::slice::from_ref(&source), &args.subjects)?;
@@ -135,7 +137,8 @@ fn show(
     case: &Case<'_>,
     kept: Option<&FailureFile>,
 ) -> Result<Exit, String> {
-    let (args, path) = (task.args, |typed: &Path| task.path(typed));
+    let args = task.args;
+    let path = |typed: &Path| task.path(typed);
     let name = format!("{} {} seed {}", runner.entry().name(), runner.name, case.seed);
     if let Some(step) = args.step {
         return show_step(app, runner, case, kept, step);
@@ -150,7 +153,8 @@ fn show(
     wanted.check(runner)?;
     let failure = kept.map(|kept| &kept.failure);
     let recorded = failure.and_then(|failure| failure.as_recorded(runner, case));
-    let (first, failure) = (recorded.as_ref().unwrap_or(case), recorded.as_ref().and(failure));
+    let first = recorded.as_ref().unwrap_or(case);
+    let failure = recorded.as_ref().and(failure);
     let RunOutput { outcome, trace, .. } = match &mut look {
         Some(look) => look.survey(runner, first, wanted.extras(), failure),
         None => runner.run_case(first, wanted.extras()),
@@ -186,7 +190,8 @@ fn show(
         app.say(&steps::list(&trace, from, until, app.manner.verbose, single_run::layout(app)));
     }
     let unused = reports::text::without_effect(&summary);
-    let (verdict, missed) = (judgement.verdict, beside_properties(judgement));
+    let verdict = judgement.verdict;
+    let missed = beside_properties(judgement);
     let file = kept.map(|kept| kept.path.as_path());
     let report = Replayed {
         run: one,

@@ -133,7 +133,8 @@ impl Batch<'_> {
         bugs: &[String],
         after: &dyn Fn(&Runner<'_>, &Summary),
     ) {
-        let (app, mut sides) = (self.app, Vec::new());
+        let app = self.app;
+        let mut sides = Vec::new();
         for member in members.iter().take_while(|_| !app.is_stopped()) {
             let Member { source, scenario, subject } = *member;
             let seeds = self.args.seeds.range().unwrap_or_else(|| source.scenario.own_seeds());
@@ -176,7 +177,8 @@ impl Batch<'_> {
         store: &FailureStore<'_>,
         summary: &Summary,
     ) -> Result<Option<Known>, String> {
-        let (Batch { app, args, .. }, scenario) = (self, store.runner.scenario);
+        let Batch { app, args, .. } = self;
+        let scenario = store.runner.scenario;
         match store.runner.regression().zip(store.steps_of(summary.first_seed)) {
             Some(passed) if Exit::of(summary) == Exit::Held && args.seeds.range().is_none() => {
                 regressions::check_fix(
@@ -215,7 +217,9 @@ impl Batch<'_> {
         store: &FailureStore<'_>,
         seeds: Range<u64>,
     ) -> Result<Summary, String> {
-        let (app, args, runner) = (self.app, self.args, store.runner);
+        let app = self.app;
+        let args = self.args;
+        let runner = store.runner;
         self.check(runner, seeds.start)?;
         let count = seeds.end - seeds.start;
         let progress = Progress::new(&member.source.name, count, app.manner.quiet || app.is_json());
@@ -318,7 +322,8 @@ impl Batch<'_> {
         store: &FailureStore<'_>,
         summary: &Summary,
     ) -> Result<(), String> {
-        let (views, runner) = (&self.args.views, store.runner);
+        let views = &self.args.views;
+        let runner = store.runner;
         if views.is_empty() || self.app.is_stopped() || summary.seeds.run == 0 {
             return Ok(());
         }

@@ -46,7 +46,8 @@ pub fn run(app: &App, args: &Shrink) -> Exit {
 
 /// The failure of a file, or that of one seed of a scenario.
 fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
-    let (program, what) = (invocation::typed(), invocation::quoted(&args.what));
+    let program = invocation::typed();
+    let what = invocation::quoted(&args.what);
     match failure_file(&args.what, &args.failures.folder) {
         Ok(Some(path)) => {
             // `reduce` has its own error for another bug.
@@ -86,7 +87,8 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
 
 fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     let kept = failure(app, args)?;
-    let (failure, runner) = (&kept.failure, kept.runner(app)?);
+    let failure = &kept.failure;
+    let runner = kept.runner(app)?;
     if let Some(bug) = args
         .subjects
         .bug
@@ -211,7 +213,8 @@ fn remains(best: &Scenario, runs: u64) -> String {
 
 /// What to type instead of a failure together with a bug that was not planted in it.
 fn other_bug(kept: &FailureFile, bug: &str) -> String {
-    let (program, name) = (invocation::typed(), invocation::quoted(&kept.failure.name));
+    let program = invocation::typed();
+    let name = invocation::quoted(&kept.failure.name);
     format!(
         "`{bug}` was not planted in this failure; find a failure with it first:\n  \
          {program} run {name} --bug {bug}\n  {program} shrink last"

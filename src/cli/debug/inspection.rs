@@ -118,7 +118,8 @@ impl Inspection {
 
     /// The second execution. It returns its digest, too.
     fn look(&self, one: &One<'_>) -> Result<(Seen, u64), String> {
-        let (mut digest, mut written) = (0, Ok(()));
+        let mut digest = 0;
+        let mut written = Ok(());
         let mut run =
             || digest = one.runner.run_once(one.case, Extras::default(), None).outcome.digest;
         let history = self.history.as_ref().expect("the survey comes first");
@@ -139,7 +140,8 @@ impl Inspection {
             Some(seen) => (seen, one.outcome.digest),
             None => self.look(one)?,
         };
-        let (request, at) = (&self.request, self.time());
+        let request = &self.request;
+        let at = self.time();
         let mut text = seen.outputs.concat();
         if let Some(folder) = &request.dump {
             dump::write_logs(folder, one.trace, at)?;
@@ -192,7 +194,8 @@ impl Inspection {
 }
 
 fn cores(Seen { cores, .. }: &Seen, lists_all: bool) -> String {
-    let (mut text, listed) = (String::new(), if lists_all { cores.len() } else { LISTED });
+    let mut text = String::new();
+    let listed = if lists_all { cores.len() } else { LISTED };
     for (about, words) in cores.iter().take(listed) {
         let command = Vec::from_iter(words.iter().map(|word| quoted(word))).join(" ");
         text += &format!("The core file of {about}:\n  {command}\n");

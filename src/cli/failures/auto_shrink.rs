@@ -83,7 +83,8 @@ pub fn all(
     let (Shrinking::On(jobs), None) = (shrinking, store.runner.external()) else {
         return Vec::new();
     };
-    let (finds, mut kinds) = (store.all(), Vec::new());
+    let finds = store.all();
+    let mut kinds = Vec::new();
     for breach in &summary.broken {
         let find = finds.get(&shape_of(breach)).filter(|find| find.seed == breach.seed);
         kinds.extend(find.map(|find| (breach, find)));
@@ -115,7 +116,8 @@ fn one(
     (first, find): (&SeedViolation, &Find),
     work: u64,
 ) -> Option<Smallest> {
-    let (runner, path) = (store.runner, store.file_of(first)?.with_extension("toml"));
+    let runner = store.runner;
+    let path = store.file_of(first)?.with_extension("toml");
     // In a guided search, the seed alone does not give the run.
     let case = if store.by_seed {
         smallest_case(store, summary, first)?

@@ -39,7 +39,8 @@ pub fn departs(
             && runner.run_once(case, Extras::default(), None).outcome.digest == outcome.digest
     };
     let stop = |why: &str| {
-        let (name, seed) = (&runner.name, failure.seed);
+        let name = &runner.name;
+        let seed = failure.seed;
         app.say(&format!(
             "CHANGED {name} · seed {seed} differs from the recorded run; {steps}\n        {why}"
         ));
@@ -51,7 +52,8 @@ pub fn departs(
         None if runner.is_real_time() => "the program runs in real time".into(),
         None if !failure.is_as_written() => return stop(&failure.why_it_departs()),
         None if failure.is_from_another_version() => {
-            let (then, now) = (&failure.engine, env!("CARGO_PKG_VERSION"));
+            let then = &failure.engine;
+            let now = env!("CARGO_PKG_VERSION");
             app.warn(&format!(
                 "this failure was recorded with version {then}, and runs differ since; this is the run of version \
                  {now} with the same faults"

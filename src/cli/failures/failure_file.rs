@@ -17,7 +17,8 @@ use std::path::{Path, PathBuf};
 
 /// What to type instead of a failure file together with another seed.
 fn other_seed(kept: &FailureFile, seed: u64) -> String {
-    let (failure, program) = (&kept.failure, invocation::typed());
+    let failure = &kept.failure;
+    let program = invocation::typed();
     let bugs = match failure.overrides.bugs.as_slice() {
         [] => String::new(),
         bugs => format!(" --bug {}", bugs.join(",")),

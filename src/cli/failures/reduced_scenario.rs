@@ -30,7 +30,8 @@ impl Reduced {
         shrunk: &Shrunk,
         notes: &[String],
     ) -> Result<Reduced, Error> {
-        let (mut scenario, property) = (shrunk.scenario.clone(), &shrunk.breaks.property);
+        let mut scenario = shrunk.scenario.clone();
+        let property = &shrunk.breaks.property;
         scenario.title = format!("{property} fails: reduced from {}", origin.0);
         // What the whole scenario shows is not what its remains show.
         scenario.claim = None;
@@ -60,7 +61,8 @@ impl Reduced {
 
 /// The comment at the start of the scenario: what fails, and where it comes from.
 fn comment((name, seed): (&str, u64), shrunk: &Shrunk, notes: &[String]) -> Vec<String> {
-    let (property, own) = (&shrunk.breaks.property, shrunk.scenario.own_seeds().start);
+    let property = &shrunk.breaks.property;
+    let own = shrunk.scenario.own_seeds().start;
     let why =
         shrunk.outcome.finding(property).map(|finding| finding.why.as_str()).unwrap_or_default();
     let mut lines = wrap(&format!("{property}: {why}"));
@@ -82,7 +84,8 @@ fn wrap(text: &str) -> Vec<String> {
 
 /// How much smaller the scenario is.
 pub fn taken_away(shrunk: &Shrunk) -> String {
-    let (before, after) = (shrunk.before, shrunk.after);
+    let before = shrunk.before;
+    let after = shrunk.after;
     let became = |what: &str, before: String, after: String| {
         (before != after).then(|| format!("{what} {before} → {after}"))
     };

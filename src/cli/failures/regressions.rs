@@ -205,7 +205,8 @@ fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
         [] => String::new(),
         bugs => format!(" --bug {}", bugs.join(",")),
     };
-    let (program, name) = (invocation::typed(), invocation::quoted(&summary.scenario));
+    let program = invocation::typed();
+    let name = invocation::quoted(&summary.scenario);
     known.replay = format!("{program} {verb} {name}{seed}{bugs}");
     (known.protocol, known.property) = (Some(summary.protocol.clone()), property);
     known
@@ -250,7 +251,8 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
         return Ok(None);
     }
 
-    let (failure, verdict) = (&kept.failure, &kept.failure.verdict);
+    let failure = &kept.failure;
+    let verdict = &kept.failure.verdict;
     let broken = runner.finding(&outcome, &verdict.property);
     let broken = broken.filter(|finding| finding.verdict >= Verdict::Unknown);
     let (fate, why) = match (broken, failure.compare(&outcome)) {
@@ -267,8 +269,9 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
         }
         (None, Replayed::Same) => (Fate::Holds, "the same run now passes this check".to_owned()),
         (None, Replayed::Departs(place)) => {
-            let (after, by, why) =
-                (place.after, place.by, divergence::why(failure, &runner, &outcome));
+            let after = place.after;
+            let by = place.by;
+            let why = divergence::why(failure, &runner, &outcome);
             let place = format!("the run has changed between steps {after} and {by}");
             (Fate::Holds, format!("{place}: {why}"))
         }

@@ -31,7 +31,8 @@ pub fn print(app: &App, source: &Source, expectations: &[Expectation]) -> Exit {
     if expectations.is_empty() {
         return Exit::Held;
     }
-    let (names, judgement) = (source.scenario.names(), Judgement::between(expectations));
+    let names = source.scenario.names();
+    let judgement = Judgement::between(expectations);
     let is_notable =
         judgement.claims.iter().any(|one| matches!(one.state, State::Failed | State::Open));
     if app.is_json() {

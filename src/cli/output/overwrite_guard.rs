@@ -88,7 +88,9 @@ impl Outputs {
             if let Some(other) =
                 files[..place].iter().find(|other| resolved(&other.path) == resolved(&one.path))
             {
-                let (first, second, path) = (other.option, one.option, one.path.display());
+                let first = other.option;
+                let second = one.option;
+                let path = one.path.display();
                 return Err(format!(
                     "--{first} and --{second} both write {path}; name a file for each"
                 ));

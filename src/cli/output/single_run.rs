@@ -29,7 +29,8 @@ pub fn layout(app: &App) -> Layout {
 /// Warns before the steps of such a run are recorded.
 pub fn warn_if_huge(app: &App, case: &Case<'_>) {
     if is_huge(case) {
-        let (nodes, seed) = (reports::words::count(case.nodes.into()), case.seed);
+        let nodes = reports::words::count(case.nodes.into());
+        let seed = case.seed;
         app.warn(&format!(
             "the steps of {nodes} nodes can need many gigabytes of memory; `run --seed {seed}` gives the results alone"
         ));
@@ -260,7 +261,8 @@ fn without_seed(runner: &Runner<'_>) -> String {
         [_] => String::new(),
         _ => format!(" --protocol {}", runner.entry().name()),
     };
-    let (program, name) = (invocation::typed(), invocation::quoted(&runner.name));
+    let program = invocation::typed();
+    let name = invocation::quoted(&runner.name);
     format!("{program} replay {name}{protocol}{}", overrides::typed())
 }
 

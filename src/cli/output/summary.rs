@@ -121,7 +121,8 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     if app.is_stopped() {
         return None;
     }
-    let (trace, replay) = (ran.trace.unwrap_or_default(), single_run::by_seed(runner, seed));
+    let trace = ran.trace.unwrap_or_default();
+    let replay = single_run::by_seed(runner, seed);
     let text = if is_brief(app, summary) { typical::brief } else { typical::text };
     Some(text(
         &ran.outcome,
@@ -147,7 +148,8 @@ fn stories(
     summary: &Summary,
     reduced: &[Smallest],
 ) -> Vec<String> {
-    let (failures, mut stories) = (store.all(), Vec::new());
+    let failures = store.all();
+    let mut stories = Vec::new();
     // No single step causes a missed limit. The report describes its run instead.
     for breach in summary.failures().filter(|one| !summary.is_limit(one) && store.may_run()) {
         let Some(find) = failures.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)

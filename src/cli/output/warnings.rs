@@ -14,7 +14,8 @@ pub fn of_retries(app: &App, runner: &Runner<'_>, case: &Case<'_>) {
         && runner.external().is_none()
         && clients.timeout < delay.from * 2
     {
-        let (timeout, trip) = (clients.timeout, delay.from * 2);
+        let timeout = clients.timeout;
+        let trip = delay.from * 2;
         app.warn(&format!(
             "`clients.timeout` ({timeout}) is shorter than the shortest round trip ({trip}). \
              Retries can make the runs very slow; raise the timeout"

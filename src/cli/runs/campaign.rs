@@ -274,7 +274,8 @@ pub fn write_views(
         app.warn("the search ended early, so --report, --export and --trace write nothing");
         return Ok(());
     };
-    let (runner, all) = (store.runner, store.all());
+    let runner = store.runner;
+    let all = store.all();
     views.check(runner)?;
     let first = summary.broken.iter().find(|one| store.file_of(one).is_some());
     if let Some(Smallest { scenario, path, breach, .. }) =

@@ -14,7 +14,8 @@ pub fn source(catalogue: Catalogue, file: &Source, entry: &dyn Entry) -> Result<
         .into());
     };
     read(catalogue, &name, text.as_bytes()).map_err(|why| {
-        let (file, model) = (&file.name, entry.name());
+        let file = &file.name;
+        let model = entry.name();
         format!("{file} does not fit {model}; remove these parts, or write a second file\n\n{why}")
             .into()
     })

@@ -77,11 +77,10 @@ fn with_advice(error: Error, name: &str, before: &Scenario, catalogue: Catalogue
     if scenarios::library::named(name).is_none() {
         return error;
     }
-    let (program, is_comparable) = (
-        invocation::typed(),
-        scenarios::library::fitting_forms(catalogue, &[other, own]).is_some(),
-    );
-    let (other, own) = (other.name(), own.name());
+    let program = invocation::typed();
+    let is_comparable = scenarios::library::fitting_forms(catalogue, &[other, own]).is_some();
+    let other = other.name();
+    let own = own.name();
     let mut text = format!(
         "{name} is written for {own}, and does not fit {other}:\n{}\n",
         error.to_string().trim_end()

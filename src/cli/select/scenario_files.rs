@@ -110,7 +110,8 @@ pub fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
 
 /// Says which scenarios stand for a protocol.
 pub fn say_choice(entry: &dyn Entry, chosen: &str) {
-    let (program, name) = (invocation::typed(), entry.name());
+    let program = invocation::typed();
+    let name = entry.name();
     terminal::note(&format!(
         "{name} is a protocol, so this runs {chosen}. For others: {program} list scenarios --protocol {name}"
     ));
@@ -185,8 +186,8 @@ pub fn comparable(
     }
     let problem = "a comparison needs at least two protocols".to_owned();
     let peers = protocols.iter().map(|entry| {
-        let (name, list) =
-            (entry.name(), format!("{} list scenarios --protocol", invocation::typed()));
+        let name = entry.name();
+        let list = format!("{} list scenarios --protocol", invocation::typed());
         let peers = catalogue.iter().filter(|other| {
             library::fitting_forms(catalogue, &[*entry, *other])
                 .is_some_and(|two| two[0].name() != two[1].name() && two[1].name() == other.name())
@@ -270,7 +271,8 @@ fn read_file(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     let bytes = files::read_whole(Path::new(what), limits::FILE)
         .map_err(|why| format!("cannot read {what} as a scenario: {why}"))?;
     if bytes.trim_ascii_start().starts_with(b"{") {
-        let (program, file) = (invocation::typed(), invocation::quoted(what));
+        let program = invocation::typed();
+        let file = invocation::quoted(what);
         return Err(format!(
             "{what} is JSON, and a scenario is TOML; to replay a failure: {program} replay {file}"
         )

@@ -47,7 +47,8 @@ pub fn select<'a>(
     sources: &'a [Source],
     subjects: &Subjects,
 ) -> Result<Vec<Member<'a>>, String> {
-    let (mut members, mut known) = (Vec::new(), Vec::new());
+    let mut members = Vec::new();
+    let mut known = Vec::new();
     for source in sources {
         for (scenario, subject) in source.scenario.members() {
             if !known.contains(&subject.protocol) {

@@ -80,7 +80,8 @@ fn statement<'a>(
 
 /// Takes the text up to the closing quote.
 fn quoted(rest: &mut &str, quote: char) -> Option<String> {
-    let (mut chars, mut text) = (rest.chars(), String::new());
+    let mut chars = rest.chars();
+    let mut text = String::new();
     loop {
         match chars.next()? {
             next if next == quote => break,

@@ -99,7 +99,8 @@ impl Loader<'_> {
     fn parse(&mut self, paths: &[PathBuf]) -> Result<Vec<Node>, String> {
         let mut all = Vec::new();
         for path in paths {
-            let (text, file) = (self.reader.file(path)?, self.reader.shown(path));
+            let text = self.reader.file(path)?;
+            let file = self.reader.shown(path);
             let documents = yaml::parse(&text, &file, &mut self.reader.budget)?;
             all.push(Node {
                 value: Value::Map(Vec::new()),

@@ -122,7 +122,8 @@ impl Node {
 
     /// The approximate bytes of memory, and the depth.
     pub(super) fn measure(&self) -> (usize, usize) {
-        let (mut bytes, mut depth) = (64, 0);
+        let mut bytes = 64;
+        let mut depth = 0;
         let mut add = |key: &str, node: &Node| {
             let inner = node.measure();
             bytes += key.len() + inner.0;

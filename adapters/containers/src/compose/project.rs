@@ -134,7 +134,8 @@ fn needs<'a>(
     }
     for (link, node) in reader.texts(service, "links").iter().zip(service.items_at("links")) {
         let (name, alias) = link.split_once(':').unwrap_or((link, link));
-        let (name, alias) = (name.to_owned(), Some(alias.to_owned()));
+        let name = name.to_owned();
+        let alias = Some(alias.to_owned());
         needs.push(Need { name, alias, condition: Condition::Started, is_required: true, node });
     }
     for ((name, _), node) in volumes_from.iter().cloned().zip(service.items_at("volumes_from")) {

@@ -57,7 +57,9 @@ pub(super) fn ports(text: &str) -> Option<Vec<u16>> {
 ///
 /// A shell differs: here `#` starts no comment, and a backslash in double quotes escapes any character.
 pub(super) fn words(line: &str) -> Option<(Vec<String>, Option<char>)> {
-    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
+    let mut words = Vec::new();
+    let mut word = None::<String>;
+    let mut quote = None;
     let mut chars = line.chars();
     while let Some(next) = chars.next() {
         match (next, quote) {

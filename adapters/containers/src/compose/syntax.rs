@@ -8,7 +8,8 @@ const REPEATED_BYTES: usize = 8 << 20;
 
 /// The events of all documents, each with its line.
 pub(super) fn events(mut text: String, file: &str) -> Result<Vec<(Event, usize)>, String> {
-    let (mut repeated, mut repaired) = (0, None::<ScanError>);
+    let mut repeated = 0;
+    let mut repaired = None::<ScanError>;
     loop {
         let error = match strict(&text) {
             Ok(events) => return Ok(events),
@@ -19,7 +20,8 @@ pub(super) fn events(mut text: String, file: &str) -> Result<Vec<(Event, usize)>
             || repaired.as_ref() == Some(&error)
             || repair(&mut text, &error).is_none()
         {
-            let (line, cause) = (error.marker().line(), error.info());
+            let line = error.marker().line();
+            let cause = error.info();
             let mut near = text.lines().zip(1..).skip(line.saturating_sub(2)).take(2);
             if let Some((_, line)) = near.find(|it| it.0.contains('\u{A0}')) {
                 return Err(format!(
@@ -38,7 +40,8 @@ pub(super) fn events(mut text: String, file: &str) -> Result<Vec<(Event, usize)>
 }
 
 fn strict(text: &str) -> Result<Vec<(Event, usize)>, ScanError> {
-    let (mut parser, mut events) = (Parser::new_from_str(text), Vec::new());
+    let mut parser = Parser::new_from_str(text);
+    let mut events = Vec::new();
     loop {
         match parser.next_token()? {
             (Event::StreamEnd, _) => return Ok(events),

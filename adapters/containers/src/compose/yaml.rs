@@ -91,7 +91,8 @@ impl Builder<'_> {
     }
 
     fn mapping(&mut self, depth: usize) -> Result<Value, String> {
-        let (mut entries, mut inherited) = (Vec::new(), Vec::new());
+        let mut entries = Vec::new();
+        let mut inherited = Vec::new();
         while let Some(Node { value: key, place, .. }) = self.node(depth, true)? {
             let (Value::Text(key), Some(node)) = (key, self.node(depth, false)?) else {
                 return Err(format!(

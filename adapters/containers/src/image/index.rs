@@ -35,8 +35,10 @@ fn slots(rows: usize) -> usize {
 
 pub(super) fn encode(tree: &Tree) -> Result<Vec<u8>, String> {
     let mut rows = vec![("/".to_owned(), 0)];
-    let (mut words, mut texts) = (vec![0], String::new());
-    let (mut done, mut names) = (0, 0);
+    let mut words = vec![0];
+    let mut texts = String::new();
+    let mut done = 0;
+    let mut names = 0;
     while let Some((path, number)) = rows.get(done).cloned() {
         let node = &tree.nodes[number];
         let mut row = [0; ROW];
@@ -117,7 +119,8 @@ impl Index {
     }
 
     fn find(&self, path: &str) -> Option<usize> {
-        let (table, slots) = (start(self.rows), slots(self.rows));
+        let table = start(self.rows);
+        let slots = slots(self.rows);
         let mut slot = checksum(path.as_bytes()) as usize;
         loop {
             match self.word(table + slot % slots) as usize {
@@ -130,11 +133,12 @@ impl Index {
 
     pub(super) fn entry(&self, path: &str) -> Option<Entry> {
         let row = self.find(path)?;
-        let (mode, owner) = (self.word(row + MODE) as u32, self.word(row + OWNER));
+        let mode = self.word(row + MODE) as u32;
+        let owner = self.word(row + OWNER);
         let target = match mode & KIND {
             FILE => {
-                let (folder, number) =
-                    (&self.layers[self.word(row + LAYER) as usize], self.text(row + TARGET));
+                let folder = &self.layers[self.word(row + LAYER) as usize];
+                let number = self.text(row + TARGET);
                 String::with_capacity(folder.len() + number.len()) + &**folder + number
             }
             LINK => self.text(row + TARGET).to_owned(),
@@ -152,8 +156,8 @@ impl Index {
 
     pub(super) fn names(&self, directory: &str) -> Vec<String> {
         let Some(row) = self.find(directory) else { return Vec::new() };
-        let (first, count) =
-            (self.word(row + FIRST_CHILD) as usize, self.word(row + CHILDREN) as usize);
+        let first = self.word(row + FIRST_CHILD) as usize;
+        let count = self.word(row + CHILDREN) as usize;
         let prefix = if directory == "/" { 1 } else { directory.len() + 1 };
         (first..first + count).map(|it| self.text(start(it) + PATH)[prefix..].to_owned()).collect()
     }

@@ -55,8 +55,10 @@ pub(super) fn unpack(
     progress: &dyn Fn(u64),
 ) -> Result<(), String> {
     let format = Format::of(&store::head(&mut store.member(&layer.blob.name)?)?)?;
-    let (mut packed, mut plain) = (Sha256::new(), Sha256::new());
-    let (mut done, mut size) = (0, 0);
+    let mut packed = Sha256::new();
+    let mut plain = Sha256::new();
+    let mut done = 0;
+    let mut size = 0;
     let mut on_packed = |bytes: &[u8]| {
         packed.update(bytes);
         done += bytes.len() as u64;
@@ -76,7 +78,8 @@ pub(super) fn unpack(
     let index = extract(&mut stream, folder)?;
     drain(&mut stream).map_err(unreadable)?;
     drop(stream);
-    let (packed, plain) = (Digest::finish(packed), Digest::finish(plain));
+    let packed = Digest::finish(packed);
+    let plain = Digest::finish(plain);
     if let Some(digest) = &layer.blob.digest {
         digest.check(&packed, "the layer")?;
     }
@@ -98,7 +101,9 @@ fn extract(stream: &mut dyn Read, folder: &Path) -> Result<String, String> {
     // Some tools omit the padding after the last file. The digest still detects a cut-off layer.
     let mut stream = Watched(stream.chain(&[0; 1024][..]), &mut count);
     let mut archive = tar::Archive::new(&mut stream as &mut dyn Read);
-    let (mut index, mut number, mut total) = (String::new(), 0, 0_u64);
+    let mut index = String::new();
+    let mut number = 0;
+    let mut total = 0_u64;
     let mut buffer = vec![0; BUFFER];
     for entry in archive.entries().map_err(unreadable)? {
         let mut entry = entry.map_err(unreadable)?;
@@ -130,7 +135,8 @@ fn describe(
 ) -> Result<Option<(Change, Vec<u64>)>, String> {
     // In a name, bytes that are not UTF-8 become U+FFFD.
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    let (header, path) = (entry.header(), text(&entry.path_bytes()));
+    let header = entry.header();
+    let path = text(&entry.path_bytes());
     let kind = match header.entry_type() {
         EntryType::Directory => DIRECTORY,
         EntryType::Regular if path.ends_with('/') => DIRECTORY,
@@ -149,7 +155,8 @@ fn describe(
         size: entry.size(),
         modified: header.mtime().ok().filter(|it| i64::try_from(*it).is_ok()).unwrap_or(0),
     };
-    let (mut pieces, mut has_map) = (Vec::new(), false);
+    let mut pieces = Vec::new();
+    let mut has_map = false;
     for record in entry.pax_extensions().map_err(unreadable)?.into_iter().flatten().flatten() {
         let value = text(record.value_bytes());
         match record.key().unwrap_or_default() {
@@ -189,7 +196,9 @@ fn number(text: &str) -> Result<u64, String> {
 
 /// Reads the blocks before the data of a sparse file: a line with the number of pieces, and two lines for each.
 fn sparse_map(source: &mut dyn Read) -> Result<Vec<u64>, String> {
-    let (mut numbers, mut line, mut block) = (Vec::new(), String::new(), [0; 512]);
+    let mut numbers = Vec::new();
+    let mut line = String::new();
+    let mut block = [0; 512];
     loop {
         source.read_exact(&mut block).map_err(unreadable)?;
         for byte in block {

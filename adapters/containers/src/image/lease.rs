@@ -77,7 +77,8 @@ pub(super) struct Locked {
 impl Locked {
     /// Also removes the leases of commands that have ended.
     pub(super) fn new(root: &Path) -> io::Result<Locked> {
-        let (folder, mut used) = (root.join("leases"), BTreeSet::new());
+        let folder = root.join("leases");
+        let mut used = BTreeSet::new();
         fs::create_dir_all(&folder)?;
         let file = cache::lock_file(&folder)?;
         file.lock()?;

@@ -90,7 +90,8 @@ pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
     let read = |name| {
         if store.has(name) { Blob::named(name).json(store).map(|it| it.0) } else { Ok(Value::Null) }
     };
-    let (index, docker) = (read("index.json")?, read("manifest.json")?);
+    let index = read("index.json")?;
+    let docker = read("manifest.json")?;
     if !index.is_object() && !docker.is_array() {
         let cause = if store.is_file_system() {
             "it has only the files of a container, as `docker export` writes them"
@@ -160,7 +161,9 @@ pub(super) fn find(
     if open.is_empty() {
         return Ok(None);
     }
-    let (mut others, mut missing, mut visited) = (Vec::new(), None, 0);
+    let mut others = Vec::new();
+    let mut missing = None;
+    let mut visited = 0;
     let mut best = None::<(u32, Manifest)>;
     while let Some(item) = open.pop() {
         // `manifest.json` comes last. It repeats the images of `index.json`, without their variants.

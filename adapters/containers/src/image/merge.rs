@@ -83,7 +83,8 @@ impl Tree {
         let mut found = Vec::new();
         for (parent, name) in whiteouts {
             // If this layer replaces a link, a whiteout must not follow the old link.
-            let (mut path, mut is_replaced) = (parent, false);
+            let mut path = parent;
+            let mut is_replaced = false;
             while !path.is_empty() {
                 is_replaced |= listed.contains(path)
                     && self.find(path).is_some_and(|it| self.kind(it) == LINK);
@@ -150,7 +151,8 @@ impl Tree {
     /// The directory at a path. Links are followed inside the tree.
     fn directory(&mut self, path: &str, creates: bool) -> Option<usize> {
         let mut rest = Vec::from_iter(path.rsplit('/').map(str::to_owned));
-        let (mut trail, mut links) = (Vec::new(), 0);
+        let mut trail = Vec::new();
+        let mut links = 0;
         while let Some(name) = rest.pop() {
             let here = trail.last().copied().unwrap_or(0);
             match (name.as_str(), self.nodes[here].children.get(&name).copied()) {

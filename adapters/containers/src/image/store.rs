@@ -124,7 +124,8 @@ fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
         limits::HEADER.check(header.get())
     };
     let mut archive = tar::Archive::new(Watched(file, &mut count));
-    let (mut members, mut names) = (BTreeMap::new(), 0);
+    let mut members = BTreeMap::new();
+    let mut names = 0;
     for entry in archive.entries_with_seek().map_err(unreadable)? {
         let entry = entry.map_err(unreadable)?;
         header.set(0);
@@ -133,7 +134,8 @@ fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
             String::from_utf8_lossy(&entry.link_name_bytes().unwrap_or_default()).into_owned();
         names += name.len() + link.len();
         limits::NAMES.check(names as u64)?;
-        let (start, size) = (entry.raw_file_position(), entry.size());
+        let start = entry.raw_file_position();
+        let size = entry.size();
         let member = match entry.header().entry_type() {
             EntryType::Regular if start.saturating_add(size) > length => {
                 return Err(damaged(&format!("it ends in the middle of `{}`", &name[1..])));
@@ -172,7 +174,8 @@ fn decompressed(
     };
     let make = |folder: &Path| {
         let what = format!("Decompressing {}", path.file_name().unwrap_or_default().display());
-        let (mut done, mut size) = (0, 0);
+        let mut done = 0;
+        let mut size = 0;
         let mut report = |bytes: &[u8]| {
             done += bytes.len() as u64;
             progress(&what, done, total);

@@ -43,7 +43,8 @@ struct Segment {
 
 impl Core<'_> {
     pub fn write(&self, path: &Path) -> io::Result<()> {
-        let (notes, mut segments) = (self.notes(), Vec::new());
+        let notes = self.notes();
+        let mut segments = Vec::new();
         let pages = File::open(format!("/proc/{}/pagemap", self.process.memory.0.0))?;
         for mapping in &self.process.mappings {
             segments.extend(segments_of(mapping, &pages)?);
@@ -52,7 +53,8 @@ impl Core<'_> {
             .map_err(|_| io::Error::other("it has too many mappings"))?;
         let notes_at = HEADER + SEGMENT_HEADER * u64::from(count);
         let start = (notes_at + notes.len() as u64).next_multiple_of(PAGE);
-        let (mut head, mut offset) = (header(count), start);
+        let mut head = header(count);
+        let mut offset = start;
         head.extend(bytes(&[elf::PT_NOTE.into(), notes_at, 0, 0, notes.len() as u64, 0, 4]));
         for Segment { addresses, stored, flags } in &segments {
             head.extend([elf::PT_LOAD, *flags].map(u32::to_le_bytes).as_flattened());
@@ -99,7 +101,8 @@ impl Core<'_> {
         }
         add(NT_PRPSINFO, &self.summary());
         add(NT_AUXV, &bytes(self.process.vector.as_flattened()));
-        let (mut places, mut names) = (Vec::new(), Vec::new());
+        let mut places = Vec::new();
+        let mut names = Vec::new();
         for mapping in &self.process.mappings {
             if let Some(real) = mapping.file() {
                 places.push([
@@ -120,7 +123,8 @@ impl Core<'_> {
 
     /// A `struct elf_prpsinfo`, with the id, the name and the command.
     fn summary(&self) -> [u8; 136] {
-        let (Process { id, executable, .. }, mut summary) = (self.process, [0; 136]);
+        let Process { id, executable, .. } = self.process;
+        let mut summary = [0; 136];
         let name = executable.rsplit('/').next().unwrap_or_default().as_bytes();
         for (place, value) in
             [(24..28, &id.to_le_bytes()[..]), (40..55, name), (56..135, executable.as_bytes())]
@@ -201,7 +205,8 @@ fn segments_of(mapping: &Mapping, pages: &File) -> io::Result<Vec<Segment>> {
 
 /// Of a file of the host, only the changed pages count.
 fn used_parts(mapping: &Mapping, pages: &File) -> io::Result<Vec<Range<u64>>> {
-    let (mut all, unused) = (Vec::<Range<u64>>::new(), [0; 8 * BATCH as usize]);
+    let mut all = Vec::<Range<u64>>::new();
+    let unused = [0; 8 * BATCH as usize];
     let excluded = if mapping.file().is_some() { OF_FILE } else { 0 };
     for start in mapping.addresses.clone().step_by((BATCH * PAGE) as usize) {
         let mut entries = vec![0; 8 * BATCH.min((mapping.addresses.end - start) / PAGE) as usize];

@@ -85,7 +85,8 @@ impl Cores {
         threads.sort_by_key(|thread| thread.id != machine.current());
         let process =
             Process::of(machine, threads.first().map_or(life.process, |thread| thread.id));
-        let (mut command, mut links) = (vec!["gdb".to_owned()], Vec::new());
+        let mut command = vec!["gdb".to_owned()];
+        let mut links = Vec::new();
         if sysroot::is_needed(&process) {
             let root = self.folder.join(format!("{}.sysroot", life.node));
             command.extend(["-iex".into(), sysroot::setting(&root, &process)]);

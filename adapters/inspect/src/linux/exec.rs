@@ -19,7 +19,8 @@ struct Copy {
 
 /// Returns its output, between a heading and its result.
 pub fn run(scene: &dyn Scene, node: NodeId, at: Time, command: &str) -> Result<String, String> {
-    let (mut disk, now) = (scene.disk(node).cloned().unwrap_or_default(), scene.clock(node, at).0);
+    let mut disk = scene.disk(node).cloned().unwrap_or_default();
+    let now = scene.clock(node, at).0;
     let mut live = None;
     scene.with_machine(node, &mut |machine| {
         if !machine.threads().is_empty() && machine.busy_thread().is_none() {
@@ -64,7 +65,8 @@ impl Copy {
 
     /// Returns the output of a job, and the rest of a sentence about its end.
     fn finish(&mut self, job: Job) -> (String, String) {
-        let (mut output, deadline) = (Vec::new(), self.clocks.now + LONGEST.0);
+        let mut output = Vec::new();
+        let deadline = self.clocks.now + LONGEST.0;
         let result = loop {
             let mut turn = self.machine.turn(self.clocks, &mut self.disk);
             output.append(turn.logs.entry(job).or_default());

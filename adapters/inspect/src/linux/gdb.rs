@@ -61,8 +61,8 @@ struct Place<'a> {
 impl Place<'_> {
     fn time(&self) -> Time {
         // The step that runs is not in the history yet.
-        let (last, own) =
-            (self.history.time_after(self.history.now()), Time(self.machine.clocks().now));
+        let last = self.history.time_after(self.history.now());
+        let own = Time(self.machine.clocks().now);
         own.max(last).max(self.earliest)
     }
 
@@ -142,7 +142,8 @@ impl Session {
                 ),
             };
         scene.with_machine(history.lives[life].node, &mut |machine| {
-            let (machine, process) = (machine.inside(), history.lives[life].process);
+            let machine = machine.inside();
+            let process = history.lives[life].process;
             if let Some(thread) = machine.threads().iter().find(|thread| thread.process == process)
             {
                 let place =
@@ -181,7 +182,8 @@ impl Session {
 
     /// Runs the current thread up to a stop that it would also have without gdb.
     pub fn run(&mut self, machine: Inside<'_>, life: usize, history: &History) -> Stop {
-        let (thread, real) = (machine.current(), machine.thread(machine.current()).1);
+        let thread = machine.current();
+        let real = machine.thread(machine.current()).1;
         if !self.route.lives.contains(&life) {
             return real.run();
         }
@@ -229,10 +231,10 @@ impl Session {
 
     /// What gdb must learn before a thread runs.
     fn pending(&mut self, place: Place<'_>) -> Option<Reason<u64>> {
-        let (is_new, last) =
-            (std::mem::replace(&mut self.life, place.life) != place.life, self.last_thread);
-        let (connection, (process, real, _)) =
-            (self.connection()?, place.machine.thread(place.thread));
+        let is_new = std::mem::replace(&mut self.life, place.life) != place.life;
+        let last = self.last_thread;
+        let connection = self.connection()?;
+        let (process, real, _) = place.machine.thread(place.thread);
         if connection.is_interrupted() {
             place.say("is stopped");
             return Some(place.signal(Signal::SIGINT));

@@ -127,7 +127,9 @@ impl History {
             self.end(number);
         }
         self.alive.insert((node, process), self.lives.len());
-        let (executable, start, end) = (executable.into(), self.now(), Moment::MAX);
+        let executable = executable.into();
+        let start = self.now();
+        let end = Moment::MAX;
         self.lives.push(Life {
             node,
             process,

@@ -66,7 +66,8 @@ impl Plan {
 
     /// Whether an incident of this time gets a core file: a crash, or else what is or has just caused the violation.
     pub fn may_explain(&self, history: &History, incident: usize, now: Time) -> bool {
-        let (Incident { life, kind, .. }, request) = (&history.incidents[incident], &self.request);
+        let Incident { life, kind, .. } = &history.incidents[incident];
+        let request = &self.request;
         let life = &history.lives[*life];
         let shows_violation = request.at.is_empty() && request.property.is_some();
         let is_wanted = match kind {
@@ -120,7 +121,8 @@ fn is_wrapper(life: &Life) -> bool {
 
 /// The incident on a node that is the violation, or that has just caused it.
 fn culprit(history: &History, node: NodeId, request: &Request) -> Option<usize> {
-    let (rule, end) = (Kind::Rule(request.property.clone()?), history.moment_at(request.end));
+    let rule = Kind::Rule(request.property.clone()?);
+    let end = history.moment_at(request.end);
     let is_within = |one: &Incident, span| {
         one.after < end && history.time_after(one.after) + span >= request.end
     };
@@ -185,7 +187,8 @@ fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, St
 
 /// A life, and each next one with the same command line that starts after its end.
 fn successors(lives: &[Life], first: usize, fits: &dyn Fn(&Life) -> bool) -> Vec<usize> {
-    let (mut all, mut last) = (vec![first], &lives[first]);
+    let mut all = vec![first];
+    let mut last = &lives[first];
     for (number, life) in lives.iter().enumerate().skip(first + 1) {
         if life.is_like(last) && fits(life) && number >= last.next {
             all.push(number);

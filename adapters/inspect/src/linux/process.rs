@@ -51,7 +51,8 @@ impl Mapping {
             Some(_) if line.ends_with("(deleted)") => Source::Memory,
             Some(at) => Source::File(line[at..].into()),
         };
-        let (access, offset) = (fields.next()?.into(), number(fields.next()?)?);
+        let access = fields.next()?.into();
+        let offset = number(fields.next()?)?;
         Some(Mapping { addresses: number(start)?..number(end)?, access, offset, source })
     }
 

@@ -67,13 +67,15 @@ pub fn describe(machine: Inside<'_>, thread: i32) -> String {
 
 /// From the innermost one, with those that the compiler has inlined.
 fn functions(process: &Process, mut frame: Frame) -> Vec<Function> {
-    let (libraries, mut all) = (process.libraries(), Vec::new());
+    let libraries = process.libraries();
+    let mut all = Vec::new();
     for depth in 0..DEEPEST {
         // A return address can already belong to the next line, or to the next function.
         let address = frame.counter().wrapping_sub(u64::from(depth > 0));
         let mapping = process.mapping_at(address).filter(|mapping| mapping.access.contains('x'));
         let found = mapping.and_then(|mapping| {
-            let (real, module) = (mapping.file()?, Module::load(mapping.file()?)?);
+            let real = mapping.file()?;
+            let module = Module::load(mapping.file()?)?;
             Some((
                 real,
                 module.address_of(address - mapping.addresses.start + mapping.offset)?,

@@ -69,7 +69,8 @@ impl Kernel {
             require(matches!(open_file.object, Object::Counter(_)), EINVAL)?;
             counter = Some(open_file.id);
         }
-        let (at, length) = (field!(block, ControlBlock.buffer), field!(block, ControlBlock.length));
+        let at = field!(block, ControlBlock.buffer);
+        let length = field!(block, ControlBlock.length);
         let offset = Some(field!(block, ControlBlock.offset));
         let flags = field!(block, ControlBlock.transfer_flags) & !RWF_NOWAIT;
         let result = match field!(block, ControlBlock.command) {

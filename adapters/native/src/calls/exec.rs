@@ -20,7 +20,8 @@ const LIST: (u64, usize) = (SCRATCH + 1_024, 3_072);
 
 /// A list of pointers for this address, followed by the texts to which the first ones lead.
 fn list_at(at: u64, texts: &[String], rest: &[u64]) -> Vec<u8> {
-    let (mut pointers, mut bytes) = (Vec::new(), Vec::new());
+    let mut pointers = Vec::new();
+    let mut bytes = Vec::new();
     for text in texts {
         pointers.push(at + (8 * (texts.len() + rest.len() + 1) + bytes.len()) as u64);
         bytes.extend(bytes_of(text));
@@ -35,7 +36,8 @@ impl Kernel {
     }
 
     pub fn execute_texts(&mut self, path: &str, args: &[String], env: &[String]) -> Result {
-        let (args, env) = (self.write_list(args, &[], false)?, self.write_list(env, &[], false)?);
+        let args = self.write_list(args, &[], false)?;
+        let env = self.write_list(env, &[], false)?;
         self.execute_path(path, args, env)
     }
 
@@ -68,7 +70,8 @@ impl Kernel {
             self.note_executable(text, None);
             return Err(Error::NoReturn);
         }
-        let (mut first, mut depth) = (vec![text.to_owned()], 0);
+        let mut first = vec![text.to_owned()];
+        let mut depth = 0;
         while let Some(mut interpreter) = program.interpreter() {
             interpreter[0] = self.project.fixed(&interpreter[0]);
             depth += 1;

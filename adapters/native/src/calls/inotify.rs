@@ -51,7 +51,8 @@ impl Kernel {
     }
 
     pub(super) fn inotify_rm_watch(&mut self, fd: Fd, number: c_int) -> Result {
-        let (open_file, stamp) = (self.open_file(fd)?, self.wake_waiters());
+        let open_file = self.open_file(fd)?;
+        let stamp = self.wake_waiters();
         let instance = self.instance(&open_file)?;
         let (subject, _) =
             instance.watches.iter().find(|(_, it)| it.number == number).ok_or(EINVAL)?;
@@ -61,7 +62,8 @@ impl Kernel {
     }
 
     pub(super) fn read_inotify(&mut self, open_file: &OpenFile, parts: &Parts) -> Result {
-        let (queue, mut bytes) = (&mut self.instance(open_file)?.queue, Vec::new());
+        let queue = &mut self.instance(open_file)?.queue;
+        let mut bytes = Vec::new();
         if queue.is_empty() {
             return self.wait_for(open_file, 0);
         }

@@ -21,7 +21,8 @@ impl Kernel {
         let pipe = known.unwrap_or_else(|| Pipe::new(PIPE_CAPACITY, false));
         let name =
             *pipe.borrow_mut().name.get_or_insert(Name { file, open: [0; 2], opened: [0; 2] });
-        let (access, waits) = (flags & O_ACCMODE, flags & O_NONBLOCK == 0);
+        let access = flags & O_ACCMODE;
+        let waits = flags & O_NONBLOCK == 0;
         require(access != O_WRONLY || waits || name.open[0] > 0, ENXIO)?;
         let [reads, writes] =
             [O_WRONLY, O_RDONLY].map(|only| (access != only).then(|| pipe.clone()));
@@ -40,7 +41,8 @@ impl Kernel {
 
     /// The other end may be closed again before this thread runs. So its progress has the number of that end.
     pub(super) fn await_other_end(&mut self) -> Result<Fd> {
-        let (awaited, fd) = (self.thread().progress >> 32, Fd(self.thread().progress as c_int));
+        let awaited = self.thread().progress >> 32;
+        let fd = Fd(self.thread().progress as c_int);
         let open_file = self.open_file(fd)?;
         let Object::Stream(stream) = &open_file.object else { return Err(EBADF) };
         let name = stream.pipe().and_then(|pipe| pipe.borrow().name).ok_or(EBADF)?;

@@ -38,7 +38,8 @@ impl Kernel {
     pub(super) fn fallocate(&mut self, fd: Fd, mode: c_int, offset: i64, length: i64) -> Result {
         let open_file = self.open_file(fd)?;
         require(offset >= 0 && length > 0, EINVAL)?;
-        let (kind, keeps_size) = (mode & !FALLOC_FL_KEEP_SIZE, mode & FALLOC_FL_KEEP_SIZE != 0);
+        let kind = mode & !FALLOC_FL_KEEP_SIZE;
+        let keeps_size = mode & FALLOC_FL_KEEP_SIZE != 0;
         match kind {
             0 | FALLOC_FL_ZERO_RANGE => {}
             FALLOC_FL_PUNCH_HOLE if keeps_size => {}

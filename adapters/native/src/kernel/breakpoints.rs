@@ -94,7 +94,8 @@ impl Kernel {
             RENEWAL.end.min(RENEWAL.start + self.breakpoints().renewals / RENEWALS_PER_STEP);
         if used > 0 && self.credit() >= LEAST_CREDIT && self.draw_switch(rarity) == 0 {
             let [place, bits] = [used, 4].map(|limit| self.draw_switch(limit));
-            let (passes, memory) = (self.draw_switch(1 << bits), self.memory());
+            let passes = self.draw_switch(1 << bits);
+            let memory = self.memory();
             let all = self.breakpoints();
             all.renewals += 1;
             let site = all.used.swap_remove(place as usize);
@@ -135,7 +136,8 @@ impl Kernel {
 
     /// Handles the `SIGTRAP` of the current thread, if it comes from one of our breakpoints.
     pub(super) fn stop_at_breakpoint(&mut self) -> bool {
-        let (at, memory) = (self.thread().registers.rip.wrapping_sub(1), self.memory());
+        let at = self.thread().registers.rip.wrapping_sub(1);
+        let memory = self.memory();
         let all = self.breakpoints();
         let in_loop = all.loops.iter().copied().find(|it| it.at == at);
         let mut sites = in_loop.into_iter().chain(all.files.iter().filter_map(|it| it.site_at(at)));
@@ -195,7 +197,8 @@ impl Kernel {
         let at = head_of_loop(self.thread().real)?;
         let mapping = self.memory().mappings().into_iter().find(|it| it.addresses.contains(&at))?;
         let (path, start) = mapping.code?;
-        let (offset, mut code) = (start + at - mapping.addresses.start, [0; 8]);
+        let offset = start + at - mapping.addresses.start;
+        let mut code = [0; 8];
         std::fs::File::open(&path).ok()?.read_exact_at(&mut code, offset).ok()?;
         Some(Loop { path, offset, code })
     }

@@ -186,7 +186,8 @@ impl Kernel {
     fn user_named(&self, text: &str) -> std::result::Result<(User, String), String> {
         let (name, group) = text.split_once(':').unwrap_or((text, ""));
         let name = if name.is_empty() { "0" } else { name };
-        let (users, groups) = (self.table("/etc/passwd"), self.table("/etc/group"));
+        let users = self.table("/etc/passwd");
+        let groups = self.table("/etc/group");
         let id_in = |table: &[Vec<String>], kind: &str, name: &str| {
             let number = table.iter().find(|it| it[0] == name).map_or(name, |it| &it[2]);
             let number = if number == "root" { "0" } else { number };

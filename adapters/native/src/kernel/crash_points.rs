@@ -81,7 +81,8 @@ impl Kernel {
         if self.service.is_some_and(|(job, _)| job != self.processes[&self.pid()].job) {
             return call(self);
         }
-        let (id, number) = (self.current, Sysno::new(number as usize));
+        let id = self.current;
+        let number = Sysno::new(number as usize);
         if !self.crash_points.running.contains_key(&id)
             && let Some(point) = number.and_then(|it| self.point_before(it, arguments))
         {

@@ -133,7 +133,8 @@ impl Kernel {
             if is_directory { self.files.create_directory(path) } else { self.files.create(path) };
         let id = made.map_err(|error| self.disk_error(error))?;
         let mode = Some(mode & 0o7777 & !self.process().umask);
-        let (now, owner) = (self.clock.wall(), Some(self.process().user.effective()));
+        let now = self.clock.wall();
+        let owner = Some(self.process().user.effective());
         self.files.change_attributes(id, |it| {
             (it.mode, it.owner, it.accessed, it.modified) = (mode, owner, now, now)
         });

@@ -136,7 +136,8 @@ impl Files {
 
     /// The files and the bytes of the fuller one of the two disks.
     pub fn usage(&self) -> (usize, u64) {
-        let (own, shared) = (self.own.usage(), self.volumes.system.usage());
+        let own = self.own.usage();
+        let shared = self.volumes.system.usage();
         (own.0.max(shared.0), own.1.max(shared.1))
     }
 

@@ -210,7 +210,8 @@ impl Kernel {
         if self.watchers.delayed.is_empty() {
             return false;
         }
-        let (mapped, before) = (self.mapped_files(), self.watchers.delayed.len());
+        let mapped = self.mapped_files();
+        let before = self.watchers.delayed.len();
         for (id, events) in std::mem::take(&mut self.watchers.delayed) {
             if mapped.contains(&id) {
                 self.watchers.delayed.push((id, events));

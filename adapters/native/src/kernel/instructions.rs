@@ -75,8 +75,8 @@ impl Kernel {
     /// After `rdtsc`. MySQL takes random numbers from it all the time, and must not rest after each.
     pub(super) fn polls_counter(&mut self) -> bool {
         let thread = self.thread();
-        let (reads, place) =
-            (&mut thread.counter_reads, [thread.registers.rip, thread.registers.rsp]);
+        let reads = &mut thread.counter_reads;
+        let place = [thread.registers.rip, thread.registers.rsp];
         let at_this_place = if reads.place == place { reads.at_this_place + 1 } else { 0 };
         *reads = CounterReads { place, at_this_place, all: reads.all + 1 };
         at_this_place >= SAME_READS || reads.all.is_multiple_of(OTHER_READS)
@@ -84,7 +84,9 @@ impl Kernel {
 
     /// Executes the instruction that has caused this signal, if it is one of the three.
     pub(super) fn emulate(&mut self, signal: c_int) -> bool {
-        let (mut registers, mut code, now) = (self.thread().registers, [0; 4], self.clock.now);
+        let mut registers = self.thread().registers;
+        let mut code = [0; 4];
+        let now = self.clock.now;
         self.memory().read_some(Address(registers.rip), &mut code);
         let prefix = if code[0] >> 4 == 4 { code[0] } else { 0 };
         match (signal, &code[usize::from(prefix != 0)..][..3]) {

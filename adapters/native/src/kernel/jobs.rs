@@ -59,7 +59,8 @@ impl Kernel {
 
     /// For a script of the project, Linux would give the real path to its interpreter.
     fn with_interpreter(&self, command: &Command) -> Command {
-        let (mut command, mut head) = (command.clone(), [0; 256]);
+        let mut command = command.clone();
+        let mut head = [0; 256];
         let script = command.path.to_string_lossy().into_owned();
         if let Some(real) = self.project.real(&script)
             && std::fs::File::open(real).and_then(|file| file.read_at(&mut head, 0)).is_ok()

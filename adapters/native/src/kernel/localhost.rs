@@ -32,7 +32,8 @@ pub struct Localhost {
 
 /// Whether an open port gets what is sent to another.
 fn receives(open: &Port, to: &Port) -> bool {
-    let (own, wanted) = (open.address.ip(), to.address.ip());
+    let own = open.address.ip();
+    let wanted = to.address.ip();
     open.has_number_of(to)
         && (own == wanted
             || own.is_unspecified()

@@ -178,7 +178,8 @@ impl Root {
 
     /// A volume shows the root, although the way to it may have led through another mount.
     fn has_link_above(&self, real: &str, rest: &str) -> bool {
-        let (mount, start) = (self.mount_of(rest), real.len().saturating_sub(rest.len()));
+        let mount = self.mount_of(rest);
+        let start = real.len().saturating_sub(rest.len());
         let ends = mount.target.match_indices('/').skip(1).map(|(end, _)| start + end);
         matches!(mount.content, Content::Volume)
             && ends.into_iter().any(|end| std::path::Path::new(&real[..end]).is_symlink())

@@ -46,14 +46,17 @@ impl Kernel {
 
     /// None if it is no query.
     pub fn answer_query(&self, query: &[u8]) -> Option<Vec<u8>> {
-        let (mut labels, mut at) = (Vec::new(), HEADER);
+        let mut labels = Vec::new();
+        let mut at = HEADER;
         while let length @ 1.. = usize::from(*query.get(at)?) {
             labels.push(String::from_utf8_lossy(query.get(at + 1..at + 1 + length)?));
             at += 1 + length;
         }
         let mut answer =
             query.get(..at + 5).filter(|it| it[2] & 0xf8 == 0 && it[4..6] == [0, 1])?.to_vec();
-        let (wanted, mut code, mut count) = (labels.join("."), NO_SUCH_NAME, 0);
+        let wanted = labels.join(".");
+        let mut code = NO_SUCH_NAME;
+        let mut count = 0;
         for (name, ip) in self.host_names() {
             let reverse =
                 format!("{}.in-addr.arpa", Ipv4Addr::from_bits(ip.to_bits().swap_bytes()));

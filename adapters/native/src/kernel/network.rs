@@ -133,7 +133,9 @@ impl Kernel {
     }
 
     pub fn remains(&self) -> (Tcp, Vec<(NodeId, Packet)>) {
-        let (mut tcp, mut sent, mut tasks) = (self.network.tcp.clone(), Vec::new(), Vec::new());
+        let mut tcp = self.network.tcp.clone();
+        let mut sent = Vec::new();
+        let mut tasks = Vec::new();
         let wire = &mut Wire::new(Time(self.clock.now), &mut sent, &mut tasks);
         for open_file in self.network.bound.iter().filter_map(Weak::upgrade) {
             if let Ok(socket) = open_file.socket()

@@ -74,7 +74,8 @@ impl Kernel {
         if !is_hidden(path) && !path.starts_with("/etc/") && !is_within(path, PROVIDED) {
             return None;
         }
-        let (name, is_container) = (&self.name, self.overlay.root.is_some());
+        let name = &self.name;
+        let is_container = self.overlay.root.is_some();
         let text = |it: String| Entry::Text(it.into());
         let link = |it: &str| Entry::Link(it.into());
         if let Some(entry) = self.figures(path) {

@@ -99,7 +99,8 @@ impl Kernel {
 
     /// The registers are missing if its process has disappeared.
     fn run_past_lookups(&mut self, mut known: Option<&Spin>) -> (SliceEnd, Option<Registers>) {
-        let (real, mut lookups) = (self.thread().real, 0);
+        let real = self.thread().real;
+        let mut lookups = 0;
         loop {
             match (self.run_until_stop(known.take()), real.registers()) {
                 (SliceEnd::Call, Some(call))

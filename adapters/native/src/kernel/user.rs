@@ -69,7 +69,8 @@ impl User {
 
     /// setresuid(2).
     pub fn set_all(&mut self, which: usize, new: [u32; 3]) -> Result {
-        let (old, was_privileged) = (self.ids[which], self.is_privileged());
+        let old = self.ids[which];
+        let was_privileged = self.is_privileged();
         require(was_privileged || new.iter().all(|id| *id == SAME || old.contains(id)), EPERM)?;
         self.ids[which] = [0, 1, 2].map(|at| if new[at] == SAME { old[at] } else { new[at] });
         if which == USERS && !self.ids[USERS].contains(&old[1]) {

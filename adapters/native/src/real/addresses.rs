@@ -59,7 +59,8 @@ impl Object {
     fn move_to(&mut self, start: u64, process: &Caller) -> Option<()> {
         self.distance = self.span()?.start - start;
         for part in &self.parts {
-            let (length, flags) = (part.end - part.start, (MREMAP_MAYMOVE | MREMAP_FIXED) as u64);
+            let length = part.end - part.start;
+            let flags = (MREMAP_MAYMOVE | MREMAP_FIXED) as u64;
             let target = part.start - self.distance;
             process.call(SYS_mremap, &[part.start, length, length, flags, target])?;
         }
@@ -74,7 +75,8 @@ impl Object {
 
 /// Moves a program that has not run yet, and returns its new registers.
 pub fn place(tracee: Tracee, first: Registers) -> Option<Registers> {
-    let (process, memory) = (Caller(tracee, first), Memory(tracee));
+    let process = Caller(tracee, first);
+    let memory = Memory(tracee);
     let mappings = memory.mappings();
     let mut program = Object::within(&mappings, 0..VDSO);
     if program.span().is_some_and(|span| span.start >= MOVABLE) {
@@ -144,7 +146,8 @@ fn stack_image(memory: Memory, old: Range<u64>, moved: &dyn Fn(u64) -> u64) -> O
 /// Starts the heap behind the program, and tells Linux where the stack is now. See PR_SET_MM_MAP(2const).
 fn set_layout(process: &Caller, code: Range<u64>, rsp: u64) -> Option<()> {
     const SAME_EXECUTABLE: u64 = 0xffff_ffff << 32;
-    let (memory, heap) = (Memory(process.0), code.end + PAGE);
+    let memory = Memory(process.0);
+    let heap = code.end + PAGE;
     let [arguments, env, end] = memory.first_stack(rsp).ok()?.texts;
     let arguments = if arguments == 0 { env } else { arguments };
     let parts: [&[u64]; 3] = [

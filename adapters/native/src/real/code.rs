@@ -24,7 +24,8 @@ pub struct Site {
 impl Site {
     /// Sets or removes its breakpoint. False if that changes nothing.
     pub fn set(self, memory: Memory, is_on: bool) -> bool {
-        let (pid, at) = (memory.0.pid(), self.at as ptrace::AddressType);
+        let pid = memory.0.pid();
+        let at = self.at as ptrace::AddressType;
         let Ok(mut bytes) = ptrace::read(pid, at).map(i64::to_le_bytes) else { return false };
         let fits = bytes.iter().zip(self.code).all(|(now, old)| *now == old || *now == INT3);
         let first = if is_on { INT3 } else { self.code[0] };
@@ -85,7 +86,9 @@ fn may_have_atomics(code: &[u8]) -> bool {
 /// Empty if the function has data among its code, which a breakpoint would damage.
 fn around_atomics(code: &[u8]) -> Vec<usize> {
     let mut decoder = Decoder::new(64, code, DecoderOptions::NONE);
-    let (mut found, mut it, mut was_atomic) = (Vec::new(), Instruction::default(), false);
+    let mut found = Vec::new();
+    let mut it = Instruction::default();
+    let mut was_atomic = false;
     while decoder.can_decode() {
         let at = decoder.position();
         decoder.decode_out(&mut it);

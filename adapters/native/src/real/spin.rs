@@ -62,7 +62,8 @@ pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<O
     }
     // Most loops only read. A look at all memory of a database takes a good part of a second.
     for with_memory in [false, true] {
-        let (before, mut writes) = (whole_state(tracee, with_memory), false);
+        let before = whole_state(tracee, with_memory);
+        let mut writes = false;
         for expected in spin.0[1..].iter().chain(&spin.0[..1]) {
             writes |= may_write(tracee);
             if step(tracee)? != Some(*expected) {
@@ -152,7 +153,8 @@ fn state(tracee: Tracee) -> Option<u64> {
     let all = tracee.registers()?;
     let Registers { rip, rsp, rbp, rax, rbx, rcx, rdx, rsi, rdi, eflags, .. } = all;
     let Registers { r8, r9, r10, r11, r12, r13, r14, r15, .. } = all;
-    let (mut hash, mut stack) = (Fold::default(), [0; 256]);
+    let mut hash = Fold::default();
+    let mut stack = [0; 256];
     [rip, rsp, rbp, rax, rbx, rcx, rdx, rsi, rdi, eflags & RESULT_FLAGS].hash(&mut hash);
     [r8, r9, r10, r11, r12, r13, r14, r15].hash(&mut hash);
     Memory(tracee).read_some(Address(rsp), &mut stack);
@@ -172,7 +174,8 @@ fn whole_state(tracee: Tracee, with_memory: bool) -> Option<u64> {
         return Some(hash.finish());
     }
     let entries = std::fs::File::open(format!("/proc/{}/pagemap", tracee.0)).ok()?;
-    let (mut batch, mut page) = (vec![0; 8 * BATCH as usize], vec![0; PAGE as usize]);
+    let mut batch = vec![0; 8 * BATCH as usize];
+    let mut page = vec![0; PAGE as usize];
     for mapping in memory.mappings().iter().filter(|it| it.is_writable) {
         let pages = mapping.addresses.start / PAGE..mapping.addresses.end / PAGE;
         for first in pages.clone().step_by(BATCH as usize) {

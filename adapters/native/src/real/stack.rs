@@ -52,7 +52,8 @@ impl FirstStack {
 impl Memory {
     /// A list that ends with a null pointer, without that.
     pub fn pointers(self, at: Address) -> Result<Vec<u64>, Error> {
-        let (mut all, mut bytes) = (Vec::new(), [0; 512]);
+        let mut all = Vec::new();
+        let mut bytes = [0; 512];
         while all.len() < MOST_POINTERS {
             let count @ 8.. = self.read_some(at + 8 * all.len() as u64, &mut bytes) else {
                 return Err(EFAULT);

@@ -58,7 +58,8 @@ pub fn spawn(
     let args = list(args);
     let env = list(env);
     let filter = sock_fprog { len: filter.len() as u16, filter: filter.as_ptr().cast_mut() };
-    let (zeros, stack_limit) = ([0_u64; 4], [8_u64 << 20; 2]);
+    let zeros = [0_u64; 4];
+    let stack_limit = [8_u64 << 20; 2];
     let [zeros, stack_limit] = [zeros.as_ptr() as usize, stack_limit.as_ptr() as usize];
     let needed = |step| Some(step);
     let number = |constant: c_int| constant as usize;

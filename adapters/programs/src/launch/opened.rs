@@ -29,7 +29,8 @@ pub fn see(turn: &Turn) {
 
 /// Those since the last call, by their paths from the current directory, with their hashes.
 pub fn take() -> Vec<(String, String)> {
-    let (mut known, mut all) = (lock(&SESSION.hashes), Vec::new());
+    let mut known = lock(&SESSION.hashes);
+    let mut all = Vec::new();
     for path in worker().opened.take().iter() {
         all.push(known.entry(path.clone()).or_insert_with(|| describe(path.as_ref())).clone());
     }
@@ -37,7 +38,8 @@ pub fn take() -> Vec<(String, String)> {
 }
 
 fn describe(path: &Path) -> (String, String) {
-    let (mut folder, mut name) = (std::env::current_dir().unwrap_or_default(), String::new());
+    let mut folder = std::env::current_dir().unwrap_or_default();
+    let mut name = String::new();
     while !path.starts_with(&folder) && folder.pop() {
         name += "../";
     }

@@ -109,8 +109,8 @@ pub fn engine_for_disk_faults(bin: &str) -> Engine {
 
 /// The options for a scenario whose faults can touch a disk. On real files, a missing fsync would pass.
 pub fn with_simulated_disk(options: &common::Options) -> common::Options {
-    let (base, mut machine) =
-        (base_options::<Options>(options), added_options(options).get::<Machine>());
+    let base = base_options::<Options>(options);
+    let mut machine = added_options(options).get::<Machine>();
     if machine.engine == Engine::Auto && !base.real_time {
         machine.engine = engine_for_disk_faults(&base.bin);
     }
@@ -122,8 +122,8 @@ pub fn as_recorded(
     options: &common::Options,
     versions: &BTreeMap<String, String>,
 ) -> common::Options {
-    let (mut base, mut machine) =
-        (base_options::<Options>(options).clone(), added_options(options).get::<Machine>());
+    let mut base = base_options::<Options>(options).clone();
+    let mut machine = added_options(options).get::<Machine>();
     match Kind::of(Path::new(&base.bin)) {
         _ if versions.contains_key(surroundings::PROCESSOR) || base.real_time => {}
         Ok(Kind::Go) => machine.engine = Engine::Wasi,

@@ -98,7 +98,8 @@ thread_local!(static PLAYER: RefCell<Player> = RefCell::new(Player::new(State::L
 /// Calls `run`, and again if it has missed. A run that `is_cold` neither uses nor leaves anything. `key` has all that
 /// machines can notice besides their inputs.
 pub fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> T {
-    let (cold, mut limit) = (|| State::Live(Machines::new(), None), usize::MAX);
+    let cold = || State::Live(Machines::new(), None);
+    let mut limit = usize::MAX;
     loop {
         let state = if is_cold { cold() } else { State::Playing(Arc::default(), VecSet::new()) };
         PLAYER.set(Player::new(state, limit));
@@ -204,7 +205,8 @@ impl Player {
 
     fn choose_source(&mut self, before: u64) {
         let State::Playing(tape, alive) = &mut self.state else { return };
-        let (place, hash) = (self.place, self.hash.finish());
+        let place = self.place;
+        let hash = self.hash.finish();
         let copy = copies::at(place, before);
         self.last_copy = copy.clone().or(self.last_copy.take());
         if place < self.limit {

@@ -45,8 +45,8 @@ pub fn describe(machine: &Machine, node: Option<NodeId>) -> Vec<String> {
             None => groups.push(Group { shape, first: thread, stack, others: 0 }),
         }
     }
-    let (mut lines, place) =
-        (Vec::new(), node.map(|node| format!(" on {node}")).unwrap_or_default());
+    let mut lines = Vec::new();
+    let place = node.map(|node| format!(" on {node}")).unwrap_or_default();
     for Group { first, stack, others, .. } in groups.iter().take(LINES) {
         let ThreadReport { name, id, activity, waits_since, .. } = first;
         let since =

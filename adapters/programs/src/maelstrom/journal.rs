@@ -67,7 +67,8 @@ impl Journal {
     {
         for one in all.iter().filter(|_| self.is_kept) {
             if ids.contains(&one.id) {
-                let (op, returned) = (one.op.clone(), one.returned.clone());
+                let op = one.op.clone();
+                let returned = one.returned.clone();
                 self.blamed.push(Blamed { id: one.id, op, invoked: one.invoked, returned });
             }
             if let (Op::Broadcast(value) | Op::Add(value), true) = (&one.op, is_lost) {
@@ -103,7 +104,8 @@ impl Journal {
                     && one.invoked <= *at
                     && one.returned.as_ref().is_none_or(|(end, _)| at <= end)
             };
-            let (id, service) = (self.blamed.iter().find(is_open)?.id, message.src);
+            let id = self.blamed.iter().find(is_open)?.id;
+            let service = message.src;
             let answer = match message.fields().get("value") {
                 Some(value) => format!("the old value {}", shown(&crate::json::text(value))),
                 None => format!("{} from an old state", quoted(&message.body)),

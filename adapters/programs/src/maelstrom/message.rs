@@ -67,7 +67,8 @@ impl Message {
                 wrong(&format!("whose \"{key}\" does not exist"), &known)
             })
         };
-        let (src, dest) = (address("src", src)?, address("dest", dest)?);
+        let src = address("src", src)?;
+        let dest = address("dest", dest)?;
         let body = body.map(RawValue::get).filter(|body| body.starts_with('{'));
         let body = body.ok_or_else(|| wrong("without a body", "\"body\" must be an object"))?;
         let kind = serde_json::from_str(body).ok().and_then(|head: Head| head.kind);
@@ -134,7 +135,8 @@ mod tests {
         let mut rng = sim_core::Rng::named(1, 1);
         for _ in 0..20_000 {
             let mut bytes = line.as_bytes().to_vec();
-            let (to, from) = (rng.index(bytes.len()), rng.index(bytes.len()));
+            let to = rng.index(bytes.len());
+            let from = rng.index(bytes.len());
             bytes[to] = bytes[from];
             if let Ok(message) = Message::read(&String::from_utf8_lossy(&bytes), 3) {
                 assert!(serde_json::from_str::<Value>(&message.line(1)).is_ok());

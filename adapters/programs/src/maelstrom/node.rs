@@ -179,7 +179,8 @@ impl Running {
             return Ok(());
         }
         check_reply(greeting, &body, ctx.run.workload).map_err(|flaw| {
-            let (asked, answer) = (quoted(&greeting.to_string()), quoted(&message.body));
+            let asked = quoted(&greeting.to_string());
+            let answer = quoted(&message.body);
             format!("answered {asked} with {answer}: {flaw}")
         })?;
         if message.kind == "error" {
@@ -252,7 +253,8 @@ impl Running {
 
 /// Gives a message to a client if it waits for it. The client checks its form.
 fn reply(client: NodeId, message: &Message, ctx: &mut Ctx<'_>) {
-    let (body, text) = (message.fields(), Json(message.body.to_string()));
+    let body = message.fields();
+    let text = Json(message.body.to_string());
     let asked = ctx.run.clients.asked(client);
     let number =
         asked.and_then(|it| it["msg_id"].as_u64()).filter(|number| body["in_reply_to"] == *number);

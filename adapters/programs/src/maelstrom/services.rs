@@ -94,8 +94,8 @@ struct Sequential {
 
 impl Sequential {
     fn answer(&mut self, caller: Address, key: String, request: &Value, rng: &mut Rng) -> Answer {
-        let (seen, versions) =
-            (self.seen.entry(caller).or_default(), self.versions.entry(key).or_default());
+        let seen = self.seen.entry(caller).or_default();
+        let versions = self.versions.entry(key).or_default();
         let oldest = self.newest.saturating_sub(STATES - 1);
         let started = |state: u64| versions.partition_point(|(since, _)| *since <= state);
         let value_in = |state: u64| versions[..started(state)].last().map(|(_, value)| value);
@@ -155,7 +155,8 @@ mod tests {
 
     /// What node 1 reads while node 0 writes 1 to 200, and what node 0 reads after each write.
     fn reads(service: Service) -> Vec<[u64; 2]> {
-        let (mut services, mut rng) = (Services::default(), Rng::named(1, 1));
+        let mut services = Services::default();
+        let mut rng = Rng::named(1, 1);
         let mut ask = |node, request: Value| {
             let (answer, _) =
                 services.answer(service, Address::Id(NodeId(node)), &request, &mut rng);

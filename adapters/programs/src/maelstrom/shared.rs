@@ -61,7 +61,8 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
         stage: Stage::new(options(job), text_hash(&format!("{inputs:?}{backoff:?}"))),
     });
     let mut output = run::around(job, &Nodes, simulate);
-    let (Shared { journal, stage, .. }, outcome) = (SHARED.take(), &mut output.outcome);
+    let Shared { journal, stage, .. } = SHARED.take();
+    let outcome = &mut output.outcome;
     output.trace.iter_mut().for_each(|trace| journal.complete(trace));
     outcome.files = crate::launch::opened::take();
     outcome.is_real_time = stage.is_real_time();

@@ -110,7 +110,8 @@ impl Caller {
 
     /// The start of the next random operation, if they are this far apart on average.
     fn next_start(&mut self, interval: Span, ctx: &mut Ctx<'_>) -> Time {
-        let (load, seed) = (&self.settings.load, ctx.run.seed);
+        let load = &self.settings.load;
+        let seed = ctx.run.seed;
         if !(load.bursts && pace::has_bursts(seed) && interval > Span::ZERO) {
             return self.last_call + ctx.rng().within(Span::ZERO, interval * 2);
         }
@@ -375,7 +376,8 @@ impl Caller {
                 None => self.finish(ctx),
             },
             (Op::FinalAssign(_), Ending::Ok(_)) => {
-                let (quiet, last_try) = (ctx.run.quiet, ctx.run.last_try);
+                let quiet = ctx.run.quiet;
+                let last_try = ctx.run.last_try;
                 self.phase = Phase::FinalPolls(if ctx.run.cluster().must_recover() {
                     last_try
                 } else {
@@ -420,7 +422,8 @@ impl Caller {
                 *highest = result.value().as_i64().unwrap_or(0).max(*highest);
             }
             Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => {
-                let (own, committed) = (std::mem::take(&mut self.offsets), result.value());
+                let own = std::mem::take(&mut self.offsets);
+                let committed = result.value();
                 for key in keys.iter().map(i64::to_string) {
                     let own = own.get(&key).copied().filter(|_| matches!(op, Op::Assign(_)));
                     let offset = own.or(committed[&key].as_i64()).unwrap_or(0);

@@ -104,14 +104,16 @@ impl Check {
         run: &mut Run,
     ) -> Option<End> {
         let open = self.open.get_mut(&act.client)?;
-        let (id, (node, request, sent)) = (open.id, open.request.take()?);
+        let id = open.id;
+        let (node, request, sent) = open.request.take()?;
         let unnumbered = run.clients.unnumbered.remove(&act.client);
         let reply = match &act.cause {
             _ if is_ok => None,
             ClientCause::Answer(Answer::Done(reply)) => Some(reply),
             _ => unnumbered.as_ref(),
         };
-        let (took, is_answered) = (act.at.since(sent), is_ok || reply.is_some());
+        let took = act.at.since(sent);
+        let is_answered = is_ok || reply.is_some();
         self.is_recovering &= !is_ok;
         let blame = if self.hardness.is_calm_since(sent) && !self.is_recovering {
             Blame::Counts
@@ -144,7 +146,8 @@ impl Check {
         act: &ClientAct<'_, Requests>,
         run: &mut Run,
     ) -> (String, Option<Blame>) {
-        let (body, mut failure) = (reply.value(), format!("{id} got {}", quoted(&reply.0)));
+        let body = reply.value();
+        let mut failure = format!("{id} got {}", quoted(&reply.0));
         let mut blame = wire::is_permanent(&body).then_some(Blame::Counts);
         if let Err(flaw) = wire::check_reply(request, &body, run.workload) {
             let asked = quoted(&request.to_string());
@@ -337,8 +340,8 @@ impl ClientCheck<Requests> for Check {
     fn counts(&self) -> Vec<(&'static str, u64)> {
         let figures = self.figures.borrow();
         let figure = |name: &str| figures.iter().find(|one| one.name == name).map(|one| one.value);
-        let (calls, succeeded) =
-            (run::with(|run| run.cluster().service_calls()), self.all.succeeded);
+        let calls = run::with(|run| run.cluster().service_calls());
+        let succeeded = self.all.succeeded;
         let all = [
             ("overlap", self.hardness.overlap()),
             ("under-fault", self.hardness.under_fault()),

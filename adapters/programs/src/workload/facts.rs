@@ -113,7 +113,8 @@ fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
     if !line.contains("splitbrain") || node.is_client() {
         return None;
     }
-    let (objects, mut claim) = (objects(line), None);
+    let objects = objects(line);
+    let mut claim = None;
     if objects.is_empty() && line.contains("{'splitbrain': '") {
         let why = format!("{node} stated {}: this is not JSON; use `json.dumps`", quoted(line));
         run.facts.report(Some(READABLE.violation(why)));
@@ -136,7 +137,8 @@ fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
 
 /// A logger may write its own text before an object, and another thread a second object behind it.
 fn objects(line: &str) -> Vec<Value> {
-    let (mut all, mut end) = (Vec::new(), 0);
+    let mut all = Vec::new();
+    let mut end = 0;
     for (start, _) in line.match_indices('{') {
         if start < end {
             continue;
@@ -190,7 +192,8 @@ impl Facts {
         check_form(kind, stated)?;
         self.lives.see_fact(node);
 
-        let (shard, epoch) = (name(&stated["shard"]), stated["epoch"].as_u64().unwrap_or(0));
+        let shard = name(&stated["shard"]);
+        let epoch = stated["epoch"].as_u64().unwrap_or(0);
         let transaction = name(&stated["transaction"]);
         let (claim, found) = match kind {
             "campaigns" => {

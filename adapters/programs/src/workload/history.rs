@@ -47,7 +47,8 @@ pub fn judge(
         (options.initial, options.allow_negative) = (load.total().into(), load.allow_negative);
     }
     // The checkers ask after every few thousand steps, so this limit does not depend on the machine.
-    let (asked, most) = (Cell::new(0), budget / 100 + verdict.operations);
+    let asked = Cell::new(0);
+    let most = budget / 100 + verdict.operations;
     let watch = |_| match asked.replace(asked.get() + 1) {
         _ if !go_on() => Some("the run was stopped".to_owned()),
         asked => (asked > most).then(|| "the search for an order reached its limit".to_owned()),

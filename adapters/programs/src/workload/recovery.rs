@@ -256,7 +256,8 @@ impl Recovery {
     /// A write that cannot hide the loss of another one.
     fn write(&mut self) -> Op {
         self.writes += 1;
-        let (key, value) = (self.highest_key.saturating_add(1), UNUSED + self.writes as i64);
+        let key = self.highest_key.saturating_add(1);
+        let value = UNUSED + self.writes as i64;
         match self.workload {
             Workload::LinKv => Op::Write { key, value: 1 },
             Workload::TxnListAppend => Op::Txn(vec![Step::Append(key, value)]),

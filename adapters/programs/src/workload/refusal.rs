@@ -66,7 +66,8 @@ mod tests {
 
     #[test]
     fn only_an_error_that_the_node_has_sent_is_a_refusal() {
-        let (node, at) = (NodeId(0), |millis| Time::ZERO + Span::millis(millis));
+        let node = NodeId(0);
+        let at = |millis| Time::ZERO + Span::millis(millis);
         for (text, sent, now, is_refusal) in [
             ("not the leader", 10, 11, true),
             ("unknown", 0, 400, false),

@@ -168,7 +168,8 @@ pub fn around(
 
 /// A program need not repeat a lost message, or serve without one of its nodes.
 fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
-    let (faults, network) = (&job.plan.strikes, &job.settings.network);
+    let faults = &job.plan.strikes;
+    let network = &job.settings.network;
     let heals = network.loss.0 == 0
         && network.corrupt.0 == 0
         && faults.iter().all(|one| one.lasts != Lasts::Forever);

@@ -50,10 +50,8 @@ pub(super) unsafe fn futex(
     };
     // Other runs can hold a global lock, such as that of standard output. This must not change the run.
     if expected == CONTENDED && time.is_null() {
-        let (op, brief) = (
-            libc::FUTEX_WAIT | libc::FUTEX_PRIVATE_FLAG,
-            timespec { tv_sec: 0, tv_nsec: 100_000_000 },
-        );
+        let op = libc::FUTEX_WAIT | libc::FUTEX_PRIVATE_FLAG;
+        let brief = timespec { tv_sec: 0, tv_nsec: 100_000_000 };
         let result = real!(
             c"syscall" as unsafe extern "C" fn(c_long, ...) -> c_long,
             libc::SYS_futex,

@@ -61,7 +61,8 @@ impl Tcp {
         let Packet::Tcp(segment) = packet else { return None };
         self.connections.contains_key(&segment.to).then(|| {
             let waiting = std::mem::take(&mut self.waiting);
-            let (mut sent, mut woken) = (Vec::<(NodeId, Packet)>::new(), Vec::new());
+            let mut sent = Vec::<(NodeId, Packet)>::new();
+            let mut woken = Vec::new();
             self.receive(
                 NodeId(0),
                 false,

@@ -84,7 +84,8 @@ impl Kernel {
             _ => usual,
         };
         self.writes.started += 1;
-        let (number, awaited_due) = (self.writes.started, due.min(usual));
+        let number = self.writes.started;
+        let awaited_due = due.min(usual);
         let ticket = Arc::new(Ticket { number, due, awaited_due, outcome: OnceLock::new() });
         // The file can be dropped and removed before the write is due.
         self.files.open(file.id);
@@ -100,7 +101,8 @@ impl Kernel {
         if let Some(outcome) = ticket.outcome.get() {
             return (*outcome)?.map_or(Poll::Ready(Ok(())), |sync| self.poll_sync(sync, waker));
         }
-        let (running, awaited) = (&mut self.writes.running, (ticket.awaited_due, ticket.number));
+        let running = &mut self.writes.running;
+        let awaited = (ticket.awaited_due, ticket.number);
         if let Some(write) = running.remove(&(ticket.due, ticket.number)) {
             running.insert(awaited, write);
         }

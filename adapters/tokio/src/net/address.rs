@@ -81,7 +81,8 @@ fn parse(text: &str) -> io::Result<Vec<SocketAddr>> {
 
 fn look_up(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
     let bare = |name: &str| name.strip_suffix('.').unwrap_or(name).to_ascii_lowercase();
-    let (host, at) = (bare(host), |machine| SocketAddr::from((ip_of(machine), port)));
+    let host = bare(host);
+    let at = |machine| SocketAddr::from((ip_of(machine), port));
     let (nodes, names) = kernel::with(|kernel| (kernel.nodes, kernel.host_names))?;
     let index = |prefix| host.strip_prefix(prefix)?.parse::<u32>().ok()?.checked_sub(1);
     let has_name = |node: &NodeId| names(*node).iter().any(|name| bare(name) == host);
@@ -168,7 +169,8 @@ pub(super) fn check_family(socket: SocketAddr, address: SocketAddr) -> io::Resul
 
 /// Fails unless this machine can bind to the address.
 pub(super) fn check_own(address: SocketAddr) -> io::Result<()> {
-    let (ip, own) = (address.ip().to_canonical(), kernel::with(|kernel| kernel.id)?);
+    let ip = address.ip().to_canonical();
+    let own = kernel::with(|kernel| kernel.id)?;
     if ip.is_loopback() {
         log::line(|| format!("binds to {address}, which other machines cannot reach"));
     } else if !ip.is_unspecified() && ip != ip_of(own) {

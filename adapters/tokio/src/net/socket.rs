@@ -81,13 +81,14 @@ impl TcpSocket {
         let mut options = self.options.get();
         address::check_family(options.local, addr)?;
         let (peer, route) = address::route(options.local.ip(), addr.ip())?;
-        let (peer, is_bound) =
-            ((peer.ok_or(ErrorKind::NetworkUnreachable)?, addr.port()), self.release());
+        let peer = (peer.ok_or(ErrorKind::NetworkUnreachable)?, addr.port());
+        let is_bound = self.release();
         if !is_bound {
             options = self.with_port(options.local).or(Err(ErrorKind::AddrNotAvailable))?;
         }
         let ends = kernel::with(|kernel| {
-            let (port, route) = (options.local.port(), address::unusual(route, kernel.id, peer.0));
+            let port = options.local.port();
+            let route = address::unusual(route, kernel.id, peer.0);
             let (tcp, mut wire) = kernel.tcp();
             let is_taken = is_bound && tcp.has_connection(port, peer, route);
             (!is_taken).then(|| tcp.connect(port, peer, route, &mut wire))

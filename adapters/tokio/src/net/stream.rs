@@ -58,7 +58,8 @@ impl TcpStream {
 
     /// Connects to the first address that accepts. A machine refuses if it is up and nothing listens on the port.
     pub async fn connect<A: ToSocketAddrs>(addr: A) -> io::Result<TcpStream> {
-        let (addresses, mut last) = (addr.resolve_all()?, None);
+        let addresses = addr.resolve_all()?;
+        let mut last = None;
         for address in addresses {
             match TcpSocket::for_address(address)?.connect(address).await {
                 Ok(stream) => return Ok(stream),
@@ -239,7 +240,8 @@ enum Reading {
 impl Source for TcpStream {
     fn state<R>(&self, kernel: &mut Kernel, look: impl FnOnce(State<'_>) -> R) -> io::Result<R> {
         self.with(kernel, |it, _| {
-            let (is_closed, has_error) = ([it.has_ended(), it.is_hung_up()], it.has_new_error());
+            let is_closed = [it.has_ended(), it.is_hung_up()];
+            let has_error = it.has_new_error();
             look(State { waiters: it.waiters(), is_closed, has_error })
         })
     }

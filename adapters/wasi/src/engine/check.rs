@@ -47,7 +47,8 @@ fn translate(engine: &Engine, bytes: &[u8]) -> Result<Module, String> {
 }
 
 fn check_import(import: &ImportType<'_>) -> Result<(), String> {
-    let (from, name) = (import.module().escape_debug(), import.name().escape_debug());
+    let from = import.module().escape_debug();
+    let name = import.name().escape_debug();
     let (WASI, ExternType::Func(found)) = (import.module(), import.ty()) else {
         return Err(format!(
             "imports `{name}` from `{from}`, but only the functions of `{WASI}` are available. {REBUILD}"
@@ -67,7 +68,8 @@ fn check_import(import: &ImportType<'_>) -> Result<(), String> {
     if *found == expected {
         return Ok(());
     }
-    let (found, expected) = (describe(found), describe(&expected));
+    let found = describe(found);
+    let expected = describe(&expected);
     Err(format!("imports `{name}` with the type {found}. Declare it with the type {expected}"))
 }
 

@@ -107,7 +107,8 @@ async fn run(mut store: Store<State>, module: Module) -> End {
 async fn instantiate(store: &mut Store<State>, module: &Module) -> Result<Func> {
     let mut imports = Vec::new();
     for import in module.imports() {
-        let (ty, function) = (import.ty().unwrap_func().clone(), function(import.name()));
+        let ty = import.ty().unwrap_func().clone();
+        let function = function(import.name());
         let func = Func::new_async(&mut *store, ty, move |caller, values, results| {
             Box::new(call(caller, function, values, results))
         });

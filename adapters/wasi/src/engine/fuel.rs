@@ -54,7 +54,8 @@ fn rewrite_code(section: &[u8]) -> Result<Vec<u8>> {
 fn rewrite_function(body: &[u8]) -> Result<Vec<u8>> {
     let mut reader = FunctionBody::new(BinaryReader::new(body, 0)).get_operators_reader()?;
     let mut distances = Distances { here: 0, at_ends: vec![0] };
-    let (mut result, mut copied) = (Vec::new(), 0);
+    let mut result = Vec::new();
+    let mut copied = 0;
     while !reader.eof() {
         let (instruction, at) = reader.read_with_offset()?;
         if distances.here >= FARTHEST {

@@ -44,7 +44,8 @@ impl Program for Translated {
         let mut store = Store::new(self.0.engine(), state);
         store.limiter(|state| &mut state.limits);
         let imports = self.0.imports().filter_map(|import| {
-            let (ty, function) = (import.ty().func()?.clone(), function(import.name()));
+            let ty = import.ty().func()?.clone();
+            let function = function(import.name());
             let suspend = move |caller: Caller<'_, State>, values: &[Val], _: &mut [Val]| {
                 Err(suspend(caller, function, values))
             };

@@ -176,8 +176,12 @@ impl Host {
     }
 
     pub(super) fn put_filestat(&mut self, memory: &mut Memory<'_>, id: FileId, at: u64) -> Outcome {
-        let (device, links, time) = (1, 1, 0);
-        let (inode, kind, size) = (self.disk.inode(id), self.file_type(id), self.disk.size(id));
+        let device = 1;
+        let links = 1;
+        let time = 0;
+        let inode = self.disk.inode(id);
+        let kind = self.file_type(id);
+        let size = self.disk.size(id);
         Ok(memory.put_u64s(at, &[device, inode, kind, links, size, time, time, time])?)
     }
 

@@ -54,7 +54,8 @@ impl Memory<'_> {
             return Err(Errno::Invalid);
         }
         let buffer = |entry| {
-            let (at, length) = (self.number(entry, 4)?, self.number(entry + 4, 4)?);
+            let at = self.number(entry, 4)?;
+            let length = self.number(entry + 4, 4)?;
             self.range(at, length).map(|_| Buffer { at, length })
         };
         (0..list.length).map(|index| buffer(list.at + 8 * index)).collect()

@@ -133,7 +133,8 @@ impl Host {
     }
 
     pub(super) fn rename(&mut self, from: &Path, to: &Path) -> Outcome {
-        let (id, replaced) = (self.find(from)?, self.find(to).ok());
+        let id = self.find(from)?;
+        let replaced = self.find(to).ok();
         if replaced == Some(id) {
             return Ok(());
         }

@@ -105,9 +105,11 @@ impl Host {
         memory.get(subscriptions_at, count * SUBSCRIPTION_SIZE)?;
         memory.get(events_at, count * EVENT_SIZE)?;
         self.work.add(count * (SUBSCRIPTION_SIZE + EVENT_SIZE))?;
-        let (mut events, mut soonest) = (Vec::new(), u64::MAX);
+        let mut events = Vec::new();
+        let mut soonest = u64::MAX;
         for at in (0..count).map(|index| subscriptions_at + index * SUBSCRIPTION_SIZE) {
-            let (user_data, kind) = (memory.number(at, 8)?, memory.number(at + 8, 1)?);
+            let user_data = memory.number(at, 8)?;
+            let kind = memory.number(at + 8, 1)?;
             match self.readiness(memory, kind, at + 16) {
                 Ok(Readiness::Pending(nanoseconds)) => soonest = soonest.min(nanoseconds),
                 Ok(Readiness::Ready(bytes)) => events.push([user_data, kind << 16, bytes, 0]),
@@ -126,7 +128,8 @@ impl Host {
         let subject = memory.number(at, 4)?;
         match kind {
             CLOCK => {
-                let (now, time) = (self.time.value(subject)?, memory.number(at + 8, 8)?);
+                let now = self.time.value(subject)?;
+                let time = memory.number(at + 8, 8)?;
                 let is_absolute = memory.number(at + 24, 2)? & 1 != 0;
                 let left = match is_absolute {
                     true => time.saturating_sub(now),

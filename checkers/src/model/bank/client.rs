@@ -69,7 +69,8 @@ impl BankWorkload {
     }
 
     fn draw_list_step(&mut self, generation: u32, rng: &mut Rng) -> Step {
-        let (first, keys) = (self.pick(self.load.keys, rng), self.load.keys.max(1));
+        let first = self.pick(self.load.keys, rng);
+        let keys = self.load.keys.max(1);
         let key = |generation: u32| {
             generation
                 .checked_mul(keys)
@@ -156,7 +157,8 @@ mod tests {
 
     #[test]
     fn clients_stay_within_their_keys_by_default() {
-        let (mut client, late) = (client(BankLoad::default(), 0), sim_core::Time(3 * GENERATION.0));
+        let mut client = client(BankLoad::default(), 0);
+        let late = sim_core::Time(3 * GENERATION.0);
         let mut ctx = ClientContext::new(sim_core::NodeId::client(0), 3, late, Rng::at(1));
         let steps = (0..200).flat_map(|_| match client.next(&mut ctx) {
             BankOp::Lists(steps) => steps.to_vec(),
@@ -167,7 +169,8 @@ mod tests {
 
     #[test]
     fn earlier_lists_are_only_read() {
-        let (mut client, mut rng) = (BankWorkload::new(&BankLoad::default(), 0, 1), Rng::at(1));
+        let mut client = BankWorkload::new(&BankLoad::default(), 0, 1);
+        let mut rng = Rng::at(1);
         let steps = Vec::from_iter((0..5_000).map(|_| client.draw_list_step(2, &mut rng)));
         let used = |writes| {
             steps

@@ -195,7 +195,8 @@ impl BankOp {
     /// Its reply, from the results of its steps at each site, in the order of the steps there.
     pub fn reply(&self, sites: u32, found: &BTreeMap<u32, Vec<Found>>) -> BankReply {
         let mut places = BTreeMap::<u32, usize>::new();
-        let (mut balances, mut lists) = (Vec::new(), Vec::new());
+        let mut balances = Vec::new();
+        let mut lists = Vec::new();
         for step in self.steps().iter().filter(|step| !step.writes()) {
             let site = step.item().site(sites);
             let place = places.entry(site).or_default();

@@ -97,8 +97,8 @@ impl Default for KvLoad {
 
 impl KvLoad {
     pub(super) fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
-        let (withdraws, reconfigures) =
-            (self.recipe == Recipe::Debits, self.reconfigure != Chance::NEVER);
+        let withdraws = self.recipe == Recipe::Debits;
+        let reconfigures = self.reconfigure != Chance::NEVER;
         let mixed = "clients.keys clients.gets clients.puts clients.appends clients.cas clients.reconfigure";
         let mut all = SettingWarning::all_ignored(&[
             (withdraws, mixed, "these clients only withdraw money"),

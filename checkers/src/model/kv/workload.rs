@@ -249,7 +249,8 @@ impl KvClient {
     }
 
     fn learn(&mut self, ended: &Ended<Kv>) {
-        let (key, keys) = (ended.op.key(), self.settings.load.keys.max(1));
+        let key = ended.op.key();
+        let keys = self.settings.load.keys.max(1);
         if matches!(&ended.ending, Ending::Ok(KvReply::Value(list)) if list.len() >= FULL_LIST)
             && self.settings.load.puts == 0
             && key.saturating_add(keys) < MEMBERS
@@ -314,7 +315,8 @@ impl KvClient {
 /// members are instead.
 fn draw_members(count: u32, ctx: &mut ClientContext<Kv>) -> KvOp {
     let nodes = ctx.nodes().min(NodeSet::ROOM);
-    let (asks, any) = (ctx.rng().below(3) == 0, ctx.rng().below(nodes.into()) as u32 + 1);
+    let asks = ctx.rng().below(3) == 0;
+    let any = ctx.rng().below(nodes.into()) as u32 + 1;
     if asks {
         return KvOp::Get { key: MEMBERS };
     }

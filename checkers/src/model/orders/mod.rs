@@ -152,7 +152,8 @@ impl Totals {
 impl Default for Orders {
     fn default() -> Self {
         let none = [0; EACH];
-        let (money, free) = (stocked(MONEY), stocked(PIECES));
+        let money = stocked(MONEY);
+        let free = stocked(PIECES);
         Orders {
             orders: BTreeMap::new(),
             money,
@@ -187,7 +188,8 @@ impl Orders {
 
     /// Executes a step, from 1.
     pub fn execute(&mut self, order: &Order, step: u32) {
-        let (article, pieces) = (order.article as usize, i64::from(order.pieces));
+        let article = order.article as usize;
+        let pieces = i64::from(order.pieces);
         match step {
             1 => self.note(order, Status::Pending),
             2 => self.pay(order, order.price()),
@@ -280,8 +282,10 @@ impl Orders {
             return Some(format!("customers and the till hold {held}, but opened with {had}"));
         }
         (0..EACH).find_map(|article| {
-            let (free, reserved) = (stock.free[article], stock.reserved[article]);
-            let (had, shipped) = (stocked(PIECES)[article], shipping.shipped[article]);
+            let free = stock.free[article];
+            let reserved = stock.reserved[article];
+            let had = stocked(PIECES)[article];
+            let shipped = shipping.shipped[article];
             let ordered = confirmed[article];
 let adds_up = free + reserved == had && reserved == shipped && shipped == ordered;
             (!adds_up).then(|| {
@@ -301,7 +305,8 @@ impl Service for Orders {
 
     /// The newest orders, and what differs from the start.
     fn show_status(&self) -> Option<sim_core::Status> {
-        let (mut shown, start) = (sim_core::Status::default(), Orders::default());
+        let mut shown = sim_core::Status::default();
+        let start = Orders::default();
         for (id, (status, _)) in self.orders.iter().rev().take(5) {
             shown.add("orders", id, &format!("{status:?}").to_lowercase(), &"");
         }

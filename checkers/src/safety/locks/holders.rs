@@ -94,14 +94,17 @@ impl Holders {
 
     /// A process takes the lock. `asked` is the step of the request whose answer gave it the lock, if this is known.
     pub fn enter(&mut self, holder: NodeId, token: u64, asked: Option<u64>) {
-        let (now, step) = (self.ledger.now(), self.ledger.step());
+        let now = self.ledger.now();
+        let step = self.ledger.step();
         for (other, (old, since)) in self.holders.clone() {
             if other == holder {
                 continue;
             }
             let is_excused =
                 self.is_stalled(other) || !self.checks_late_grants && self.is_stalled(holder);
-            let (lock, at, since) = (self.lock, now.short(), since.short());
+            let lock = self.lock;
+            let at = now.short();
+            let since = since.short();
             let why = format!(
                 "{holder} took lock {lock} at {at} with token {token}, but {other} still believed that it held the \
                  lock, with token {old} since {since}"
@@ -127,8 +130,9 @@ impl Holders {
 
     fn note_overlap(&mut self, why: String, is_excused: bool, overtaken: Option<(NodeId, u64)>) {
         if self.overlap.is_none() || self.is_excused && !is_excused {
-            let (violation, at, step) =
-                (MUTUAL_EXCLUSION.violation(why), self.ledger.now(), self.ledger.step());
+            let violation = MUTUAL_EXCLUSION.violation(why);
+            let at = self.ledger.now();
+            let step = self.ledger.step();
             self.overlap = Some(TimedViolation { violation, at, step });
             (self.is_excused, self.overtaken) = (is_excused, overtaken);
         }
@@ -136,7 +140,8 @@ impl Holders {
 
     /// The protected system has answered a new request with this token.
     pub fn write(&mut self, writer: NodeId, token: u64, accepted: bool) {
-        let (grant, last) = (self.grants.get(&(writer, token)).copied(), self.last);
+        let grant = self.grants.get(&(writer, token)).copied();
+        let last = self.last;
         let is_late =
             token < self.newest || grant.is_some_and(|grant| grant.latest < last.earliest);
         if is_late || !accepted {
@@ -175,8 +180,8 @@ impl Holders {
         was_overtaken: bool,
     ) {
         if let Some(overlap) = self.overlap.as_mut().filter(|_| was_overtaken) {
-            let (at, result) =
-                (self.ledger.now().short(), if accepted { "accepted" } else { "refused" });
+            let at = self.ledger.now().short();
+            let result = if accepted { "accepted" } else { "refused" };
             let more =
                 format!("; {writer} wrote at {at} with its old token, and the write was {result}");
             overlap.violation.why.push_str(&more);
@@ -247,7 +252,9 @@ mod tests {
     }
 
     fn pause(holders: &mut Holders, who: NodeId, phase: FaultPhase) {
-        let (at, id, kind) = (holders.ledger.now(), FaultId { fault: 1, nth: 1 }, FaultKind::Pause);
+        let at = holders.ledger.now();
+        let id = FaultId { fault: 1, nth: 1 };
+        let kind = FaultKind::Pause;
         holders.fault(&FaultStep {
             at,
             number: 0,

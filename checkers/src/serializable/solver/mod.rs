@@ -97,7 +97,8 @@ pub fn solve(order: Order, spans: &[Span], meter: &Meter<'_>) -> Option<Solution
         applied: 0,
         decisions: Vec::new(),
     };
-    let (mut conflicts, mut patience) = (0, PATIENCE);
+    let mut conflicts = 0;
+    let mut patience = PATIENCE;
     loop {
         meter.spend(std::mem::take(&mut solver.order.work))?;
         let mut conflict = solver.propagate();
@@ -200,8 +201,11 @@ impl Solver<'_> {
     /// Resolves a false clause until only one of its literals depends on the last decision. The search then returns to
     /// the decision at which the new clause forces this literal.
     fn learn(&mut self, conflict: usize) {
-        let (mut literals, mut parents) = (Vec::new(), vec![conflict]);
-        let (mut met, mut recent, mut place) = (FxHashSet::default(), 0, self.trail.len());
+        let mut literals = Vec::new();
+        let mut parents = vec![conflict];
+        let mut met = FxHashSet::default();
+        let mut recent = 0;
+        let mut place = self.trail.len();
         let forced = loop {
             for literal in &self.clauses[parents[parents.len() - 1]].literals {
                 match self.variable(*literal).depth {
@@ -272,8 +276,10 @@ impl Solver<'_> {
 
     /// Collects what a clause depends on that is false without any decision.
     fn proof(&self, conflict: usize) -> Solution {
-        let (mut events, mut spans) = (Vec::new(), Vec::new());
-        let (mut open, mut met) = (vec![conflict], FxHashSet::from_iter([conflict]));
+        let mut events = Vec::new();
+        let mut spans = Vec::new();
+        let mut open = vec![conflict];
+        let mut met = FxHashSet::from_iter([conflict]);
         while let Some(clause) = open.pop() {
             let Clause { literals, events: cycle, parents } = &self.clauses[clause];
             events.extend(cycle);

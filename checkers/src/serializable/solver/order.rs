@@ -192,7 +192,8 @@ impl Order {
         let bound = self.place(goal);
         let is_inside =
             |place: u32| if direction == FORWARD { place <= bound } else { place >= bound };
-        let (mut found, mut next) = (Vec::new(), 0);
+        let mut found = Vec::new();
+        let mut next = 0;
         let mut deferred = VecDeque::from([(start, NONE, NONE)]);
         let mut reach = |found: &mut Vec<u32>, (node, from, label): (u32, u32, u32)| {
             let reached = &mut self.reached[node as usize];

@@ -38,7 +38,8 @@ pub fn gcd(one: i128, other: i128) -> i128 {
 }
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    let (all, initial) = (&task.history.operations, task.initial_number()?.unwrap_or(0));
+    let all = &task.history.operations;
+    let initial = task.initial_number()?.unwrap_or(0);
     let numbers = all.iter().map(number).collect::<Result<Vec<_>, _>>()?;
     let counter = Counter { all, initial: initial.into(), numbers: &numbers };
     let shrinks = |one: &&Operation| {
@@ -82,11 +83,13 @@ fn number(one: &Operation) -> Result<i64, Error> {
 fn out_of_bounds(history: &History, counter: Counter<'_>, indices: &[usize]) -> Option<Finding> {
     let all = counter.all;
     // The sums of the positive and of the negative additions.
-    let (mut called, mut finished) = ([0i128; 2], [0i128; 2]);
+    let mut called = [0i128; 2];
+    let mut finished = [0i128; 2];
     let mut at_call = rustc_hash::FxHashMap::default();
     let mut last_read = None;
     for (place, index) in counter.events(indices) {
-        let (one, number) = (&all[index], counter.number(index));
+        let one = &all[index];
+        let number = counter.number(index);
         match (one.verb, place == one.call) {
             (Verb::Add, true) => called[usize::from(number < 0)] += number,
             (Verb::Add, false) => finished[usize::from(number < 0)] += number,
@@ -153,7 +156,8 @@ fn with_timeouts(task: &Task<'_>, counter: Counter<'_>, indices: &[usize]) -> Op
     let reads = shrink(reads, &mut |fewer| {
         (!task.is_stopped()).then(|| decide(fewer, width).0 == Verdict::Broken)
     });
-    let (first, last) = (*reads.first()?, *reads.iter().max_by_key(|at| all[**at].end)?);
+    let first = *reads.first()?;
+    let last = *reads.iter().max_by_key(|at| all[**at].end)?;
     let from = if reads.len() > 1 { all[first].call } else { 0 };
     let between = adds
         .iter()

@@ -124,9 +124,11 @@ impl<'s> Sweep<'s> {
 
     /// The configurations in which this operation has taken effect, the cheapest first.
     fn pass(&mut self, front: Vec<Configuration>, ending: usize) -> Vec<Configuration> {
-        let (mut passed, mut open) =
-            (Vec::new(), BinaryHeap::from_iter(front.into_iter().map(Reverse)));
-        let (mut visited, mut kept, mut visits) = (Dominance::default(), Dominance::default(), 0);
+        let mut passed = Vec::new();
+        let mut open = BinaryHeap::from_iter(front.into_iter().map(Reverse));
+        let mut visited = Dominance::default();
+        let mut kept = Dominance::default();
+        let mut visits = 0;
         while let Some(Reverse(mut now)) = open.pop() {
             visits += 1;
             if passed.len() >= self.width
@@ -179,7 +181,8 @@ impl<'s> Sweep<'s> {
     }
 
     fn successors(&mut self, now: &Configuration, ending: usize, next: &mut Vec<Configuration>) {
-        let (mut reads, mut amounts) = (self.waiting(now, Verb::Read), BTreeSet::new());
+        let mut reads = self.waiting(now, Verb::Read);
+        let mut amounts = BTreeSet::new();
         for add in self.waiting(now, Verb::Add) {
             let amount = self.counter.number(add);
             let is_useful = if add == ending { !now.is_open } else { !reads.is_empty() };
@@ -193,7 +196,8 @@ impl<'s> Sweep<'s> {
             reads.truncate(1);
         }
         for read in reads {
-            let (value, mut budget) = (self.counter.number(read), 16 * self.width);
+            let value = self.counter.number(read);
+            let mut budget = 16 * self.width;
             self.fill(now.after(read, value), now, value - now.value, 0, &mut budget, next);
         }
     }
@@ -217,14 +221,16 @@ impl<'s> Sweep<'s> {
             && self.amounts[class - 1] == -amount
             && chosen.used[class - 1] > before.used[class - 1];
         let left = if is_cancelled { 0 } else { self.called[class] - chosen.used[class] };
-        let (mut least, mut most) = (0, 0);
+        let mut least = 0;
+        let mut most = 0;
         for later in (class + 1..self.amounts.len()).filter(|later| self.amounts[*later] != -amount)
         {
             let all =
                 self.amounts[later] * (self.called[later] - chosen.used[later]) * amount.signum();
             (least, most) = (least + all.min(0), most + all.max(0));
         }
-        let (wanted, size) = (gap * amount.signum(), amount.abs());
+        let wanted = gap * amount.signum();
+        let size = amount.abs();
         let low = (-(most - wanted).div_euclid(size)).max(1);
         let high = (wanted - least).div_euclid(size).min(left);
         let best = wanted.div_euclid(size).min(high);

@@ -7,7 +7,8 @@ use crate::models::counter::{Counter, gcd};
 use crate::models::{Finding, Task};
 
 pub fn judge(task: &Task<'_>, counter: Counter<'_>) -> Finding {
-    let (mut stale, mut latency) = (0, 0);
+    let mut stale = 0;
+    let mut latency = 0;
     let found = worst(task, &mut |indices| {
         let phases = Phases::of(task.history, indices);
         let adds =
@@ -31,8 +32,8 @@ fn impossible_read(
     let all = counter.all;
     let mut reads = reads.to_vec();
     reads.sort_unstable_by_key(|read| all[*read].end);
-    let (mut sums, mut called) =
-        (Sums::new(counter.initial, adds.iter().map(|add| counter.number(*add))), 0);
+    let mut sums = Sums::new(counter.initial, adds.iter().map(|add| counter.number(*add)));
+    let mut called = 0;
     for read in reads {
         while adds.get(called).is_some_and(|add| all[*add].call < all[read].end) {
             sums.add(task, counter.number(adds[called]))?;
@@ -103,7 +104,8 @@ impl Sums {
 
     /// None if a limit was reached.
     fn add(&mut self, task: &Task<'_>, number: i128) -> Option<()> {
-        let (length, shift) = (self.ranges.len(), number / self.unit);
+        let length = self.ranges.len();
+        let shift = number / self.unit;
         task.spend(length).then_some(())?;
         self.ranges.extend_from_within(..);
         self.ranges[length..]
@@ -121,7 +123,8 @@ impl Sums {
     }
 
     fn contains(&self, sum: i128) -> bool {
-        let (units, rest) = ((sum - self.start) / self.unit, (sum - self.start) % self.unit);
+        let units = (sum - self.start) / self.unit;
+        let rest = (sum - self.start) % self.unit;
         let range = self.ranges.get(self.ranges.partition_point(|range| range.1 < units));
         rest == 0 && range.is_some_and(|range| range.0 <= units)
     }

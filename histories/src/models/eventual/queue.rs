@@ -31,7 +31,8 @@ pub fn judge(task: &Task<'_>) -> Finding {
 }
 
 fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding {
-    let (history, all) = (task.history, &task.history.operations);
+    let history = task.history;
+    let all = &task.history.operations;
     let forbids_duplicates =
         task.options.forbids_duplicates || task.options.test.forbids_duplicates;
     let mut duplicate = None;
@@ -82,7 +83,8 @@ fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding
     match (drain.map(|drain| (*drain, missing(all[*drain].call))), duplicate) {
         (Some((drain, lost)), _) if lost.len() > unseen => {
             counts.lost += (lost.len() - unseen) as u64;
-            let (enqueue, last) = (history.cite(lost[0]), history.cite(drain));
+            let enqueue = history.cite(lost[0]);
+            let last = history.cite(drain);
             let why = match unseen {
                 0 => format!(
                     "{enqueue} had finished before {last} started, but no operation received its value"

@@ -61,7 +61,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
 }
 
 fn one_set(history: &History, indices: &[usize], counts: &mut Counts) -> Finding {
-    let (all, phases) = (&history.operations, Phases::of(history, indices));
+    let all = &history.operations;
+    let phases = Phases::of(history, indices);
     let mut elements = FxHashMap::<&Value, Element>::default();
     let learn = |element: &mut Element, by: usize| {
         if element.known.is_none_or(|known| all[by].end < all[known].end) {

@@ -98,7 +98,8 @@ impl<'h> Logs<'h> {
 
     /// Checks that all operations agree on the message of each offset, and that it was sent.
     fn fill_slots(&mut self) {
-        let (history, mut offsets) = (self.history, FxHashMap::<(u32, u32), Vec<usize>>::default());
+        let history = self.history;
+        let mut offsets = FxHashMap::<(u32, u32), Vec<usize>>::default();
         for index in 0..self.steps.len() {
             let records = self.steps[index]
                 .iter()
@@ -111,7 +112,8 @@ impl<'h> Logs<'h> {
                     polled_by: None,
                 });
                 slot.polled_by = slot.polled_by.or(is_poll.then_some(index));
-                let (other, shown_by) = (slot.message, slot.shown_by);
+                let other = slot.message;
+                let shown_by = slot.shown_by;
                 if other != message {
                     self.report("inconsistent-offsets", &[shown_by, index], |logs| {
                         let [one, two] = [shown_by, index].map(|at| history.cite(at));
@@ -126,7 +128,8 @@ impl<'h> Logs<'h> {
                 shown.extend(is_new.then_some(index));
                 if shown.len() > sent.max(1) {
                     self.report("duplicate", shown, |logs| {
-                        let (message, place) = (logs.names.value(message), logs.place(key, offset));
+                        let message = logs.names.value(message);
+                        let place = logs.place(key, offset);
                         format!("the message {message} is at {place}, and at more offsets than it was sent to")
                     });
                 }
@@ -136,7 +139,8 @@ impl<'h> Logs<'h> {
 
     /// Returns how many sends of the message may have taken effect.
     fn check_sent(&mut self, Record { key, message, .. }: Record, index: usize) -> usize {
-        let (history, all) = (self.history, &self.history.operations);
+        let history = self.history;
+        let all = &self.history.operations;
         let sends = self.sends.get(&(key, message)).map_or(&[][..], Vec::as_slice);
         let possible = || sends.iter().filter(|send| all[**send].status != Status::Fail);
         let count = possible().count();
@@ -159,8 +163,11 @@ impl<'h> Logs<'h> {
     /// Counts the acknowledged messages that no poll returned: those before a polled one, which are lost, and the
     /// others.
     fn unpolled(&mut self) -> (u64, u64) {
-        let (history, mut later) = (self.history, None);
-        let (mut lost, mut unseen, mut first) = (0, 0, None);
+        let history = self.history;
+        let mut later = None;
+        let mut lost = 0;
+        let mut unseen = 0;
+        let mut first = None;
         for (&(key, offset), slot) in self.slots.iter().rev() {
             match (slot.polled_by, later) {
                 (Some(poll), _) => later = Some((key, poll)),
@@ -173,8 +180,8 @@ impl<'h> Logs<'h> {
         }
         if let Some((key, offset, send, poll)) = first {
             self.report("lost-write", &[send, poll], |logs| {
-                let (place, [send, poll]) =
-                    (logs.place(key, offset), [send, poll].map(|at| history.cite(at)));
+                let place = logs.place(key, offset);
+                let [send, poll] = [send, poll].map(|at| history.cite(at));
                 format!(
                     "no poll returned {place}, which {send} got, but {poll} returned a later one"
                 )
@@ -256,7 +263,8 @@ impl<'h> Logs<'h> {
 
     /// A client that reads the logs from their start at the end of the test must receive what was acknowledged before.
     fn check_reread(&mut self, client: &Client) {
-        let (history, all) = (self.history, &self.history.operations);
+        let history = self.history;
+        let all = &self.history.operations;
         let Some(Rereading { assign, last_poll: Some(poll) }) = client.rereads else { return };
         let is_unseen = |((key, _), slot): &(&(u32, i64), &Slot)| {
             self.is_missed(slot)
@@ -265,7 +273,8 @@ impl<'h> Logs<'h> {
         };
         if let Some((&(key, offset), &Slot { shown_by, .. })) = self.slots.iter().find(is_unseen) {
             self.report("unseen", &[shown_by, assign, poll], |logs| {
-                let (place, [send, poll]) = (logs.place(key, offset), [shown_by, poll].map(|at| history.cite(at)));
+                let place = logs.place(key, offset);
+                let [send, poll] = [shown_by, poll].map(|at| history.cite(at));
                 format!("no poll returned {place}, which {send} got, although the final polls went on until {poll}")
             });
         }

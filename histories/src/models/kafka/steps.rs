@@ -49,7 +49,8 @@ pub fn steps(
     one: &Operation,
     names: &mut Numbering,
 ) -> Result<Vec<Step>, Error> {
-    let (key, value) = (history.keys.value(one.key), history.value(one));
+    let key = history.keys.value(one.key);
+    let value = history.value(one);
     let (steps, form) = match one.verb {
         Verb::Send if !key.is_nil() => {
             (send(one, key, &value, names).map(|step| vec![step]), "[offset message]")

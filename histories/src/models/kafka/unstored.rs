@@ -29,7 +29,8 @@ impl History {
 /// The operations that lack a result, each with its counterpart that has it. The files agree on the order of each
 /// client's operations, but a log can interleave the clients differently, and can end early.
 fn results<'o>(history: &History, other: &'o History) -> Option<Vec<(usize, &'o Operation)>> {
-    let (mut clients, mut names) = (history.clients.clone(), Numbering::default());
+    let mut clients = history.clients.clone();
+    let mut names = Numbering::default();
     let mut sources = vec![Vec::new(); clients.values.len()];
     for source in other.operations.iter().rev() {
         let client = clients.number(other.clients.value(source.client));

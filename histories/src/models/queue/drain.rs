@@ -11,7 +11,8 @@ pub fn expand(history: &History) -> (History, Vec<usize>) {
     let mut enqueued = vec![0; history.keys.values.len()];
     let enqueues = history.operations.iter().filter(|one| one.verb == Verb::Enqueue);
     enqueues.for_each(|one| enqueued[one.key as usize] += 1);
-    let (mut operations, mut origins) = (Vec::new(), Vec::new());
+    let mut operations = Vec::new();
+    let mut origins = Vec::new();
     for (index, one) in history.operations.iter().enumerate() {
         let part = |value: &Value| Operation { verb: Verb::Dequeue, value: value.clone(), ..*one };
         match one.verb {
@@ -41,8 +42,9 @@ pub fn expand(history: &History) -> (History, Vec<usize>) {
 
 /// A drain that lists a value before one that was certainly enqueued earlier. Repeated values do not count.
 pub fn reordered(history: &History, indices: &[usize]) -> Option<Finding> {
-    let (all, mut enqueues, mut repeated) =
-        (&history.operations, FxHashMap::default(), FxHashSet::default());
+    let all = &history.operations;
+    let mut enqueues = FxHashMap::default();
+    let mut repeated = FxHashSet::default();
     for &at in indices.iter().filter(|at| all[**at].verb == Verb::Enqueue) {
         repeated.extend(enqueues.insert(&all[at].value, at).map(|_| &all[at].value));
     }

@@ -151,7 +151,8 @@ fn present<'s>(longest: &[&'s Stay], place: u32) -> Option<&'s Stay> {
 }
 
 fn overtakes(history: &History, stay: &Stay, longest: &[&Stay]) -> Option<Finding> {
-    let (all, dequeue) = (&history.operations, stay.dequeue?);
+    let all = &history.operations;
+    let dequeue = stay.dequeue?;
     let older = present(longest, all[stay.enqueue].call)
         .filter(|older| older.until > all[dequeue].ret())?;
     let [out, first, second] = [dequeue, older.enqueue, stay.enqueue].map(|at| history.cite(at));
@@ -163,7 +164,8 @@ fn overtakes(history: &History, stay: &Stay, longest: &[&Stay]) -> Option<Findin
 
 fn never_empty(history: &History, dequeue: usize, longest: &[&Stay]) -> Option<Finding> {
     let one = &history.operations[dequeue];
-    let (mut place, mut conflict) = (one.call, vec![dequeue]);
+    let mut place = one.call;
+    let mut conflict = vec![dequeue];
     while place < one.end {
         let stay = present(longest, place)?;
         conflict.extend(stay.operations());

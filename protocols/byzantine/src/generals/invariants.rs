@@ -88,7 +88,8 @@ impl Prescription {
     /// The messages that a general must send in this round.
     fn prescribed(general: &General, me: NodeId, everybody: u32) -> Vec<Sent> {
         let (_, round) = general.moment();
-        let (config, commander) = (general.config(), general.commander());
+        let config = general.config();
+        let commander = general.commander();
         let last = config.traitors + 1;
         let others = (0..everybody).map(NodeId).filter(|other| *other != me);
         let on = |order: Order, path: &[NodeId]| {
@@ -188,7 +189,8 @@ impl Choice {
         }
         let others = (0..everybody).map(NodeId).filter(|it| *it != me && !path.contains(*it));
         let reported = others.map(|other| Self::oral(general, &path.then(other), me, everybody));
-        let (mut attack, mut all) = (usize::from(own == Order::Attack), 1);
+        let mut attack = usize::from(own == Order::Attack);
+        let mut all = 1;
         for order in reported {
             attack += usize::from(order == Order::Attack);
             all += 1;

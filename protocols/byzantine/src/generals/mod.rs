@@ -197,7 +197,9 @@ const LIES: &[(&str, &str)] = &[
 fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<Vec<Message>> {
     match (lie, message) {
         ("reversed-order", Message::Oral { battle, path, order }) => {
-            let (battle, path, order) = (*battle, path.clone(), order.reversed());
+            let battle = *battle;
+            let path = path.clone();
+            let order = order.reversed();
             Some(vec![Message::Oral { battle, path, order }])
         }
         ("forged-path", Message::Oral { battle, path, order }) => {
@@ -282,7 +284,8 @@ impl General {
 
     /// Sets the timer for the next round. Rounds start at fixed times of the clock that all generals share.
     fn await_round(&self, ctx: &mut Context<Self>) {
-        let (period, round) = (self.config.period().0, self.config.round.0);
+        let period = self.config.period().0;
+        let round = self.config.round.0;
         let battle = if self.round == 0 { self.battle + 1 } else { self.battle };
         let beat = battle * period + u64::from(self.round) * round;
         ctx.set_timer((), Span(beat.saturating_sub(ctx.now().0)));
@@ -320,7 +323,8 @@ impl General {
                     let order = self.tree.heard(&path).unwrap_or_default();
                     let on = path.then(self.id);
                     for to in others.clone().filter(|to| !path.contains(*to)) {
-                        let (battle, path) = (self.battle, on.clone());
+                        let battle = self.battle;
+                        let path = on.clone();
                         ctx.send(to, Message::Oral { battle, path, order });
                     }
                 }

@@ -154,7 +154,8 @@ impl fmt::Display for Tree {
 
 /// The order of more than half of the values; "retreat" if they are tied.
 fn majority(values: impl Iterator<Item = Order>) -> Order {
-    let (mut attack, mut retreat) = (0, 0);
+    let mut attack = 0;
+    let mut retreat = 0;
     for value in values {
         match value {
             Order::Attack => attack += 1,

@@ -80,7 +80,8 @@ impl Signed {
     /// A different order, signed by a traitorous commander. No other general can create one.
     pub(super) fn ordered_anew(&self, liar: &Liar<'_>) -> Option<Signed> {
         let is_own = self.chain.len() == 1 && self.chain[0].author() == liar.id();
-        let (battle, order) = (self.battle, self.order.reversed());
+        let battle = self.battle;
+        let order = self.order.reversed();
         let seal = liar.seal(&(battle, order, &[] as &[Seal]));
         is_own.then(|| Signed { battle, order, chain: [seal].into_iter().collect() })
     }

@@ -148,7 +148,8 @@ impl<S: Service> Pbft<S> {
         self.log = self.log.split_off(&(stable + 1));
         self.prepared = self.prepared.split_off(&(stable + 1));
         self.pre_prepared.retain(|(seq, _), _| *seq > stable);
-        let (kept, log) = (&self.pre_prepared, &self.log);
+        let kept = &self.pre_prepared;
+        let log = &self.log;
         let began = self.began.as_ref();
         self.batches.retain(|digest, _| {
             kept.keys().any(|(_, other)| other == digest)

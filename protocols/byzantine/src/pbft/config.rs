@@ -49,7 +49,8 @@ pub struct Config {
 impl Config {
     /// The first invalid option and how to correct it, if there is one.
     pub fn complaint(&self) -> Option<String> {
-        let (every, size) = (self.checkpoint_every, self.log_size);
+        let every = self.checkpoint_every;
+        let size = self.log_size;
         common::first_complaint(&[
             (self.timeout == Span::ZERO, "timeout must be longer than 0s"),
             (self.status == Span::ZERO, "status must be longer than 0s"),

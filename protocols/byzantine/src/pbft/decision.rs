@@ -189,7 +189,8 @@ mod tests {
 
     #[test]
     fn the_latest_view_wins() {
-        let (old, new) = (entry(1, 1, 0), entry(1, 2, 3));
+        let old = entry(1, 1, 0);
+        let new = entry(1, 2, 3);
         let said =
             [change(0, 0, &[old], &[]), change(1, 0, &[new], &[]), change(2, 0, &[], &[new])];
         assert_eq!(decide(&said, &[]).unwrap().chosen, [(1, digest(2))]);

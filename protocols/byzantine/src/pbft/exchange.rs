@@ -24,7 +24,8 @@ pub(super) fn with_earlier<S: Service>(
     to: NodeId,
 ) -> Option<Vec<Message<S>>> {
     let draw = stable_hash(message);
-    let (some, which) = (draw % 4 < 2, draw / 4 % 8);
+    let some = draw % 4 < 2;
+    let which = draw / 4 % 8;
     let is_spared = draw >> (8 + to.index() % 48) & 1 == 1;
     if !some || is_spared {
         return None;
@@ -50,7 +51,8 @@ pub(super) fn with_earlier<S: Service>(
             Message::ViewChangeAck(Ack { digest: old.digest, ..*now })
         }
         (Message::Request(now), Message::Request(old)) => {
-            let (request, seal) = (now.request.clone(), old.seal);
+            let request = now.request.clone();
+            let seal = old.seal;
             Message::Request(SealedRequest { request, seal })
         }
         (Message::Batch(_), Message::Batch(old)) => Message::Batch(old.clone()),

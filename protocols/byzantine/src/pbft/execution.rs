@@ -35,7 +35,8 @@ impl<S: Service> Pbft<S> {
             self.execute(&batch, digest, ctx);
             let is_due = self.executed.is_multiple_of(self.config.checkpoint_every);
             let state = if is_due { self.state_digest() } else { 0 };
-            let (slot, value) = (self.executed, digest.hash());
+            let slot = self.executed;
+            let value = digest.hash();
             ctx.claim(Fact::Decides { slot, epoch: view, value, state });
             if is_due {
                 self.take_checkpoint(state, ctx);
@@ -124,7 +125,8 @@ impl<S: Service> Pbft<S> {
             return;
         };
         let Some(batch) = self.batch(digest) else { return };
-        let (service, sessions) = (self.service.clone(), self.sessions.clone());
+        let service = self.service.clone();
+        let sessions = self.sessions.clone();
         self.undo = Some(Undo { seq, digest, service, sessions });
         for sealed in batch.iter() {
             self.apply(&sealed.request, seq, ctx);
@@ -181,6 +183,7 @@ impl<S: Service> Pbft<S> {
 }
 
 pub(super) fn claim_executed<S: Service>(slot: Seq, id: RequestId, ctx: &mut Context<Pbft<S>>) {
-    let (client, number) = (id.client.index() as u32, id.number);
+    let client = id.client.index() as u32;
+    let number = id.number;
     ctx.claim(Fact::Executes { slot, client, number });
 }

@@ -378,7 +378,8 @@ impl<S: Service> Pbft<S> {
     }
     /// The lowest and the highest sequence number in its log.
     pub fn logged(&self) -> Option<(Seq, Seq)> {
-        let (first, last) = (self.log.first_key_value()?, self.log.last_key_value()?);
+        let first = self.log.first_key_value()?;
+        let last = self.log.last_key_value()?;
         Some((*first.0, *last.0))
     }
     /// The last prepared batch at each sequence number.

@@ -118,7 +118,8 @@ impl<S: Service> Pbft<S> {
     /// to the request that it sends.
     fn is_authentic(&self, sealed: &SealedRequest<S>) -> bool {
         let SealedRequest { request, seal } = sealed;
-        let (by, client) = (self.config.authentication, request.id.client);
+        let by = self.config.authentication;
+        let client = request.id.client;
         let convinced = seal.convinces(self.id, by, client, request);
         request.oldest <= request.id.number && (convinced || self.bugs.on(Bug::ClientAuthSkipped))
     }
@@ -168,7 +169,9 @@ impl<S: Service> Pbft<S> {
             }
             self.waiting.proposed.extend(requests.iter().map(|one| one.request.id));
             let batch: Batch<S> = requests.into();
-            let (view, seq, digest) = (self.view, self.next, Digest::of(&batch));
+            let view = self.view;
+            let seq = self.next;
+            let digest = Digest::of(&batch);
             self.next += 1;
             self.save_pre_prepared(Vote { view, seq, digest }, batch.clone(), ctx);
             ctx.broadcast(Message::PrePrepare(PrePrepare { view, seq, digest, batch }));

@@ -32,7 +32,8 @@ mod tests {
     fn two_quorums_share_an_honest_replica_and_the_honest_are_a_quorum() {
         for n in 1..=200 {
             let Quorums { liars, quorum, weak, .. } = Quorums::of(n);
-            let (n, liars) = (n as usize, liars as usize);
+            let n = n as usize;
+            let liars = liars as usize;
             assert!(2 * quorum >= n + weak, "{n}");
             assert!(n - liars >= quorum, "{n}");
             if n == 3 * liars + 1 {

@@ -45,7 +45,9 @@ impl<S: Service> Pbft<S> {
     /// sends its progress to the others.
     pub(super) fn on_status_due(&mut self, ctx: &mut Context<Self>) {
         ctx.set_timer(super::Timer::Status, self.config.status);
-        let (view, active, executed) = (self.view, self.active, self.executed);
+        let view = self.view;
+        let active = self.active;
+        let executed = self.executed;
         let open = self.has_open_work().then_some((view, active, executed));
         let is_stuck = open.is_some() && open == self.pulse.progress;
 
@@ -54,7 +56,8 @@ impl<S: Service> Pbft<S> {
         self.pulse = Pulse { progress: open, checks: self.pulse.checks + 1, executed, quiet };
 
         if is_stuck || self.pulse.checks.is_multiple_of(IDLE) {
-            let (stable, prepared) = (self.low(), self.prepared_to());
+            let stable = self.low();
+            let prepared = self.prepared_to();
             ctx.broadcast(Message::Status(Status { view, active, stable, executed, prepared }));
         }
         if is_stuck {

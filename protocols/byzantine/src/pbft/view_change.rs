@@ -59,7 +59,8 @@ impl<S: Service> Pbft<S> {
         let pre_prepared = self.pre_prepared.iter();
         let pre_prepared = pre_prepared.map(|((seq, digest), view)| entry(*seq, *digest, *view));
         let own = self.checkpoints.own.iter().map(|(seq, (digest, _))| (*seq, *digest));
-        let (drops_p, drops_q) = (Bug::VcDropsPrepared, Bug::QSetOmitted);
+        let drops_p = Bug::VcDropsPrepared;
+        let drops_q = Bug::QSetOmitted;
         let content = ViewChange {
             view,
             replica: self.id,
@@ -196,7 +197,8 @@ impl<S: Service> Pbft<S> {
     }
 
     fn rules(&self) -> Rules {
-        let (quorums, log_size) = (self.quorums, self.config.log_size);
+        let quorums = self.quorums;
+        let log_size = self.config.log_size;
         Rules { quorums, log_size, bugs: self.bugs }
     }
 
@@ -211,7 +213,9 @@ impl<S: Service> Pbft<S> {
         let changes: Vec<Arc<SealedViewChange>> = certified.cloned().collect();
         let said: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
         let Some(decision) = self.rules().decide(&said) else { return };
-        let (view, start, chosen) = (self.view, decision.start, decision.chosen);
+        let view = self.view;
+        let start = decision.start;
+        let chosen = decision.chosen;
         let new = Arc::new(NewView { view, changes, start, chosen });
         self.proposed = Some(new.clone());
         let missing: VecSet<Digest> = self.missing_batches().collect();

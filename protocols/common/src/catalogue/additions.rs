@@ -140,7 +140,8 @@ pub(crate) fn table(options: serde_json::Result<Value>) -> Section {
 
 /// The added options of clients that back off. A protocol keeps the keys that it defines itself, in `own` or `load`.
 pub(super) fn with_backoff(own: &[AddedOptions], load: &Section) -> Vec<AddedOptions> {
-    let (backoff, none) = (AddedOptions::of::<Backoff>(), &Added::default());
+    let backoff = AddedOptions::of::<Backoff>();
+    let none = &Added::default();
     let is_taken = |key: &String| load.contains_key(key) || values(own, none).contains_key(key);
     let is_free = !values(&[backoff], none).keys().any(is_taken);
     own.iter().copied().chain(is_free.then_some(backoff)).collect()
@@ -151,7 +152,8 @@ pub(super) fn take(
     types: &[AddedOptions],
     section: &mut Spanned<DeValue<'_>>,
 ) -> Result<Added, Error> {
-    let (place, mut added) = (section.span(), Added::default());
+    let place = section.span();
+    let mut added = Added::default();
     let DeValue::Table(table) = section.get_mut() else { return Ok(added) };
     for one in types {
         let keys = values(&[*one], &Added::default());

@@ -363,7 +363,8 @@ where
         Self::terms(options, |terms| terms.max_delay)
     }
     fn drift_bound(&self, options: &Options) -> u32 {
-        let (promises, of_service) = (self.promises(options), P::Service::promises());
+        let promises = self.promises(options);
+        let of_service = P::Service::promises();
         Self::terms(options, |terms| {
             let bound = |one: &Promise| promise::drift_bound(terms, of_service, one.property);
             promises.iter().filter_map(bound).min().unwrap_or(1_000_000)
@@ -385,7 +386,8 @@ where
         additions::product(options)
     }
     fn added_keys(&self) -> [Vec<String>; 2] {
-        let (Additions { section, products, .. }, clients) = (*self.additions, self.of_clients());
+        let Additions { section, products, .. } = *self.additions;
+        let clients = self.of_clients();
         let keys = |types| additions::values(types, &Added::default()).into_iter().map(|one| one.0);
         let like = (!products.is_empty()).then(|| LIKE.to_owned());
         [keys(section).chain(like).collect(), keys(&clients).collect()]

@@ -65,7 +65,8 @@ impl<P: Process> Check<P> for Durable<P> {
         if !self.schedule.is_due(sort, step.number, &|| nodes.count_records(step.machine)) {
             return None;
         }
-        let (node, restarted) = (nodes.process(step.machine)?, nodes.restarted(step, &self.config));
+        let node = nodes.process(step.machine)?;
+        let restarted = nodes.restarted(step, &self.config);
         let (what, _, show) =
             self.parts.iter().find(|(_, is_same, _)| !is_same(node, &restarted))?;
         Some(difference(step.node, what, &show(node), &show(&restarted)))

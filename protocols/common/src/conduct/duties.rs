@@ -202,7 +202,8 @@ impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
             }
             _ => self.turns += 1,
         }
-        let (node, held) = (nodes.process(step.machine)?, nodes.held_back(step));
+        let node = nodes.process(step.machine)?;
+        let held = nodes.held_back(step);
         let turn = Turn {
             node,
             me: step.node,
@@ -214,7 +215,8 @@ impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
         };
         let what = self.nodes.get_mut(place)?.check(&turn).err()?;
         let expected = self.expected.take().unwrap_or_else(|| format!("it must {what}"));
-        let (occasion, actual) = (occasion(&step.cause), actual(&turn));
+        let occasion = occasion(&step.cause);
+        let actual = actual(&turn);
         Some(format!(
             "{} did not {what}, after {occasion}{EXPECTED}{expected}\nActual: {actual}",
             step.node

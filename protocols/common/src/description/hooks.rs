@@ -18,7 +18,8 @@ pub(crate) fn own<P: Protocol, T>(
 
 /// The default of [`Protocol::describe`].
 pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description<'_, P> {
-    let (Configured { config, added, is_for_hook }, mut it) = (options, Description::<P>::new());
+    let Configured { config, added, is_for_hook } = options;
+    let mut it = Description::<P>::new();
     it.terms.has_hooks = true;
     if is_for_hook {
         return it;

@@ -65,7 +65,8 @@ pub(super) fn holdups(sim: &dyn Simulation, job: &Job<'_>, after_faults: bool) -
 /// The median time of a message and its answer.
 fn round_trip(job: &Job<'_>) -> Span {
     // Not every distribution has a formula for its median.
-    let (delays, mut rng) = (Delays::of(&job.settings.network), Rng::at(0));
+    let delays = Delays::of(&job.settings.network);
+    let mut rng = Rng::at(0);
     let mut trips = [0; 101].map(|_| (delays.draw(&mut rng) + delays.draw(&mut rng)).0);
     trips.compact_sort_by(Ord::cmp);
     Span(trips[trips.len() / 2]) + job.settings.costs.message

@@ -100,7 +100,8 @@ pub(super) fn unsent(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> Vec<
     let mut all = Vec::from_iter(written.unwrap_or_default());
     all.retain(|one| one.client < job.settings.clients && (rules.is_op)(&one.op));
     all.compact_sort_by_key(|one| (one.client, one.at));
-    let (end, mut open) = (sim.environment().now(), Vec::new());
+    let end = sim.environment().now();
+    let mut open = Vec::new();
     for own in all.chunk_by(|one, next| one.client == next.client) {
         // Some clients also call operations that are not written, such as the renewals of a lease.
         let sent = sim.calls_of(own[0].client).min(own.partition_point(|one| one.at <= end));

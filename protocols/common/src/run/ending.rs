@@ -72,9 +72,11 @@ pub(super) fn until_recovered(
     }
     let end = at + *settle;
     // New membership changes may start all the time, but each of them must end.
-    let (mut open_change, mut at_half_time) = (sim.open_change(), None);
+    let mut open_change = sim.open_change();
+    let mut at_half_time = None;
     let every = rules.check_every.unwrap_or(POLL_INTERVAL).clamp(Span::millis(1), POLL_INTERVAL);
-    let (mut recovered, mut goes_on) = (false, true);
+    let mut recovered = false;
+    let mut goes_on = true;
     while at < end {
         at = (at + every).min(end);
         if !advance(sim, at) {
@@ -121,7 +123,8 @@ pub(super) fn until_recovered(
     let General { measures, catch_up, .. } = sim.observers();
     let is_idle = measures.wanting(at) == Span::ZERO
         && catch_up.lagging_among(&sim.live(false).members()).is_none();
-    let (deadline, end) = (end, end + rules.extra_time);
+    let deadline = end;
+    let end = end + rules.extra_time;
     let mut owed = sim.unfinished_by_clients(job.plan.heal);
     let unfinished = sim.unfinished(job.plan.heal);
     let is_due = (recovered || is_idle) && !owed.is_empty() && sim.live(false).can_make_progress;

@@ -41,7 +41,8 @@ pub(super) fn add(
         }
         return None;
     }
-    let (end, mut blame) = (sim.environment().now(), None);
+    let end = sim.environment().now();
+    let mut blame = None;
     if let Some(starved) = starved.filter(|_| !was_stopped) {
         probe(sim, job, starved, outcome);
     }
@@ -103,7 +104,8 @@ fn probe(sim: &mut dyn Simulation, job: &Job<'_>, starved: Starved, outcome: &mu
     };
     exam.obstacle = None;
     exam.time = outcome.settle;
-    let (end, mut succeeds) = (exam.now, false);
+    let end = exam.now;
+    let mut succeeds = false;
     panics::catch(&mut || succeeds = sim.succeeds_alone(&mut exam, starved.kind == "read"));
     if !succeeds {
         return;
@@ -129,7 +131,9 @@ fn circumstances(
     was_stopped: bool,
     outcome: &Outcome,
 ) -> Exam {
-    let (env, live, network) = (sim.environment(), sim.live(false), &job.settings.network);
+    let env = sim.environment();
+    let live = sim.live(false);
+    let network = &job.settings.network;
     let stays = |is_it: fn(FaultKind) -> bool| {
         liveness::endless(sim, job).any(|one| is_it(one.fault.kind()))
     };

@@ -71,7 +71,9 @@ impl<'a> Findings<'a> {
             }
             self.evidence.push((property.to_owned(), evidence));
         }
-        let (env, rules, by) = (self.sim.environment(), self.rules, at.unwrap_or(Time::NEVER));
+        let env = self.sim.environment();
+        let rules = self.rules;
+        let by = at.unwrap_or(Time::NEVER);
         let promise = rules.promises.iter().find(|promise| promise.property == property);
         let liars = env.became_liars(by).count() > rules.liars as usize;
         // With more Byzantine nodes than the protocol tolerates, their messages may cause a panic.
@@ -152,7 +154,8 @@ impl<'a> Findings<'a> {
     }
 
     pub fn safety(&mut self) {
-        let (sim, by_clients) = (self.sim, self.sim.client_violations());
+        let sim = self.sim;
+        let by_clients = self.sim.client_violations();
         let Rules { safety, client_endings, .. } = self.rules;
         for property in safety.iter().copied().filter(|one| !client_endings.contains(one)) {
             let mut found = sim.observers().violations.iter().chain(&by_clients);
@@ -189,7 +192,8 @@ impl<'a> Findings<'a> {
             return self.add("no-panic", Verdict::Holds, String::new(), None, None);
         };
         let why = panic.sentence(self.sim.environment());
-        let (at, step) = (self.sim.environment().now(), self.sim.environment().steps());
+        let at = self.sim.environment().now();
+        let step = self.sim.environment().steps();
         self.add("no-panic", Verdict::Broken, why, Some(at), Some(step));
     }
 }

@@ -23,7 +23,8 @@ const STORM: (u64, u64) = (100_000, 5_000_000);
 
 /// Whether clients retry so often that the run would take minutes, because no answer can arrive before their timeout.
 fn is_storm(sim: &dyn Simulation, job: &Job<'_>) -> bool {
-    let (retries, now) = (sim.observers().measures.retries(), sim.environment().now());
+    let retries = sim.observers().measures.retries();
+    let now = sim.environment().now();
     let within = |nanos: u64| u128::from(retries) * u128::from(nanos) / u128::from(now.0.max(1));
     retries > STORM.1 / 10
         && within(Span::secs(1).0) > STORM.0.into()
@@ -46,7 +47,8 @@ fn is_congested_by_faults(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) ->
 
 pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> bool {
     let nodes = job.settings.nodes;
-    let (env, measures) = (sim.environment(), &sim.observers().measures);
+    let env = sim.environment();
+    let measures = &sim.observers().measures;
     let sources = u64::from(nodes) + measures.calls() + measures.retries();
     let most = BACKLOG + PER_SOURCE * sources + env.now().0 / PERIOD.0;
     // If timeouts expire before any answer can arrive, the messages pile up in the network instead.

@@ -28,7 +28,8 @@ pub(super) struct Goals {
 impl Goals {
     /// Runs until no goal is open, at most for the recovery time.
     pub fn pursue(sim: &mut dyn Simulation, rules: &Rules, order: &Order, settle: Span) -> Goals {
-        let (start, mut goals) = (sim.environment().now(), Goals::default());
+        let start = sim.environment().now();
+        let mut goals = Goals::default();
         let exceeds = |sim: &mut dyn Simulation, time: Span| {
             let left = MOST_EVENTS.saturating_sub(sim.environment().steps());
             sim.advance(start + time, left) == Stopped::AtLimit
@@ -58,7 +59,9 @@ impl Goals {
 }
 
 fn open(sim: &dyn Simulation, rules: &Rules, start: Time) -> Vec<(&'static str, Option<String>)> {
-    let (observers, live, unfinished) = (sim.observers(), sim.live(false), sim.unfinished(start));
+    let observers = sim.observers();
+    let live = sim.live(false);
+    let unfinished = sim.unfinished(start);
     let mut all = Vec::new();
     if let Some(end) = &observers.all_end {
         all.push((ALL_END, end.open_at(&|node| live.all.contains(&node))));
@@ -78,7 +81,8 @@ fn open(sim: &dyn Simulation, rules: &Rules, start: Time) -> Vec<(&'static str, 
 
 impl Findings<'_> {
     pub(super) fn goals(&mut self, goals: Goals, settle: Span) {
-        let (now, first) = (self.sim.environment().now(), self.list.len());
+        let now = self.sim.environment().now();
+        let first = self.list.len();
         for (property, open) in goals.all {
             let (verdict, why, at) = match open {
                 None => (Verdict::Holds, String::new(), None),

@@ -34,7 +34,8 @@ pub(super) fn all(sim: &dyn Simulation, job: &Job<'_>) -> Vec<Highlight> {
     let names =
         |nodes: NodeSet| join(&nodes.iter().map(|node| node.to_string()).collect::<Vec<_>>());
     for pair in sim.observers().voters.since.windows(2) {
-        let ((_, old), (at, new)) = (pair[0], pair[1]);
+        let (_, old) = pair[0];
+        let (at, new) = pair[1];
         let changes = [("adds", new.without(old)), ("removes", old.without(new))];
         let changes = changes.into_iter().filter(|(_, nodes)| !nodes.is_empty());
         let changes: Vec<String> =
@@ -54,7 +55,8 @@ pub(super) fn long_backlog(sim: &dyn Simulation) -> Option<Backlog> {
 /// The worst overload of the run.
 pub(super) fn overload(sim: &dyn Simulation) -> Option<Highlight> {
     let Backlog { node, at, events, work } = long_backlog(sim)?;
-    let (events, work) = (count(events), work.short());
+    let events = count(events);
+    let work = work.short();
     let mut text = format!(
         "{node} is overloaded: its backlog of {events} messages and requests takes {work} to handle"
     );

@@ -31,7 +31,8 @@ impl Due {
     fn of(Findings { job, rules, sim, .. }: &Findings<'_>) -> Due {
         let live = sim.live(false);
         if !live.can_make_progress {
-            let (live, nodes) = (live.all.len(), job.settings.nodes);
+            let live = live.all.len();
+            let nodes = job.settings.nodes;
             return Due::None(format!("only {live} of {nodes} honest nodes were up at the end"));
         }
         let tolerates_liars =
@@ -114,7 +115,9 @@ enum Recovery {
 impl Findings<'_> {
     /// The properties about the time after all faults have healed.
     pub(super) fn liveness(&mut self, ended: Ended, settle: Span) {
-        let (sim, due, heal) = (self.sim, &Due::of(self), self.job.plan.heal);
+        let sim = self.sim;
+        let due = &Due::of(self);
+        let heal = self.job.plan.heal;
         let mut checks = vec![
             ("live-again", served(sim.observers(), self.job.has_clients(), settle, ended.lacking)),
             ("catch-up", caught_up(sim, due, ended.recovered)),

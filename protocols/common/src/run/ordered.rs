@@ -50,7 +50,8 @@ impl Explorable {
 }
 
 fn code<P: Protocol>(options: &Options, nodes: u32, requests: &[String]) -> Code {
-    let (config, added) = (additions::base::<P::Config>(options), additions::added(options));
+    let config = additions::base::<P::Config>(options);
+    let added = additions::added(options);
     let matching = (P::describe(Configured::new(config, &added)).terms.matching)(nodes).replies;
     let has_own_clients = !<P::Service as checkers::Model>::promises().is_empty();
     let refusal = has_own_clients
@@ -71,10 +72,12 @@ pub fn with_order(options: &Options, order: Order) -> Options {
 /// The job without all that the order replaces.
 fn plain<'a>(job: &Job<'a>) -> Job<'a> {
     let order = order_of(job.options).unwrap_or_default();
-    let (nodes, clients) = (job.settings.nodes, order.requests.len() as u32);
+    let nodes = job.settings.nodes;
+    let clients = order.requests.len() as u32;
     let costs = Costs { message: Span::ZERO, ..Costs::default() };
     let mut settings = Settings { nodes, clients, costs, ..Settings::default() };
-    let (mut seed, mut plan) = (job.seed, Plan::default());
+    let mut seed = job.seed;
+    let mut plan = Plan::default();
     if let Some(turn) = order.continuation() {
         let is_ordered = turn.event == Happening::Continue { ordered: true };
         settings.network.delay =

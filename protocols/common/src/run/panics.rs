@@ -45,7 +45,8 @@ impl Panic {
         if let Some(Aborted(why)) = self.payload.downcast_ref() {
             return why.clone();
         }
-        let (place, text) = (&self.place, text_of_panic(&*self.payload));
+        let place = &self.place;
+        let text = text_of_panic(&*self.payload);
         match env.panicked() {
             Some((node, doing)) => format!("{node} panicked{place} while it {doing}: {text}"),
             None => format!("a check or a client panicked{place}: {text}"),

@@ -184,7 +184,8 @@ impl<'a, P: Protocol> Typed<'a, P> {
 
 impl<P: Protocol> Simulation for Typed<'_, P> {
     fn rules(&self) -> Rules {
-        let (terms, settings) = (&self.description.terms, self.world.settings());
+        let terms = &self.description.terms;
+        let settings = self.world.settings();
         let mut safety = super::safety::<P>();
         for (name, _) in &self.observers.checks {
             safety.push(name);

@@ -13,7 +13,8 @@ pub(super) fn with_common(
     env: &Environment,
     rules: &super::simulation::Rules,
 ) -> Vec<SettingWarning> {
-    let (network, clients) = (&job.settings.network, job.clients.as_ref());
+    let network = &job.settings.network;
+    let clients = job.clients.as_ref();
     let has_rate = clients.is_some_and(|clients| clients.interval.is_some())
         && all.iter().all(|one| one.key != "clients.interval");
     let written = clients.and_then(|clients| clients.written.as_deref());

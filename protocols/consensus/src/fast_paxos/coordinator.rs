@@ -56,7 +56,8 @@ impl Synod<Round> for FastPaxos {
     /// may be a majority but no fast quorum.
     fn begin_phase_two(&mut self, key: Key, ctx: &mut Context<Self>) {
         let Some(proposal) = self.node.proposals.get(&key) else { return };
-        let (ballot, own) = (proposal.duel.ballot, proposal.own);
+        let ballot = proposal.duel.ballot;
+        let own = proposal.own;
         let votes: Vec<Vote> = proposal.promises.values().flatten().copied().collect();
         let choice = self.choice(proposal.promises.len(), &votes);
         if let Some(own) = own.filter(|_| self.bugs.on(Bug::OwnValueDespitePromises)) {

@@ -39,7 +39,8 @@ impl<S: Service> MultiPaxos<S> {
             }
         }
         let votes = self.log.votes(first).map(|(slot, vote)| (slot, vote.clone())).collect();
-        let (base, executed) = (self.log.base(), self.executed);
+        let base = self.log.base();
+        let executed = self.executed;
         ctx.send(from, Message::Promise { ballot, first, votes, base, executed });
     }
 

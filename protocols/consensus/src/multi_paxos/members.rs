@@ -92,7 +92,8 @@ impl<S: Service> MultiPaxos<S> {
 
     /// Asks for the missing promises of acceptors that later slots need.
     pub(super) fn prepare_newcomers(&mut self, ctx: &mut Context<Self>) {
-        let (ballot, first) = (self.ballot, self.executed + 1);
+        let ballot = self.ballot;
+        let first = self.executed + 1;
         let needed = self.memberships.since(first).flat_map(|(_, acceptors)| acceptors.iter());
         let needed: NodeSet =
             needed.filter(|acceptor| !self.promises.from.contains(*acceptor)).collect();
@@ -116,7 +117,9 @@ impl<S: Service> MultiPaxos<S> {
         if self.role != Role::Leader || is_under_way || !self.is_established() {
             return;
         }
-        let (me, clock, patience) = (self.id, ctx.now(), self.config.election_timeout.to);
+        let me = self.id;
+        let clock = ctx.now();
+        let patience = self.config.election_timeout.to;
         let heard = |server: &NodeId| match *server == me {
             true => clock,
             false => self.peers[server.index()].heard,

@@ -299,7 +299,9 @@ impl<S: Service> MultiPaxos<S> {
         }
         self.seen = self.promised;
         if self.executed > 0 {
-            let (slot, epoch, value) = (self.executed, self.promised.epoch(), self.last_value);
+            let slot = self.executed;
+            let epoch = self.promised.epoch();
+            let value = self.last_value;
             ctx.claim(Fact::Decides { slot, epoch, value, state: self.digest() });
         }
         self.bugs.resume_ballot(self.id, self.promised, &mut self.role, &mut self.ballot);

@@ -77,7 +77,8 @@ impl<S: Service> MultiPaxos<S> {
         self.role = Role::Candidate;
         self.await_leader(ctx);
         self.leader = None;
-        let (ballot, first) = (self.ballot, self.executed + 1);
+        let ballot = self.ballot;
+        let first = self.executed + 1;
         self.on_prepare(self.id, ballot, first, ctx);
         if self.promised != ballot {
             return;
@@ -231,7 +232,9 @@ impl<S: Service> MultiPaxos<S> {
     }
 
     fn send_accept(&self, slot: Slot, value: &Value<S>, ctx: &mut Context<Self>) {
-        let (ballot, chosen, value) = (self.ballot, self.executed, value.clone());
+        let ballot = self.ballot;
+        let chosen = self.executed;
+        let value = value.clone();
         let message = Message::Accept { ballot, slot, value, chosen };
         let acceptors = self.acceptors_of(slot);
         if acceptors.len() == self.peers.len() {
@@ -333,7 +336,9 @@ impl<S: Service> MultiPaxos<S> {
     /// Asks a server that answered recently for the next chosen values. The server that was ahead in phase 1 may be
     /// down.
     fn ask_for_values(&self, ctx: &mut Context<Self>) {
-        let (me, now, patience) = (self.id, ctx.now(), self.config.election_timeout.to);
+        let me = self.id;
+        let now = ctx.now();
+        let patience = self.config.election_timeout.to;
         let is_near =
             |server: &NodeId| *server != me && now - self.peers[server.index()].heard <= patience;
         let near: Vec<NodeId> = (0..self.peers.len() as u32).map(NodeId).filter(is_near).collect();

@@ -89,7 +89,8 @@ impl<S: Service> MultiPaxos<S> {
     }
 
     fn ask_quorum(&mut self, request: Request<S>, ctx: &mut Context<Self>) {
-        let (now, patience) = (ctx.now(), self.config.election_timeout.to);
+        let now = ctx.now();
+        let patience = self.config.election_timeout.to;
         self.reads.asked.retain(|read| now - read.at <= patience && read.request.id != request.id);
         let ticket = self.reads.ticket;
         self.reads.ticket = ticket.wrapping_add(1);
@@ -155,7 +156,8 @@ impl<S: Service> MultiPaxos<S> {
         self.reads.begun.push_back((self.reads.round, ctx.now()));
         let round = self.reads.round;
         self.peers[self.id.index()].round = round;
-        let (ballot, chosen) = (self.ballot, self.executed);
+        let ballot = self.ballot;
+        let chosen = self.executed;
         ctx.broadcast(Message::Heartbeat { ballot, round, chosen });
         self.confirm_rounds(ctx);
     }

@@ -91,7 +91,8 @@ impl<S: Service> MultiPaxos<S> {
                 Command::Request(request) => {
                     let leads = self.role == Role::Leader;
                     let most = self.config.sessions;
-                    let (service, sessions) = (&mut self.service, &mut self.sessions);
+                    let service = &mut self.service;
+                    let sessions = &mut self.sessions;
                     session::execute(service, sessions, request, slot, most, leads, ctx);
                 }
                 Command::Acceptors(acceptors) => {

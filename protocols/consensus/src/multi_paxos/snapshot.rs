@@ -97,7 +97,8 @@ impl<S: Service> MultiPaxos<S> {
         let Some(snapshot) = &self.snapshot else { return };
         let pieces = self.config.snapshot_chunk;
         let data = Arc::new(Piece::cut(&snapshot.state, &snapshot.sessions, offset, pieces));
-        let (slot, frame) = (snapshot.slot, snapshot.frame.clone());
+        let slot = snapshot.slot;
+        let frame = snapshot.frame.clone();
         ctx.send(to, Message::Install { slot, offset, pieces, data, frame });
     }
 

@@ -55,7 +55,8 @@ pub enum Learning {
 impl Default for Config {
     fn default() -> Self {
         let Pace { retry, pause, catch_up, batch } = Pace::default();
-        let (back_off, learning) = (BackOff::Random, Learning::All);
+        let back_off = BackOff::Random;
+        let learning = Learning::All;
         Config { retry, back_off, pause, learning, catch_up, batch, bugs: Vec::new() }
     }
 }

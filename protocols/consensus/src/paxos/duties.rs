@@ -52,7 +52,8 @@ impl conduct::Duties<Paxos> for Duties {
 }
 
 fn receive(from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
-    let (node, config) = (&turn.node.node, &turn.node.config);
+    let node = &turn.node.node;
+    let config = &turn.node.config;
     let acceptor = |key: Key| node.acceptors.get(&key).copied().unwrap_or_default();
     let running = |key: Key| node.proposals.get(&key).filter(|it| it.phase != Phase::Waiting);
     match *message {

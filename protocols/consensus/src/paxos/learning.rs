@@ -20,7 +20,8 @@ impl Paxos {
         if self.node.learner.decided(key).is_some() {
             return;
         }
-        let (quorum, bugs) = (self.majority(), self.bugs);
+        let quorum = self.majority();
+        let bugs = self.bugs;
         let (counted, value, voter) =
             bugs.counts(self.node.learner.tallies(key), (ballot, value, from));
         let votes = self.node.learner.count(key, counted, value, voter).len();

@@ -39,7 +39,8 @@ pub struct GivenAcceptor {
 
 impl Start {
     pub(super) fn acceptors(&self) -> Result<Given<Ballot>, String> {
-        let (given, mut all) = (in_order(&self.start)?, Vec::new());
+        let given = in_order(&self.start)?;
+        let mut all = Vec::new();
         let proposer = NodeId(given.len() as u32);
         let ballot =
             |round| if round == 0 { Ballot::default() } else { Ballot { round, proposer } };
@@ -85,8 +86,8 @@ impl AddedConfig for Start {
 
 /// Each accepted value comes from a client that is gone, and that never learnt the result.
 pub(super) fn fill_disks(world: &mut World<Paxos>, history: &mut History<Decisions>) {
-    let (given, mut values) =
-        (world.nodes().added().get::<Start>().acceptors().unwrap_or_default(), Vec::new());
+    let given = world.nodes().added().get::<Start>().acceptors().unwrap_or_default();
+    let mut values = Vec::new();
     for (node, (promised, vote)) in (0..).map(NodeId).zip(given) {
         let records = vote.map(|vote| Record::Voted(KEY, vote)).into_iter();
         world.fill_disk(node, records.chain([Record::Promised(KEY, promised)]).collect());

@@ -149,7 +149,9 @@ impl<S: Service> Raft<S> {
     /// round lasts less than an election timeout, then the leader adds the new server" (thesis,
     /// section 4.2.1).
     fn has_caught_up(&mut self, ctx: &mut Context<Self>) -> bool {
-        let (now, last, voters) = (ctx.now(), self.log.last_index(), self.membership().voters);
+        let now = ctx.now();
+        let last = self.log.last_index();
+        let voters = self.membership().voters;
         let Some(change) = &mut self.change else { return false };
         if change.round == 0 {
             change.learners = change.wanted.without(voters);
@@ -234,7 +236,9 @@ impl<S: Service> Raft<S> {
     /// Adds new servers and drops removed ones. A removed server gets a last heartbeat. The commit index in it may show
     /// the server that it was removed, so that it does not disturb the others with elections.
     pub(super) fn renew_peers(&mut self, ctx: &mut Context<Self>) {
-        let (me, before, now) = (self.id, self.peers, self.all_peers());
+        let me = self.id;
+        let before = self.peers;
+        let now = self.all_peers();
         if before == now {
             return;
         }
@@ -251,7 +255,8 @@ impl<S: Service> Raft<S> {
 
 /// Adds or removes one voter on the way to the requested voters. The leader is removed last.
 fn one_step(voters: NodeSet, wanted: NodeSet, leader: NodeId) -> NodeSet {
-    let (joins, leaves) = (wanted.without(voters), voters.without(wanted));
+    let joins = wanted.without(voters);
+    let leaves = voters.without(wanted);
     let grows = leaves.is_empty() || voters.len() <= wanted.len();
     match joins.iter().next().filter(|_| grows) {
         Some(joins) => voters.or(NodeSet::of(joins)),
@@ -271,7 +276,9 @@ mod tests {
     fn steps_change_one_voter_and_end_where_they_should() {
         let set = |ids: &[u32]| ids.iter().copied().map(NodeId).collect::<NodeSet>();
         for (from, to) in [(&[0, 1, 2], &[3, 4, 5]), (&[0, 1, 2], &[0, 1, 4])] {
-            let (mut voters, wanted, leader) = (set(from), set(to), NodeId(0));
+            let mut voters = set(from);
+            let wanted = set(to);
+            let leader = NodeId(0);
             for _ in 0..6 {
                 let next = one_step(voters, wanted, leader);
                 assert_eq!(next.without(voters).len() + voters.without(next).len(), 1);

@@ -71,7 +71,8 @@ impl<S: Service> Raft<S> {
         ctx.claim(Fact::Campaigns { epoch: self.term });
         if self.is_quorum(self.votes) {
             // A single voter leads as soon as its own vote is on disk. The message to itself waits for that.
-            let (term, granted) = (self.term, true);
+            let term = self.term;
+            let granted = true;
             return ctx.send(self.id, Message::Vote { term, granted });
         }
         let candidacy = self.candidacy(self.term, transfer);

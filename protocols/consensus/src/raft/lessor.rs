@@ -75,7 +75,8 @@ impl Lessor {
     }
 
     pub(super) fn rules(&self, config: &Config) -> SessionRules {
-        let (election, second) = (config.election_timeout.from, Span::secs(1));
+        let election = config.election_timeout.from;
+        let second = Span::secs(1);
         let only_if = |is_on: bool, span: Span| if is_on { span } else { Span::ZERO };
         let shortest = Span((election.0 / 2 * 3).next_multiple_of(second.0));
         SessionRules {

@@ -33,7 +33,8 @@ impl<S: Service> Raft<S> {
             }
             _ => {}
         }
-        let (mut from, mut message) = (from, message.clone());
+        let mut from = from;
+        let mut message = message.clone();
         match &mut message {
             Message::PreVote(ask) => {
                 ask.transfer |= bugs.on(Bug::PrevoteIgnoresLeader);

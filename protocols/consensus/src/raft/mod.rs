@@ -397,7 +397,8 @@ impl<S: Service> Raft<S> {
         while self.last_applied < self.commit_index {
             let slot = self.last_applied + 1;
             let Some(entry) = self.log.get(slot) else { break };
-            let (epoch, value) = (entry.term, entry.checksum);
+            let epoch = entry.term;
+            let value = entry.checksum;
             let request = match &entry.payload {
                 Payload::Nothing => None,
                 Payload::Request(request) => Some(request),
@@ -412,7 +413,8 @@ impl<S: Service> Raft<S> {
                 let leads = self.role == Role::Leader;
                 let most = self.config.sessions;
                 self.bugs.reopen_sessions(&mut self.sessions);
-                let (service, sessions) = (&mut self.service, &mut self.sessions);
+                let service = &mut self.service;
+                let sessions = &mut self.sessions;
                 session::execute(service, sessions, request, slot, most, leads, ctx);
             }
             self.last_applied = slot;

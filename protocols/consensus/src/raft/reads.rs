@@ -197,7 +197,8 @@ impl<S: Service> Raft<S> {
             match read.reader {
                 Reader::Client(request) => self.serve(&request, ReadPath::ReadIndex, ctx),
                 Reader::Follower { node, ticket } => {
-                    let (term, index) = (self.term, read.index);
+                    let term = self.term;
+                    let index = read.index;
                     ctx.send(node, Message::ReadIndexReply { term, ticket, index });
                 }
             }
@@ -249,7 +250,8 @@ impl<S: Service> Raft<S> {
     /// Handles a client's read at a follower: it asks the leader for an index.
     fn ask_leader(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
         let Some(leader) = self.leader else { return ctx.refuse(request.id, None) };
-        let (now, patience) = (ctx.now(), self.config.election_timeout.to);
+        let now = ctx.now();
+        let patience = self.config.election_timeout.to;
         self.reads.asked.retain(|read| now - read.at <= patience && read.request.id != request.id);
         let ticket = self.reads.ticket;
         self.reads.ticket = ticket.wrapping_add(1);

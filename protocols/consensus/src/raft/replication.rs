@@ -208,7 +208,9 @@ impl<S: Service> Raft<S> {
         ctx: &mut Context<Self>,
     ) {
         let prev_term = self.log.term_at(prev_index).unwrap_or(0);
-        let (term, round, commit) = (self.term, self.reads.round, self.commit_index);
+        let term = self.term;
+        let round = self.reads.round;
+        let commit = self.commit_index;
         let append = AppendEntries { term, round, prev_index, prev_term, entries, commit };
         ctx.send(to, Message::AppendEntries(append));
     }
@@ -261,7 +263,8 @@ impl<S: Service> Raft<S> {
         append: &AppendEntries<S>,
         ctx: &mut Context<Self>,
     ) {
-        let (round, prev) = (append.round, append.prev_index);
+        let round = append.round;
+        let prev = append.prev_index;
         // 1. Reply false if term < currentTerm.
         if append.term < self.term {
             let outcome = AppendResult::OldTerm;

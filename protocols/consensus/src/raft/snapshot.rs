@@ -98,7 +98,8 @@ impl<S: Service> Raft<S> {
         if self.bugs.on(Bug::SnapshotLatestConfig) {
             self.members = Members::from(index, self.members.newest().1);
         }
-        let (members, state) = (self.members.at(index), self.service.clone());
+        let members = self.members.at(index);
+        let state = self.service.clone();
         self.snapshot = Some(Arc::new(Snapshot { index, term, chain, members, state, sessions }));
         self.log.compact_to(index.saturating_sub(self.config.snapshot_after / 4));
         self.rewrite_journal(ctx);
@@ -138,7 +139,8 @@ impl<S: Service> Raft<S> {
         let progress = &mut self.progress[to.index()];
         progress.idle = 0;
         let Some(Shipment { snapshot, offset }) = &progress.shipment else { return };
-        let (offset, count) = (*offset, self.config.snapshot_chunk);
+        let offset = *offset;
+        let count = self.config.snapshot_chunk;
         let message = Message::InstallSnapshot {
             term: self.term,
             round: self.reads.round,
@@ -199,7 +201,8 @@ impl<S: Service> Raft<S> {
     ) {
         // 1. Reply immediately if term < currentTerm.
         if term < self.term {
-            let (term, outcome) = (self.term, AppendResult::OldTerm);
+            let term = self.term;
+            let outcome = AppendResult::OldTerm;
             return ctx.send(from, Message::Appended { term, round, outcome });
         }
         self.hear(from, ctx);
@@ -245,7 +248,8 @@ impl<S: Service> Raft<S> {
     }
 
     fn install(&mut self, snapshot: Snapshot<S>, ctx: &mut Context<Self>) {
-        let (index, term) = (snapshot.index, snapshot.term);
+        let index = snapshot.index;
+        let term = snapshot.term;
         // 6. If existing log entry has same index and term as snapshot's last included entry, retain log entries
         //    following it. The entries before it are then here too, and only need to be applied.
         let matches = self.log.term_at(index) == Some(term);

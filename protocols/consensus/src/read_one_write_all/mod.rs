@@ -295,8 +295,10 @@ impl<S: Service> ReadOneWriteAll<S> {
     }
 
     fn execute(&mut self, slot: Slot, write: &Request<S>, ctx: &mut Context<Self>) -> S::Reply {
-        let (reply, most) = (self.service.apply(&write.op), self.config.sessions);
-        let (client, number) = (write.id.client.index() as u32, write.id.number);
+        let reply = self.service.apply(&write.op);
+        let most = self.config.sessions;
+        let client = write.id.client.index() as u32;
+        let number = write.id.number;
         ctx.claim(Fact::Executes { slot, client, number });
         self.sessions.record(write.id, write.oldest, reply.clone(), slot, most);
         reply

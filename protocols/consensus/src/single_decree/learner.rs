@@ -240,7 +240,8 @@ pub(crate) fn look_again<P: Process<Timer = Timer>>(after: SpanRange, ctx: &mut 
 
 /// Another node, drawn at random, that may know missing decisions; none in a cluster of one node.
 pub(crate) fn another_node<P: Process>(ctx: &mut Context<P>) -> Option<NodeId> {
-    let (me, others) = (ctx.id().0, ctx.nodes() - 1);
+    let me = ctx.id().0;
+    let others = ctx.nodes() - 1;
     if others == 0 {
         return None;
     }

@@ -154,7 +154,8 @@ type RuleResult = Result<(), Violation>;
 impl<R: Number> Place<R> {
     fn new(nodes: usize) -> Place<R> {
         let said = Said::default();
-        let (asked, ballots) = (SmallVec::new(), VecMap::new());
+        let asked = SmallVec::new();
+        let ballots = VecMap::new();
         Place {
             asked,
             said: vec![said; nodes],

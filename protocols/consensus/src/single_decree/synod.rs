@@ -129,7 +129,8 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
     /// Ends a ballot when a higher one has started: "it is probably a good idea to abandon a proposal if some
     /// proposer has begun trying to issue a higher-numbered one" (section 2.3).
     fn overtaken(&mut self, key: Key, by: Ballot, ctx: &mut Context<Self>) {
-        let (deviations, node) = (self.deviations(), self.node());
+        let deviations = self.deviations();
+        let node = self.node();
         let Some(proposal) = node.proposals.get_mut(&key) else { return };
         if !proposal.duel.sees_higher(by) || proposal.phase == Phase::Waiting {
             return;
@@ -159,7 +160,8 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
 
     /// Asks another node for missing decisions, and starts ballots to learn the outcome of old votes.
     fn on_catch_up_due(&mut self, ctx: &mut Context<Self>) {
-        let (deviations, node) = (self.deviations(), self.node());
+        let deviations = self.deviations();
+        let node = self.node();
         look_again(node.pace.catch_up, ctx);
         if let Some(other) = another_node(ctx) {
             let most = if deviations.ignores_gaps { 0 } else { node.pace.batch };

@@ -83,7 +83,8 @@ impl<S: Service> Process for Unreplicated<S> {
                 ctx.reply(request.id, reply);
             }
             Known::Done(reply) => {
-                let (client, number) = (request.id.client.index() as u32, request.id.number);
+                let client = request.id.client.index() as u32;
+                let number = request.id.number;
                 ctx.claim(Fact::Deduplicates { client, number });
                 ctx.reply(request.id, reply.clone());
             }
@@ -100,10 +101,12 @@ impl<S: Service> Unreplicated<S> {
         let reply = self.service.apply(&request.op);
         self.executed += 1;
         let slot = self.executed;
-        let (id, most) = (request.id, self.most_sessions);
+        let id = request.id;
+        let most = self.most_sessions;
         self.sessions.record(id, request.oldest, reply.clone(), slot, most);
         if ctx.nodes() == 1 {
-            let (client, number) = (id.client.index() as u32, id.number);
+            let client = id.client.index() as u32;
+            let number = id.number;
             ctx.claim(Fact::Executes { slot, client, number });
             ctx.claim(Fact::Decides { slot, epoch: 1, value: stable_hash(request), state: 0 });
         }

@@ -53,7 +53,8 @@ const LOST_AFTER: u32 = 3;
 
 impl<S: Service> Channel<S> {
     pub(super) fn new(id: Connection) -> Self {
-        let (unconfirmed, early) = (VecDeque::new(), BTreeMap::new());
+        let unconfirmed = VecDeque::new();
+        let early = BTreeMap::new();
         Channel { id, sent: 0, unconfirmed, received: 0, early, idle: 0 }
     }
 
@@ -80,7 +81,8 @@ impl<S: Service> Channel<S> {
 
     #[inline]
     fn frame(&self, number: u64, packet: Packet<S>) -> Message<S> {
-        let (connection, received) = (self.id, self.received);
+        let connection = self.id;
+        let received = self.received;
         Message::Packet(Frame { connection, number, received, packet })
     }
 
@@ -168,7 +170,8 @@ mod tests {
 
     #[test]
     fn packets_arrive_once_and_in_order() {
-        let (mut here, mut there) = (Channel::new(OPEN), Channel::new(OPEN));
+        let mut here = Channel::new(OPEN);
+        let mut there = Channel::new(OPEN);
         let sent: Vec<_> = (1..=4).map(|counter| here.send(ack(counter))).collect();
         assert_eq!(arrive(&mut there, &sent[1]), []);
         assert_eq!(arrive(&mut there, &sent[3]), []);
@@ -179,7 +182,8 @@ mod tests {
 
     #[test]
     fn only_packets_without_an_answer_are_sent_again() {
-        let (mut here, mut there) = (Channel::new(OPEN), Channel::new(OPEN));
+        let mut here = Channel::new(OPEN);
+        let mut there = Channel::new(OPEN);
         let first = here.send(ack(1));
         arrive(&mut there, &first);
         let answer = there.send(ack(9));

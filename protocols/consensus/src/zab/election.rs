@@ -167,7 +167,8 @@ impl<S: Service> Zab<S> {
     /// says that it leads, this server joins them (`checkLeader`).
     fn on_settled_vote(&mut self, from: NodeId, heard: Notification, ctx: &mut Context<Self>) {
         self.election.heard[from.index()] = Some(heard);
-        let (leader, epoch) = (heard.vote.leader, heard.vote.peer_epoch);
+        let leader = heard.vote.leader;
+        let epoch = heard.vote.peer_epoch;
         let supporters = self.election.supporters(|one| {
             one.state != Role::Looking && (one.vote.leader, one.vote.peer_epoch) == (leader, epoch)
         });

@@ -179,7 +179,8 @@ impl<S: Service> Zab<S> {
     pub(super) fn on_ack(&mut self, from: NodeId, zxid: Zxid, ctx: &mut Context<Self>) {
         let is_new_leader = zxid == Zxid::new(self.epoch, 0);
         let position = self.log.position(zxid);
-        let (initial, own) = (self.initial, from == self.id);
+        let initial = self.initial;
+        let own = from == self.id;
         let learner = self.learners[from.index()].as_deref_mut();
         let (acked, sent_up_to) = match learner {
             _ if own => (&mut self.own_acked, Some(initial)),
@@ -262,7 +263,8 @@ impl<S: Service> Zab<S> {
             let Some(txn) = self.log.get(next).filter(|_| self.is_quorum(holders)) else { break };
             let observers = self.observers();
             let observes = |to| observers.contains(to);
-            let (zxid, inform) = (txn.zxid, (!observers.is_empty()).then(|| txn.clone()));
+            let zxid = txn.zxid;
+            let inform = (!observers.is_empty()).then(|| txn.clone());
             self.committed = next;
             let follows = |to, learner: &Learner<S>| learner.is_synchronised() && !observes(to);
             self.send_all(follows, &Packet::Commit { zxid }, ctx);

@@ -346,7 +346,9 @@ impl<S: Service> Zab<S> {
             }
         }
         if let Some(snapshot) = &self.snapshot {
-            let (slot, epoch, value) = (snapshot.index, snapshot.zxid.epoch(), snapshot.checksum);
+            let slot = snapshot.index;
+            let epoch = snapshot.zxid.epoch();
+            let value = snapshot.checksum;
             ctx.claim(Fact::Decides { slot, epoch, value, state: self.digest() });
         }
     }
@@ -496,10 +498,12 @@ impl<S: Service> Zab<S> {
         while self.applied < self.committed {
             let slot = self.applied + 1;
             let Some(txn) = self.log.get(slot) else { break };
-            let (epoch, value) = (txn.zxid.epoch(), txn.checksum);
+            let epoch = txn.zxid.epoch();
+            let value = txn.checksum;
             if let Some(request) = &txn.request {
                 let answers = self.unanswered.remove(&request.id);
-                let (service, sessions) = (&mut self.service, &mut self.sessions);
+                let service = &mut self.service;
+                let sessions = &mut self.sessions;
                 let most = self.config.sessions;
                 session::execute(service, sessions, request, slot, most, answers, ctx);
             }

@@ -75,7 +75,8 @@ impl<S: Service> Zab<S> {
     }
 
     fn await_proposal(&mut self, reader: Reader<S>, ctx: &mut Context<Self>) {
-        let (last, is_idle) = (self.log.last_index(), self.log.last_index() == self.committed);
+        let last = self.log.last_index();
+        let is_idle = self.log.last_index() == self.committed;
         let trusts_itself = self.config.reads == Reads::LeaderSync;
         if is_idle && (trusts_itself || self.bugs.on(Bug::SyncWithoutProposal)) {
             return self.answer_read(reader, ReadPath::ReadIndex, ctx);

@@ -47,7 +47,8 @@ impl<S: Service> Zab<S> {
     /// The state after the last transaction that this server has delivered.
     pub(super) fn current_state(&self) -> Option<Arc<Snapshot<S>>> {
         let index = self.applied;
-        let (zxid, chain) = (self.log.zxid_at(index)?, self.log.chain_at(index)?);
+        let zxid = self.log.zxid_at(index)?;
+        let chain = self.log.chain_at(index)?;
         let checksum = self.log.get(index).map_or(self.last_checksum, |txn| txn.checksum);
         let forgets = self.bugs.on(Bug::SnapshotOmitsSessions);
         let sessions = if forgets { Sessions::default() } else { self.sessions.clone() };

@@ -34,7 +34,8 @@ pub fn detect(edges: &[(Age, Age)], config: &Config) -> Vec<Age> {
 
 /// The transactions on cycles of a wait-for graph, after these were aborted.
 fn on_cycles(edges: &[(Age, Age)], aborted: &[Age]) -> Vec<Age> {
-    let (mut graph, mut nodes) = (DiGraph::new(), VecMap::new());
+    let mut graph = DiGraph::new();
+    let mut nodes = VecMap::new();
     for &(waiter, other) in edges.iter().filter(|(waiter, _)| !aborted.contains(waiter)) {
         let [from, to] =
             [waiter, other].map(|age| *nodes.entry(age).or_insert_with(|| graph.add_node(age)));

@@ -69,7 +69,8 @@ pub struct Rows(pub(super) Values);
 impl Model for Rows {
     const JUDGED: Judged<Rows> =
         Judged::Transactions(|statements: &Vec<Statement>, seen: Option<&ReadValues>| {
-            let (mut micros, mut seen) = (Vec::new(), seen.into_iter().flatten());
+            let mut micros = Vec::new();
+            let mut seen = seen.into_iter().flatten();
             let key = |row| format!("row {row}");
             for statement in statements {
                 // The server uses `rows` and `write`, so the check must not.

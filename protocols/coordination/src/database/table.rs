@@ -209,7 +209,8 @@ mod tests {
 
     #[test]
     fn a_reader_does_not_overtake_a_waiting_writer_but_an_upgrade_does() {
-        let (mut table, row) = (LockTable::new(false), Resource::Row(0));
+        let mut table = LockTable::new(false);
+        let row = Resource::Row(0);
         let asks = [(1, S), (2, S), (3, X), (4, S), (2, X)];
         assert_eq!(
             asks.map(|(age, mode)| table.acquire(age, row, mode)),

@@ -122,7 +122,8 @@ impl Watches {
 
     fn answer(&mut self, client: NodeId, keys: Keys, reply: &StoreReply) -> Option<String> {
         let StoreResult::Changes { after, changes } = &reply.result else { return None };
-        let (after, until) = (*after, reply.revision);
+        let after = *after;
+        let until = reply.revision;
         if let Some(seen) = self.seen.get_mut(&client).filter(|seen| after <= **seen) {
             *seen = until.max(*seen);
         }

@@ -55,7 +55,8 @@ impl Copier {
 
     fn draw(&self, seen: u64, ctx: &mut Context) -> StoreOp {
         let key = |at: u64| format!("config/{}", at % u64::from(self.session.load().keys.max(1)));
-        let (first, kind) = (ctx.rng().below(1 << 20), ctx.rng().below(28));
+        let first = ctx.rng().below(1 << 20);
+        let kind = ctx.rng().below(28);
         // No value is written twice.
         let value = format!("{}.{}", ctx.id(), self.session.turns);
         let put = |key| Edit::Put { key, value: value.clone(), lease: 0 };

@@ -36,8 +36,8 @@ pub struct Elector {
 
 impl Elector {
     pub(super) fn new(settings: &ClientSettings<Load>, database: NodeId) -> Elector {
-        let (session, times) =
-            (Session::new(settings, TIMERS, settings.load.expiry), Election::default());
+        let session = Session::new(settings, TIMERS, settings.load.expiry);
+        let times = Election::default();
         Elector {
             session,
             database,
@@ -116,7 +116,8 @@ impl Elector {
         if is_others && ctx.now() < since + self.times.lease_duration {
             return self.retry(ctx);
         }
-        let (key, value) = (KEY.to_owned(), self.identity(ctx));
+        let key = KEY.to_owned();
+        let value = self.identity(ctx);
         let when = vec![Compare::Changed(key.clone(), revision)];
         let then = vec![Edit::Put { key: key.clone(), value, lease: 0 }];
         self.session.call(EtcdOp::Store(StoreOp::Txn { when, then, get: key }), ctx);

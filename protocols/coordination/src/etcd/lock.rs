@@ -117,7 +117,8 @@ impl Worker {
     fn try_lock(&mut self, ctx: &mut Context) {
         let Some(lease) = self.session.id else { return };
         self.session.watch.stop(ctx);
-        let (key, value) = (self.key(lease), ctx.id().to_string());
+        let key = self.key(lease);
+        let value = ctx.id().to_string();
         let is_free = Compare::Created(key.clone(), 0);
         let when = if self.has(Bug::LockOverwrites) { Vec::new() } else { vec![is_free] };
         let then = vec![Edit::Put { key: key.clone(), value, lease }];
@@ -158,7 +159,8 @@ impl Worker {
     fn leave(&mut self, ctx: &mut Context) {
         self.session.leave(ctx);
         if self.has(Bug::UnlocksForOthers) {
-            let (when, then) = (Vec::new(), vec![Edit::Delete(KEY.to_owned())]);
+            let when = Vec::new();
+            let then = vec![Edit::Delete(KEY.to_owned())];
             self.ask(StoreOp::Txn { when, then, get: KEY.to_owned() }, ctx);
         } else if let Some(lease) = self.session.id {
             self.ask(StoreOp::Revoke { lease }, ctx);

@@ -74,7 +74,8 @@ impl Service for EtcdService {
         }
     }
     fn renewal(&self) -> Option<EtcdReply> {
-        let (revision, result) = (self.store.revision(), StoreResult::WasAlive(true));
+        let revision = self.store.revision();
+        let result = StoreResult::WasAlive(true);
         Some(EtcdReply::Store(StoreReply { revision, result }))
     }
     fn is_watch(op: &EtcdOp) -> bool {

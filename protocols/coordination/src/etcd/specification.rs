@@ -26,7 +26,9 @@ fn covers(keys: &Keys, key: &str) -> bool {
 
 /// What is wrong with a request, in any state of the store.
 fn malformed(op: &StoreOp) -> Option<StoreError> {
-    let (mut named, mut put, mut deleted) = (VecSet::new(), Vec::new(), VecSet::new());
+    let mut named = VecSet::new();
+    let mut put = Vec::new();
+    let mut deleted = VecSet::new();
     match op {
         StoreOp::Range { keys: Keys::One(key), .. } => named.extend([key.as_str()]),
         StoreOp::Txn { when, then, .. } => {
@@ -54,7 +56,8 @@ impl StoreRules {
         if let Some(error) = malformed(op) {
             return StoreResult::Refused(error);
         }
-        let (now, gone) = (self.revision(), StoreResult::Compacted(self.compacted));
+        let now = self.revision();
+        let gone = StoreResult::Compacted(self.compacted);
         match *op {
             StoreOp::Range { at, .. } | StoreOp::Compact { revision: at } if at > now => {
                 StoreResult::Future
@@ -116,7 +119,8 @@ impl StoreRules {
     }
 
     fn end(&mut self, lease: u64, renewals: Option<u64>) -> StoreResult {
-        let (ends, next) = (self.leases.end(lease, renewals), self.revision() + 1);
+        let ends = self.leases.end(lease, renewals);
+        let next = self.revision() + 1;
         for key in self.journal.keys_with(|entry| ends && entry.lease == lease) {
             self.journal.set(next, &key, None);
         }
@@ -180,7 +184,8 @@ impl Oracle<EtcdService> for StoreRules {
     }
     fn is_served(&self, watch: &EtcdOp, answers: &[EtcdReply]) -> Option<bool> {
         let EtcdOp::Store(StoreOp::Watch { keys, after, .. }) = watch else { return None };
-        let (due, mut received) = (self.changes(keys, *after), Vec::new());
+        let due = self.changes(keys, *after);
+        let mut received = Vec::new();
         for answer in answers {
             let EtcdReply::Store(reply) = answer else { return None };
             // A compaction ends the watch.

@@ -529,7 +529,8 @@ mod tests {
         assert_eq!(values(&at(&mut store, 2)), ["1"]);
         assert_eq!(at(&mut store, 5).result, StoreResult::Future);
         let watch = |after| StoreOp::Watch { keys: Keys::One("a".into()), after, checked: after };
-        let (mut old, mut new) = (watch(1), watch(4));
+        let mut old = watch(1);
+        let mut new = watch(4);
         let Some(StoreResult::Changes { after: 1, changes }) =
             store.news(&mut old).map(|r| r.result)
         else {

@@ -313,7 +313,8 @@ impl Protocol for Redis {
     }
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
-        let (config, sentinels) = (options.config, with_sentinels(options.added));
+        let config = options.config;
+        let sentinels = with_sentinels(options.added);
         let waits = sentinels.is_some_and(|it| it.wait_replicas > 0);
         let needs_replicas = sentinels.is_some_and(|it| it.min_replicas_to_write > 0);
         // TILT mode and the correction of roles take up to a minute. Several elections in a row can fail.

@@ -143,7 +143,8 @@ mod tests {
 
     /// Whether a server may give this reply to a second client, 1 s after a grant for 5 s and a jump of its clock.
     fn is_allowed(jump: Span, reply: Reply) -> bool {
-        let (node, settings) = (NodeId(0), Settings { nodes: 1, ..Settings::default() });
+        let node = NodeId(0);
+        let settings = Settings { nodes: 1, ..Settings::default() };
         let mut world =
             World::<Instance>::new(settings, Default::default(), Vec::new(), Default::default(), 1);
         world.start(&mut ());

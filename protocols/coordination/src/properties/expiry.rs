@@ -28,7 +28,8 @@ impl Expiry {
             self.0.insert(session, (sender, report.now()));
             let expiries = || leases.open.values().map(|(expiry, _)| expiry);
             let why = || {
-                let (right, actual) = (list(&mut expiries()), list(&mut timeouts.iter()));
+                let right = list(&mut expiries());
+                let actual = list(&mut timeouts.iter());
                 format!(
                     "the open sessions must expire after [{right}], but the service has the timeouts [{actual}]"
                 )

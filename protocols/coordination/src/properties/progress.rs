@@ -60,7 +60,8 @@ impl Progress {
         let deadline = attempt * u64::from(SETBACKS) + clients.timeout * u64::from(*nodes);
         let mut sessions = Sessions::default();
         (sessions.expiry, sessions.healed) = (expiry, clients.persists_from);
-        let (operations, workers) = (clients.operations, vec![Worker::default(); workers as usize]);
+        let operations = clients.operations;
+        let workers = vec![Worker::default(); workers as usize];
         Progress { sessions, operations, workers, completed: 0, turn, deadline }
     }
 
@@ -227,7 +228,8 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
         self.progress.sessions.may_finish = clients.operations > 0;
     }
     fn see(&mut self, act: &ClientAct<'_, S>) {
-        let (progress, is_random) = (&mut self.progress, self.goal == Goal::Answers);
+        let progress = &mut self.progress;
+        let is_random = self.goal == Goal::Answers;
         if act.client.index() >= progress.workers.len() {
             return;
         }

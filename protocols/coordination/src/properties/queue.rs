@@ -44,7 +44,9 @@ impl QueueCheck {
         // A semaphore can wake a client twice for the same key. A sequential node ends only once.
         samples[*sample] += u64::from(self.for_recipes || !woken.contains(&client));
         woken.push(client);
-        let (first, low, high) = (woken[0], woken[0].min(client), woken[0].max(client));
+        let first = woken[0];
+        let low = woken[0].min(client);
+        let high = woken[0].max(client);
         let why = || match self.for_recipes {
             true => {
                 format!("the end of {key} woke {first} and {client}, but only one can continue")

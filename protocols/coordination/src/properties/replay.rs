@@ -102,7 +102,8 @@ impl<S: Service> Replay<S> {
         let Watch { client, replica, op, answers } = &self.watches[receipt.watch];
         let (property, wrong) = oracle.judge_answer(op, &answers[receipt.answer]);
         let why = |wrong| {
-            let (op, answer) = (S::show_op(op), S::show_reply(&answers[receipt.answer]));
+            let op = S::show_op(op);
+            let answer = S::show_reply(&answers[receipt.answer]);
             format!("{replica} answered \"{op}\" of {client} with \"{answer}\", but {wrong}")
         };
         self.report.advance(receipt.at, receipt.step);
@@ -113,7 +114,8 @@ impl<S: Service> Replay<S> {
         let Watch { client, replica, op, answers } = &self.watches[self.places[&watch]];
         let Some(is_served) = oracle.is_served(op, answers) else { return };
         let why = || {
-            let (op, revision) = (S::show_op(op), oracle.revision());
+            let op = S::show_op(op);
+            let revision = oracle.revision();
             let what = if answers.is_empty() {
                 "got no answer"
             } else {
@@ -130,7 +132,8 @@ impl<S: Service> Replay<S> {
     fn replay(&mut self, oracle: &mut dyn Oracle<S>, order: &[&Operation<S>]) -> bool {
         let (mut named, mut others) = in_turn(&self.receipts);
         let mut witnessed = self.delivery.by_witness(self.report.now());
-        let (mut service, mut expiry) = (S::default(), Expiry::default());
+        let mut service = S::default();
+        let mut expiry = Expiry::default();
         for operation in order {
             while let Some(receipt) = named.pop_if(|one| one.revision <= Some(oracle.revision())) {
                 self.judge_answer(oracle, receipt);
@@ -183,8 +186,8 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
             && let Some(&watch) = self.places.get(&id)
         {
             if let ClientCause::Answer(Answer::Done(reply)) = act.cause {
-                let (answers, revision) =
-                    (&mut self.watches[watch].answers, oracle.revision_of(reply));
+                let answers = &mut self.watches[watch].answers;
+                let revision = oracle.revision_of(reply);
                 self.receipts.push(Receipt { watch, answer: answers.len(), revision, at, step });
                 answers.push(reply.clone());
             } else {
@@ -210,7 +213,8 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
                 ClientEffect::Ask { to, request }
                     if S::is_watch(&request.op) && request.id.number != CONNECTION =>
                 {
-                    let (client, op) = (act.client, request.op.clone());
+                    let client = act.client;
+                    let op = request.op.clone();
                     let (replica, in_a_row) = self.newest.entry(client).or_default();
                     (*replica, *in_a_row) = (*to, if replica == to { *in_a_row + 1 } else { 1 });
                     if self.moves && self.nodes > 1 && *in_a_row == SAME_REPLICA {

@@ -144,9 +144,11 @@ impl Sessions {
     }
 
     fn wake(&mut self, client: NodeId) {
-        let ((_, lasts), poll) = (self.lasts(), self.habits.rules.renewal_check);
-        let (own, now, expiry) =
-            (self.clients.entry(client).or_default(), self.report.now(), self.expiry);
+        let (_, lasts) = self.lasts();
+        let poll = self.habits.rules.renewal_check;
+        let own = self.clients.entry(client).or_default();
+        let now = self.report.now();
+        let expiry = self.expiry;
         (own.ends_turn, own.is_outdated) = (false, false);
         let Some((session, renewed)) = own.session.filter(|_| !own.drifts) else { return };
         let why = if now > own.informed.max(renewed + lasts) {
@@ -167,7 +169,8 @@ impl Sessions {
 
     /// After a pause, a client handles old answers before its timers. It must look at the time itself.
     fn enter(&mut self, client: NodeId) {
-        let (own, (_, lasts)) = (&self.clients[&client], self.lasts());
+        let own = &self.clients[&client];
+        let (_, lasts) = self.lasts();
         if own.session.is_none_or(|(_, renewed)| !own.drifts && self.report.now() > renewed + lasts)
         {
             let why = format!("{client} took the lock although the time of its session was over");
@@ -176,7 +179,8 @@ impl Sessions {
     }
 
     fn call(&mut self, id: RequestId, purpose: Purpose) {
-        let (client, own) = (id.client, self.clients.entry(id.client).or_default());
+        let client = id.client;
+        let own = self.clients.entry(id.client).or_default();
         // A renewal that bypasses the log has no end of its own. Another one replaces it.
         if matches!(purpose, Purpose::Renew(_) | Purpose::Open) {
             let new = (id.number >= FIRST_RENEWAL).then_some(id);
@@ -201,7 +205,8 @@ impl Sessions {
     fn end(&mut self, id: RequestId, status: Status) {
         let Some((purpose, sent)) = self.calls.remove(&id) else { return };
         let (lasts, _) = self.lasts();
-        let (own, now) = (self.clients.entry(id.client).or_default(), self.report.now());
+        let own = self.clients.entry(id.client).or_default();
+        let now = self.report.now();
         (own.ends_turn, own.is_outdated) =
             (purpose == Purpose::Outside, status == Status::Outdated);
         if purpose != Purpose::Outside {
@@ -224,8 +229,9 @@ impl Sessions {
 
     fn give_up(&mut self, client: NodeId) {
         let (lasts, _) = self.lasts();
-        let (own, now, expiry) =
-            (self.clients.entry(client).or_default(), self.report.now(), self.expiry);
+        let own = self.clients.entry(client).or_default();
+        let now = self.report.now();
+        let expiry = self.expiry;
         let Some((session, renewed)) = own.session.take().filter(|_| !own.ends_turn) else {
             return;
         };

@@ -44,7 +44,8 @@ impl<C: Coordinator> Runner<C> {
         let mut session = Session::new(settings, TIMERS, settings.load.expiry);
         session.watch.replica = index;
         let program = Program::new(&settings.load, index, workers);
-        let (queue, outside) = ([Call::Open(settings.load.expiry)].into(), None);
+        let queue = [Call::Open(settings.load.expiry)].into();
+        let outside = None;
         Runner { session, workers, program, queue, busy: false, outside, revision: 0, stale: 0 }
     }
 
@@ -112,7 +113,8 @@ impl<C: Coordinator> Runner<C> {
 
     fn on_result(&mut self, call: Call, result: Option<CallResult>, ctx: &mut Context<C>) {
         self.busy = false;
-        let (expiry, asked) = (self.session.load().expiry, self.session.asked);
+        let expiry = self.session.load().expiry;
+        let asked = self.session.asked;
         // The program waits only for its last call.
         let is_awaited = self.queue.iter().all(|next| matches!(next, Call::Renew(_)));
         match (&call, result) {

@@ -95,7 +95,8 @@ impl Database {
         let Some(pay) = S::payment(&request.op) else { return };
         if !self.answers.contains_key(&request.id) {
             let paid = self.pay(request.id.client, pay);
-            let (lock, token) = (LOCK, pay.token);
+            let lock = LOCK;
+            let token = pay.token;
             ctx.claim(match paid {
                 Paid::Made(_) => Fact::Writes { lock, token },
                 Paid::Refused { .. } => Fact::Rejects { lock, token },

@@ -111,7 +111,8 @@ pub fn stops_in_time(added: &Added) -> bool {
 
 /// The promises that remain with these options. Those that a pause lifts need a holder that stops in time.
 pub fn promises(all: &[ServicePromise], added: &Added) -> Vec<ServicePromise> {
-    let (application, stops_in_time) = (added.get::<Application>(), stops_in_time(added));
+    let application = added.get::<Application>();
+    let stops_in_time = stops_in_time(added);
     let weaken = |&promise: &ServicePromise| {
         let is_exclusive =
             promise.property == MUTUAL_EXCLUSION.name || promise.except.contains(&FaultKind::Pause);

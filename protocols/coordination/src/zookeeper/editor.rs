@@ -93,7 +93,8 @@ impl Editor {
             TreeResult::Children(_) => Change::Children,
             _ => Change::Creation,
         };
-        let (path, after) = (path.clone(), reply.zxid);
+        let path = path.clone();
+        let after = reply.zxid;
         self.ask_replica(1, TreeOp::Watch { session, path, change, after, fired: false }, ctx);
     }
 
@@ -132,7 +133,8 @@ impl Editor {
         let version = known.filter(|_| ctx.rng().below(3) > 0);
         match ctx.rng().below(10) {
             0..=3 => {
-                let (ephemeral, sequential) = (ctx.rng().below(3) == 0, ctx.rng().below(5) == 0);
+                let ephemeral = ctx.rng().below(3) == 0;
+                let sequential = ctx.rng().below(5) == 0;
                 Edit::Create { path, data, ephemeral, sequential }
             }
             4 | 5 => Edit::Delete { path, version },

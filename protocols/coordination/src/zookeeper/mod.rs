@@ -98,7 +98,8 @@ impl Model for ZooKeeperService {
         Some(Box::new(Exactly(Box::new(TreeRules::default()))))
     }
     fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
-        let (locks, patience) = (clients.load.recipe == Recipe::Lock, lock::patience(clients));
+        let locks = clients.load.recipe == Recipe::Lock;
+        let patience = lock::patience(clients);
         let mut all =
             unused_settings(&[("work", locks), ("fenced", locks), ("local-reads", locks)], false);
         if locks && patience != clients.patience {

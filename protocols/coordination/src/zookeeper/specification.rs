@@ -155,8 +155,8 @@ impl TreeRules {
                 require_valid(&path)?;
                 require(parent.owner == 0, Refusal::EphemeralParent)?;
                 require(self.node(&path, None).is_err(), Refusal::NodeExists)?;
-                let ([created, changed, listed], owner) =
-                    ([next; 3], session * u64::from(ephemeral));
+                let [created, changed, listed] = [next; 3];
+                let owner = session * u64::from(ephemeral);
                 let node = Node { data, version: 0, created, changed, listed, creates: 0, owner };
                 self.set_child(&path, Some(node));
                 Ok(path)
@@ -166,7 +166,8 @@ impl TreeRules {
 
     /// Creates or deletes a node at the next zxid.
     fn set_child(&mut self, path: &str, node: Option<Node>) {
-        let (above, listed) = (split(path).0, self.zxid + 1);
+        let above = split(path).0;
+        let listed = self.zxid + 1;
         let parent = self.nodes.keys[above].clone();
         let creates = parent.creates.wrapping_add(node.is_some().into());
         self.nodes.set(listed, above, Some(Node { listed, creates, ..parent }));
@@ -225,8 +226,8 @@ impl TreeRules {
         let of_list = |one: &Recorded<Node>| {
             one.creates_or_deletes() && (one.key == path || split(&one.key).0 == path)
         };
-        let (mut since, exists) =
-            (self.nodes.after(after).iter(), self.nodes.keys.contains_key(path));
+        let mut since = self.nodes.after(after).iter();
+        let exists = self.nodes.keys.contains_key(path);
         match change {
             Change::Creation => exists.then_some(Event::Created),
             _ if !exists => Some(Event::Deleted),
@@ -304,7 +305,8 @@ mod tests {
             [(3, [true, false, false]), (2, [true, true, false]), (4, [false; 3])]
         {
             let accepts = |event| {
-                let (path, change) = ("/a".to_owned(), Change::Node);
+                let path = "/a".to_owned();
+                let change = Change::Node;
                 let result = TreeResult::Event { path: path.clone(), event };
                 let watch = ZooKeeperOp::Tree(TreeOp::Watch {
                     session: 1,

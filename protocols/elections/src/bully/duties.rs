@@ -205,7 +205,8 @@ impl Duties {
     }
 
     fn answer(&mut self, from: NodeId, what: Ask, number: u64, turn: &Turn<'_>) -> Due {
-        let (election, standing) = (Some((number, from)), turn.node.standing);
+        let election = Some((number, from));
+        let standing = turn.node.standing;
         if what == Ask::Halt && from > turn.me && election > self.halted {
             (self.halted, self.request) = (election, None);
             must("halt", standing == Standing::Waits && turn.sets(Timer::Coordinator).is_some())?;

@@ -118,7 +118,8 @@ impl Bully {
     /// that were down.
     pub(super) fn check_members(&mut self, ctx: &mut Context<Self>) {
         let number = self.reorganisation.number;
-        let (all, members) = (ctx.peers(), self.reorganisation.up.clone());
+        let all = ctx.peers();
+        let members = self.reorganisation.up.clone();
         let skipped = self.bugs.on(Bug::BullyCheckSkipped);
         for node in all.filter(|node| !skipped || members.contains(node)) {
             ctx.send(node, Message::Ask { what: Ask::AreYouNormal, number });

@@ -112,7 +112,8 @@ impl Duties {
     }
 
     fn receive(&self, token: &Token, turn: &Turn<'_>) -> Due {
-        let (me, takes_part) = (turn.me, self.standing == Some(Standing::TakesPart));
+        let me = turn.me;
+        let takes_part = self.standing == Some(Standing::TakesPart);
         let forwards = |limit: usize| {
             let is_it = |it: &Token| {
                 (it.epoch, it.hops, &it.says) == (token.epoch, token.hops + 1, &token.says)
@@ -171,10 +172,9 @@ impl Duties {
             }
             Cause::Timer(Timer::Ack(place)) => match self.unacknowledged.remove(&place) {
                 Some((own, tried)) if tried < ring.successors.len() => {
-                    let (next, is_it) = (
-                        ring.successors[tried],
-                        |it: &_| matches!(it, Message::Pass { number, .. } if *number == own),
-                    );
+                    let next = ring.successors[tried];
+                    let is_it =
+                        |it: &_| matches!(it, Message::Pass { number, .. } if *number == own);
                     self.unacknowledged.insert(place, (own, tried + 1));
                     turn.expects(
                         "try the next successor",

@@ -68,7 +68,8 @@ impl Ring {
             *slot = None;
             return;
         }
-        let (token, number) = (passed.token.clone(), passed.number);
+        let token = passed.token.clone();
+        let number = passed.number;
         let Some(&to) = self.successors.get(passed.tried) else {
             *slot = None;
             return self.on_token(&token, ctx);

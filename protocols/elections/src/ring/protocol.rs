@@ -57,7 +57,8 @@ impl Protocol for Ring {
     }
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
-        let (config, algorithm) = (options.config, options.algorithm);
+        let config = options.config;
+        let algorithm = options.algorithm;
         Description::<Self>::new()
             .promise(SYNCHRONOUS, &[LEADERS_AGREE, HIGHEST_LEADS, NO_LOWER_LEADER, BOUNDED_HOPS])
             .promise(SYNCHRONOUS, &[LIST_ONCE, SMALLER_SWALLOWED, OWN_NAME_ONCE])

@@ -168,7 +168,8 @@ impl Account {
 
     /// Compares the messages with those that were due, and returns their number.
     fn balance(&mut self, rules: &Rules) -> Result<u64, String> {
-        let (due, sent) = (std::mem::take(&mut self.due), std::mem::take(&mut self.sent));
+        let due = std::mem::take(&mut self.due);
+        let sent = std::mem::take(&mut self.sent);
         for (kind, name) in NAMES.iter().enumerate() {
             let (sent, due) = (sent[kind], sent[kind].clamp(due[kind].0, due[kind].1));
             if sent != due {
@@ -224,8 +225,8 @@ impl Calls {
                     account.note_message(message);
                 }
                 Effect::SetTimer { after, .. } => {
-                    let (clock, ends_round) =
-                        (nodes.clock(step.machine, step.at), matches!(step.cause, Cause::Timer(_)));
+                    let clock = nodes.clock(step.machine, step.at);
+                    let ends_round = matches!(step.cause, Cause::Timer(_));
                     account.has_timer =
                         !account.has_timer && is_on_time(&node.rules, clock, *after, ends_round);
                 }

@@ -87,7 +87,8 @@ impl Interest {
 
     /// The number of rumours for this many peers, at least and at most.
     pub fn pass_on(&mut self, peers: u64, contacts: &mut Contacts<'_>) -> (u64, u64) {
-        let (rules, mut sum) = (contacts.rules, (0, 0));
+        let rules = contacts.rules;
+        let mut sum = (0, 0);
         for hot in self.0.iter_mut().filter(|hot| !(rules.lockstep && hot.is_fresh)) {
             let (least, most) =
                 if rules.feedback { (peers, peers) } else { contacts.spend(hot, peers) };

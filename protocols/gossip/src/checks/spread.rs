@@ -119,14 +119,17 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
 
     fn highlights(&self) -> Vec<Highlight> {
         let highlights = self.made_by(self.due.get()).take(MOST_HIGHLIGHTS).map(|update| {
-            let (Update { data, arrivals, .. }, nodes, took) =
-                (update, self.nodes, Span(update.longest));
-            let (origin, at) = (NodeId(update.origin), update.made + took);
+            let Update { data, arrivals, .. } = update;
+            let nodes = self.nodes;
+            let took = Span(update.longest);
+            let origin = NodeId(update.origin);
+            let at = update.made + took;
             // Its arrivals then include those of the newer update, which may have taken another way.
             let mut others = self.made_by(at).filter(|other| !std::ptr::eq(*other, update));
             if let Some(newer) = others.find(|other| other.data.has(data) && !data.has(&other.data))
             {
-                let (at, by) = (newer.made.max(update.made), NodeId(newer.origin));
+                let at = newer.made.max(update.made);
+                let by = NodeId(newer.origin);
                 let text = format!("`{data:?}` from {origin} is superseded by an update from {by}");
                 return Highlight { at, text, kind: "updates that were superseded on their way" };
             }
@@ -148,7 +151,8 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
         // Later updates may still be on their way when the run ends.
         let due: Vec<_> = self.made_by(outcome.rhythm.heal).collect();
         let Some(rules) = self.rules.filter(|_| !due.is_empty()) else { return };
-        let (count, nodes) = (due.len() as u64, u64::from(outcome.nodes));
+        let count = due.len() as u64;
+        let nodes = u64::from(outcome.nodes);
         let arrivals: u64 = due.iter().map(|update| update.arrivals).sum();
         let delays: u128 = due.iter().map(|update| update.delays).sum();
         let missed = (count * nodes).saturating_sub(arrivals);
@@ -206,7 +210,8 @@ impl<R: Inspect> Spread<R> {
         self.made_by(before).find_map(|update| {
             let (lacks, _) = nodes.live().find(|(_, node)| !self.is_at(update, node))?;
             let (has, _) = nodes.live().find(|(_, node)| self.is_at(update, node))?;
-            let (lacks, has) = (nodes.identity(lacks), nodes.identity(has));
+            let lacks = nodes.identity(lacks);
+            let has = nodes.identity(has);
             Some(format!("{lacks} had not caught up with `{:?}`, unlike {has},", update.data))
         })
     }
@@ -225,8 +230,8 @@ impl<R: Inspect> Spread<R> {
     }
 
     fn add(&mut self, data: R, step: &Step<'_, R>) {
-        let (place, key) =
-            (self.updates.len(), data.marks().into_iter().next().map(|(key, _)| key));
+        let place = self.updates.len();
+        let key = data.marks().into_iter().next().map(|(key, _)| key);
         let previous = self.latest.insert((step.machine, key), place);
         let previous = previous.filter(|previous| data.has(&self.updates[*previous].data));
         if let Some(previous) = previous {
@@ -253,8 +258,8 @@ impl<R: Inspect> Spread<R> {
             only.stays_open(replica, step);
             return;
         }
-        let (updates, (known, first)) =
-            (&mut self.updates, self.lacking.entry(step.machine).or_default());
+        let updates = &mut self.updates;
+        let (known, first) = self.lacking.entry(step.machine).or_default();
         let new = std::mem::replace(known, updates.len())..updates.len();
         first.extend(new.filter(|place| {
             updates[*place].previous.is_none_or(|previous| !updates[previous].is_open(step.machine))

@@ -56,7 +56,8 @@ impl Invariant<Node> for NoLostUpdate {
                 }
             }
             self.compared += 1;
-            let (has, due) = (object.value(), due.get_or_insert_with(|| view.value(name)));
+            let has = object.value();
+            let due = due.get_or_insert_with(|| view.value(name));
             if has != *due {
                 let node = step.node;
                 let why =
@@ -129,7 +130,8 @@ impl Invariant<Node> for StrongConvergence {
         self.forget_old_values(nodes.len());
         for (name, _, object) in touched(nodes, step) {
             self.counts.insert((name, step.machine), object.seen.sum());
-            let (node, has) = (step.node, object.value());
+            let node = step.node;
+            let has = object.value();
             let known = self.first.entry((name, object.seen.clone()));
             let (first, had) = known.or_insert_with(|| (node, has.clone()));
             self.compared += u64::from(*first != node);

@@ -44,7 +44,8 @@ impl Object {
     }
 
     fn update(&mut self, op: Op, site: &Site<Bugs>) {
-        let (node, bugs) = (site.id, site.policy);
+        let node = site.id;
+        let bugs = site.policy;
         self.seen.widen(site.nodes as usize);
         self.seen.increment(node);
         let dot = (node, self.seen.get(node));

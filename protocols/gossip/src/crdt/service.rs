@@ -164,8 +164,10 @@ impl Workload for Collaborator {
     fn next(&mut self, ctx: &mut ClientContext<Objects>) -> Op {
         let rng = ctx.rng();
         let object = self.object.unwrap_or(DataType::ALL[rng.index(DataType::ALL.len())]);
-        let (index, value) = (rng.below(CHOICES) as u16, rng.below(100) as i32);
-        let (small, grows) = (i32::from(index) + 1, rng.chance(Chance::percent(60)));
+        let index = rng.below(CHOICES) as u16;
+        let value = rng.below(100) as i32;
+        let small = i32::from(index) + 1;
+        let grows = rng.chance(Chance::percent(60));
         match object {
             _ if !rng.chance(self.writing) => Op::Read(object),
             DataType::Counter => Op::Count(if grows { small } else { -small }),

@@ -48,8 +48,8 @@ impl History {
             Op::Insert { index, .. } => (Vec::new(), shown.take(index.into()).next_back()),
             _ => (Vec::new(), None),
         };
-        let (dot, clears) =
-            ((node, view.seen.get(node) + 1), view.clears + u32::from(op == Op::Clear));
+        let dot = (node, view.seen.get(node) + 1);
+        let clears = view.clears + u32::from(op == Op::Clear);
         self.0.insert(dot, Event { op, time: view.seen.sum(), removes, left, clears });
         self.deliver(view, &[dot]);
     }
@@ -99,7 +99,8 @@ impl View {
         if of != DataType::List {
             return self.shown.keys().copied().collect();
         }
-        let (mut order, mut stack) = (Vec::new(), vec![None]);
+        let mut order = Vec::new();
+        let mut stack = vec![None];
         while let Some(parent) = stack.pop() {
             order.extend(parent.filter(|dot| self.shown.contains_key(dot)));
             let children = self.inserts.range((parent, 0, (NodeId(0), 0))..);

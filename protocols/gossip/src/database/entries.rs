@@ -58,7 +58,8 @@ impl Entry {
 impl Entries {
     /// Merges one entry. Returns the winner if this changed anything.
     fn merge_entry(&mut self, key: Key, mut new: Entry, site: &Site<Policy>) -> Option<Entry> {
-        let (old, bugs) = (self.0.get(&key).copied(), site.policy.bugs);
+        let old = self.0.get(&key).copied();
+        let bugs = site.policy.bugs;
         match old {
             Some(old) if old.is_dormant && new.value.is_some() && new.version < old.version => {
                 new = Entry { version: Version { activated: site.wall.0, ..old.version }, ..old };

@@ -50,7 +50,8 @@ impl Followed {
     ) -> Result<u64, Violation> {
         let wall =
             self.offset.map(|offset| nodes.clock(step.machine, step.at).0.wrapping_add(offset));
-        let (count, mut expired) = (nodes.len() as u32, 0);
+        let count = nodes.len() as u32;
+        let mut expired = 0;
         for (key, old) in &self.entries.0 {
             let has = node.replica.0.get(key);
             let Some(keep) = node.policy.keep.filter(|_| old.value.is_none()) else {
@@ -118,7 +119,8 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
-        let (me, own) = (step.node, self.followed.entry(step.machine).or_default());
+        let me = step.node;
+        let own = self.followed.entry(step.machine).or_default();
         let mut verdict = Ok(());
         match (&step.cause, own_update(step)) {
             (Cause::Boot, _) => *own = Followed { entries: node.replica.clone(), offset: None },
@@ -175,7 +177,8 @@ mod tests {
         };
         for stays_dormant in [false, true] {
             let entries = Entries([(Key(1), entry(None, 2, true))].into());
-            let (deleted, has) = (entry(Some(7), 1, false), entry(None, 2, stays_dormant));
+            let deleted = entry(Some(7), 1, false);
+            let has = entry(None, 2, stays_dormant);
             let verdict = Followed { entries, offset: None }.on_arrival(
                 Key(1),
                 &deleted,

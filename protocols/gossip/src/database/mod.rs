@@ -56,7 +56,8 @@ impl Protocol for Gossip<Entries> {
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         // A node can be away for longer than any certificate lasts. The delete is then undone.
-        let (rules, expires) = (options.rules(), options.keep_certificates.is_some());
+        let rules = options.rules();
+        let expires = options.keep_certificates.is_some();
         gossips::<Self>(rules)
             .promise(
                 CRASH_RECOVERY,
@@ -80,7 +81,8 @@ fn deletes(setup: &Setup<'_, Gossip<Entries>>) -> bool {
 }
 
 fn warnings(setup: &Setup<'_, Gossip<Entries>>) -> Vec<SettingWarning> {
-    let (mut all, nodes) = (setup.config.rules().warnings(), setup.settings.nodes);
+    let mut all = setup.config.rules().warnings();
+    let nodes = setup.settings.nodes;
     if !deletes(setup) {
         let ignored = |key| SettingWarning::ignored(key, "no client deletes a key");
         all.extend(["keep-certificates", "dormant"].map(ignored));

@@ -100,7 +100,10 @@ mod tests {
         world.start(&mut Digest::default());
         let mut hearsay = Hearsay::default();
         let mut see = |machine, cause| {
-            let (at, node, kinds, effects) = (Time::ZERO, NodeId(machine), Kinds::NONE, &[]);
+            let at = Time::ZERO;
+            let node = NodeId(machine);
+            let kinds = Kinds::NONE;
+            let effects = &[];
             let step = Step {
                 at,
                 number: 1,

@@ -103,7 +103,8 @@ impl<R: Replica> Process for Gossip<R> {
         }
         self.is_asleep = !self.has_calls();
         if !self.is_asleep {
-            let (now, round) = (ctx.now().0, self.rules.round.0);
+            let now = ctx.now().0;
+            let round = self.rules.round.0;
             let after = match self.rules.lockstep {
                 // A timer can be a little early or late.
                 true => (now + round / 2).next_multiple_of(round) - now,
@@ -179,7 +180,8 @@ impl<R: Replica> Gossip<R> {
     fn wake(&mut self, ctx: &mut Context<Self>) {
         if self.is_asleep && self.has_calls() {
             self.is_asleep = false;
-            let (now, round) = (ctx.now().0, self.rules.round.0);
+            let now = ctx.now().0;
+            let round = self.rules.round.0;
             let after = match self.rules.lockstep {
                 true => now.next_multiple_of(round) - now,
                 false => ctx.rng().below(round),
@@ -190,7 +192,8 @@ impl<R: Replica> Gossip<R> {
 
     /// A random other node.
     fn peer(&self, ctx: &mut Context<Self>) -> NodeId {
-        let (me, others) = (ctx.id().0, u64::from(ctx.nodes() - 1));
+        let me = ctx.id().0;
+        let others = u64::from(ctx.nodes() - 1);
         let peer = match self.rules.same_peer {
             true => Rng::named(1, me.into()).below(others),
             false => ctx.rng().below(others),

@@ -48,7 +48,8 @@ impl HappenedBefore {
             causes |= self.through(|seen| seen.event.id == message.id);
         }
         let is_update = matches!(step.cause, Cause::Request(one) if one.op.1 == Command::Update);
-        let (node, event) = (step.node, event.clone());
+        let node = step.node;
+        let event = event.clone();
         let new = Seen { node, event, is_update, is_undone: false, is_public: false, causes };
         let mut verdict = Ok(());
         for (place, old) in self.window.iter().enumerate().filter(|(_, old)| !old.is_undone) {
@@ -78,7 +79,8 @@ fn at_most(first: &VectorClock, second: &VectorClock) -> bool {
 }
 
 fn compare(old: &Seen, new: &Seen, is_cause: bool) -> Result<(), Violation> {
-    let (first, second) = (&old.event, &new.event);
+    let first = &old.event;
+    let second = &new.event;
     let property = if is_cause && first.lamport >= second.lamport {
         CLOCK_CONDITION
     } else if at_most(&first.vector, &second.vector) != is_cause

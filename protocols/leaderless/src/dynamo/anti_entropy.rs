@@ -27,7 +27,8 @@ impl Dynamo {
             true => siblings.iter().count() as u64,
             false => siblings.digest(),
         };
-        let (old, new) = (digest(&self.siblings(key)), digest(new));
+        let old = digest(&self.siblings(key));
+        let new = digest(new);
         for peer in self.partners(key) {
             self.tree(peer).update(key, old, new);
         }

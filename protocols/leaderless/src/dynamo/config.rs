@@ -156,7 +156,8 @@ impl Config {
                 return Some(format!("{name} is {time}; write a time from 1ms to 1h"));
             }
         }
-        let (changes, moves) = (&self.ring_changes, !self.ring_changes.is_empty());
+        let changes = &self.ring_changes;
+        let moves = !self.ring_changes.is_empty();
         let repeats = changes.iter().enumerate().any(|(at, one)| {
             let last = changes[..at].iter().rfind(|earlier| earlier.node() == one.node());
             last.is_some_and(|last| last.join.is_some() == one.join.is_some())
@@ -247,7 +248,8 @@ impl Config {
             .filter(|(_, value)| *value > least);
         let mut all: Vec<_> =
             lowered.map(|(key, _)| SettingWarning::changed(key, least, &small)).collect();
-        let (asked, possible) = (self.ring_changes.len(), self.rings(nodes).len() - 1);
+        let asked = self.ring_changes.len();
+        let possible = self.rings(nodes).len() - 1;
         if possible < asked {
             let why = "a change must name a node of the cluster, and leave one on the ring";
             all.push(SettingWarning::changed(
@@ -258,8 +260,8 @@ impl Config {
         }
         let has_join = self.ring_changes.iter().any(|one| one.join.is_some());
         let Config { n, r, w, .. } = self.within(nodes);
-        let (everywhere, alone) =
-            ("every node is a replica of every key", "each key has only one replica");
+        let everywhere = "every node is a replica of every key";
+        let alone = "each key has only one replica";
         for (key, is_ignored, why) in [
             ("sloppy", n == nodes, everywhere),
             ("virtual-nodes", n == nodes, everywhere),

@@ -141,7 +141,8 @@ impl Dynamo {
             Conflicts::Siblings => self.causal_stamp(key, &seen.clock, ctx.nodes()),
             Conflicts::LastWriteWins => Stamp::Wall { millis: ctx.wall().0 / Span::millis(1).0 },
         };
-        let (id, parents) = (ctx.rng().bits(), seen.versions.clone());
+        let id = ctx.rng().bits();
+        let parents = seen.versions.clone();
         let expires = self.config.tombstones == Tombstones::Expire && value.items().is_empty();
         let deleted = expires.then(|| ctx.wall());
         let mut siblings =

@@ -63,12 +63,14 @@ mod tests {
 
     #[test]
     fn one_different_key_costs_two_hashes_for_each_level() {
-        let (mut one, mut other) = (MerkleTree::new(8), MerkleTree::new(8));
+        let mut one = MerkleTree::new(8);
+        let mut other = MerkleTree::new(8);
         (0..1_000).for_each(|key| one.update(Key(key), 0, 5));
         (0..1_000).rev().for_each(|key| other.update(Key(key), 0, 5));
         assert_eq!(one, other);
         other.update(Key(77), 5, 6);
-        let (mut branches, mut sent) = (one.differing(&[(ROOT, other.hash(ROOT))]), 0);
+        let mut branches = one.differing(&[(ROOT, other.hash(ROOT))]);
+        let mut sent = 0;
         while !one.is_leaf(branches[0]) {
             let hashes = other.children(&branches);
             sent += hashes.len();

@@ -53,7 +53,8 @@ impl Protocol for Dynamo {
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let siblings = config.conflicts == Conflicts::Siblings;
-        let (keeps, streams) = (config.tombstones == Tombstones::Keep, !config.joins_empty());
+        let keeps = config.tombstones == Tombstones::Keep;
+        let streams = !config.joins_empty();
         let overlap =
             siblings && keeps && streams && !config.sloppy && config.r + config.w > config.n;
         let writes_back = overlap && config.read_repair == ReadRepair::Blocking;

@@ -85,7 +85,8 @@ impl Dynamo {
         siblings: Siblings,
         ctx: &mut Ctx,
     ) {
-        let (key, is_read) = (request.op.key, phase == Phase::Read);
+        let key = request.op.key;
+        let is_read = phase == Phase::Read;
         let mut replicas = self.replicas(key);
         let pending = self.pending(key).filter(|_| !is_read);
         replicas.extend(pending);
@@ -144,14 +145,16 @@ impl Dynamo {
     fn attempt(&mut self, id: RoundId, round: &mut Round, ctx: &mut Ctx) -> bool {
         round.attempts += 1;
         round.timeout = ctx.now() + self.config.timeout;
-        let (key, mut has_asked) = (round.request.op.key, false);
+        let key = round.request.op.key;
+        let mut has_asked = false;
         for at in round.unanswered() {
             match self.substitute(round, round.seats[at], ctx.now()) {
                 Some(node) => round.seats[at].node = node,
                 None if round.is_decided => continue,
                 None => {}
             }
-            let (seat, siblings) = (round.seats[at], round.siblings.clone());
+            let seat = round.seats[at];
+            let siblings = round.siblings.clone();
             let message = match round.phase {
                 Phase::Read => Message::Read { round: id, key },
                 Phase::Write(_) => Message::Write { round: id, key, siblings, hint: seat.hint() },

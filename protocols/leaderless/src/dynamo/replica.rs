@@ -107,7 +107,8 @@ impl Dynamo {
         // A write that follows a purge at another node can also replace a tombstone without having its counters.
         if self.config.tombstones != Tombstones::Keep && !self.bugs.on(Bug::PurgeForgetsCounter) {
             let own = |siblings: &Siblings| siblings.context().clock.get(self.me);
-            let (old, new) = (own(&self.siblings(key)), own(&stored.siblings));
+            let old = own(&self.siblings(key));
+            let new = own(&stored.siblings);
             if new < old {
                 self.counter = self.counter.max(old);
             }

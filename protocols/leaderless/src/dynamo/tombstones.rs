@@ -23,7 +23,8 @@ impl Dynamo {
             return;
         }
         let unit = if self.bugs.on(Bug::GraceInMilliseconds) { 1_000 } else { 1 };
-        let (grace, now) = (Span(self.config.tombstone_grace.0 / unit), ctx.wall());
+        let grace = Span(self.config.tombstone_grace.0 / unit);
+        let now = ctx.wall();
         for (key, stored) in self.data.clone() {
             if stored
                 .siblings
@@ -40,7 +41,8 @@ impl Dynamo {
         if self.config.tombstones != Tombstones::Reap || !round.siblings.are_tombstones() {
             return;
         }
-        let (key, digest) = (round.request.op.key, round.siblings.digest());
+        let key = round.request.op.key;
+        let digest = round.siblings.digest();
         let replicas = self.replicas(key);
         let have_answered = replicas.iter().all(|node| round.answers.contains_key(node))
             || self.bugs.on(Bug::ReapAfterQuorum) && round.is_decided;

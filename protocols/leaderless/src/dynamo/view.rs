@@ -16,7 +16,8 @@ impl Dynamo {
             status.add("keys", &format_args!("{key:?}"), &format_args!("{siblings:?}"), &note);
         }
         for ((replica, key), hint) in self.hints.iter() {
-            let (siblings, note) = (&hint.siblings, format!("for {replica}"));
+            let siblings = &hint.siblings;
+            let note = format!("for {replica}");
             status.add("hints", &format_args!("{key:?}"), &format_args!("{siblings:?}"), &note);
         }
         status

@@ -29,7 +29,8 @@ impl Protocol for ChandyLamport {
     }
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
-        let (config, mut under) = (options.config, CRASH_RECOVERY.to_vec());
+        let config = options.config;
+        let mut under = CRASH_RECOVERY.to_vec();
         under.retain(|kind| !kind.is_crash() && *kind != FaultKind::Restart);
         Description::<Self>::new()
             .promise_if(config.fifo, &under, &[CONSISTENT_CUT, CHANNEL_STATES, SNAPSHOT_TOTAL])

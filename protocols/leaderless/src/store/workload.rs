@@ -77,7 +77,8 @@ pub fn can_read(clients: &ClientsOf<Store>) -> bool {
 /// The options that have no effect on these clients.
 pub fn warnings(clients: &ClientsOf<Store>) -> Vec<SettingWarning> {
     use Business::{Carts, Objects, Shop, Tickets, Withdrawals};
-    let (business, writes) = (clients.load.business, clients.load.writes != Chance::percent(0));
+    let business = clients.load.business;
+    let writes = clients.load.writes != Chance::percent(0);
     let options = [
         ("keys", matches!(business, Objects | Carts), "this load has fixed keys"),
         ("deletes", writes && business == Objects, "these clients write no objects"),
@@ -207,7 +208,8 @@ impl Workload for Customer {
                 if self.load.business == Business::Carts
                     && values.iter().any(|cart| cart.items().len() >= FULL_CART)
                 {
-                    let (Key(full), carts) = (ended.op.key, u32::from(self.load.keys.get()));
+                    let Key(full) = ended.op.key;
+                    let carts = u32::from(self.load.keys.get());
                     let next = Key(full.saturating_add(carts));
                     let current = self.carts.entry(Key(full % carts)).or_insert(next);
                     *current = next.max(*current);

@@ -89,7 +89,8 @@ impl AddedConfig for Options {
 impl Options {
     /// Why Consul would refuse the sessions of these options, if it would.
     pub(super) fn session_complaint(&self, config: &Config) -> Option<String> {
-        let (ttl, least) = (config.session_ttl?, self.session_ttl_min?);
+        let ttl = config.session_ttl?;
+        let least = self.session_ttl_min?;
         let most = Span::secs(24 * 3_600);
         if ttl > most {
             return Some("session-ttl must be at most 24h; leave it out for no limit".to_owned());

@@ -83,7 +83,8 @@ impl Catalog {
         match query {
             Query::Key(key) => Reply::Entry(index, self.store.entries.get(&key).copied()),
             Query::Service(service) => {
-                let (all, healthy) = (self.store.members(service), self.healthy());
+                let all = self.store.members(service);
+                let healthy = self.healthy();
                 Reply::Service(index, all.iter().map(|one| (*one, healthy.contains(one))).collect())
             }
         }
@@ -131,7 +132,8 @@ impl Catalog {
             Call::Release(_) => {}
             Call::SetRule(client, resource, access) => self.rules.set(client, resource, access),
             Call::LookupIn(service) => {
-                let (mut all, members) = (self.healthy(), self.store.members(service));
+                let mut all = self.healthy();
+                let members = self.store.members(service);
                 all.retain(|one| members.contains(one) || self.bugs.on(Bug::LookupIgnoresService));
                 return Reply::Instances(all);
             }
@@ -327,7 +329,8 @@ mod tests {
     }
 
     fn create(catalog: &mut Catalog, checks: SessionChecks) -> Reply {
-        let (ttl, lock_delay) = (Some(Span::secs(10)), Span::secs(15));
+        let ttl = Some(Span::secs(10));
+        let lock_delay = Span::secs(15);
         call(catalog, Call::Create(Terms { owner: OWNER, node: NODE, checks, ttl, lock_delay }))
     }
 

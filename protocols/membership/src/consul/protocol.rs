@@ -75,9 +75,10 @@ impl Protocol for Agent {
     }
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
-        let (config, added) = (options.config, options.added);
-        let (usage, timers) =
-            (added.get::<Usage>(), config.check_interval.min(config.anti_entropy));
+        let config = options.config;
+        let added = options.added;
+        let usage = added.get::<Usage>();
+        let timers = config.check_interval.min(config.anti_entropy);
         let measures =
             [common::lock_measures(), crate::measures::swim(), crate::measures::consul()];
         let election_timeout =
@@ -131,7 +132,8 @@ impl Protocol for Agent {
 }
 
 fn promises<'a>(config: &Config, usage: &Usage) -> Description<'a, Agent> {
-    let (raft, added) = (config.raft(), Added::default());
+    let raft = config.raft();
+    let added = Added::default();
     let mut of_log = Raft::<Catalog>::describe(Configured::new(&raft, &added)).promised().to_vec();
     of_log.retain(|one| [LIVE_AGAIN.name, CATCH_UP.name].contains(&one.property));
     // The promises of a service usually come with `linearizable`.
@@ -191,7 +193,8 @@ fn recovery_time(config: &Config, added: &Added, settings: &Settings) -> Span {
 }
 
 fn validate(options: Configured<'_, Agent>) -> Option<String> {
-    let (config, added) = (options.config, options.added);
+    let config = options.config;
+    let added = options.added;
     if !added.get::<Mechanisms>().reconnect {
         return Some("reconnect must be true, because Consul's agents always reconnect".to_owned());
     }

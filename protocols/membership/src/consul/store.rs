@@ -65,7 +65,8 @@ impl Store {
     }
 
     pub fn write(&mut self, key: Key, write: Write, bugs: Bugs) -> Reply {
-        let (old, index) = (self.entries.get(&key).copied(), self.newest() + 1);
+        let old = self.entries.get(&key).copied();
+        let index = self.newest() + 1;
         let Entry { session: holder, locks, modified, .. } = old.unwrap_or_default();
         let is_current = |read| read == modified || bugs.on(Bug::CasIgnoresIndex);
         let (value, session, locks) = match write {

@@ -6,7 +6,8 @@ use common::Setup;
 use sim_core::{Chance, SettingWarning};
 
 pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
-    let (config, nodes) = (setup.config, setup.settings.nodes);
+    let config = setup.config;
+    let nodes = setup.settings.nodes;
     let smallest = nodes / config.datacenters;
     let mut all = config.swim.warnings("consul.swim", smallest);
     if config.servers > smallest {
@@ -73,10 +74,8 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
     if let Some(rule) =
         config.rules.iter().find(|rule| load.is_some() && rule.client > applications)
     {
-        let (used, why) = (
-            format!("no rule for c{}", rule.client),
-            format!("the last application is c{applications}"),
-        );
+        let used = format!("no rule for c{}", rule.client);
+        let why = format!("the last application is c{applications}");
         all.push(SettingWarning::changed("consul.rules", used, &why));
     }
     all

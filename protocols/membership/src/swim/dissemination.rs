@@ -40,7 +40,8 @@ impl Swim {
     }
 
     pub(super) fn gossip(&mut self, ctx: &mut Context<Self>) {
-        let (mut receivers, now) = (self.peers(), ctx.now());
+        let mut receivers = self.peers();
+        let now = ctx.now();
         self.mourned.retain(|_, until| now < *until);
         receivers.extend(self.mourned.keys());
         for member in ctx.rng().choose(&receivers, self.config.fanout as usize) {

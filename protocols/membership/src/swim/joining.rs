@@ -37,7 +37,8 @@ pub(super) struct Agenda {
 impl Swim {
     /// Starts a node of a group with changes. After a restart, a change counts as done once its range has begun.
     pub(super) fn boot_with(config: &Config, churn: &Churn, ctx: &mut Context<Self>) -> Swim {
-        let (mut coming, mut done) = (Vec::new(), None);
+        let mut coming = Vec::new();
+        let mut done = None;
         for change in churn.of(ctx.id()) {
             let phase = match change.join {
                 Some(_) => Phase::Joining(churn.seed(change, ctx.nodes())),
@@ -97,7 +98,8 @@ impl Swim {
     fn enter(&mut self, seed: Option<NodeId>, ctx: &mut Context<Self>) {
         let list = self.list.keys().map(|node| (*node, Belief::UNKNOWN)).collect();
         let new = Swim::new(self.id, &self.config, self.mechanisms, list);
-        let (agenda, joins) = (self.agenda.take(), self.joins + 1);
+        let agenda = self.agenda.take();
+        let joins = self.joins + 1;
         *self = Swim { agenda, joins, phase: Phase::Joining(seed), ..new };
         self.revive(self.id, FIRST.incarnation, ctx);
         self.start(ctx);

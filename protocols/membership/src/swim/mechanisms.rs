@@ -120,7 +120,8 @@ mod tests {
 
     #[test]
     fn memberlist_expects_two_confirmations_from_four_members() {
-        let (config, serf) = (Config::default(), Mechanisms::SERF);
+        let config = Config::default();
+        let serf = Mechanisms::SERF;
         let millis = |n, c| config.suspicion_time(n, c, serf.expected(&config, n)).0 / 1_000_000;
         assert_eq!([0, 1, 2].map(|c| millis(10, c)), [24_000, 11_381, 4_000]);
         assert_eq!([millis(3, 0), millis(4, 0)], [4_000, 24_000]);

@@ -35,8 +35,10 @@ impl Protocol for Swim {
     }
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
-        let (config, added) = (options.config, options.added);
-        let (mechanisms, churn) = (added.get::<Mechanisms>(), added.get::<Churn>());
+        let config = options.config;
+        let added = options.added;
+        let mechanisms = added.get::<Mechanisms>();
+        let churn = added.get::<Churn>();
         let has_changes = !churn.changes.is_empty();
         let conduct =
             [TIMELY_VERDICTS, PROBE_PACE, PROBES_ANSWERED, UPDATES_SPREAD, LISTS_EXCHANGED];

@@ -45,7 +45,8 @@ impl<S: Sagas> Saga<S> {
     /// Starts a saga with its first step when a client requests it. A repeated request is answered from the
     /// table.
     pub(super) fn begin_by_first_step(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
-        let (saga, op) = (request.id, request.op.clone());
+        let saga = request.id;
+        let op = request.op.clone();
         let steps = S::steps(&op, self.layout.services);
         let first = self.layout.owner(&steps, 1);
         if first != self.id {
@@ -142,7 +143,8 @@ impl<S: Sagas> Saga<S> {
 
     /// Reports the outcome of a saga to observers, and reports it again after each restart.
     pub(super) fn claim_outcome(&self, saga: SagaId, outcome: SagaEnding, ctx: &mut Context<Self>) {
-        let (transaction, commits) = (number(saga), outcome == SagaEnding::Completed);
+        let transaction = number(saga);
+        let commits = outcome == SagaEnding::Completed;
         ctx.claim(Fact::Concludes { transaction, commits });
         ctx.claim(Fact::Ends { transaction });
     }
@@ -155,7 +157,8 @@ impl<S: Sagas> Saga<S> {
         outcome: SagaEnding,
         ctx: &mut Context<Self>,
     ) {
-        let (client, number) = (saga.client.index() as u32, saga.number);
+        let client = saga.client.index() as u32;
+        let number = saga.number;
         ctx.claim(Fact::Deduplicates { client, number });
         ctx.reply(saga, reply_of::<S>(op, outcome));
     }
@@ -175,7 +178,8 @@ impl<S: Sagas> Saga<S> {
     /// Asks about sagas that take too long.
     pub(super) fn inquire_about_slow_sagas(&mut self, ctx: &mut Context<Self>) {
         self.origin.is_armed = false;
-        let (now, patience) = (ctx.now(), self.config.watchdog);
+        let now = ctx.now();
+        let patience = self.config.watchdog;
         let mut late = Vec::new();
         for saga in &self.origin.open {
             let Some(begun) = self.origin.sagas.get_mut(saga) else { continue };

@@ -107,7 +107,8 @@ impl AddedConfig for Listed {
                 self.steps.len()
             ));
         }
-        let (plan, mut last) = (Outline::of(self), Kind::Compensatable);
+        let plan = Outline::of(self);
+        let mut last = Kind::Compensatable;
         let is_name = |it: &str| {
             (1..=LONGEST_NAME).contains(&it.trim().chars().count())
                 && !it.contains(|c: char| c.is_control() || c == '@')
@@ -161,7 +162,8 @@ pub struct Outline {
 
 impl Outline {
     fn of(Listed { steps: listed }: &Listed) -> Outline {
-        let (mut steps, mut services) = (Steps::new(), Vec::new());
+        let mut steps = Steps::new();
+        let mut services = Vec::new();
         for one in listed {
             let name = one.service.as_ref().unwrap_or(&one.name);
             services.extend((!services.contains(name)).then(|| name.clone()));

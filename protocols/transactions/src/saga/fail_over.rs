@@ -77,7 +77,8 @@ impl<S: Sagas> Saga<S> {
         if orchestrator.is_active {
             return;
         }
-        let (epoch, life) = (orchestrator.epoch + 1, orchestrator.life);
+        let epoch = orchestrator.epoch + 1;
+        let life = orchestrator.life;
         orchestrator.wanted = Some(epoch);
         ctx.claim(Fact::Campaigns { epoch });
         ctx.send(store, Message::Acquire { epoch, life });

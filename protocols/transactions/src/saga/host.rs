@@ -62,7 +62,8 @@ impl<S: Sagas> Saga<S> {
         match self.host.fence.get(&(order.saga, order.step, order.key)) {
             Some(Row::Tried) if own.is_some_and(|step| !step.idempotent) => {}
             Some(Row::Tried) => {
-                let (client, number) = (order.saga.client.index() as u32, order.saga.number);
+                let client = order.saga.client.index() as u32;
+                let number = order.saga.number;
                 ctx.claim(Fact::Deduplicates { client, number });
                 return Verdict::Done;
             }
@@ -236,7 +237,9 @@ impl<S: Sagas> Saga<S> {
     /// Reports a transaction that is on disk to observers. Reports it again after each restart, in case the
     /// node crashed before the first report.
     pub(super) fn claim_local(&self, local: &Local<S>, ctx: &mut Context<Self>) {
-        let (transaction, step, local_number) = (number(local.saga), local.step, local.number);
+        let transaction = number(local.saga);
+        let step = local.step;
+        let local_number = local.number;
         let begins = step == 1 && matches!(local.act, Act::Do | Act::Decline(_));
         if begins && self.config.style == Style::Choreographed {
             ctx.claim(Fact::Begins { transaction });

@@ -263,12 +263,14 @@ impl<S: Sagas> Saga<S> {
     fn handle(&mut self, from: NodeId, message: &Message<S>, ctx: &mut Context<Self>) {
         match message {
             Message::Command(order) => {
-                let (saga, step) = (order.saga, order.step);
+                let saga = order.saga;
+                let step = order.step;
                 let verdict = self.try_step(order, ctx);
                 ctx.send(from, Message::Reply { saga, step, verdict });
             }
             Message::Compensate(order) => {
-                let (saga, step) = (order.saga, order.step);
+                let saga = order.saga;
+                let step = order.step;
                 let verdict = self.undo_step(order, Cause { step, why: Why::Late }, ctx);
                 ctx.send(from, Message::Compensated { saga, step, verdict });
             }
@@ -282,7 +284,8 @@ impl<S: Sagas> Saga<S> {
             Message::Ack { number } => self.on_ack(*number, ctx),
             Message::Inquiry(order) => self.on_inquiry(order, ctx),
             Message::Query { id, op, service } => {
-                let (id, service) = (*id, *service);
+                let id = *id;
+                let service = *service;
                 let reply = self.look(op, service, ctx);
                 ctx.send(from, Message::Part { id, service, reply });
             }

@@ -348,7 +348,8 @@ impl<S: Sagas> Saga<S> {
     }
 
     fn check_saga(&mut self, saga: SagaId, now: Time, ctx: &mut Context<Self>) {
-        let (resend, timeout) = (self.config.resend, self.config.step_timeout);
+        let resend = self.config.resend;
+        let timeout = self.config.step_timeout;
         let Some(orchestrator) = &mut self.orchestrator else { return };
         let Some(progress) = orchestrator.sagas.get_mut(&saga) else { return };
         if now.since(progress.asked) < resend {

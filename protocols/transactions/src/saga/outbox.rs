@@ -91,7 +91,8 @@ impl<S: Sagas> Saga<S> {
     /// Sends unacknowledged events again, and turns those that were sent too often into dead letters.
     pub(super) fn redeliver(&mut self, ctx: &mut Context<Self>) {
         self.outbox.is_armed = false;
-        let (now, most) = (ctx.now(), self.config.deliveries);
+        let now = ctx.now();
+        let most = self.config.deliveries;
         for number in self.outbox.heads() {
             let Some(row) = self.outbox.rows.get_mut(&number) else { continue };
             if row.sent == 0 || now.since(row.last) < self.config.redelivery {

@@ -43,7 +43,8 @@ pub fn defaults(config: &mut Config) {
 
 /// What is wrong with a written operation.
 pub(super) fn objection(design: &Design, text: &str) -> Option<String> {
-    let (plan, name) = (design.0.as_ref()?, Effects::read_op(text)?.refused?);
+    let plan = design.0.as_ref()?;
+    let name = Effects::read_op(text)?.refused?;
     let refusable = plan.steps.iter().take_while(|step| step.kind < Kind::Retriable).count();
     let names = Vec::from_iter(
         plan.listed[..refusable]
@@ -167,7 +168,8 @@ impl Sagas for Effects {
     /// Each saga has done all steps or none.
     fn imbalance(services: &[&Effects]) -> Option<String> {
         let all = || services.iter().flat_map(|service| service.0.iter());
-        let (least, most) = (all().min_by_key(|one| one.1)?, all().max_by_key(|one| one.1)?);
+        let least = all().min_by_key(|one| one.1)?;
+        let most = all().max_by_key(|one| one.1)?;
         (least.1 != most.1).then(|| {
             format!("step {} has {} effects, and step {} has {}", most.0, most.1, least.0, least.1)
         })

@@ -36,7 +36,8 @@ impl<S: Sagas> Protocol for Saga<S> {
         let shortest_retry = config.resend.min(config.redelivery);
         let has_locks = config.locks != Locks::None;
         let design = if S::IS_LISTED { Design::of(options.added) } else { Design::default() };
-        let (is_weak, timed) = (design.is_weak(), design.clone());
+        let is_weak = design.is_weak();
+        let timed = design.clone();
         let hosted = design.clone();
         // The duties assume that a service answers at once.
         let base = Description::<Self>::new();

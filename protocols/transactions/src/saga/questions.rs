@@ -34,7 +34,8 @@ impl<S: Sagas> Saga<S> {
         let parts = services.iter().map(|service| (*service, None)).collect();
         self.questions.insert(request.id, Question { op: request.op.clone(), parts });
         for service in services {
-            let (id, op) = (request.id, request.op.clone());
+            let id = request.id;
+            let op = request.op.clone();
             ctx.send(self.layout.host(service), Message::Query { id, op, service });
         }
     }

@@ -46,7 +46,8 @@ impl<S: Sagas> Saga<S> {
             let _ = write!(text, ", locked by {saga}");
         }
         if self.config.style == Style::Choreographed {
-            let (rows, dead) = (self.outbox.rows.len(), self.outbox.dead.len());
+            let rows = self.outbox.rows.len();
+            let dead = self.outbox.dead.len();
             let _ = write!(text, ", outbox {rows}, dead letters {dead}");
             for (saga, begun) in newest(&self.origin.sagas, &mut text) {
                 let _ = match begun.outcome {

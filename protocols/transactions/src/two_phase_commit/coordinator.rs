@@ -128,7 +128,8 @@ impl Coordinator {
     pub(super) fn on_request(&mut self, request: &Request<Bank>, ctx: &mut Ctx) {
         match self.sessions.find(request.id) {
             Known::Done(reply) => {
-                let (client, number) = (request.id.client.index() as u32, request.id.number);
+                let client = request.id.client.index() as u32;
+                let number = request.id.number;
                 ctx.claim(Fact::Deduplicates { client, number });
                 ctx.reply(request.id, reply.clone());
             }
@@ -152,7 +153,8 @@ impl Coordinator {
         let sites = parts.into_iter().map(|(site, steps)| {
             (NodeId(site + 1), Site { steps, stage: Stage::Asked, found: Vec::new() })
         });
-        let (now, config) = (ctx.now(), &self.options.config);
+        let now = ctx.now();
+        let config = &self.options.config;
         let open = Open {
             request: Some(request.clone()),
             sites: sites.collect(),
@@ -207,7 +209,8 @@ impl Coordinator {
     fn ask(&self, tx: Tx, ctx: &mut Ctx) {
         let Some(open) = self.open.get(&tx) else { return };
         let Some(request) = open.request.as_ref().map(|request| request.id) else { return };
-        let (floor, peers) = (self.floor(), self.voters(open));
+        let floor = self.floor();
+        let peers = self.voters(open);
         for (node, site) in &open.sites {
             match (open.phase, site.stage) {
                 (Phase::Working, Stage::Asked) => {
@@ -347,7 +350,8 @@ impl Coordinator {
     /// Stores the answer to a client, which is final.
     pub(super) fn answer(&mut self, request: &Request<Bank>, reply: BankReply) -> Answered {
         self.answered += 1;
-        let (id, oldest) = (request.id, request.oldest);
+        let id = request.id;
+        let oldest = request.oldest;
         let most = self.options.config.sessions;
         self.sessions.record(id, oldest, reply.clone(), self.answered, most);
         Answered { id, oldest, reply }
@@ -357,7 +361,8 @@ impl Coordinator {
     /// see it committed, even if a copy of its request arrives after a crash of the coordinator. Only the
     /// client waits for the disk.
     pub(super) fn reply_durably(&mut self, answer: Answered, ctx: &mut Ctx) {
-        let (id, reply) = (answer.id, answer.reply.clone());
+        let id = answer.id;
+        let reply = answer.reply.clone();
         self.log(Record::Answered(answer), ctx);
         ctx.sync();
         ctx.reply(id, reply);

@@ -213,7 +213,8 @@ impl Participant {
         let Some(branch) = self.branches.get(&tx) else { return };
         let before = self.view(branch.steps.iter().map(Step::item), ctx);
         let mut space = before.clone();
-        let (mut found, mut declined) = (Vec::new(), false);
+        let mut found = Vec::new();
+        let mut declined = false;
         for step in &branch.steps {
             match space.run(step) {
                 Ok(seen) => found.extend(seen),
@@ -236,7 +237,8 @@ impl Participant {
 
     fn send_done(&self, tx: Tx, ctx: &mut Ctx) {
         if let Some(Branch { stage: Stage::Worked { found, .. }, .. }) = self.branches.get(&tx) {
-            let (life, found) = (self.life, found.clone());
+            let life = self.life;
+            let found = found.clone();
             ctx.send(COORDINATOR, Message::Done { tx, life, found });
         }
     }

@@ -115,7 +115,8 @@ impl Coordinator {
             };
             (!sites.is_empty()).then_some((*tx, commits, sites))
         });
-        let (life, open) = (self.life, open.collect());
+        let life = self.life;
+        let open = open.collect();
         let sessions = self.sessions.clone();
         let checkpoint = CoordinatorCheckpoint { life, open, sessions };
         ctx.rewrite(vec![Record::Coordinator(Box::new(checkpoint))]);

@@ -87,7 +87,8 @@ impl fmt::Debug for Record {
             }
             Record::Participant(checkpoint) => {
                 let doubts: Vec<Tx> = checkpoint.in_doubt.iter().map(|(tx, ..)| *tx).collect();
-                let (life, bank) = (checkpoint.life, &checkpoint.bank);
+                let life = checkpoint.life;
+                let bank = &checkpoint.bank;
                 write!(f, "checkpoint of start {life}: {bank:?}, in doubt {doubts:?}")
             }
         }

@@ -22,7 +22,8 @@ impl Past<'_> {
     /// In a run with few faults, or with only those that shrinking has kept: each fault, its end, and each restart.
     /// In a reduced run also each message that the scenario disturbs, and its late or second arrival.
     pub(super) fn needed(&self) -> Vec<usize> {
-        let (mut all, mut struck) = (Vec::new(), 0);
+        let mut all = Vec::new();
+        let mut struck = 0;
         for (place, step) in self.trace.steps[..=self.end].iter().enumerate() {
             match &step.cause {
                 TraceCause::Fault { kind, phase: "heals", .. }
@@ -125,7 +126,9 @@ impl Past<'_> {
 
     /// Faults that hit the nodes of the story, the restarts after them, and the ends of the faults.
     pub(super) fn faults(&mut self) {
-        let (mut struck, mut major, mut booted) = (0, 0, 0);
+        let mut struck = 0;
+        let mut major = 0;
+        let mut booted = 0;
         for place in (0..=self.end).rev() {
             let step = self.step(place);
             match &step.cause {

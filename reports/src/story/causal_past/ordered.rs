@@ -19,7 +19,9 @@ pub(crate) struct Event {
 
 /// All steps before `until`, and the first different ones from then on.
 pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
-    let (mut rows, mut number, mut later) = (Vec::new(), 0, Vec::new());
+    let mut rows = Vec::new();
+    let mut number = 0;
+    let mut later = Vec::new();
     for (place, step) in trace.steps.iter().enumerate() {
         let before = &trace.steps[place.saturating_sub(1)];
         number += u32::from(step.at != before.at && !restarts_at_once(before, step));

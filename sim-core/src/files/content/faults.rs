@@ -59,10 +59,12 @@ impl Content {
     /// Stores a random part of the unsynced edits. On ext4, those from `uncommitted` on can only overwrite old blocks.
     pub fn tear(&mut self, uncommitted: Option<u64>, rng: &mut Rng) {
         let edits = Vec::from_iter(self.unsynced.iter().map(|(stamp, edit)| (stamp.number, edit)));
-        let (is_in_order, key) = (rng.below(2) == 0, rng.bits());
+        let is_in_order = rng.below(2) == 0;
+        let key = rng.bits();
         // In order, the disk gets the first edits and the beginning of the next one. Otherwise each sector, or each
         // page, is written at a moment of its own.
-        let (whole, unit) = (rng.index(edits.len() + 1), [SECTOR, PAGE][rng.index(2)]);
+        let whole = rng.index(edits.len() + 1);
+        let unit = [SECTOR, PAGE][rng.index(2)];
         // One hole among complete writes is hard to notice, and chance alone would rarely make it.
         let hole = edits.get(whole).map(|(_, edit)| edit.range()).filter(|_| key % 2 == 0);
         let count_at = |offset: usize| {
@@ -78,8 +80,8 @@ impl Content {
         for (place, (number, edit)) in
             edits.iter().enumerate().take(if is_in_order { whole + 1 } else { usize::MAX })
         {
-            let (is_last, can_grow) =
-                (is_in_order && place == whole, uncommitted.is_none_or(|it| *number < it));
+            let is_last = is_in_order && place == whole;
+            let can_grow = uncommitted.is_none_or(|it| *number < it);
             let Edit::Write(start, bytes) = edit else {
                 match can_grow && !is_last {
                     true => edit.apply(&mut self.durable),
@@ -96,7 +98,8 @@ impl Content {
             if can_grow && end > self.durable.len().max(*start) {
                 self.durable.resize(end);
             }
-            let (mut at, end) = (*start, end.min(self.durable.len()).min(freed));
+            let mut at = *start;
+            let end = end.min(self.durable.len()).min(freed);
             while at < end {
                 let next = end.min((at + 1).next_multiple_of(SECTOR));
                 if (is_in_order || place < count_at(at))

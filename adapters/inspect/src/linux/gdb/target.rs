@@ -32,7 +32,8 @@ pub struct Stopped {
 impl Stopped {
     pub(super) fn at(place: Place<'_>) -> Stopped {
         let Place { machine, history, thread, .. } = place;
-        let (process, mut threads) = (Process::of(machine, thread), Vec::new());
+        let process = Process::of(machine, thread);
+        let mut threads = Vec::new();
         for report in machine.threads().into_iter().filter(|report| report.process == process.id) {
             let (_, real, registers) = machine.thread(report.id);
             match report.id == thread {
@@ -81,7 +82,9 @@ impl Packet {
                 .map(|value| (value as u32).to_le_bytes())
                 .as_flattened(),
         );
-        let (x87, xmm, mxcsr) = (&saved[32..160], &saved[160..416], &saved[24..28]);
+        let x87 = &saved[32..160];
+        let xmm = &saved[160..416];
+        let mxcsr = &saved[24..28];
         all.extend(x87.chunks(16).flat_map(|number| &number[..10]));
         // Of the control registers of the x87, only the first two.
         all.extend([saved[0], saved[1], 0, 0, saved[2], saved[3], 0, 0].iter().chain(&[0; 24]));

@@ -62,8 +62,9 @@ pub fn code_at(memory: Memory, address: u64) -> Vec<u8> {
 impl Traps {
     /// False if the processor has no room for it.
     pub fn watch(&mut self, memory: Memory, watchpoint: (u64, WatchKind), length: u64) -> bool {
-        let (mut address, end, before) =
-            (watchpoint.0, watchpoint.0.saturating_add(length), self.slots.len());
+        let mut address = watchpoint.0;
+        let end = watchpoint.0.saturating_add(length);
+        let before = self.slots.len();
         while address < end && self.slots.len() < SLOTS {
             let length = 1 << address.trailing_zeros().min((end - address).ilog2()).min(3);
             let value = memory.read(Address(address), length as usize).ok();
@@ -94,8 +95,8 @@ impl Traps {
     }
 
     pub fn run(&mut self, id: i32, thread: Tracee) -> Hit {
-        let (memory, from) =
-            (Memory(thread), self.step.filter(|step| step.0 == id).map(|step| step.1));
+        let memory = Memory(thread);
+        let from = self.step.filter(|step| step.0 == id).map(|step| step.1);
         if from.is_none() && self.is_locked && self.step.is_some() {
             return Hit::Other(thread.run());
         }

@@ -162,8 +162,8 @@ impl Module {
         let CfaRule::RegisterAndOffset { register, offset } = *row.cfa() else {
             return frame.by_frame_pointer(memory);
         };
-        let (mut caller, top) =
-            (*frame, frame.0.get(usize::from(register.0))?.wrapping_add_signed(offset));
+        let mut caller = *frame;
+        let top = frame.0.get(usize::from(register.0))?.wrapping_add_signed(offset);
         (caller.0[STACK_POINTER], caller.0[COUNTER]) = (top, 0);
         for (register, rule) in row.registers() {
             if let (Some(value), RegisterRule::Offset(offset)) =

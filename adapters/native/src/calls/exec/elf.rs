@@ -59,7 +59,8 @@ impl Program {
     }
 
     pub fn segments(&self) -> Result<Vec<Segment>> {
-        let (head, size) = (self.head, size_of::<Elf64_Phdr>());
+        let head = self.head;
+        let size = size_of::<Elf64_Phdr>();
         require(
             head.starts_with(b"\x7fELF\x02") && field!(head, Elf64_Ehdr.e_machine) == EM_X86_64,
             ENOEXEC,
@@ -123,7 +124,8 @@ impl Kernel {
             Entry::Text(text) => in_memory(text)?,
             _ => return Err(EACCES),
         };
-        let (mut head, is_on_disk) = ([0; HEAD], matches!(entry, Entry::Disk(_)));
+        let mut head = [0; HEAD];
+        let is_on_disk = matches!(entry, Entry::Disk(_));
         file.read_at(&mut head, 0).map_err(host_error)?;
         Ok(Program {
             path: found.path,
@@ -138,16 +140,20 @@ impl Kernel {
 
     /// Linux has loaded only the loader. This adds the program, and lets the loader find it.
     pub(super) fn map_program(&mut self, program: &Program, loader: &Program) -> Result<()> {
-        let (head, memory, top) = (program.head, self.memory(), self.thread().registers.rsp);
+        let head = program.head;
+        let memory = self.memory();
+        let top = self.thread().registers.rsp;
         let mut loads = program.segments()?;
         loads.retain(|it| it.kind == PT_LOAD);
         let low = loads.iter().map(|it| it.address / PAGE * PAGE).min().ok_or(ENOEXEC)?;
         let high = loads.iter().map(|it| it.address + it.in_memory).fold(low, u64::max);
         let is_fixed = field!(head, Elf64_Ehdr.e_type) == ET_EXEC;
         let base = self.map_zeros(is_fixed.then_some(low), high - low)?.wrapping_sub(low);
-        let (table, mut table_at) = (field!(head, Elf64_Ehdr.e_phoff), 0);
+        let table = field!(head, Elf64_Ehdr.e_phoff);
+        let mut table_at = 0;
         for it in loads.iter().filter(|it| it.in_file > 0) {
-            let (start, skipped) = (base.wrapping_add(it.address), it.address % PAGE);
+            let start = base.wrapping_add(it.address);
+            let skipped = it.address % PAGE;
             let rights = [(PF_R, PROT_READ), (PF_W, PROT_WRITE), (PF_X, PROT_EXEC)];
             let access =
                 rights.iter().filter(|(flag, _)| it.flags & flag != 0).map(|it| it.1 as u64).sum();

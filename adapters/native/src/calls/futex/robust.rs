@@ -20,7 +20,8 @@ impl Kernel {
     /// The futexes in the list of a thread.
     fn robust_futexes(&self, id: Id) -> Vec<Address> {
         let thread = &self.threads[&id];
-        let (memory, head) = (crate::real::Memory(thread.real), thread.robust_list);
+        let memory = crate::real::Memory(thread.real);
+        let head = thread.robust_list;
         let Ok([first, offset, pending]) = memory.words(head) else { return Vec::new() };
         // The lowest bit marks priority inheritance.
         let next = |entry: &u64| memory.words(Address(entry & !1)).ok().map(|[next]| next);

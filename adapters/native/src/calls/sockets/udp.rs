@@ -17,7 +17,8 @@ const NAME_SERVER: Endpoint = (LOOPBACK, 53);
 impl Kernel {
     /// Any IPv4 address is accepted: programs find their own one in this way, and send nothing.
     pub(super) fn connect_udp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddr) -> Result {
-        let (socket, peer) = (open_file.socket()?, self.network.route(to));
+        let socket = open_file.socket()?;
+        let peer = self.network.route(to);
         require(peer.is_some() || to.is_ipv4(), ENETUNREACH)?;
         self.take_port(open_file, socket.anywhere())?;
         let port = socket.inet().port();

@@ -110,9 +110,11 @@ impl Kernel {
     }
 
     fn figures_of_process(&self, pid: Id, id: Id, file: &str) -> Option<String> {
-        let (process, thread) = (&self.processes[&pid], self.threads.get(&id));
-        let (parent, group, threads) =
-            (self.parent_of(pid), process.group, self.threads_of(pid).count().max(1));
+        let process = &self.processes[&pid];
+        let thread = self.threads.get(&id);
+        let parent = self.parent_of(pid);
+        let group = process.group;
+        let threads = self.threads_of(pid).count().max(1);
         let name = thread.map(|it| it.printable_name()).or(process
             .executable
             .rsplit('/')
@@ -139,8 +141,10 @@ impl Kernel {
             }
             "mountinfo" => "1 0 0:2 / / rw - ext4 /dev/vda rw".into(),
             "stat" => {
-                let (work, start, bytes, rest) =
-                    (process.work / TICK, process.start / TICK, PAGES << 12, " 0".repeat(28));
+                let work = process.work / TICK;
+                let start = process.start / TICK;
+                let bytes = PAGES << 12;
+                let rest = " 0".repeat(28);
                 format!(
                     "{id} ({name:.15}) {state:.1} {parent} {group} {group} 0 -1 0 0 0 0 0 {work} 0 0 0 20 0 {threads} \
                      0 {start} {bytes} {PAGES}{rest}"
@@ -154,7 +158,8 @@ impl Kernel {
                     .map(|[real, used, saved]| format!("{real}\t{used}\t{saved}\t{used}"));
                 let further =
                     String::from_iter(process.user.groups.iter().map(|id| format!("{id} ")));
-                let (size, set) = (4 * PAGES, process.user.capabilities());
+                let size = 4 * PAGES;
+                let set = process.user.capabilities();
                 format!(
                     "Name:\t{name:.15}\nState:\t{state}\nTgid:\t{pid}\nPid:\t{id}\nPPid:\t{parent}\nTracerPid:\t0\n\
                      Uid:\t{users}\nGid:\t{groups}\nGroups:\t{further}\nVmSize:\t{size} kB\nVmRSS:\t{size} kB\n\

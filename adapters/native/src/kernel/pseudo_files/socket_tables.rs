@@ -55,10 +55,10 @@ impl Kernel {
             let peer = socket.peer.borrow().clone();
             match &*socket.local.borrow() {
                 SocketAddress::Unix(path) if name == "unix" => {
-                    let (flags, state) =
-                        (u32::from(socket.listens()) << 16, if peer.is_some() { 3 } else { 1 });
-                    let (kind, path) =
-                        (socket.kind, String::from_utf8_lossy(path).replace('\0', "@"));
+                    let flags = u32::from(socket.listens()) << 16;
+                    let state = if peer.is_some() { 3 } else { 1 };
+                    let kind = socket.kind;
+                    let path = String::from_utf8_lossy(path).replace('\0', "@");
                     let line = format!(
                         "{:016}: 00000002 00000000 {flags:08X} {kind:04X} {state:02} {inode} {path}",
                         0

@@ -77,7 +77,8 @@ fn add_frames(
 ) -> Option<()> {
     let mut at = 0;
     loop {
-        let (length, back) = (number(bytes, at, 4)?, number(bytes, at + 4, 4)?);
+        let length = number(bytes, at, 4)?;
+        let back = number(bytes, at + 4, 4)?;
         if length > 0 && back > 0 && encoding(bytes, (at + 4).checked_sub(back)?) == Some(RELATIVE)
         {
             let distance = number(bytes, at + 8, 4)? as i32;

@@ -93,7 +93,8 @@ impl Frames {
         let first =
             || if segment.from == 0 { 0 } else { Rng::named(segment.from, 0).bits() as u32 };
         let numbers = self.numbers.entry(from).or_insert_with(|| vec![first()]);
-        let (sent, place) = (numbers.len() - 1, segment.number as usize);
+        let sent = numbers.len() - 1;
+        let place = segment.number as usize;
         let length = match &segment.body {
             Body::Ack | Body::Reset => return numbers[sent],
             Body::Window(_) => 0,

@@ -64,7 +64,8 @@ pub struct Interpreter {
 impl Interpreter {
     /// Asks the launcher whether it supports the interpreter with this name or path.
     pub fn check(language: Language, name: &Path) -> Result<Interpreter, String> {
-        let (variable, shown) = (language.interpreter().0, name.display());
+        let variable = language.interpreter().0;
+        let shown = name.display();
         let help = format!("Set {variable} to the path of another interpreter");
         let directory = tempfile::tempdir()
             .map_err(|why| format!("cannot create a temporary directory: {why}"))?;
@@ -119,8 +120,10 @@ impl LockStep {
 
     /// Collects output until the launcher ends the turn.
     fn wait(&mut self) -> Turn {
-        let (mut turn, started) = (Turn::default(), Instant::now());
-        let (mut checked, mut first_work) = (started, None);
+        let mut turn = Turn::default();
+        let started = Instant::now();
+        let mut checked = started;
+        let mut first_work = None;
         while turn.end.is_none() {
             self.child.exchange(CHECK_AFTER, &mut turn);
             if let Some(wake) = take_mark(&mut turn.stdout) {

@@ -26,7 +26,8 @@ pub fn build(path: &Path) -> Result<PathBuf, String> {
     };
     let mut programs = Vec::from_iter(messages.lines().filter_map(program));
     programs.compact_sort_by(Ord::cmp);
-    let (named, is_source) = (path.canonicalize().ok(), super::kind::ending(path) == "rs");
+    let named = path.canonicalize().ok();
+    let is_source = super::kind::ending(path) == "rs";
     let chosen = match &programs[..] {
         [only] if !is_source => Some(only),
         all => all.iter().find(|(source, _)| Some(source) == named.as_ref()),

@@ -87,7 +87,8 @@ fn overlay_without_signals(package: &Path, directory: &Path) -> Option<String> {
     }
     let original = Path::new(root.trim()).join("src/os/signal/signal_unix.go");
     let text = std::fs::read_to_string(&original).ok()?;
-    let (changed, overlay) = (directory.join("signal.go"), directory.join("overlay.json"));
+    let changed = directory.join("signal.go");
+    let overlay = directory.join("overlay.json");
     std::fs::write(&changed, text.replace("watchSignalLoop = loop", "watchSignalLoop = func() {}"))
         .ok()?;
     std::fs::write(

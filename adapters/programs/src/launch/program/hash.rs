@@ -18,7 +18,8 @@ pub fn of_bytes(bytes: &[u8]) -> String {
 }
 
 pub fn of_file(path: &Path) -> String {
-    let (mut hashes, mut part) = (String::new(), Vec::new());
+    let mut hashes = String::new();
+    let mut part = Vec::new();
     if let Ok(file) = std::fs::File::open(path) {
         while (&file).take(1 << 20).read_to_end(&mut part).is_ok_and(|count| count > 0) {
             hashes += &of_bytes(&std::mem::take(&mut part));

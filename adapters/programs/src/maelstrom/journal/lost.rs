@@ -11,7 +11,8 @@ use std::collections::BTreeSet;
 /// None if no value is lost.
 pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
     let (value, read) = lost(journal)?;
-    let (node, end) = (*journal.asked.get(&read.id)?, read.returned.as_ref()?.0);
+    let node = *journal.asked.get(&read.id)?;
+    let end = read.returned.as_ref()?.0;
     let has_value = carries(journal, value);
     let has_value = |one: &&Entry| one.at <= end && has_value(one);
     let received = Vec::from_iter(journal.read.iter().filter(has_value));
@@ -21,7 +22,9 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
         (*at, format!("{node} receives {value} from {}, in `{}`", message.src, message.kind))
     };
     let sends = |one: &Entry, last: &str| {
-        let (from, to, kind) = (one.sender(), one.message.dest, &one.message.kind);
+        let from = one.sender();
+        let to = one.message.dest;
+        let kind = &one.message.kind;
         let sends = (one.at, format!("{from} sends {value} to {to}, in `{kind}`. {last}"));
         [sends].into_iter().chain(dropped(one, trace))
     };

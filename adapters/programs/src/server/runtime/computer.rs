@@ -156,8 +156,9 @@ pub fn spawn_on_copy(
 impl Computer {
     pub fn new(ctx: &mut Ctx<'_>) -> Result<Computer, Stop> {
         let Ctx { world, shared, .. } = ctx;
-        let (id, phase, awaits_lines) =
-            (world.id(), shared.start.phase, !shared.settings.awaited.is_empty());
+        let id = world.id();
+        let phase = shared.start.phase;
+        let awaits_lines = !shared.settings.awaited.is_empty();
         let host = Host {
             id,
             nodes: world.nodes(),
@@ -213,7 +214,8 @@ impl Computer {
 
     /// Goes over to the seed of the current phase.
     fn follow_phase(&mut self, ctx: &Ctx<'_>) {
-        let (phase, key) = (ctx.shared.start.phase, ctx.shared.start.seed(ctx.shared.start.phase));
+        let phase = ctx.shared.start.phase;
+        let key = ctx.shared.start.seed(ctx.shared.start.phase);
         if std::mem::replace(&mut self.phase, phase) != phase {
             let (seed, ahead) = draw(key, self.id);
             self.machine.reseed(seed);
@@ -506,7 +508,8 @@ fn rejects_certificate(output: &[u8]) -> bool {
 /// A packet with all its bytes.
 fn whole(at: Time, to: NodeId, packet: &Packet) -> String {
     let bytes = packet.message().map(|message| format!(" \"{}\"", message.bytes.escape_ascii()));
-    let (seconds, kind) = (at.0 as f64 / 1e9, Packet::KINDS[packet.kind()]);
+    let seconds = at.0 as f64 / 1e9;
+    let kind = Packet::KINDS[packet.kind()];
     format!("{seconds:.6} {kind} to {to}, {packet}{}", bytes.unwrap_or_default())
 }
 

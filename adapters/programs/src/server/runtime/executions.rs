@@ -34,7 +34,8 @@ pub fn around(
     simulate: Simulate,
 ) -> RunOutput {
     let options: &Options = base_options(job.options);
-    let (proofs, key) = (Proofs::of(options), format!("{options:?}{:?}", job.settings));
+    let proofs = Proofs::of(options);
+    let key = format!("{options:?}{:?}", job.settings);
     let answers = || lock(&SESSION.servers.answers);
     // A page stays open while its user edits the programs.
     let is_page = permission::check_unsealed().is_err();
@@ -54,7 +55,8 @@ pub fn around(
 
     // A rehearsal that was interrupted has shown nothing.
     if go_on(Time::ZERO) {
-        let (mut answers, mut new) = (answers(), all.known.take());
+        let mut answers = answers();
+        let mut new = all.known.take();
         let known = answers.entry(key).or_default();
         new.retain(|one| !known.contains(one));
         known.append(&mut new);

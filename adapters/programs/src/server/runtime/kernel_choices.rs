@@ -48,7 +48,8 @@ impl Choices {
     pub fn new(seed: u64, options: &Options, machines: Machines) -> Choices {
         let is_never =
             |it: &Choice| options.never.iter().any(|name| name == "all" || name == it.name());
-        let (mut chosen, seed) = (Choice::ALL.to_vec(), options.choices_of_seed.unwrap_or(seed));
+        let mut chosen = Choice::ALL.to_vec();
+        let seed = options.choices_of_seed.unwrap_or(seed);
         chosen.retain(|it| is_drawn(*it, seed) && !is_never(it) && machines == Machines::Drawn);
         Choices { chosen, ..Choices::default() }
     }

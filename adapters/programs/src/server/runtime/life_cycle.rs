@@ -191,7 +191,8 @@ mod tests {
 
     #[test]
     fn each_event_leads_to_its_state() {
-        let (server, job) = (policy(OnExit::Fail, None), policy(OnExit::Done, None));
+        let server = policy(OnExit::Fail, None);
+        let job = policy(OnExit::Done, None);
         let checked = Policy { readiness: Readiness::HealthCheck, ..server };
         for (policy, state, event, result) in [
             (server, Waiting, Due { needs_setup: true }, (SettingUp, RunSetup)),
@@ -220,16 +221,18 @@ mod tests {
 
     #[test]
     fn each_exit_has_its_action() {
-        let (server, job) = (policy(OnExit::Fail, None), policy(OnExit::Done, None));
-        let (once, always) =
-            (policy(OnExit::Fail, Some(Docker::No)), policy(OnExit::Restart, Some(Docker::Always)));
+        let server = policy(OnExit::Fail, None);
+        let job = policy(OnExit::Done, None);
+        let once = policy(OnExit::Fail, Some(Docker::No));
+        let always = policy(OnExit::Restart, Some(Docker::Always));
         let twice =
             Policy { attempts: Some(2), ..policy(OnExit::Restart, Some(Docker::OnFailure)) };
-        let (failure, ms) = (Exit::default(), Span::millis);
+        let failure = Exit::default();
+        let ms = Span::millis;
         let [success, missing, segfault] = [Status::Success, Status::NotExecuted, Status::Segfault]
             .map(|status| Exit { status, ..failure });
-        let (early, finished) =
-            (Exit { is_at_start: true, ..failure }, Exit { ends_by_itself: true, ..success });
+        let early = Exit { is_at_start: true, ..failure };
+        let finished = Exit { ends_by_itself: true, ..success };
         for (policy, exit, action) in [
             (server, failure, Fail),
             (server, finished, Fail),

@@ -53,7 +53,8 @@ impl Operator {
             Fault::Freeze { .. } => self.freezes.extend(hit.map(|node| (step.id, node))),
             Fault::Command { run, .. } => self.actions.extend(hit.map(|node| (node, run.clone()))),
             Fault::Upgrade { to, grace, .. } => {
-                let (to, grace) = (to.clone(), *grace);
+                let to = to.clone();
+                let grace = *grace;
                 self.upgrades.push(Upgrade { nodes: hit.collect(), to, grace, starts: None });
             }
             _ => {}

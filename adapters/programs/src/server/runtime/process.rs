@@ -198,7 +198,9 @@ impl Server {
     pub fn unfinished(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
         enter(|shared, run| {
             let mut down = VecSet::from_iter((0..nodes.len() as u32).map(NodeId));
-            let (mut debts, mut suspects, mut owed) = (Vec::new(), Vec::new(), None);
+            let mut debts = Vec::new();
+            let mut suspects = Vec::new();
+            let mut owed = None;
             for running in nodes.live().filter_map(|(_, node)| node.0.as_ref()) {
                 match &running.get().1 {
                     Software::Node(node) if !shared.nodes[node.id.index()].is_member() => {

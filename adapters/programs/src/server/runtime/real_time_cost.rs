@@ -26,7 +26,8 @@ impl Cost {
 
     /// Returns the result of the work, and its time.
     pub fn measure<T>(&mut self, phase: &'static str, work: impl FnOnce() -> T) -> (T, Duration) {
-        let (start, result) = (Instant::now(), work());
+        let start = Instant::now();
+        let result = work();
         let took = start.elapsed();
         *self.phases.entry(phase).or_default() += took;
         (result, took)

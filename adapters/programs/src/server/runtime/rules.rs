@@ -192,7 +192,8 @@ impl Rules {
     }
 
     fn see(&mut self, it: Assertion, node: NodeId, at: Time) -> Result<Line, &'static str> {
-        let (is_hit, must_hit) = (it.hit != Some(false), it.must_hit != Some(false));
+        let is_hit = it.hit != Some(false);
+        let must_hit = it.must_hit != Some(false);
         let condition = it.condition.or((!is_hit).then_some(false)).ok_or(MALFORMED);
         let (kind, is_true) = match it.assert_type {
             Type::Always => (RuleKind::Always, condition?),
@@ -310,7 +311,8 @@ fn name_for(message: &str) -> String {
 
 /// Python names a script that was started as `./a.py` like `/shop/./a.py`.
 fn from_here(file: &str) -> String {
-    let (here, file) = (std::env::current_dir().unwrap_or_default(), file.replace("/./", "/"));
+    let here = std::env::current_dir().unwrap_or_default();
+    let file = file.replace("/./", "/");
     let path = std::path::Path::new(&file);
     path.strip_prefix(native::HERE)
         .or(path.strip_prefix(here))
@@ -342,7 +344,8 @@ mod tests {
     }
 
     fn verdicts(lines: &[String]) -> Vec<Verdict> {
-        let (mut rules, mut outcome) = (Rules::default(), Outcome::default());
+        let mut rules = Rules::default();
+        let mut outcome = Outcome::default();
         lines.iter().for_each(|line| _ = rules.read(line.as_bytes(), NodeId(0), Time::ZERO));
         rules.report(&mut outcome, None);
         outcome.findings.iter().map(|it| it.verdict).collect()
@@ -371,8 +374,8 @@ mod tests {
 
     #[test]
     fn a_violation_survives_later_passes_and_too_many_rules() {
-        let (pass, failure) =
-            (line("always", r#""condition":true"#), line("always", r#""condition":false"#));
+        let pass = line("always", r#""condition":true"#);
+        let failure = line("always", r#""condition":false"#);
         let mut lines = Vec::from_iter(
             (0..2_500).map(|number| pass.replace("a rule", &format!("rule {number}"))),
         );
@@ -407,7 +410,8 @@ mod tests {
             r#""condition":false,"location":{"file":"é","begin_line":3},"details":[["TEXT"]]"#,
         );
         for seed in 0..rounds {
-            let (mut rng, mut bytes) = (sim_core::Rng::named(seed, 0), whole.clone().into_bytes());
+            let mut rng = sim_core::Rng::named(seed, 0);
+            let mut bytes = whole.clone().into_bytes();
             for _ in 0..=rng.below(4) {
                 let start = rng.index(bytes.len() + 1);
                 let end = bytes.len().min(start + rng.index(12));

@@ -256,7 +256,8 @@ impl RunState {
         }
         let Some(point) = point else { return };
         let other = point.transfer.as_ref().map_or(node, |transfer| transfer.other);
-        let (settings, ends) = (&self.settings, [node, other]);
+        let settings = &self.settings;
+        let ends = [node, other];
         let place =
             Place { group: settings.group_of(node), state, ends: ends.map(|it| settings.end(it)) };
         self.crash_points.reach(place, at, point);
@@ -264,8 +265,8 @@ impl RunState {
 
     /// The only way in which the state of a service changes.
     pub(super) fn apply(&mut self, node: NodeId, event: Event) -> Action {
-        let (policy, past) =
-            (&self.settings.roles.nodes[node.index()].policy, &mut self.nodes[node.index()]);
+        let policy = &self.settings.roles.nodes[node.index()].policy;
+        let past = &mut self.nodes[node.index()];
         let (state, action) = life_cycle::next(policy, past.state, event);
         past.state = state;
         action

@@ -63,7 +63,8 @@ impl Supervisor {
         let role = ctx.shared.settings.roles.nodes[id.index()].clone();
         log_facts::see_start(&role, ctx);
         ctx.shared.apply(id, Event::MachineLost);
-        let (past, files) = (&mut ctx.shared.nodes[id.index()], ctx.world.files());
+        let past = &mut ctx.shared.nodes[id.index()];
+        let files = ctx.world.files();
         ctx.shared.evidence.has_lost_changes |= !files.lost().is_empty();
         if role.repair.is_some() {
             ctx.shared.evidence.coverage.repairs.get_or_insert(0);

@@ -140,7 +140,8 @@ impl Tester {
     }
 
     pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
-        let (turn, now) = (computer.turn(ctx), ctx.true_now());
+        let turn = computer.turn(ctx);
+        let now = ctx.true_now();
         turn.logs.iter().for_each(|(job, bytes)| self.read(*job, bytes, ctx));
         if let Some(end) = &turn.end {
             return Err(format!("the machine of the tests {}", describe(end)).into());
@@ -275,7 +276,8 @@ impl Tester {
         let mut first = Vec::from_iter(ctx.shared.settings.groups.iter().filter_map(next));
         first.retain(|node| ctx.shared.nodes[node.index()].is_ready());
         computer.machine.prefer_hosts(&first);
-        let (mut needed, left) = (Span::ZERO, self.deadlines.end.since(now));
+        let mut needed = Span::ZERO;
+        let left = self.deadlines.end.since(now);
         for (command, length) in &self.lengths {
             if self.steps.commands[*command].concurrency == Concurrency::Singleton {
                 continue;

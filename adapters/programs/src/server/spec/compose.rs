@@ -14,8 +14,8 @@ pub fn project(options: &Options) -> Result<Option<Arc<Project>>, String> {
     let Options { compose: files @ Some(_), values, profiles, without, .. } = options else {
         return Ok(None);
     };
-    let (key, mut read) =
-        (format!("{files:?} {values:?} {profiles:?} {without:?}"), lock(&SESSION.servers.projects));
+    let key = format!("{files:?} {values:?} {profiles:?} {without:?}");
+    let mut read = lock(&SESSION.servers.projects);
     if let Some((_, project)) = read.iter().find(|it| it.0 == key) {
         return Ok(Some(project.clone()));
     }
@@ -88,7 +88,8 @@ pub fn save_command(options: &Options) -> String {
     let flags = |flag: &str, all: &mut dyn Iterator<Item = &str>| {
         String::from_iter(all.map(|it| format!(" {flag} {}", permission::as_word(it))))
     };
-    let (mut tags, mut tagging) = (Vec::new(), String::new());
+    let mut tags = Vec::new();
+    let mut tagging = String::new();
     for image in options.groups.values().flat_map(|group| &group.image) {
         let tag = containers::image::tag_for(image);
         let [image, name] =

@@ -144,7 +144,8 @@ pub fn describe(options: &Options) -> String {
 
 impl Containers {
     pub fn new(options: &Options) -> Result<Containers, String> {
-        let (mut all, project) = (Containers::default(), compose::project(options)?);
+        let mut all = Containers::default();
+        let project = compose::project(options)?;
         if let Some(project) = &project {
             let ignored = project.ignored.join(", ");
             all.notes.extend(
@@ -321,7 +322,8 @@ impl Contained {
         // The last folder has the module `splitbrain`.
         let path = env.entry("PYTHONPATH".into()).or_default();
         path.extend([if path.is_empty() { "" } else { ":" }, native::PROVIDED]);
-        let (mut it, config) = (Exec::default(), &self.config);
+        let mut it = Exec::default();
+        let config = &self.config;
         (it.args, it.is_service) = (self.arguments(start), is_service);
         it.env = env.iter().map(|(name, value)| format!("{name}={value}")).collect();
         [it.user, it.directory, it.stop_signal] =

@@ -48,7 +48,8 @@ fn numbered(name: &str, count: u32) -> Result<Vec<NodeId>, String> {
 fn counted(options: &Options) -> Vec<(NodeId, &str, String)> {
     let fixed = options.groups.values().flat_map(|group| &group.nodes).flat_map(|text| words(text));
     let taken = Vec::from_iter(fixed.flat_map(|name| numbered(name, MOST_NODES)).flatten());
-    let (mut free, mut all) = ((0..).map(NodeId).filter(|node| !taken.contains(node)), Vec::new());
+    let mut free = (0..).map(NodeId).filter(|node| !taken.contains(node));
+    let mut all = Vec::new();
     for (name, group) in options.groups.iter().filter(|(_, group)| group.nodes.is_none()) {
         let count = group.count.unwrap_or(1);
         for (number, node) in (1..=count.min(MOST_NODES)).zip(&mut free) {
@@ -73,7 +74,8 @@ pub fn name_of(id: NodeId, options: &Options) -> String {
 
 /// The nodes that these names of nodes and groups stand for.
 pub fn nodes_named(names: &str, options: &Options, count: u32) -> Result<Vec<NodeId>, String> {
-    let (counted, mut nodes) = (counted(options), Vec::new());
+    let counted = counted(options);
+    let mut nodes = Vec::new();
     for name in words(names) {
         let before = nodes.len();
         nodes.extend(
@@ -134,7 +136,8 @@ pub fn check(options: &Options) -> Result<(), String> {
 
 /// What the rest of a scenario needs to know.
 pub fn services(options: &Options) -> Services {
-    let (mut all, options) = (Services::default(), &*compose::expand(options).unwrap_or_default());
+    let mut all = Services::default();
+    let options = &*compose::expand(options).unwrap_or_default();
     // The size of a group of all nodes is not known here.
     for (name, group) in
         options.groups.iter().filter(|(_, group)| group.nodes.as_deref() != Some("all"))

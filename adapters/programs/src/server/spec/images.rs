@@ -22,7 +22,8 @@ pub struct Unpacked(pub Image);
 
 impl native::Image for Unpacked {
     fn file(&self, path: &str) -> Option<ImageFile> {
-        let (it, mut file) = (self.0.entry(path)?, ImageFile::default());
+        let it = self.0.entry(path)?;
+        let mut file = ImageFile::default();
         (file.mode, file.owner, file.size) = (it.mode, it.owner, it.size);
         (file.modified, file.inode, file.target) = (it.modified, it.inode, it.target);
         Some(file)
@@ -60,7 +61,8 @@ fn cache() -> Result<PathBuf, String> {
 }
 
 pub fn find(tag: &str, options: &Options) -> Result<Arc<Unpacked>, String> {
-    let (key, mut opened) = (format!("{tag} {:?}", options.images), lock(&SESSION.servers.images));
+    let key = format!("{tag} {:?}", options.images);
+    let mut opened = lock(&SESSION.servers.images);
     if let Some((_, image)) = opened.iter().find(|it| it.0 == key) {
         return Ok(image.clone());
     }

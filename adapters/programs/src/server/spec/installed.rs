@@ -122,7 +122,8 @@ impl Installed {
             return Err(refusal(written, missing));
         }
         crate::launch::guest::allow_many_pipes();
-        let (mut installed, mut path) = (Installed::default(), String::new());
+        let mut installed = Installed::default();
+        let mut path = String::new();
         installed.containers = Containers::new(options)?;
         installed.versions = std::mem::take(&mut installed.containers.versions);
         installed.find_folders()?;
@@ -192,8 +193,8 @@ impl Installed {
             MOST_NODES,
             1,
         )?;
-        let (host, mut all) =
-            (Host { id: NodeId(0), nodes: MOST_NODES, clients: 0, processors: None }, Vec::new());
+        let host = Host { id: NodeId(0), nodes: MOST_NODES, clients: 0, processors: None };
+        let mut all = Vec::new();
         let starts = roles
             .nodes
             .iter()
@@ -203,7 +204,8 @@ impl Installed {
         for start in
             self.programs.keys().filter_map(|name| starts.clone().find(|start| start.bin == *name))
         {
-            let (mut machine, mut disk) = (Machine::on_network(host, 0)?, FileSystem::default());
+            let mut machine = Machine::on_network(host, 0)?;
+            let mut disk = FileSystem::default();
             machine.show(self.project.clone());
             start.provide(&mut disk)?;
             machine.spawn(&self.command(start), true)?;

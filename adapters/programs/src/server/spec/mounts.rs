@@ -35,7 +35,9 @@ pub fn of_services(
     options: &Options,
     notes: &mut Vec<String>,
 ) -> Result<VecMap<String, Vec<Mount>>, String> {
-    let (names, mut images, mut users) = (Vec::from_iter(services.keys()), Vec::new(), Vec::new());
+    let names = Vec::from_iter(services.keys());
+    let mut images = Vec::new();
+    let mut users = Vec::new();
     for name in &names {
         images.push(
             options.groups[*name]
@@ -52,10 +54,8 @@ pub fn of_services(
             image.as_ref().map(|it| &it.0),
         ));
     }
-    let (placed, mut all) = (
-        volumes::place(&users, &Path::new(".").canonicalize().unwrap_or_default()),
-        VecMap::<String, Vec<Mount>>::new(),
-    );
+    let placed = volumes::place(&users, &Path::new(".").canonicalize().unwrap_or_default());
+    let mut all = VecMap::<String, Vec<Mount>>::new();
     notes.extend(volumes::notes(&users, &placed));
     for Placed { user, mount, shared, content, .. } in placed {
         let first = content.and_then(|(user, path)| Some(Directory(images[user].clone()?, path)));

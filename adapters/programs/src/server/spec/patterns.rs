@@ -99,7 +99,8 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
         if text.contains("{term}") && !names.options.values.contains_key("term") {
             return Err(format!("`{key}` has the unknown placeholder {{term}}; write {{epoch}}"));
         }
-        let (mut filled, mut groups) = (text.clone(), Vec::new());
+        let mut filled = text.clone();
+        let mut groups = Vec::new();
         let free =
             CAPTURES.into_iter().filter(|(name, _)| !names.options.values.contains_key(*name));
         for (name, form) in free.chain([("epoch", r"\d+")]) {

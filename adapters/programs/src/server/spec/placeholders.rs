@@ -50,7 +50,8 @@ fn until_closed(text: &str) -> Option<(&str, &str)> {
 
 impl Placeholders<'_> {
     pub fn fill(&self, text: &str) -> Result<String, String> {
-        let (mut filled, mut text) = (String::new(), text);
+        let mut filled = String::new();
+        let mut text = text;
         while let Some(start) = text.find('{') {
             let (before, from) = text.split_at(start);
             let escaped = word(&from[1..])
@@ -176,8 +177,8 @@ mod tests {
         ] {
             assert!(fill(text).unwrap_err().contains(why), "{text}");
         }
-        let (parts, mut rng) =
-            (["{", "{", "}", "}", "each", ":", " ", "ip", "é", "$", "n0"], sim_core::Rng::at(1));
+        let parts = ["{", "{", "}", "}", "each", ":", " ", "ip", "é", "$", "n0"];
+        let mut rng = sim_core::Rng::at(1);
         (0..20_000).for_each(|_| {
             drop(fill(&String::from_iter((0..9).map(|_| parts[rng.index(parts.len())]))))
         });

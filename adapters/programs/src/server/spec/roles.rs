@@ -170,7 +170,8 @@ impl Role {
         }
         let mut versions = VecMap::new();
         for (name, version) in &options.versions {
-            let (key, mut start) = (format!("versions.{name}"), server.clone());
+            let key = format!("versions.{name}");
+            let mut start = server.clone();
             start.bin = version.bin.clone().unwrap_or(start.bin);
             start.args = in_key(
                 &key,
@@ -302,7 +303,8 @@ impl Roles {
         }
         let asked = nodes_named(options.client_nodes.as_deref().unwrap_or("all"), options, count);
         let mut roles = Roles { asked: in_key("client-nodes", asked)?, ..Roles::default() };
-        let (all, no_group) = ((0..count).map(NodeId), Group::default());
+        let all = (0..count).map(NodeId);
+        let no_group = Group::default();
         for (own, group) in all.clone().zip(&groups) {
             let listed = &Vec::from_iter(all.clone().filter(|node| groups[node.index()] == *group));
             let (name, group) = group.map_or(("", &no_group), |name| (name, &options.groups[name]));

@@ -220,10 +220,12 @@ mod tests {
     /// The voter votes (v), restarts (r) or states the outcome (o). The coordinator states it too (c).
     #[test]
     fn in_no_order_of_events_a_missed_commit_counts_as_ended() {
-        let (coordinator, voter) = (NodeId(0), NodeId(1));
+        let coordinator = NodeId(0);
+        let voter = NodeId(1);
         for (number, commits) in (0..4096).flat_map(|number| [(number, true), (number, false)]) {
             let event = |place: usize| ['v', 'r', 'o', 'c'][(number >> (2 * place)) & 3];
-            let (events, mut all) = (String::from_iter((0..6).map(event)), Transactions::default());
+            let events = String::from_iter((0..6).map(event));
+            let mut all = Transactions::default();
             for event in events.chars() {
                 match event {
                     'v' => _ = all.votes(voter, "a", true),

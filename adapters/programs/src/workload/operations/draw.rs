@@ -119,7 +119,8 @@ impl Drawn {
     }
 
     fn new_key(&mut self, load: &Load) -> Key {
-        let (name, turn) = (self.next_key, self.seed.wrapping_add(self.next_key as u64));
+        let name = self.next_key;
+        let turn = self.seed.wrapping_add(self.next_key as u64);
         self.next_key += 1;
         // Each read of a list returns all of it.
         let long = if load.workload.has_transactions() { 64 } else { 256 };
@@ -217,7 +218,8 @@ mod tests {
 
     /// The values that 2 000 updates write to each key.
     fn written(load: &Load, seed: u64) -> BTreeMap<i64, Vec<i64>> {
-        let (mut drawn, rng) = (Drawn::new(seed), &mut Rng::named(seed, 1));
+        let mut drawn = Drawn::new(seed);
+        let rng = &mut Rng::named(seed, 1);
         let mut all = BTreeMap::<i64, Vec<i64>>::new();
         for _ in 0..2_000 {
             let writes = match drawn.op(load, false, true, rng) {

@@ -60,7 +60,8 @@ impl UdpSocket {
     /// Each node gets a copy with a fate of its own, and drops it unless it is in the group.
     pub(super) fn send_to_group(&self, kernel: &mut Kernel, route: Route, packet: &Packet) {
         // A machine knows the nodes, but not the other clients. So a client receives only its own such packets.
-        let (options, own) = (self.options.get(), kernel.id);
+        let options = self.options.get();
+        let own = kernel.id;
         let (returns, leaves) = match route {
             _ if route.from.is_loopback() => (true, false),
             _ if route.to.is_multicast() => {

@@ -156,7 +156,8 @@ impl Certificates {
         step: &Step<'_, Pbft<S>>,
         effect: &Effect<Pbft<S>>,
     ) -> Option<String> {
-        let (me, quorums) = (step.node, Quorums::of(nodes.len() as u32));
+        let me = step.node;
+        let quorums = Quorums::of(nodes.len() as u32);
         let few = |said: Option<NodeSet>, needed: usize| {
             let said = said?.or(NodeSet::of(me)).or(byzantine(nodes));
             (said.len() < needed).then_some(said)
@@ -233,11 +234,13 @@ impl Certificates {
             Effect::SetTimer { timer: Timer::ViewChange, after } => Some(*after),
             _ => None,
         });
-        let (span, view) = (set?, replica.view());
+        let span = set?;
+        let view = replica.view();
         let (before, gave) = known.last.replace((view, span))?;
         let twice = (gave * 2).min(replica.config.longest_timeout);
         (view > before && span < twice).then(|| {
-            let (span, gave) = (span.short(), gave.short());
+            let span = span.short();
+            let gave = gave.short();
             format!(
                 "set a timeout of {span} for view {view}, although {gave} was not enough for view \
                  {before}"

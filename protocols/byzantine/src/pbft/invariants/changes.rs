@@ -51,7 +51,8 @@ impl Changes {
         step: &Step<'_, Pbft<S>>,
         new: &NewView,
     ) -> Option<String> {
-        let (me, quorums) = (step.node, Quorums::of(nodes.len() as u32));
+        let me = step.node;
+        let quorums = Quorums::of(nodes.len() as u32);
         let by_codes = nodes.process(step.machine)?.config.authentication == Authentication::Macs;
         let is_primary = new.view % u64::from(quorums.replicas) == u64::from(me.0);
         new.changes.iter().filter(|change| change.content.replica != me).find_map(|change| {

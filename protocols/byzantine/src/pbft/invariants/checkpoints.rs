@@ -135,7 +135,8 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
         let Some(replica) = nodes.process(step.machine) else { return Ok(()) };
-        let (low, high) = (replica.stable(), replica.high_water_mark());
+        let low = replica.stable();
+        let high = replica.high_water_mark();
         let prepared = self.0.of(nodes, step.machine);
         let outside = replica.logged().filter(|(first, last)| *first <= low || *last > high);
         let mut wrong = outside.map(|(first, last)| {

@@ -26,7 +26,8 @@ pub struct Duties {
 
 impl<S: Service> conduct::Duties<Pbft<S>> for Duties {
     fn check(&mut self, turn: &Turn<'_, S>) -> Due {
-        let (due, replica) = (self.follow_rules(turn), turn.node);
+        let due = self.follow_rules(turn);
+        let replica = turn.node;
         (self.view, self.active, self.executed, self.stable) =
             (replica.view, replica.active, replica.executed, replica.stable());
         (self.waiting, self.oldest) = (replica.waiting.queue.len(), replica.waiting.first());
@@ -189,7 +190,8 @@ fn pre_prepare<S: Service>(
     is_in_window: bool,
     turn: &Turn<'_, S>,
 ) -> Due {
-    let (replica, PrePrepare { view, seq, digest, .. }) = (turn.node, proposal);
+    let replica = turn.node;
+    let PrePrepare { view, seq, digest, .. } = proposal;
     let fits_view = replica.began.as_ref().is_none_or(|new| {
         *seq > new.start.0 + new.chosen.len() as u64 || new.chosen.contains(&(*seq, *digest))
     });
@@ -210,7 +212,8 @@ fn count_votes<S: Service>(Vote { view, seq, digest }: Vote, turn: &Turn<'_, S>)
     // A vote of a later view may have replaced one that was counted.
     let at_most = |votes: &Votes| same(votes) + votes.values().filter(|it| it.0 > view).count();
     if view == turn.node.view && slot.accepted == Some(digest) {
-        let (needed, has) = (quorum(turn) - 1, same(&slot.prepares));
+        let needed = quorum(turn) - 1;
+        let has = same(&slot.prepares);
         let is_agreed = has >= needed;
         must("prepare a batch to which a quorum has agreed", slot.prepared || !is_agreed)?;
         let prepares =
@@ -227,7 +230,8 @@ fn count_votes<S: Service>(Vote { view, seq, digest }: Vote, turn: &Turn<'_, S>)
             same(&slot.commits) < quorum(turn) && same(&slot.vouched) < weak(turn),
         ),
         Some(committed) if committed == (view, digest) => {
-            let (needed, has) = (quorum(turn), at_most(&slot.commits));
+            let needed = quorum(turn);
+            let has = at_most(&slot.commits);
             turn.expects(
                 "wait for enough votes to commit",
                 has >= needed || at_most(&slot.vouched) >= weak(turn),
@@ -257,7 +261,8 @@ fn stabilise<S: Service>(seq: Seq, turn: &Turn<'_, S>) -> Due {
 
 /// TOCS, section 5.2.
 fn help<S: Service>(to: NodeId, status: Status, turn: &Turn<'_, S>) -> Due {
-    let (replica, sends) = (turn.node, |is_it: fn(&Message<S>) -> bool| turn.sends(to, &is_it));
+    let replica = turn.node;
+    let sends = |is_it: fn(&Message<S>) -> bool| turn.sends(to, &is_it);
     let has_newer = replica.checkpoints.own.keys().any(|seq| *seq > status.stable);
     must(
         "report its checkpoints",

@@ -53,7 +53,9 @@ impl<S: Service> Invariant<Pbft<S>> for OneVote {
                 }
                 Message::Prepare(vote) | Message::Commit(vote) => said.wrong(*vote),
                 Message::PrePrepare(proposal) => {
-                    let (view, seq, digest) = (proposal.view, proposal.seq, proposal.digest);
+                    let view = proposal.view;
+                    let seq = proposal.seq;
+                    let digest = proposal.digest;
                     said.wrong(Vote { view, seq, digest })
                 }
                 _ => None,

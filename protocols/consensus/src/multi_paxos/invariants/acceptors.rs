@@ -82,7 +82,8 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PromiseIntegrity {
         if let (Cause::Boot, Some(server)) = (&step.cause, nodes.process(step.machine))
             && server.promised() < said.promised
         {
-            let (now, then) = (server.promised(), said.promised);
+            let now = server.promised();
+            let then = said.promised;
             wrong =
                 Some(format!("restarted with a promise of {now}, but had already promised {then}"));
         }

@@ -216,7 +216,8 @@ impl Choices {
         if !is_news || !acceptors.has_majority_in(proposal.voters) {
             return None;
         }
-        let (value, change) = (proposal.value, proposal.change);
+        let value = proposal.value;
+        let change = proposal.change;
         if let Some((first, other)) = place.chosen {
             let why = format!(
                 "{value:016x} was chosen for slot {slot} in ballot {ballot} by the vote of {node}, but \

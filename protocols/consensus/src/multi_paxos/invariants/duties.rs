@@ -34,7 +34,8 @@ pub struct Duties {
 
 impl<S: Service> conduct::Duties<MultiPaxos<S>> for Duties {
     fn check(&mut self, turn: &Turn<'_, S>) -> Due {
-        let (due, server) = (self.follow_rules(turn), turn.node);
+        let due = self.follow_rules(turn);
+        let server = turn.node;
         (self.role, self.promised, self.ballot) =
             (Some(server.role), server.promised, server.ballot);
         (self.executed, self.queued) = (server.executed, server.queue.len());
@@ -44,8 +45,10 @@ impl<S: Service> conduct::Duties<MultiPaxos<S>> for Duties {
 
 impl Duties {
     fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
-        let (server, config) = (turn.node, &turn.node.config);
-        let (led, leads) = (self.role == Some(Role::Leader), server.role == Role::Leader);
+        let server = turn.node;
+        let config = &turn.node.config;
+        let led = self.role == Some(Role::Leader);
+        let leads = server.role == Role::Leader;
         match *turn.cause {
             Cause::Boot => self.started = turn.now(),
             Cause::Message { from, message } => {
@@ -154,7 +157,8 @@ impl Duties {
 
     /// "Paxos Made Live", section 5.2.
     fn may_hold_lease<S: Service>(&self, proposer: NodeId, turn: &Turn<'_, S>) -> bool {
-        let (config, last) = (&turn.node.config, self.heard_leader.unwrap_or(self.started));
+        let config = &turn.node.config;
+        let last = self.heard_leader.unwrap_or(self.started);
         let is_holder = !self.promised.is_none() && self.promised.proposer == proposer;
         let is_recent = |at: Time| turn.now() < at + config.election_timeout.from;
         config.reads == Reads::Lease
@@ -165,7 +169,8 @@ impl Duties {
     }
 
     fn run_ballot<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
-        let (ballot, first) = (turn.node.ballot, turn.node.executed + 1);
+        let ballot = turn.node.ballot;
+        let first = turn.node.executed + 1;
         if ballot != self.ballot {
             self.promises = NodeSet::default();
         }
@@ -239,7 +244,8 @@ impl Duties {
     }
 
     fn heartbeat<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
-        let (server, now) = (turn.node, turn.now());
+        let server = turn.node;
+        let now = turn.now();
         let recent =
             self.answered.iter().filter(|(_, at)| now <= **at + server.config.election_timeout.to);
         let heard: NodeSet = recent.map(|(peer, _)| *peer).chain([turn.me]).collect();
@@ -272,7 +278,8 @@ impl Duties {
         message: &Message<S>,
         turn: &Turn<'_, S>,
     ) -> Due {
-        let (server, executed) = (turn.node, turn.node.executed);
+        let server = turn.node;
+        let executed = turn.node.executed;
         match *message {
             Message::Accept { ballot, chosen, .. } | Message::Heartbeat { ballot, chosen, .. }
                 if ballot >= self.promised =>
@@ -330,7 +337,8 @@ fn catches_up<S: Service>(with: NodeId, turn: &Turn<'_, S>) -> bool {
 }
 
 fn propose<S: Service>(turn: &Turn<'_, S>) -> Due {
-    let (server, promises) = (turn.node, &turn.node.promises);
+    let server = turn.node;
+    let promises = &turn.node.promises;
     let slot = server.next_slot.max(server.executed + 1);
     let is_due = server.role == Role::Leader
         && (slot <= promises.last || !server.queue.is_empty())

@@ -36,7 +36,8 @@ impl<S: Service> conduct::Duties<Raft<S>> for Duties {
 impl Duties {
     fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let raft = turn.node;
-        let (led, leads) = (self.role == Some(Role::Leader), raft.role == Role::Leader);
+        let led = self.role == Some(Role::Leader);
+        let leads = raft.role == Role::Leader;
         let mut restarts_timer = led && !leads;
         match *turn.cause {
             Cause::Boot => (self.started, restarts_timer) = (turn.now(), true),
@@ -94,7 +95,8 @@ impl Duties {
         message: &Message<S>,
         turn: &Turn<'_, S>,
     ) -> Result<bool, &'static str> {
-        let (raft, term) = (turn.node, message.term());
+        let raft = turn.node;
+        let term = message.term();
         match *message {
             Message::PreVote(ref ask) => {
                 let granted = !self.has_leader(ask, turn) && self.supports(from, ask, raft);
@@ -189,7 +191,8 @@ fn is_quorum<S: Service>(raft: &Raft<S>, servers: NodeSet) -> bool {
 }
 
 fn timers<S: Service>(turn: &Turn<'_, S>, restarts: bool) -> Due {
-    let (config, leads) = (&turn.node.config, turn.node.role == Role::Leader);
+    let config = &turn.node.config;
+    let leads = turn.node.role == Role::Leader;
     must("time its heartbeats", turn.keeps(Timer::Heartbeat, leads, config.heartbeat))?;
     must(
         "run its election timer exactly while it does not lead",
@@ -229,7 +232,9 @@ fn append_entries<S: Service>(
     append: &AppendEntries<S>,
     turn: &Turn<'_, S>,
 ) -> Due {
-    let (log, commit, prev) = (&turn.node.log, turn.node.commit_index, append.prev_index);
+    let log = &turn.node.log;
+    let commit = turn.node.commit_index;
+    let prev = append.prev_index;
     let answers = |is_right: &dyn Fn(AppendResult) -> bool| {
         turn.sends(leader, &|it| match *it {
             Message::Appended { round, outcome, .. } => round == append.round && is_right(outcome),

@@ -34,7 +34,8 @@ impl<S: Service> Invariant<Raft<S>> for LeaderAppendOnly {
             *known = None;
             return Ok(());
         }
-        let (term, log) = (raft.term(), raft.log());
+        let term = raft.term();
+        let log = raft.log();
         if let Some(before) = *known
             && before.term == term
             && before.last >= log.base()

@@ -45,7 +45,8 @@ impl Could {
             .groups()
             .flat_map(|ours| other.members.groups().map(move |theirs| (ours, theirs)));
         pairs.all(|(ours, theirs)| {
-            let (us, them) = (ours.and(self.voters), theirs.and(other.voters));
+            let us = ours.and(self.voters);
+            let them = theirs.and(other.voters);
             let more_of_us = majority(ours.len()).saturating_sub(us.without(them).len());
             let more_of_them = majority(theirs.len()).saturating_sub(them.without(us).len());
             more_of_us + more_of_them <= us.and(them).len()

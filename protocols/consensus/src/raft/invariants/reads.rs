@@ -130,7 +130,9 @@ impl<S: Service> Invariant<Raft<S>> for ReadConfirmation {
             return Ok(());
         }
         if leading.term != raft.term() {
-            let (term, confirmed, newest) = (raft.term(), leading.confirmed, leading.newest);
+            let term = raft.term();
+            let confirmed = leading.confirmed;
+            let newest = leading.newest;
             *leading = Leading { term, confirmed, newest, ..Leading::default() };
         }
         leading.hear(&step.cause);

@@ -153,7 +153,8 @@ impl LeaderStickiness {
             step.cause,
             Cause::Message { message: Message::PreVote(_) | Message::RequestVote(_), .. }
         );
-        let (term, leads) = (raft.term(), raft.role() == Role::Leader);
+        let term = raft.term();
+        let leads = raft.role() == Role::Leader;
         if matches!(step.cause, Cause::Boot) {
             self.begun = self.begun.max(nodes.added().find().map_or(0, Start::highest_term));
             *known = Known { term, voted_for: raft.voted_for(), ..Known::default() };

@@ -57,7 +57,8 @@ impl Known {
     /// Why the state of a restarted server contradicts messages that it sent before.
     #[cold]
     fn across_restarts<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
-        let (term, said) = (raft.term(), self.said_term);
+        let term = raft.term();
+        let said = self.said_term;
         if term < said {
             return Some(format!(
                 "restarted in term {term}, but had already sent messages in term {said}"
@@ -275,7 +276,8 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
             return Err(MONOTONICITY.violation(why));
         }
         let Some((message, what)) = stale else { return Ok(()) };
-        let (kind, old) = (Message::<S>::KINDS[message.kind()], message.term());
+        let kind = Message::<S>::KINDS[message.kind()];
+        let old = message.term();
         let why =
             format!("{} received {kind} of old term {old} in term {term}, and {what}", step.node);
         Err(STALE_REJECTION.violation(why))

@@ -93,7 +93,8 @@ impl<S: Service> Invariant<Zab<S>> for Histories {
                 && zab.log().zxid_at(*index) == Some(txn.zxid)
                 && let Some(how) = disorder(before, txn.zxid)
             {
-                let (me, zxid) = (step.node, txn.zxid);
+                let me = step.node;
+                let zxid = txn.zxid;
                 let why = format!("{me} logged {zxid:?} after {before:?}, and it is {how}");
                 return Err(PRIMARY_ORDER.violation(why));
             }

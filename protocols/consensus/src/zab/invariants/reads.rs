@@ -87,7 +87,8 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
             *leading = Leading { epoch: zab.current_epoch(), ..Leading::default() };
         }
         leading.hear(&step.cause);
-        let (mut asks_the_leader, mut wrong) = (false, None);
+        let mut asks_the_leader = false;
+        let mut wrong = None;
         for effect in step.effects.iter().chain(nodes.held_back(step)) {
             let arrived = match effect {
                 Effect::Claim(claim) => {

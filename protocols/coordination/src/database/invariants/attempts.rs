@@ -70,7 +70,8 @@ impl Attempts {
                 self.may_abort(age, before, has_detected, now, config),
                 "was aborted without a reason",
             )?;
-            let (longest, pause) = (config.back_off * (1 << before.aborts.min(6)), open.due - now);
+            let longest = config.back_off * (1 << before.aborts.min(6));
+            let pause = open.due - now;
             require(
                 (longest.0 / 4..=longest.0).contains(&pause.0),
                 "got a wrong pause after its abort",
@@ -121,11 +122,14 @@ impl Invariant<Database> for Attempts {
             Cause::Timer(Timer::Continue) => self.wakes = None,
             _ => {}
         }
-        let (now, writers) = (nodes.clock(step.machine, step.at), self.writers);
-        let (committed, has_detected) =
-            (self.effects(step, now), matches!(step.cause, Cause::Timer(Timer::Detect)));
-        let (mut all, mut wrong) = (Vec::with_capacity(database.open.len()), None);
-        let (mut earlier, mut gone) = (self.open.iter().peekable(), Vec::new());
+        let now = nodes.clock(step.machine, step.at);
+        let writers = self.writers;
+        let committed = self.effects(step, now);
+        let has_detected = matches!(step.cause, Cause::Timer(Timer::Detect));
+        let mut all = Vec::with_capacity(database.open.len());
+        let mut wrong = None;
+        let mut earlier = self.open.iter().peekable();
+        let mut gone = Vec::new();
         for (&age, open) in database.open.iter() {
             while let Some((_, older)) = earlier.next_if(|(other, _)| *other < age) {
                 gone.push(older.id);

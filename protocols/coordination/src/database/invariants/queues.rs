@@ -14,7 +14,8 @@ pub struct Queues(VecMap<Resource, Lock>);
 
 /// Whether a statement of the transaction needs this shared or exclusive lock.
 fn is_needed(database: &Database, age: Age, resource: Resource, mode: Mode) -> bool {
-    let (config, rows) = (&database.config, resource.rows());
+    let config = &database.config;
+    let rows = resource.rows();
     let size = match config.granularity {
         Granularity::Database => u32::MAX,
         Granularity::Table => 32,
@@ -102,7 +103,8 @@ mod tests {
     #[test]
     fn a_reader_must_not_pass_a_waiting_writer() {
         let before = Lock { holders: [(1, Mode::S)].into(), queue: [(2, Mode::X)].into() };
-        let (mut waits, mut passes) = (before.clone(), before.clone());
+        let mut waits = before.clone();
+        let mut passes = before.clone();
         waits.queue.push_back((3, Mode::S));
         passes.holders.insert(3, Mode::S);
         assert_eq!([waits, passes].map(|lock| overtaker(&before, &lock)), [None, Some(3)]);

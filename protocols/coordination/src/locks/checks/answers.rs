@@ -74,7 +74,8 @@ impl Server {
         let mut states = Vec::new();
         for &state in &self.states {
             let has_ended = state.and_then(|(.., end)| end).map(|end| now >= end);
-            let (kept, expired) = (has_ended != Some(true), has_ended != Some(false));
+            let kept = has_ended != Some(true);
+            let expired = has_ended != Some(false);
             for state in kept.then_some(state).into_iter().chain(expired.then_some(None)) {
                 let expiry = match (state, command) {
                     (Some((_, expiry, _)), _) | (None, Command::Take(_, expiry)) => expiry,
@@ -157,7 +158,8 @@ impl<P: KeyServer> Invariant<P> for Answers {
         // So the time that the node reads in such a step is not known.
         let jumps = server.last_jump == Some(step.at);
         server.waiting.extend(jumps.then_some(Event::ClockJump));
-        let (withheld, mut wrong) = (process.withheld(), None);
+        let withheld = process.withheld();
+        let mut wrong = None;
         match step.cause {
             Cause::Boot => {
                 server.owner_retakes = nodes.added().get::<KeyOptions>().owner_retakes;

@@ -60,7 +60,8 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
     }
     fn start(&mut self, clients: &ClientSettings<Load>, settings: &Settings) {
         self.lock.start(clients, settings);
-        let (progress, network) = (&mut self.lock.progress, &settings.network);
+        let progress = &mut self.lock.progress;
+        let network = &settings.network;
         if K::INDEPENDENT {
             // Redlock does not repeat a release. On such a network, old keys can block the instances in turn.
             progress.is_possible &= network.loss.0 + network.corrupt.0 + network.duplicate.0 == 0;
@@ -77,7 +78,8 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
         self.lock.see(act);
         let ClientAct { at, client, number: step, .. } = *act;
         let Some(worker) = self.workers.get_mut(client.index()) else { return };
-        let (since, is_stalled) = (worker.holds_since, self.lock.holders.is_stalled(client));
+        let since = worker.holds_since;
+        let is_stalled = self.lock.holders.is_stalled(client);
         if let Err((property, what)) = worker.see(act, is_stalled)
             && !self.is_careless
             && !self.drifting.contains(&client)

@@ -64,7 +64,9 @@ impl<S: Service> LockCheck<S> {
         paid: fn(&S::Reply) -> Option<&Paid>,
     ) -> Self {
         let (holders, progress, open, answers, occupancy) = Default::default();
-        let (asks, waits, backoff) = (|_: &S::Op| false, None, Span::ZERO);
+        let asks = |_: &S::Op| false;
+        let waits = None;
+        let backoff = Span::ZERO;
         LockCheck {
             holders,
             progress,
@@ -89,8 +91,8 @@ impl<S: Service> LockCheck<S> {
 impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
     fn configure(&mut self, added: &Added) {
         self.holders.trusts_servers = !stops_in_time(added);
-        let (timeout, backoff) =
-            (added.get::<Application>().acquire_timeout, added.get::<Backoff>().backoff);
+        let timeout = added.get::<Application>().acquire_timeout;
+        let backoff = added.get::<Backoff>().backoff;
         self.waits = (timeout.is_some() || backoff.is_some()).then(|| Waits::new(timeout));
         self.backoff = backoff.map_or(Span::ZERO, |range| range.to);
     }

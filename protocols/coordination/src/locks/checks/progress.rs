@@ -32,7 +32,8 @@ pub(crate) struct Progress {
 
 impl Progress {
     pub fn new<L>(turns: Turns, clients: &ClientSettings<L>, settings: &Settings) -> Progress {
-        let (Turns { expiry, work, is_fair }, network) = (turns, &settings.network);
+        let Turns { expiry, work, is_fair } = turns;
+        let network = &settings.network;
         let guests = clients.written.iter().flatten().filter(|one| one.is_guest()).count();
         let workers = settings.clients.saturating_sub(guests as u32 + 1);
         // A request goes to the leader, to its followers and their disks, and back. It can wait for all other clients.
@@ -43,7 +44,8 @@ impl Progress {
         let loss = Chance(network.loss.0 + network.corrupt.0);
         let request = if loss.0 == 0 { trip } else { trip + clients.timeout };
         // A renewal has almost two thirds of the expiry. Long work needs many renewals in a row.
-        let (spare, renewals) = (Span(expiry.0 / 5 * 3), work.0 / (expiry.0 / 3).max(1) + 1);
+        let spare = Span(expiry.0 / 5 * 3);
+        let renewals = work.0 / (expiry.0 / 3).max(1) + 1;
         let attempts = (spare.0.saturating_sub(trip.0) / clients.timeout.0.max(1) + 1).min(8);
         let lapses_in_billion = (0..attempts).fold(1_000_000_000, |risk, _| {
             risk * (u64::from(loss.0) * 3).min(1_000_000_000) / 1_000_000_000

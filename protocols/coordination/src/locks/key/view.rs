@@ -10,7 +10,8 @@ impl Key {
             return Status::default().with_words(&"the lock is free");
         };
         let token = if has_tokens { format!(", token {}", self.grants) } else { String::new() };
-        let (mut status, owner) = (Status::default(), format!("{client}.{attempt}"));
+        let mut status = Status::default();
+        let owner = format!("{client}.{attempt}");
         status.add("keys", &"lock", &owner, &format_args!("expiry {expiry}{token}"));
         status
     }

@@ -29,7 +29,8 @@ impl Protocol for Node {
     }
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
-        let (config, added) = (options.config, options.added);
+        let config = options.config;
+        let added = options.added;
         let switch = SwitchOptions::wanted(config, added);
         // A switch that really cuts the power also stops a leader that is too slow to notice the end of its lease.
         let cuts_power =

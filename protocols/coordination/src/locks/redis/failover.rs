@@ -299,7 +299,8 @@ mod tests {
     fn a_majority_must_promote_its_most_complete_replica() {
         for (primary, is_right) in [(NodeId(1), false), (NodeId(2), true)] {
             let (key, sent, heard, waits_until, votes, key_options, host) = Default::default();
-            let (view, down_after) = (View { epoch: 1, primary }, Span::secs(1));
+            let view = View { epoch: 1, primary };
+            let down_after = Span::secs(1);
             let redis = Redis {
                 down_after,
                 key,

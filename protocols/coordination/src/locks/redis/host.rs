@@ -26,7 +26,8 @@ impl Host {
         disk: &[Record],
         ctx: &mut Context<Redis>,
     ) -> Host {
-        let (layout, me) = (options.layout(ctx.nodes()), ctx.id());
+        let layout = options.layout(ctx.nodes());
+        let me = ctx.id();
         let server = layout.has_server(me).then(|| Server::boot(options, disk, ctx));
         let has_sentinel = layout.sentinel_nodes().any(|node| node == me);
         let sentinel = has_sentinel.then(|| Sentinel::boot(options, down_after, disk, ctx));

@@ -41,8 +41,10 @@ impl Invariant<Redis> for ReplicaRules {
         let Some((server, options)) = server.zip(with_sentinels(nodes.added())) else {
             return Ok(());
         };
-        let (me, now) = (step.node, nodes.clock(step.machine, step.at));
-        let (layout, mut judged) = (options.layout(nodes.len() as u32), Ok(()));
+        let me = step.node;
+        let now = nodes.clock(step.machine, step.at);
+        let layout = options.layout(nodes.len() as u32);
+        let mut judged = Ok(());
         if let Cause::Message { from, message: Message::Packet(Packet::Data { key, .. }) } =
             step.cause
             && server.key == *key
@@ -76,7 +78,8 @@ impl Invariant<Redis> for ReplicaRules {
                 if let Op::Lock(Command::Take(..) | Command::Extend(_)) = request.op
                     && server.result != Some(Reply::No)
                 {
-                    let (version, copies) = (server.key.version(), VecSet::new());
+                    let version = server.key.version();
+                    let copies = VecSet::new();
                     seen.unconfirmed.push(Unconfirmed { id: request.id, version, copies });
                 }
             }
@@ -89,8 +92,8 @@ impl Invariant<Redis> for ReplicaRules {
             } = effect
                 && let Some(place) = seen.unconfirmed.iter().position(|change| change.id == *id)
             {
-                let (copies, confirms) =
-                    (seen.unconfirmed.remove(place).copies.len(), *answer != Answer::Expired);
+                let copies = seen.unconfirmed.remove(place).copies.len();
+                let confirms = *answer != Answer::Expired;
                 self.confirmed += u64::from(confirms);
                 if confirms && copies < layout.wait_replicas as usize {
                     let why = format!(

@@ -100,7 +100,8 @@ impl Sentinel {
         disk: &[Record],
         ctx: &mut Context<Redis>,
     ) -> Sentinel {
-        let (now, (view, voted)) = (ctx.now(), ConfigFile::Sentinel.read(disk));
+        let now = ctx.now();
+        let (view, voted) = ConfigFile::Sentinel.read(disk);
         let mut sentinel = Sentinel {
             down_after,
             failover_timeout: options.failover_timeout,
@@ -163,7 +164,8 @@ impl Sentinel {
     }
 
     pub fn tick(&mut self, ctx: &mut Context<Redis>) {
-        let (now, wall) = (ctx.now(), ctx.wall());
+        let now = ctx.now();
+        let wall = ctx.wall();
         // The random frequency of 10 to 19 Hz keeps the sentinels from splitting their votes.
         self.next_tick = now + Span::millis(1_000 / (10 + ctx.rng().below(10)));
         if wall < self.last_tick || wall - self.last_tick > TILT_TRIGGER {
@@ -194,7 +196,8 @@ impl Sentinel {
     }
 
     fn probe_servers(&mut self, ctx: &mut Context<Redis>) {
-        let (now, is_urgent) = (ctx.now(), self.phase != Phase::Idle || self.is_objectively_down());
+        let now = ctx.now();
+        let is_urgent = self.phase != Phase::Idle || self.is_objectively_down();
         for (node, server) in (0..).map(NodeId).zip(&mut self.servers) {
             let is_fast = is_urgent && node != self.view.primary;
             let period = if is_fast { FAST_INFO_PERIOD } else { INFO_PERIOD };
@@ -230,7 +233,8 @@ impl Sentinel {
         if !self.misses_primary() {
             return;
         }
-        let (me, now) = (ctx.id(), ctx.now());
+        let me = ctx.id();
+        let now = ctx.now();
         let epoch = (self.phase == Phase::Electing).then_some(self.failover_epoch);
         for other in self.layout.sentinel_nodes().filter(|node| *node != me) {
             if at_once || is_older(self.opinions.get(&other).map(|last| last.at), ASK_PERIOD, now) {
@@ -347,7 +351,8 @@ impl Sentinel {
 
     /// A server that should be a replica has reported its role. A command that was lost is sent again, as TCP would.
     fn on_status(&mut self, node: NodeId, follows: NodeId, ctx: &mut Context<Redis>) {
-        let (now, primary) = (ctx.now(), self.view.primary);
+        let now = ctx.now();
+        let primary = self.view.primary;
         match &mut self.phase {
             Phase::Promoting(replica) if *replica == node && follows == node => {
                 self.announce(node, ctx)
@@ -363,7 +368,8 @@ impl Sentinel {
             _ => {
                 // The server may follow a newer configuration, which a hello would bring in this time.
                 let wait = if follows == node { HELLO_PERIOD * 4 } else { self.failover_timeout };
-                let (server, own) = (&self.servers[node.index()], self.primary());
+                let server = &self.servers[node.index()];
+                let own = self.primary();
                 let is_sane = !own.is_down
                     && own.follows == primary
                     && !is_older(own.last_info, INFO_PERIOD * 2, now);
@@ -379,7 +385,8 @@ impl Sentinel {
 
     /// The promotion has worked. The old primary gets no command now: it seems to be down.
     fn announce(&mut self, primary: NodeId, ctx: &mut Context<Redis>) {
-        let (now, old) = (ctx.now(), self.view.primary);
+        let now = ctx.now();
+        let old = self.view.primary;
         self.switch(View { epoch: self.failover_epoch, primary }, now);
         self.store(ctx);
         let mut left = VecSet::new();

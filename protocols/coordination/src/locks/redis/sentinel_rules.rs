@@ -103,7 +103,8 @@ impl SentinelRules {
         let Some((sentinel, options)) = redis.sentinel().zip(with_sentinels(nodes.added())) else {
             return Ok(());
         };
-        let (me, now) = (step.node, nodes.clock(step.machine, step.at));
+        let me = step.node;
+        let now = nodes.clock(step.machine, step.at);
         let seen = self.nodes.entry(me).or_default();
         match step.cause {
             Cause::Boot => *seen = Seen::default(),

@@ -65,7 +65,8 @@ pub struct Server {
 impl Server {
     /// Only the configuration file survives a restart. At the start of a run, the replicas are already in sync.
     pub fn boot(options: &Deployment, disk: &[Record], ctx: &mut Context<Redis>) -> Server {
-        let (layout, is_first) = (options.layout(ctx.nodes()), ctx.now() == Time::ZERO);
+        let layout = options.layout(ctx.nodes());
+        let is_first = ctx.now() == Time::ZERO;
         let (announced, follows) = ConfigFile::Server.read(disk);
         let run_id = ctx.rng().bits();
         let mut server = Server {

@@ -56,7 +56,8 @@ pub fn missing(Run { load, progress, .. }: &Run) -> Option<String> {
 
 /// Whether a client stays paused without which the recipe cannot continue.
 pub fn is_stopped(run: &Run) -> bool {
-    let (mut all, is_paused) = (run.progress.all(), |client| !run.progress.runs(client));
+    let mut all = run.progress.all();
+    let is_paused = |client| !run.progress.runs(client);
     match run.load.recipe {
         Recipe::Barrier => all.any(is_paused),
         Recipe::Config => all.take(2).any(is_paused),

@@ -133,8 +133,8 @@ fn checks_of(recipe: Recipe) -> Vec<Box<dyn Check>> {
 
 impl Checks {
     fn new(clients: &ClientSettings<Load>, settings: &Settings) -> Checks {
-        let (load, workers) =
-            (clients.load.clone(), participants(clients, settings).saturating_sub(1));
+        let load = clients.load.clone();
+        let workers = participants(clients, settings).saturating_sub(1);
         let work = load.work.to * if load.recipe == Recipe::ReentrantLock { 2 } else { 1 };
         let mut progress = Progress::new(clients, settings, workers, load.expiry, work);
         progress.deadline += match load.recipe {

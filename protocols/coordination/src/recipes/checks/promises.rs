@@ -40,7 +40,8 @@ pub fn applies(
 ) -> bool {
     let is = |recipe| load.recipe == recipe;
     let only_reads = is(Recipe::SharedLock) && !load.uses_tokens();
-    let (has_tokens, waits) = (load.uses_tokens(), count > 2);
+    let has_tokens = load.uses_tokens();
+    let waits = count > 2;
     let watches = !is(Recipe::RateLimit) && !only_reads && waits;
     let has_permits = is(Recipe::Semaphore) || is(Recipe::RateLimit);
     let rows: &[(&[Property], bool)] = &[

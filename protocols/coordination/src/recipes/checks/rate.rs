@@ -17,7 +17,8 @@ pub struct Rate {
 
 impl Check for Rate {
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
-        let (limit, period) = (run.load.permits, run.load.period);
+        let limit = run.load.permits;
+        let period = run.load.period;
         if report.now().0 / period.0 > self.window {
             (self.window, self.admitted, self.taken) = (report.now().0 / period.0, 0, 0);
         }

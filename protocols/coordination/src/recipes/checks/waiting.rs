@@ -34,7 +34,8 @@ impl Check for Waiting {
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         let (own, is_reader) =
             self.keys.get(&client).map_or(("", false), |(key, is_reader)| (key, *is_reader));
-        let (read, permits) = (run.last_read(client), run.load.permits as usize);
+        let read = run.last_read(client);
+        let permits = run.load.permits as usize;
         let entry = |key: &str| read.iter().find(|entry| entry.key == key);
         match seen {
             Observation::Call(Call::Edit(session, edits)) => {

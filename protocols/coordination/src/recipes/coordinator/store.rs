@@ -76,7 +76,8 @@ fn all_in(folder: &str) -> Keys {
 }
 
 fn transaction(session: u64, edits: &[Edit]) -> StoreOp {
-    let (mut when, mut then) = (Vec::new(), Vec::new());
+    let mut when = Vec::new();
+    let mut then = Vec::new();
     for edit in edits {
         let lease = if matches!(edit, Edit::Ephemeral(..)) { session } else { 0 };
         match edit.clone() {

@@ -37,7 +37,8 @@ impl Sender {
             api.log(Note::Throttles);
             return api.rest();
         }
-        let (key, value) = (KEY.to_owned(), format!("{} {}", self.window, used + 1));
+        let key = KEY.to_owned();
+        let value = format!("{} {}", self.window, used + 1);
         match counter {
             _ if api.has(Bug::CountWithoutCompare) => api.edit([Edit::Put(key, value)]),
             Some(counter) => api.edit([counter.unchanged(), Edit::Put(key, value)]),

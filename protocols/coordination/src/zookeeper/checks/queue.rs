@@ -41,8 +41,8 @@ impl ClientCheck<ZooKeeperService> for Queue {
     fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
         let Queue { check, sessions, places, lacks_lock: false, report } = self else { return };
         sessions.see(act);
-        let (session, place) =
-            (sessions.clients[&act.client].session, places.entry(act.client).or_default());
+        let session = sessions.clients[&act.client].session;
+        let place = places.entry(act.client).or_default();
         report.advance(act.at, act.number);
         if let ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply))) = act.cause {
             match &reply.result {

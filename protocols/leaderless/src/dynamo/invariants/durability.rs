@@ -64,7 +64,8 @@ impl Durability {
     }
 
     fn siblings_are_concurrent(&self, node: NodeId, change: &Change) -> Result<(), Violation> {
-        let (key, siblings) = (change.key, &change.new.siblings);
+        let key = change.key;
+        let siblings = &change.new.siblings;
         if siblings.iter().count() < 2 {
             return Ok(());
         }

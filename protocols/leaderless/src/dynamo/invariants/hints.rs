@@ -54,7 +54,8 @@ impl Hints {
         nodes: &Nodes,
         step: &Step<'_>,
     ) -> Result<(), Violation> {
-        let (me, machine) = (step.node, step.machine);
+        let me = step.node;
+        let machine = step.machine;
         self.is_used = true;
         if matches!(step.cause, Cause::Boot) {
             // The crash has ended the rounds, and has undone the hints that were not synced.
@@ -115,7 +116,8 @@ impl Hints {
                 })?;
                 continue;
             }
-            let (kept, theirs) = (std::mem::take(kept), known.copies.at(*key, to.0));
+            let kept = std::mem::take(kept);
+            let theirs = known.copies.at(*key, to.0);
             let is_delivered = kept
                 .iter()
                 .all(|one| known.lineage.first_lacking(*key, &theirs, &one.siblings).is_none());

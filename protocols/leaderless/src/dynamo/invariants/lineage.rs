@@ -122,7 +122,8 @@ impl Lineage {
 
     /// These versions and their ancestors, back to a place.
     pub fn ancestry(&self, heads: &[VersionId], oldest: usize) -> BTreeSet<VersionId> {
-        let (mut found, mut next) = (BTreeSet::new(), heads.to_vec());
+        let mut found = BTreeSet::new();
+        let mut next = heads.to_vec();
         while let Some(id) = next.pop() {
             if let Some((place, version)) = self.versions.get(&id)
                 && *place >= oldest

@@ -95,7 +95,8 @@ impl Membership {
             return Ok(());
         }
         self.writes += 1;
-        let (lineage, required) = (&known.lineage, self.required.entry(key).or_default());
+        let lineage = &known.lineage;
+        let required = self.required.entry(key).or_default();
         for new in versions.iter().filter_map(|id| lineage.version(*id)) {
             required
                 .retain(|id| lineage.version(*id).is_some_and(|old| !lineage.replaces(new, old)));

@@ -16,7 +16,8 @@ impl Placement {
     /// The N members with the shortest clockwise distance from the key, after this many changes of the ring.
     pub fn after(&mut self, changes: u32, key: Key, node: &Dynamo) -> NodeSet {
         *self.0.entry((changes, key)).or_insert_with(|| {
-            let (start, (_, members)) = (ring::hash(key), node.rings[changes as usize]);
+            let start = ring::hash(key);
+            let (_, members) = node.rings[changes as usize];
             (0..node.config.n).fold(NodeSet::default(), |found, _| {
                 let rest = members.without(found);
                 let others = node.ring.0.iter().filter(|(_, owner)| rest.contains(*owner));

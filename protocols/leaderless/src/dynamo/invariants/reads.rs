@@ -116,7 +116,8 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
         *stale += 1;
         self.missed_ages.push((call.at - missed.since).0);
         let (property, reason) = GUARANTEES[GUARANTEE];
-        let (key, write) = (call.key, self.lineage.show(missed.id));
+        let key = call.key;
+        let write = self.lineage.show(missed.id);
         let why =
             format!("the read {id} of {key:?} missed the write {write}, which {reason} before");
         Err(property.violation(why))

@@ -66,7 +66,8 @@ fn lacking(
 impl Repairs {
     /// Updates what all replicas lack. Copies at former replicas reach no one.
     fn follow_all(&mut self, change: &Change, node: &Dynamo, step: &Step<'_, Dynamo>) {
-        let (key, replicas) = (change.key, self.placement.after(self.ring, change.key, node));
+        let key = change.key;
+        let replicas = self.placement.after(self.ring, change.key, node);
         self.replicas.insert(key, replicas);
         let is_fixed = node.rings.len() == 1;
         if is_fixed || replicas.contains(step.node) {
@@ -103,8 +104,8 @@ impl Repairs {
         substitute: Option<NodeId>,
         at: Time,
     ) {
-        let (gaps, own) =
-            (self.gaps.entry((key, replica)).or_default(), self.copies.at(key, replica.0));
+        let gaps = self.gaps.entry((key, replica)).or_default();
+        let own = self.copies.at(key, replica.0);
         for version in versions {
             if !gaps.contains_key(&version.id) && self.lineage.covers(&own, &version) {
                 continue;

@@ -59,7 +59,8 @@ pub struct Rounds {
 
 impl Watched {
     fn new(round: &Round, replicas: NodeSet, node: &Dynamo, clock: Time) -> Watched {
-        let (key, is_read) = (round.request.op.key, matches!(round.phase, Phase::Read));
+        let key = round.request.op.key;
+        let is_read = matches!(round.phase, Phase::Read);
         let pending = replicas.len() - node.config.n as usize;
         let quorum = if is_read { node.config.r } else { node.config.w } as usize + pending;
         let takes_part = replicas.contains(node.me) || round.answers.contains_key(&node.me);
@@ -102,7 +103,9 @@ impl Watched {
     /// Checks a round that is still open.
     fn check(&self, node: &Dynamo, holds_messages: bool) -> Result<(), Violation> {
         let Watched { key, quorum, width, .. } = *self;
-        let (me, asked, answers) = (node.me, self.asked.len(), self.answers.len());
+        let me = node.me;
+        let asked = self.asked.len();
+        let answers = self.answers.len();
         QUORUM_ROUNDS.require(
             holds_messages || asked == width || asked > width && self.timeouts > 0,
             || format!("{me} asked {asked} nodes about {key:?} instead of {width}"),
@@ -159,8 +162,8 @@ impl Rounds {
         let own = self.coordinators.entry(step.machine).or_default();
         let clock = nodes.clock(step.machine, step.at);
         let peers = NodeSet::first(nodes.len() as u32).without(NodeSet::of(node.me));
-        let (silent, substitutes) =
-            (overdue(node, clock), node.config.sloppy && !own.holds_messages);
+        let silent = overdue(node, clock);
+        let substitutes = node.config.sloppy && !own.holds_messages;
         own.has_timer = false;
         for (id, round) in own.rounds.iter_mut() {
             if clock.since(round.last_attempt) >= node.config.timeout {
@@ -173,7 +176,8 @@ impl Rounds {
     }
 
     fn on_end(&mut self, round: &Watched, node: &Dynamo, step: &Step<'_>) -> Result<(), Violation> {
-        let (me, key) = (step.node, round.key);
+        let me = step.node;
+        let key = round.key;
         QUORUM_ROUNDS.require(round.timeouts > 0 || round.answers.len() >= round.width, || {
             format!("{me} stopped waiting for answers about {key:?} before the timeout")
         })?;

@@ -65,7 +65,8 @@ impl Routing {
         step: &Step<'_>,
     ) -> Result<(), Violation> {
         self.requests += 1;
-        let (me, id) = (step.node, request.id);
+        let me = step.node;
+        let id = request.id;
         let replicas = self.placement.replicas(request.op.key, node);
         let needs_dot =
             node.config.conflicts == Conflicts::Siblings && request.op.action != Action::Get;

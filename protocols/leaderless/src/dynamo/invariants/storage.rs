@@ -26,7 +26,8 @@ pub struct Storage {
 
 impl Storage {
     fn check_change(&mut self, change: &Change, node: &Dynamo, at: Time) -> Result<(), Violation> {
-        let (Change { key, old, new }, me) = (change, node.me);
+        let Change { key, old, new } = change;
+        let me = node.me;
         let replicas = self.placement.replicas(*key, node);
         self.changes += 1;
         for replica in new.hints.without(old.hints).iter() {

@@ -41,7 +41,9 @@ impl Purges {
         nodes: &Nodes,
         step: &Step<'_>,
     ) -> Result<(), Violation> {
-        let (me, rule, grace) = (step.node, node.config.tombstones, node.config.tombstone_grace);
+        let me = step.node;
+        let rule = node.config.tombstones;
+        let grace = node.config.tombstone_grace;
         let wall = (known.jumped != Some(step.at)).then(|| nodes.wall_clock(step.machine, step.at));
         for (_, version) in written(nodes, step).into_iter().filter(|(_, one)| is_tombstone(one)) {
             self.deleted.entry(version.id).or_insert(wall);

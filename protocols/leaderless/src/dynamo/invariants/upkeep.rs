@@ -41,7 +41,8 @@ impl Upkeep {
         nodes: &Nodes,
         step: &Step<'_>,
     ) -> Result<(), Violation> {
-        let (me, length) = (step.node, self.records.entry(step.machine).or_default());
+        let me = step.node;
+        let length = self.records.entry(step.machine).or_default();
         let entries = node.data.len() + node.hints.len();
         if matches!(step.cause, Cause::Boot) {
             *length = nodes.durable(step.machine).count();
@@ -103,7 +104,8 @@ impl Upkeep {
         message: &Message,
         node: &Dynamo,
     ) -> Result<(), Violation> {
-        let (me, depth) = (node.me, node.config.merkle_depth);
+        let me = node.me;
+        let depth = node.config.merkle_depth;
         let pair = NodeSet::of(me).or(NodeSet::of(to));
         let mut common = node
             .data

@@ -113,7 +113,8 @@ impl Invariant<Dynamo> for Values {
             if self.versions.insert((key, version.id), version.clone()).is_some() {
                 continue;
             }
-            let (me, id) = (step.node, version.request);
+            let me = step.node;
+            let id = version.request;
             VALID_VALUES.require(self.is_requested(key, version), || {
                 format!("{me} wrote {key:?} = {version:?}, which does not match the request {id}")
             })?;

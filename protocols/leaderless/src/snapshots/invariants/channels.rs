@@ -106,7 +106,8 @@ impl Invariant<ChandyLamport> for Channels {
         let Some(ChandyLamport { config, state, .. }) = nodes.process(step.machine) else {
             return Ok(());
         };
-        let (me, own) = (step.node, self.accounts.entry(step.machine).or_default());
+        let me = step.node;
+        let own = self.accounts.entry(step.machine).or_default();
         match step.cause {
             Cause::Boot => *own = Account::default(),
             Cause::Message { from, message: Packet::Ack(number) } => {

@@ -21,7 +21,8 @@ impl Invariant<ChandyLamport> for Money {
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         for Snapshot { id, state, .. } in appended(step) {
-            let (mut at_nodes, mut in_flight) = (0u64, 0);
+            let mut at_nodes = 0u64;
+            let mut in_flight = 0;
             for part in state.0.values() {
                 at_nodes = at_nodes.saturating_add(part.state.balance);
                 for note in part.channels.iter().flatten() {
@@ -30,8 +31,8 @@ impl Invariant<ChandyLamport> for Money {
                     }
                 }
             }
-            let (counted, total) =
-                (at_nodes.saturating_add(in_flight), OPENING_BALANCE * nodes.len() as u64);
+            let counted = at_nodes.saturating_add(in_flight);
+            let total = OPENING_BALANCE * nodes.len() as u64;
             self.counted.push(counted);
             self.in_flight.push(in_flight);
             SNAPSHOT_TOTAL.require(

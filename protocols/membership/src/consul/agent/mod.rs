@@ -99,7 +99,8 @@ impl Process for Agent {
     fn boot(config: &Config, disk: &[Record<Catalog>], ctx: &mut Context<Self>) -> Self {
         let layout = Layout::new(config, ctx.nodes());
         let dc = layout.dc(ctx.id());
-        let (options, mechanisms) = (ctx.added().get::<Options>(), ctx.added().get());
+        let options = ctx.added().get::<Options>();
+        let mechanisms = ctx.added().get();
         let lan = Pool::Lan
             .run(ctx, |ctx| Swim::join_with(&config.swim, mechanisms, &layout.agents(dc), ctx));
         let server = Server::start(config, layout, disk, ctx);
@@ -180,7 +181,9 @@ impl Process for Agent {
             Lock::Held(session) => format!("held by session {session}"),
             Lock::Delayed(..) => "delayed".to_owned(),
         };
-        let (role, term, healthy) = (raft.role(), raft.term(), raft.service().healthy());
+        let role = raft.role();
+        let term = raft.term();
+        let healthy = raft.service().healthy();
         format!("{own}; {role:?} in term {term}, healthy {healthy:?}, lock {lock}")
     }
 }

@@ -55,7 +55,8 @@ impl Agent {
     /// Forwards the held calls if there is a leader now. Otherwise it refuses those whose time is over.
     pub(super) fn route_held(&mut self, ctx: &mut Context<Self>) {
         let Some(server) = &mut self.server else { return };
-        let (has_leader, now) = (server.leader().is_some(), ctx.now());
+        let has_leader = server.leader().is_some();
+        let now = ctx.now();
         let ready = server.leaderless.take(&|held| has_leader || now >= held.until);
         if !server.leaderless.0.is_empty() {
             retry_later(server.hold_timeout, ctx);

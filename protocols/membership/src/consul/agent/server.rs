@@ -67,7 +67,8 @@ impl Group {
         contact: Option<&Cell<bool>>,
         code: impl FnOnce(&mut Context<Log>) -> R,
     ) -> R {
-        let (size, nodes) = (self.servers.len() as u32, ctx.nodes());
+        let size = self.servers.len() as u32;
+        let nodes = ctx.nodes();
         ctx.lend_as(self.own_place, size, code, |effect| match (effect, contact) {
             (Effect::SetTimer { timer: RaftTimer::Election, .. }, Some(contact)) => {
                 contact.set(true);
@@ -146,7 +147,8 @@ impl Server {
         let servers = layout.servers(dc);
         let own_place = place(&servers, ctx.id())?;
         let group = Group { dc, own_place, servers, forbidden: VecMap::new() };
-        let (options, usage) = (ctx.added().get::<Options>(), ctx.added().get::<Usage>());
+        let options = ctx.added().get::<Options>();
+        let usage = ctx.added().get::<Usage>();
         let timeout = options.raft_timeout();
         let of_raft =
             timeout.map_or(config.raft(), |timeout| Election::raft(timeout, config.raft()));
@@ -170,7 +172,8 @@ impl Server {
     }
 
     fn run(&mut self, ctx: &mut Context<Agent>, code: impl FnOnce(&mut Log, &mut Context<Log>)) {
-        let (old, applied) = ((self.raft.role(), self.raft.term()), self.raft.last_applied());
+        let old = (self.raft.role(), self.raft.term());
+        let applied = self.raft.last_applied();
         let contact = Cell::new(false);
         self.group
             .run(ctx, self.election.as_ref().map(|_| &contact), |ctx| code(&mut self.raft, ctx));
@@ -214,7 +217,8 @@ impl Server {
 
     /// Ends the lock-delays that started before this server became the leader.
     fn end_delays(&mut self, ctx: &mut Context<Agent>) {
-        let (term, now) = (self.raft.term(), ctx.now());
+        let term = self.raft.term();
+        let now = ctx.now();
         while let Some(known) = &mut self.delays
             && let Some((&id, (_, led))) =
                 known.iter_mut().find(|(_, (end, led))| *end <= now && *led != term)

@@ -41,7 +41,8 @@ impl Connection {
     ) -> Connection {
         let agent = host(ctx.id(), ctx.nodes());
         let dc = Layout::new(config, ctx.nodes()).dc(agent);
-        let (usage, services) = (ctx.added().get::<Usage>(), ctx.added().get::<Options>().services);
+        let usage = ctx.added().get::<Usage>();
+        let services = ctx.added().get::<Options>().services;
         let patience = settings.patience + usage.longest_wait();
         let caller = Caller::new(Patience { patience, ..Patience::of(settings) });
         Connection {

@@ -30,7 +30,8 @@ impl Editor {
     }
 
     fn draw(&self, key: Key, consul: &Connection, ctx: &mut Ctx) -> Call {
-        let (value, read) = (ctx.rng().below(4), self.read.get(&key).copied().unwrap_or(0));
+        let value = ctx.rng().below(4);
+        let read = self.read.get(&key).copied().unwrap_or(0);
         let write = match (ctx.rng().below(12), self.session) {
             (0..4, _) => return Call::Get(key),
             (4, _) => Write::Put(value),

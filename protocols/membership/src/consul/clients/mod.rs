@@ -89,7 +89,8 @@ fn lock_of(dc: Dc) -> u64 {
 
 impl Database {
     fn write(&mut self, dc: Dc, token: u64) -> Fact {
-        let (lock, newest) = (lock_of(dc), self.newest.entry(dc).or_default());
+        let lock = lock_of(dc);
+        let newest = self.newest.entry(dc).or_default();
         if token < *newest && self.fences {
             return Fact::Rejects { lock, token };
         }

@@ -43,7 +43,8 @@ impl Answers {
         start: u64,
     ) -> Result<(), Violation> {
         let Some(places) = self.places else { return Ok(()) };
-        let (node, (_, catalog)) = (places.host(instance), &self.newest.0[&dc]);
+        let node = places.host(instance);
+        let (_, catalog) = &self.newest.0[&dc];
         SEPARATE_CATALOGS.require(places.dc(node) == dc, || {
             format!("{client} asked {dc:?}, but got {instance} of another data center")
         })?;
@@ -58,7 +59,8 @@ impl Answers {
         else {
             return Ok(());
         };
-        let (client, is_denied) = (id.client, *reply == Reply::Denied);
+        let client = id.client;
+        let is_denied = *reply == Reply::Denied;
         self.denied += u64::from(is_denied);
         if let Reply::Instances(instances) = reply {
             self.instances += instances.len() as u64;

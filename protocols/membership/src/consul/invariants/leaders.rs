@@ -68,10 +68,8 @@ fn check_fetch(
     places: Places,
     step: &Step<'_, Agent>,
 ) -> Result<(), Violation> {
-    let (servers, fetch) = (
-        live_servers(agent.wan.as_ref(), places, Dc(0)),
-        Message::FetchRules(catalog.rules.version),
-    );
+    let servers = live_servers(agent.wan.as_ref(), places, Dc(0));
+    let fetch = Message::FetchRules(catalog.rules.version);
     let asks = sent(step).any(|(to, message)| servers.contains(&to) && *message == fetch);
     TIMELY_UPDATES.require(asks || servers.is_empty() || places.dc(step.node) == Dc(0), || {
         format!("the leader {} did not ask dc1 for new access rules", step.node)
@@ -98,7 +96,8 @@ impl Leaders {
         }
         running.extend(delayed(catalog).map(|id| (Update::EndDelay(id), agent.config.lock_delay)));
         let known = self.timeouts.entry(machine).or_default();
-        let (before, mut due) = (std::mem::take(known), Vec::new());
+        let before = std::mem::take(known);
+        let mut due = Vec::new();
         for (update, wait) in running {
             let since =
                 before.iter().find(|(one, _)| *one == update).map_or(now, |(_, since)| *since);

@@ -82,7 +82,8 @@ impl Newest {
         step: &Step<'_, Agent>,
     ) -> Option<(Dc, Catalog, &'a Catalog)> {
         let agent = nodes.process(step.machine)?;
-        let (raft, known) = (agent.raft()?, self.0.entry(agent.dc).or_default());
+        let raft = agent.raft()?;
+        let known = self.0.entry(agent.dc).or_default();
         (raft.last_applied() > known.0).then(|| {
             let (_, old) = std::mem::replace(known, (raft.last_applied(), raft.service().clone()));
             (agent.dc, old, raft.service())

@@ -35,7 +35,8 @@ fn check_held(agent: &Agent, node: NodeId, now: Time) -> Result<(), Violation> {
     let Some(raft) = agent.raft() else { return Ok(()) };
     agent.blocked().iter().try_for_each(|held| {
         let Op::Call(.., Call::Watch(query, known, _)) = held.request.op else { return Ok(()) };
-        let (client, index) = (held.request.id.client, raft.service().store.index(query));
+        let client = held.request.id.client;
+        let index = raft.service().store.index(query);
         BLOCKING_QUERIES.require(index <= known, || {
             format!(
                 "{node} holds the query of {client} for {query:?} after index {known}, but has index {index}"

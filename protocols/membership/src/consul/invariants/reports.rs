@@ -80,7 +80,8 @@ impl Record {
         let check = matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Check))
             .then_some(agent.config.check_interval);
         for (name, due) in [(Timer::Report, report), (Timer::Check, check)] {
-            let (node, set) = (step.node, timer(step, name));
+            let node = step.node;
+            let set = timer(step, name);
             CHECKS_REPORTED.require(set == due, || match due {
                 Some(_) => format!("{node} did not set its timer {name:?} to expire {}", when(due)),
                 None => format!("{node} moved its timer {name:?} without a reason"),
@@ -95,8 +96,10 @@ impl Invariant<Agent> for Reports {
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
-        let (node, record) = (step.node, self.agents.entry(step.machine).or_default());
-        let (before, now) = (record.counts(), nodes.clock(step.machine, step.at));
+        let node = step.node;
+        let record = self.agents.entry(step.machine).or_default();
+        let before = record.counts();
+        let now = nodes.clock(step.machine, step.at);
         let Some(checked) = record.see(step, agent.config.check == Check::Passive, now) else {
             return Ok(());
         };

@@ -56,7 +56,8 @@ impl Hop<'_> {
     }
 
     fn check_way(&self, rpc: &Rpc, hops: u8) -> Result<(), Violation> {
-        let (agent, own) = (self.agent, self.places.dc(self.step.node));
+        let agent = self.agent;
+        let own = self.places.dc(self.step.node);
         let (dc, lookup) = match rpc {
             Rpc::Call(Request { id, op: Op::Call(dc, _, call), .. }) => {
                 (*dc, only_reads(*call).then_some(*id))

@@ -62,7 +62,8 @@ impl Sessions {
         }
         let (SessionChecks::None, Some(renewed)) = (terms.checks, renewed) else { return Ok(()) };
         SESSION_TTL.require(terms.ttl.is_some_and(|ttl| at >= renewed + ttl), || {
-            let (owner, lived) = (terms.owner, (at - renewed).short());
+            let owner = terms.owner;
+            let lived = (at - renewed).short();
             format!(
                 "session {id} of {owner} ended {lived} after a renewal, before its time to live was over"
             )
@@ -78,7 +79,8 @@ impl Sessions {
     ) -> Result<(), Violation> {
         let is_acquired = matches!(new.lock, Lock::Held(_)) && new.lock != old.lock;
         self.grants += u64::from(is_acquired);
-        let (before, after) = (old.lock_index, new.lock_index);
+        let before = old.lock_index;
+        let after = new.lock_index;
         GROWING_SEQUENCER.require(after >= before + u64::from(is_acquired), || {
             format!(
                 "the lock of {dc:?} changed its holder, and its index went from {before} to {after}"

@@ -102,7 +102,8 @@ impl Keys {
     }
 
     pub fn register(&mut self, node: NodeId, all: &Services) {
-        let (before, none) = (self.instances.clone(), VecSet::new());
+        let before = self.instances.clone();
+        let none = VecSet::new();
         self.has_reports = true;
         self.see_report();
         self.instances.retain(|(other, _), _| *other != node);

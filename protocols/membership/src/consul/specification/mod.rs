@@ -192,14 +192,20 @@ mod tests {
     use sim_core::{Rng, Service};
 
     fn draw(rng: &mut Rng) -> Op {
-        let (index, id, third) = (rng.below(2) as u32, rng.below(3) + 1, rng.below(3) as usize);
-        let (owner, node, lock_delay) = (NodeId::client(index), NodeId(index), Span(rng.below(2)));
+        let index = rng.below(2) as u32;
+        let id = rng.below(3) + 1;
+        let third = rng.below(3) as usize;
+        let owner = NodeId::client(index);
+        let node = NodeId(index);
+        let lock_delay = Span(rng.below(2));
         let checks = [SessionChecks::None, SessionChecks::Node, SessionChecks::Service][third];
         let resource = [Resource::Service, Resource::Session, Resource::Key][third];
         let token = if rng.below(2) == 0 { Token::Management } else { Token::Of(owner) };
-        let (call, update) =
-            (|call| Op::Call(Dc(0), token, call), |update| Op::Update(Dc(0), update));
-        let (key, value, read) = (rng.below(2) as u32, rng.below(2), rng.below(8));
+        let call = |call| Op::Call(Dc(0), token, call);
+        let update = |update| Op::Update(Dc(0), update);
+        let key = rng.below(2) as u32;
+        let value = rng.below(2);
+        let read = rng.below(8);
         let terms = Terms { owner, node, checks, ttl: None, lock_delay };
         let writes = [
             Write::Put(value),
@@ -238,7 +244,8 @@ mod tests {
 
     fn agrees(bugs: &[String]) -> bool {
         (0..300).all(|seed| {
-            let (mut catalog, mut rng) = (Catalog::with_bugs(bugs), Rng::named(1, seed));
+            let mut catalog = Catalog::with_bugs(bugs);
+            let mut rng = Rng::named(1, seed);
             let mut specification = CatalogSpecification::default();
             (0..150)
                 .map(|_| draw(&mut rng))

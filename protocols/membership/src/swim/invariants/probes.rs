@@ -62,7 +62,8 @@ impl Probes {
         let Some(last) = self.last.entry(origin).or_default().insert(target, period) else {
             return Ok(());
         };
-        let (gap, most) = (period - last, 2 * (swim.list.len() as u64 - 1) - 1);
+        let gap = period - last;
+        let most = 2 * (swim.list.len() as u64 - 1) - 1;
         self.gaps.push(gap);
         BOUNDED_PROBE_GAP.require(gap <= most, || {
             format!(
@@ -73,7 +74,8 @@ impl Probes {
 
     /// A member that is never probed again ends no gap. So all gaps are examined once in every two rounds.
     fn check_forgotten(&mut self, swim: &Swim) -> Result<(), Violation> {
-        let (origin, rounds) = (swim.id, 2 * swim.list.len() as u64);
+        let origin = swim.id;
+        let rounds = 2 * swim.list.len() as u64;
         let period = self.periods[&origin];
         if !period.is_multiple_of(rounds) {
             return Ok(());

@@ -30,7 +30,8 @@ impl Updates {
         received: &[Update],
         (now, members): (Time, usize),
     ) -> Result<(), Violation> {
-        let (node, Change { member, old, new }) = (swim.id, change);
+        let node = swim.id;
+        let Change { member, old, new } = change;
         let (since, members) =
             self.since.insert((node, *member), (now, members)).unwrap_or((now, members));
         let issued = self.issued.entry(*member).or_insert(swim.agenda.is_some().into());
@@ -56,7 +57,8 @@ impl Updates {
         let waited = if was_suspect { now.since(since) } else { Span::ZERO };
         let least = least_suspicion(&swim.config, members);
         TIME_TO_REFUTE.require(waited + ROUNDING >= least, || {
-            let (waited, least) = (waited.short(), least.short());
+            let waited = waited.short();
+            let least = least.short();
             format!(
                 "{node} declared {member} dead after a suspicion of {waited}, but the minimum is {least}"
             )
@@ -76,7 +78,8 @@ impl<P: Member> Invariant<P> for Updates {
             }
             _ => &[],
         };
-        let (node, now) = (step.node, nodes.clock(step.machine, step.at));
+        let node = step.node;
+        let now = nodes.clock(step.machine, step.at);
         let mut result = Ok(());
         let changes = self.lists.changes(swim, step);
         // Within this step, a suspicion may have started before these nodes were known.

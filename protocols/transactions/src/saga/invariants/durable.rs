@@ -3,13 +3,15 @@
 use crate::saga::{Saga, Sagas};
 
 pub fn rows<S: Sagas>(live: &Saga<S>, restarted: &Saga<S>) -> bool {
-    let (a, b) = (&live.host, &restarted.host);
+    let a = &live.host;
+    let b = &restarted.host;
     (&a.rows, &a.fence, &a.locks, a.last) == (&b.rows, &b.fence, &b.locks, b.last)
 }
 
 /// A dead letter that is sent again becomes a dead letter again at a restart.
 pub fn outbox<S: Sagas>(live: &Saga<S>, restarted: &Saga<S>) -> bool {
-    let (a, b) = (&live.outbox, &restarted.outbox);
+    let a = &live.outbox;
+    let b = &restarted.outbox;
     live.design.is_weak()
         || a.rows.len() + a.dead.len() == b.rows.len() + b.dead.len()
             && a.dead.keys().all(|number| b.dead.contains_key(number))
@@ -26,7 +28,8 @@ pub fn sagas<S: Sagas>(live: &Saga<S>, restarted: &Saga<S>) -> bool {
                 && a.sagas.values().map(|it| it.stage).eq(b.sagas.values().map(|it| it.stage))
         }
         _ => {
-            let (a, b) = (&live.origin, &restarted.origin);
+            let a = &live.origin;
+            let b = &restarted.origin;
             frees_the_same
                 && live.store == restarted.store
                 && a.open == b.open

@@ -18,7 +18,8 @@ pub struct Duties {
 
 impl<S: Sagas> conduct::Duties<Saga<S>> for Duties {
     fn check(&mut self, turn: &Turn<'_, S>) -> Due {
-        let (node, config) = (turn.node, &turn.node.config);
+        let node = turn.node;
+        let config = &turn.node.config;
         must(
             "sync before it sent a message",
             turn.forces(&|it| !matches!(it, Record::Published { .. } | Record::Freed { .. })),
@@ -69,10 +70,8 @@ fn serve<S: Sagas>(from: NodeId, message: &Message<S>, turn: &Turn<'_, S>) -> Du
             !node.outbox.rows.contains_key(number) && !node.outbox.dead.contains_key(number),
         ),
         (Message::Inquiry(order), _) => {
-            let (steps, row) = (
-                S::steps(&order.op, node.layout.services),
-                node.host.fence.get(&(order.saga, order.step, 0)),
-            );
+            let steps = S::steps(&order.op, node.layout.services);
+            let row = node.host.fence.get(&(order.saga, order.step, 0));
             must(
                 "decline a step that has not run",
                 row.is_some() || order.step > point_of_no_return(&steps),
@@ -103,7 +102,8 @@ fn serve<S: Sagas>(from: NodeId, message: &Message<S>, turn: &Turn<'_, S>) -> Du
 }
 
 fn relay<S: Sagas>(turn: &Turn<'_, S>) -> Due {
-    let (rows, wait) = (&turn.node.outbox.rows, turn.node.config.redelivery);
+    let rows = &turn.node.outbox.rows;
+    let wait = turn.node.config.redelivery;
     must("time its outbox", rows.is_empty() || turn.keeps(Timer::Relay, true, wait))?;
     // An event that follows a new dead letter may have been sent before, and then waits for the next round.
     let is_due =
@@ -162,10 +162,8 @@ impl Duties {
                 (saga, Some(Stage::Undoing(step)))
             }
             Message::Appended { epoch, saga, at } => {
-                let (before, now) = (
-                    self.open.get(&saga).map_or(0, |it| it.0),
-                    own.sagas.get(&saga).map_or(0, |it| it.entries),
-                );
+                let before = self.open.get(&saga).map_or(0, |it| it.0);
+                let now = own.sagas.get(&saga).map_or(0, |it| it.entries);
                 let is_awaited = (epoch, at) == (own.epoch, before);
                 must(
                     "continue exactly when its entry is in the log",

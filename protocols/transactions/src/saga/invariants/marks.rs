@@ -63,7 +63,8 @@ impl MarksExclude {
                 Self::place(histories, process.layout().services, transaction, step)
             && let Some(other) = self.change(histories, place, transaction, step)
         {
-            let (saga, other) = (Number(transaction), Number(other));
+            let saga = Number(transaction);
+            let other = Number(other);
             return Err(format!(
                 "{node} did step {step} of saga {saga}, which changes data that saga {other} has locked"
             ));

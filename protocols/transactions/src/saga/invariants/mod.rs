@@ -61,7 +61,8 @@ impl<S: Sagas> Invariants<S> {
         effect: &Effect<Saga<S>>,
         report: &mut dyn FnMut(Violation),
     ) {
-        let (histories, node) = (&mut self.histories, step.node);
+        let histories = &mut self.histories;
+        let node = step.node;
         let is_new = match effect {
             Effect::Claim(Claim { fact, .. }) => histories
                 .see(nodes, step, fact, |history| rules::judge(history, node, fact, report)),

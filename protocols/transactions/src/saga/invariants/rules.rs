@@ -159,7 +159,8 @@ impl Rule for NoReturn {
     const PROPERTY: Property = NO_RETURN_PAST_PIVOT;
 
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
-        let (name, point) = (history.name(), history.point);
+        let name = history.name();
+        let point = history.point;
         match *fact {
             _ if history.can_undo_all() => Ok(()),
             Fact::Undoes { step, .. } if history.was_done(point) => Err(format!(

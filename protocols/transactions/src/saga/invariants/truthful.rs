@@ -56,7 +56,8 @@ impl TruthfulOutcomes {
         match *fact {
             Fact::Does { transaction, step, .. } | Fact::Undoes { transaction, step, .. } => {
                 let Some(reported) = self.reported.get(&transaction) else { return Ok(()) };
-                let (name, outcome) = (sim_core::fact::Number(transaction), words(*reported));
+                let name = sim_core::fact::Number(transaction);
+                let outcome = words(*reported);
                 Err(format!(
                     "step {step} of saga {name} changed after the client had received the outcome \
                      \"{outcome}\""

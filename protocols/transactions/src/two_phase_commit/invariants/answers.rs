@@ -26,7 +26,8 @@ impl Presumption {
         if first == commits {
             return Ok(());
         }
-        let (now, before) = (outcome(commits), outcome(first));
+        let now = outcome(commits);
+        let before = outcome(first);
         let why = format!(
             "{by} reported the outcome \"{now}\" for transaction {tx:?}, but {other} had reported \
              \"{before}\""
@@ -364,7 +365,8 @@ mod tests {
     #[test]
     fn recent_outcomes_are_remembered_for_every_node() {
         let mut checker = NeverAlone::default();
-        let (both, last) = ([NodeId(1), NodeId(2)], 2 * TRANSACTIONS as u64 + 10);
+        let both = [NodeId(1), NodeId(2)];
+        let last = 2 * TRANSACTIONS as u64 + 10;
         for number in 0..=last {
             both.iter().for_each(|node| checker.receive(*node, Tx(number), true));
             for node in both {

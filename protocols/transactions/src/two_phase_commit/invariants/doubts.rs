@@ -91,7 +91,8 @@ mod tests {
     #[test]
     fn data_of_a_transaction_in_doubt_stays_locked() {
         let mut checker = InDoubtLocks::default();
-        let (one, two) = (Item::Account(1), Item::List(1));
+        let one = Item::Account(1);
+        let two = Item::List(1);
         checker.doubts.insert((1, Tx(7)), VecSet::from_iter([one]));
         assert_eq!(checker.acquire(1, Tx(7), [one].iter()), Ok(()), "the same transaction");
         assert_eq!(checker.acquire(2, Tx(8), [one].iter()), Ok(()), "another machine");

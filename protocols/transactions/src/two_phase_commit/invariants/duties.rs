@@ -40,7 +40,8 @@ fn is_timed(timer: Timer, due: Option<Time>, turn: &Turn<'_>) -> bool {
 
 impl Duties {
     fn coordinate(&mut self, node: &Coordinator, turn: &Turn<'_>) -> Due {
-        let (config, now) = (&node.options.config, turn.now());
+        let config = &node.options.config;
+        let now = turn.now();
         let is_retry = matches!(turn.cause, Cause::Timer(_));
         for record in turn.records() {
             if let Record::Decision { answer, .. } | Record::Answered(answer) = record {
@@ -89,7 +90,8 @@ impl Duties {
     }
 
     fn take_part(&mut self, node: &Participant, turn: &Turn<'_>) -> Due {
-        let (config, now) = (&node.options.config, turn.now());
+        let config = &node.options.config;
+        let now = turn.now();
         if let Cause::Message { from, message } = *turn.cause {
             self.answer(node, from, message, turn)?;
         }

@@ -228,7 +228,8 @@ impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
                     if let (Some(outcome), Some((other, _))) = (ends.outcome, ignorant)
                         && outcome != presumed
                     {
-                        let (tx, does) = (Tx(transaction), super::super::show::outcome(outcome));
+                        let tx = Tx(transaction);
+                        let does = super::super::show::outcome(outcome);
                         let why = format!(
                             "{} forgot the {does} of transaction {tx:?} while {other} was still in \
                              doubt",
@@ -267,7 +268,8 @@ mod tests {
     fn a_decision_needs_its_record_and_presumed_commit_the_initiation() {
         let mut checker = WriteAhead::default();
         let commit = Message::Decision { tx: Tx(1), commits: true };
-        let (floor, peers) = (Tx(1), vec![NodeId(1)]);
+        let floor = Tx(1);
+        let peers = vec![NodeId(1)];
         let prepare = Message::Prepare { tx: Tx(1), floor, life: 1, peers };
         let log = [Record::Initiation { tx: Tx(1), sites: Vec::new() }];
         let mut rests = |log: &[Record], message, variant| {

@@ -134,7 +134,8 @@ impl Aim {
         let lane = series.lane(kind);
         let state = *self.lanes.entry(lane).or_insert(State::FreeSince(at));
         let is_rare = self.is_rare(kind, request.stage, at);
-        let (series, rng) = (&self.series[place], &mut Rng::named(self.seed, at.0 + place as u64));
+        let series = &self.series[place];
+        let rng = &mut Rng::named(self.seed, at.0 + place as u64);
         let tries = series.tries_of(request.kind);
         let is_due = match (series.pick, state) {
             // A job that fails at one connection may go on, and so do other jobs. Each kind fails only once.
@@ -281,8 +282,8 @@ impl Series {
 
 fn is_drawn_in_recovery(request: &Request, kinds: &Kinds, is_rare: bool, rng: &mut Rng) -> bool {
     let kind = &kinds.all[&request.kind];
-    let (is_new, of_link) =
-        (kind.is_new && is_rare, || kinds.all.values().filter(|it| it.link == kind.link));
+    let is_new = kind.is_new && is_rare;
+    let of_link = || kinds.all.values().filter(|it| it.link == kind.link);
     if !is_new && !request.follows_restart {
         false
     } else if kind.is_write {

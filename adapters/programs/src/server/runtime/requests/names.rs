@@ -365,7 +365,8 @@ mod tests {
 
     #[test]
     fn random_bytes_have_few_names() {
-        let (rng, mut names) = (&mut Rng::at(1), BTreeSet::new());
+        let rng = &mut Rng::at(1);
+        let mut names = BTreeSet::new();
         for _ in 0..1_000 {
             let bytes = Vec::from_iter((0..30 + rng.below(900)).map(|_| rng.bits() as u8));
             names.insert(name(&mut Protocol::Unknown, &bytes));
@@ -375,7 +376,8 @@ mod tests {
 
     #[test]
     fn damaged_requests_have_short_and_plain_names() {
-        let (rng, query) = (&mut Rng::at(2), message(b'P', "s\0-- a\nSELECT 'b' FROM c.d\0"));
+        let rng = &mut Rng::at(2);
+        let query = message(b'P', "s\0-- a\nSELECT 'b' FROM c.d\0");
         for _ in 0..20_000 {
             let (mut protocol, mut bytes) = match SAMPLES.get(rng.index(SAMPLES.len() + 3)) {
                 Some((bytes, _)) => (Protocol::Unknown, bytes.to_vec()),

@@ -47,7 +47,8 @@ fn after_string(text: &str, dialect: Dialect) -> Option<&str> {
 /// The words in capitals, without comments and strings. The name of a function ends with its bracket.
 fn words(text: &[u8], dialect: Dialect) -> Vec<String> {
     let text = String::from_utf8_lossy(text).to_ascii_uppercase();
-    let (mut rest, mut words) = (&*text, Vec::new());
+    let mut rest = &*text;
+    let mut words = Vec::new();
     let is_letter = |it: char| {
         it.is_ascii_alphanumeric() || "_.`".contains(it) || it == '"' && dialect != Dialect::MySql
     };
@@ -111,7 +112,8 @@ pub fn postgres(mut bytes: &[u8], prepared: &mut Prepared) -> Option<Label> {
         let length = (u32::from_be_bytes([0, *high, *middle, *low]) as usize).checked_sub(4)?;
         let (body, after) = rest.split_at(length.min(rest.len()));
         let mut strings = body.split(|byte| *byte == 0);
-        let (first, second) = (strings.next()?, strings.next().unwrap_or_default());
+        let first = strings.next()?;
+        let second = strings.next().unwrap_or_default();
         bytes = after;
         let own = match kind {
             b'Q' => label(first, Dialect::Postgres),

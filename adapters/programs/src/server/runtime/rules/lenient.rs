@@ -15,7 +15,9 @@ pub fn parse(text: &str) -> Option<Map<String, Value>> {
 
 /// Python writes numbers that JSON does not have, and half of a UTF-16 pair for a byte that is not UTF-8.
 fn repaired(text: &str) -> String {
-    let (mut all, mut rest, mut is_in_text) = (String::new(), text, false);
+    let mut all = String::new();
+    let mut rest = text;
+    let mut is_in_text = false;
     let half = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
     while let Some(first) = rest.chars().next() {
         let number = ["-Infinity", "Infinity", "NaN"]
@@ -40,7 +42,9 @@ fn repaired(text: &str) -> String {
 /// They may be nested too deeply, have a number that is too large, or end with the limit of a line.
 fn without_details(text: &str) -> Option<String> {
     let (before, rest) = text.split_once("\"details\"")?;
-    let (mut bytes, mut depth, mut is_in_text) = (rest.bytes().enumerate(), 0, false);
+    let mut bytes = rest.bytes().enumerate();
+    let mut depth = 0;
+    let mut is_in_text = false;
     let after = loop {
         let Some((place, byte)) = bytes.next() else { break "}}" };
         match byte {

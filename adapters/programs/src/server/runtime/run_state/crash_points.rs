@@ -164,7 +164,8 @@ impl CrashPoints {
         for (place, one) in (0..).zip(&job.plan.strikes) {
             let Some(on) = &one.on else { continue };
             let Some(text) = on.event.strip_prefix(CRASH_POINT).map(str::trim) else { continue };
-            let (id, kind) = (one.id, one.fault.kind());
+            let id = one.id;
+            let kind = one.fault.kind();
             let aimed = requests::read(&on.event);
             if let Some((_, requests::Pick::Late { .. })) = aimed {
                 all.kinds.late.from.get_or_insert(one.at);
@@ -174,7 +175,8 @@ impl CrashPoints {
                 None if text.is_empty() => Wanted::Any,
                 None => Wanted::Named(text.to_owned()),
             };
-            let (by, hit) = (on.by.clone(), Vec::new());
+            let by = on.by.clone();
+            let hit = Vec::new();
             all.faults
                 .insert(place, Waiting { id, kind, wanted, by, hit, after: on.after, found: None });
         }
@@ -220,8 +222,10 @@ impl CrashPoints {
             _ => " while it starts",
         };
         let mut short_name = format!("{reached}{place}");
-        let (mut name, mut request) = (short_name.clone(), None);
-        let (mut shown, mut subject) = (None, None);
+        let mut name = short_name.clone();
+        let mut request = None;
+        let mut shown = None;
+        let mut subject = None;
         if let Some(transfer) = &reached.transfer {
             let own = self.traffic.pass(transfer, at);
             request = Some(self.kinds.pass(transfer, &own, ends, at));
@@ -348,7 +352,8 @@ impl CrashPoints {
     /// Whether any fault may take this pass.
     fn is_open(&self, Pass { name, at, .. }: &Pass) -> bool {
         let is_rare = |point: &&Point| self.interval(point, *at) >= RARE && !point.is_at_start;
-        let (point, rare) = (&self.points[name], || self.points.values().filter(is_rare));
+        let point = &self.points[name];
+        let rare = || self.points.values().filter(is_rare);
         if is_rare(&point) {
             // Rare points come in a row, as in a compaction. The first ones must not take all crashes.
             let row = rare().filter(|it| it.service == point.service).count() as u64;

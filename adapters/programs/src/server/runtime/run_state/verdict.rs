@@ -155,7 +155,8 @@ impl RunState {
         }
         let mut reason = Reason::from(why);
         reason.threads = [self.threads_of(hung), self.threads_of_services(STARTED)].concat();
-        let (property, verdict) = (STARTED.into(), Verdict::Unknown);
+        let property = STARTED.into();
+        let verdict = Verdict::Unknown;
         outcome.findings.push(Finding {
             property,
             verdict,

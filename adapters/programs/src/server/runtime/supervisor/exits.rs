@@ -65,7 +65,8 @@ impl Supervisor {
             ctx.shared.evidence.statements.unexpected_end = Some(self.id);
         }
         let ends_by_itself = ends_by_itself || is_unexpected;
-        let ((restarts, last_pause), life) = (self.restarts, ctx.now().since(self.service.start));
+        let (restarts, last_pause) = self.restarts;
+        let life = ctx.now().since(self.service.start);
         Exit {
             status,
             disk,
@@ -79,7 +80,8 @@ impl Supervisor {
     }
 
     pub(super) fn server_ended(&mut self, end: &End, status: Status, ctx: &mut Ctx<'_>) -> Step {
-        let (id, exit) = (self.id, self.exit(status, ctx));
+        let id = self.id;
+        let exit = self.exit(status, ctx);
         let action = ctx.shared.apply(id, Event::Exited(exit));
         self.service.finish(end, ctx);
         self.equal_exits = match self.equal_exits.take() {
@@ -148,7 +150,8 @@ impl Supervisor {
 
     /// Whether it has failed again and again, although no fault has occurred and no other service can still help.
     fn cannot_start(&self, ctx: &Ctx<'_>) -> bool {
-        let (past, now) = (self.past(ctx.shared), ctx.true_now());
+        let past = self.past(ctx.shared);
+        let now = ctx.true_now();
         let is_alone = !ctx.shared.ports.senders.contains(&self.id)
             && container_of(self.id, ctx.shared)
                 .is_none_or(|own| own.mounts.iter().all(|it| it.shared.is_none()));
@@ -169,7 +172,8 @@ impl Supervisor {
 
     fn exhausted(&self, end: &End, ctx: &mut Ctx<'_>) -> Stop {
         ctx.shared.evidence.fatal_damage = self.past(ctx.shared).damage;
-        let (id, most) = (self.id, self.restarts.0);
+        let id = self.id;
+        let most = self.restarts.0;
         let what = format!(
             "{id} stays down, because `restart` is `on-failure:{most}`. It {}",
             describe(end)

@@ -63,7 +63,8 @@ impl Supervisor {
         computer: &mut Computer,
         ctx: &mut Ctx<'_>,
     ) -> Result<Time, Stop> {
-        let (role, now) = (self.role.clone(), ctx.now());
+        let role = self.role.clone();
+        let now = ctx.now();
         let state = self.past(ctx.shared).state();
         if !matches!(state, State::Starting | State::Ready) {
             return Ok(Time::NEVER);
@@ -126,7 +127,8 @@ impl Supervisor {
 
     /// A worker has no port, and is ready after some time. Returns when it needs the next step.
     fn wait_for_port(&self, ctx: &mut Ctx<'_>) -> Option<Time> {
-        let (past, policy) = (self.past(ctx.shared), &self.role.policy);
+        let past = self.past(ctx.shared);
+        let policy = &self.role.policy;
         if past.is_ready() || past.listened_in.is_some() || policy.readiness != Readiness::Port {
             return None;
         }
@@ -152,8 +154,8 @@ impl Supervisor {
 
     /// Before its server starts again by itself.
     pub(super) fn see_exit(&mut self, life: Span, status: Status, ctx: &mut Ctx<'_>) {
-        let (Deadlines { healed, half_time, share, end, .. }, now) =
-            (ctx.shared.settings.deadlines, ctx.true_now());
+        let Deadlines { healed, half_time, share, end, .. } = ctx.shared.settings.deadlines;
+        let now = ctx.true_now();
         // A server that goes to the background ends its container at once, with the code 0.
         let is_brief = self.past(ctx.shared).listens() && now < self.health.port_opened + START;
         let has_failed = status != Status::Success || is_brief;

@@ -75,7 +75,8 @@ impl Supervisor {
         computer: &mut Computer,
         ctx: &mut Ctx<'_>,
     ) -> Result<Option<Grace>, String> {
-        let (id, now) = (self.id, ctx.now());
+        let id = self.id;
+        let now = ctx.now();
         if ctx.shared.operator.awaits_upgrade(id) {
             computer.wake_at(now + POLL, ctx);
         }

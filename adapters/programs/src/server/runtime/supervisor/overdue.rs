@@ -11,7 +11,9 @@ use crate::workload::run::Run;
 impl Supervisor {
     /// That it was ready once, and is not now.
     pub fn unready(&self, shared: &RunState, run: &Run) -> Option<(String, Suspect)> {
-        let (id, past, policy) = (self.id, self.past(shared), &self.role.policy);
+        let id = self.id;
+        let past = self.past(shared);
+        let policy = &self.role.policy;
         // A server in a new role may serve without the line of `ready`.
         let has_served = self.role.ready.is_some() && run.recovery.recovered.contains(&id);
         let why = match past.state() {
@@ -30,7 +32,8 @@ impl Supervisor {
 
     /// What the scenario demands of this node that has not happened yet.
     pub fn owed(&self, shared: &RunState) -> Option<Complaint> {
-        let (id, past) = (self.id, self.past(shared));
+        let id = self.id;
+        let past = self.past(shared);
         let why = if self.role.policy.is_job() && past.is_set_up && self.is_up(shared) {
             format!("the job of {id} {}", self.service.state())
         } else if !past.was_ready {
@@ -51,8 +54,9 @@ impl Supervisor {
     }
 
     fn never_ready(&self, shared: &RunState) -> String {
-        let (id, is_set_up, output) =
-            (self.id, self.past(shared).is_set_up, self.service.log.last_output());
+        let id = self.id;
+        let is_set_up = self.past(shared).is_set_up;
+        let output = self.service.log.last_output();
         if let Some(other) = self.awaited(shared) {
             return format!("{id} waited for {other}, which never became ready");
         }

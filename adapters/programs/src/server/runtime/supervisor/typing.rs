@@ -24,7 +24,8 @@ impl Supervisor {
 
     /// Returns when it needs the next step.
     pub(super) fn type_lines(&mut self, computer: &Computer, ctx: &mut Ctx<'_>) -> Time {
-        let (now, mut next) = (ctx.true_now(), Time::NEVER);
+        let now = ctx.true_now();
+        let mut next = Time::NEVER;
         if !self.past(ctx.shared).state().runs() {
             return next;
         }

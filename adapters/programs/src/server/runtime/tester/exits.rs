@@ -27,7 +27,8 @@ fn suspect_hang(property: &'static str, ctx: &mut Ctx<'_>) {
 impl Tester {
     pub(super) fn ended(&mut self, running: &Running, end: &End, ctx: &mut Ctx<'_>) -> Step {
         let Running { command, start, .. } = *running;
-        let (stage, now) = (self.steps.commands[command].stage, ctx.true_now());
+        let stage = self.steps.commands[command].stage;
+        let now = ctx.true_now();
         let is_drawn = stage == Stage::Drivers && now < self.deadlines.healed;
         self.free.push(if is_drawn { now + self.steps.pause.draw(ctx.rng()) } else { now });
         self.pending.remove(&command);
@@ -101,7 +102,8 @@ impl Tester {
         is_drawn: bool,
         ctx: &mut Ctx<'_>,
     ) {
-        let (stage, length) = (self.steps.commands[*command].stage, ctx.true_now() - *start);
+        let stage = self.steps.commands[*command].stage;
+        let length = ctx.true_now() - *start;
         if stage != Stage::First {
             *self.has_cases.entry(*command).or_default() |= !log.has_passed_no_test();
         }

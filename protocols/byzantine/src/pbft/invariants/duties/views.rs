@@ -139,7 +139,8 @@ pub fn acknowledge<S: Service>(turn: &Turn<'_, S>) -> Due {
 }
 
 fn enter<S: Service>(new: &NewView, turn: &Turn<'_, S>) -> Due {
-    let (replica, mut authors) = (turn.node, NodeSet::default());
+    let replica = turn.node;
+    let mut authors = NodeSet::default();
     let is_sound = new.changes.iter().map(|it| &it.content).all(|it| {
         it.view == new.view
             && it.replica.index() < turn.nodes.len()

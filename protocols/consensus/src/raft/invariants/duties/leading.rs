@@ -114,7 +114,8 @@ impl Leading {
                 shipment.snapshot.index != last_index || shipment.offset == offset,
             )?;
         }
-        let (follower, matched) = (&mut self.followers[from.index()], raft.match_index(from));
+        let follower = &mut self.followers[from.index()];
+        let matched = raft.match_index(from);
         let is_repeated = stored <= follower.matched
             && matches!(message, Message::Appended { outcome: AppendResult::Matched(_), .. });
         let neglected = if is_repeated && !sends_data(from, turn) { follower.neglected } else { 0 };
@@ -154,7 +155,8 @@ impl Leading {
     }
 
     fn replicate<S: Service>(&mut self, to: NodeId, turn: &Turn<'_, S>) -> Due {
-        let (raft, progress) = (turn.node, &turn.node.progress[to.index()]);
+        let raft = turn.node;
+        let progress = &turn.node.progress[to.index()];
         let window = if progress.probing { 1 } else { raft.config.window as usize };
         let must_wait = progress.shipment.is_some() || progress.in_flight.len() == window;
         must(
@@ -180,7 +182,8 @@ impl Leading {
 
     /// Thesis, section 6.2.
     pub fn check_quorum<S: Service>(&self, turn: &Turn<'_, S>) -> Due {
-        let (raft, now) = (turn.node, turn.now());
+        let raft = turn.node;
+        let now = turn.now();
         let heard = self.those(&|it| now <= it.answered + raft.config.election_timeout.to);
         let stays = !raft.config.check_quorum || is_quorum(raft, heard.or(NodeSet::of(turn.me)));
         must(

@@ -68,7 +68,8 @@ impl Grants {
         now: Time,
         config: &Config,
     ) -> Result<(), &'static str> {
-        let (old, written) = (self.lease, std::mem::take(&mut self.written));
+        let old = self.lease;
+        let written = std::mem::take(&mut self.written);
         (self.order, self.is_confirmed) = (None, false);
         self.lease.iter_mut().for_each(|lease| lease.ends.1 = now + config.lease);
         let Some(&Stored { holder: Some(holder), epoch, .. }) = disk else { return Ok(()) };
@@ -105,8 +106,10 @@ impl Invariant<Node> for Grants {
 
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         let Some(Node::Grantor(grantor)) = nodes.process(step.machine) else { return Ok(()) };
-        let (config, now) = (&grantor.config, nodes.clock(step.machine, step.at));
-        let (mut judged, mut unanswered) = (Ok(()), None);
+        let config = &grantor.config;
+        let now = nodes.clock(step.machine, step.at);
+        let mut judged = Ok(());
+        let mut unanswered = None;
         self.has_switch = grantor.has_switch;
         match step.cause {
             Cause::Boot => {

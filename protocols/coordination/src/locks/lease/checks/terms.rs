@@ -100,7 +100,8 @@ mod tests {
 
     #[test]
     fn a_leader_ends_its_term_before_it_starts_the_next() {
-        let (config, now) = (Config::default(), Time::ZERO);
+        let config = Config::default();
+        let now = Time::ZERO;
         let message = &Message::Granted { epoch: 2, asked: now, deadline: now };
         let lasts = common::lease::length(config.lease, config.drift_ppm);
         let claim = |fact| Effect::Claim(Claim { group: 0, fact });

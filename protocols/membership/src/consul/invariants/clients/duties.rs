@@ -56,7 +56,8 @@ impl Duties {
 
     /// Expects the next lookup or turn at the lock, if the client has any left.
     pub fn expect_turn(&mut self, duty: Duty, act: &Act<'_>) {
-        let (settings, now) = (act.settings, act.step.at);
+        let settings = act.settings;
+        let now = act.step.at;
         let pause = settings.interval.map_or(settings.think, SpanRange::exactly);
         let latest = now + pause.to + Span::micros(1);
         if latest > settings.until {

@@ -125,12 +125,14 @@ pub struct Clients {
 
 impl Clients {
     fn judge(&mut self, step: &ClientAct<'_, Catalog>) -> Result<(), Violation> {
-        let (client, count) = (step.client, self.records.len() as u32);
+        let client = step.client;
+        let count = self.records.len() as u32;
         let (Some(settings), Some(record)) = (&self.settings, self.records.get_mut(client.index()))
         else {
             return Ok(());
         };
-        let (starts, restarts) = (!record.has_options, std::mem::take(&mut record.has_crashed));
+        let starts = !record.has_options;
+        let restarts = std::mem::take(&mut record.has_crashed);
         if starts {
             let ClientCause::Answer(Answer::Done(Reply::Options(config))) = step.cause else {
                 if step.effects.iter().any(|one| matches!(one, ClientEffect::Ask { .. })) {
@@ -157,8 +159,8 @@ impl Clients {
             ClientEffect::Return { id, .. } => Some((record.open.remove(id)?, None)),
             _ => None,
         });
-        let (places, database) =
-            (Places::new(config, self.nodes), (count > 1).then(|| NodeId::client(count - 1)));
+        let places = Places::new(config, self.nodes);
+        let database = (count > 1).then(|| NodeId::client(count - 1));
         let act = &Act {
             step,
             config,

@@ -33,7 +33,8 @@ pub struct Progress {
 impl Progress {
     pub fn see(&mut self, act: &Act<'_>) {
         let Some((open @ Open { call, at, .. }, reply)) = act.ended else { return };
-        let (counts, is_denied) = (at >= act.settings.persists_from, reply == Some(&Reply::Denied));
+        let counts = at >= act.settings.persists_from;
+        let is_denied = reply == Some(&Reply::Denied);
         self.has_failed = reply.is_none();
         self.answers += u64::from(counts && reply.is_some());
         match call {

@@ -30,7 +30,9 @@ impl Recipe {
     }
 
     pub fn check(&mut self, act: &Act<'_>, duties: &mut Duties) -> Result<(), Violation> {
-        let (client, lock, before) = (act.step.client, u64::from(act.dc.0) + 1, self.held);
+        let client = act.step.client;
+        let lock = u64::from(act.dc.0) + 1;
+        let before = self.held;
         if let Some((open, reply)) = act.ended.filter(|(open, _)| Some(open.id) == self.newest) {
             self.see_reply(act, open, reply, duties);
         }
@@ -72,8 +74,10 @@ impl Recipe {
     }
 
     fn see_reply(&mut self, act: &Act<'_>, open: Open, reply: Option<&Reply>, duties: &mut Duties) {
-        let (now, valid_until) = (act.step.at, open.at + act.config.holder_timeout);
-        let (at_once, later) = (Span::ZERO, act.config.renew);
+        let now = act.step.at;
+        let valid_until = open.at + act.config.holder_timeout;
+        let at_once = Span::ZERO;
+        let later = act.config.renew;
         let enters = |one: &_| matches!(one, &ClientEffect::Claim(Fact::Enters { .. }));
         let is_in_time = if duties.has_own_time {
             act.step.effects.iter().any(enters)
@@ -116,7 +120,8 @@ impl Recipe {
         lock: u64,
         duties: &mut Duties,
     ) -> Result<(), Violation> {
-        let (client, now) = (act.step.client, act.step.at);
+        let client = act.step.client;
+        let now = act.step.at;
         let write = act.sent().find(|(_, direct)| matches!(direct, Direct::Write(..)));
         let Some((session, token)) =
             self.held.take_if(|(_, token)| act.claims(Fact::Leaves { lock, token: *token }))
@@ -125,7 +130,8 @@ impl Recipe {
                 format!("{client} wrote, but not at the end of its turn at the lock")
             });
         };
-        let (is_done, must_stop) = (duties.take(Duty::Finish, now), duties.take(Duty::Stop, now));
+        let is_done = duties.take(Duty::Finish, now);
+        let must_stop = duties.take(Duty::Stop, now);
         self.next = Some(Call::Release(session));
         duties.expect(Duty::Call, now);
         let due = act.database.map(|database| (database, Direct::Write(act.dc, token)));

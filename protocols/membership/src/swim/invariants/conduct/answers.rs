@@ -38,7 +38,8 @@ impl Answers {
         };
         let due = due.as_ref().map(|(to, body)| (*to, body));
         PROBES_ANSWERED.require(act.bodies().eq(due), || {
-            let (sent, due) = (show(&mut act.bodies()), show(&mut due.into_iter()));
+            let sent = show(&mut act.bodies());
+            let due = show(&mut due.into_iter());
             format!("{} sent {sent}, but had to send {due}", act.node)
         })
     }
@@ -51,7 +52,8 @@ fn show(messages: &mut dyn Iterator<Item = (NodeId, &Body)>) -> String {
 
 /// For an early nack, the target gets most of the time that the origin has left, but not all.
 fn check_nack_time(act: &Act<'_>, origin: NodeId) -> Result<(), Violation> {
-    let (timeout, is_early) = (act.config.timeout, act.mechanisms.early_nacks);
+    let timeout = act.config.timeout;
+    let is_early = act.mechanisms.early_nacks;
     let left = if is_early { (act.config.period - timeout).min(timeout) } else { timeout };
     let allowed = if is_early { left.0 / 10 * 5..left.0 } else { left.0..left.0 + 1 };
     let set = act.timer(Timer::Relay(origin));

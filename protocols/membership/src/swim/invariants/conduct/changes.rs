@@ -18,7 +18,8 @@ pub struct Changes {
 fn require_timer(act: &Act<'_>, timer: Timer, from: Span, to: Span) -> Result<(), Violation> {
     let set = act.timer(timer);
     PLANNED_CHANGES.require(set.is_some_and(|set| (from..=to).contains(&set)), || {
-        let (due, set) = (when(Some(to)), when(set));
+        let due = when(Some(to));
+        let set = when(set);
         format!(
             "the timer {timer:?} of {} must expire {due} at the latest, but expires {set}",
             act.node
@@ -60,7 +61,8 @@ impl Changes {
             }
             _ => {}
         }
-        let (phase, due) = (act.swim.phase, self.phase);
+        let phase = act.swim.phase;
+        let due = self.phase;
         PLANNED_CHANGES
             .require(phase == due, || format!("{node} is {phase:?}, but must be {due:?}"))?;
         PLANNED_CHANGES.require(due != Phase::Outside || act.sent.is_empty(), || {
@@ -70,8 +72,8 @@ impl Changes {
     }
 
     fn next(&mut self, act: &mut Act<'_>, churn: &Churn) -> Result<(), Violation> {
-        let (own, now): (Vec<&Change>, _) =
-            (churn.of(act.node).collect(), act.now.since(Time::ZERO));
+        let own: Vec<&Change> = churn.of(act.node).collect();
+        let now = act.now.since(Time::ZERO);
         let is_boot = matches!(act.event, Event::Start);
         let begun = own.iter().filter(|change| change.at.from < now).count();
         self.done = if is_boot { begun } else { self.done + 1 };

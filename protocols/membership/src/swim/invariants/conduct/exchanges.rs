@@ -33,7 +33,8 @@ impl Exchanges {
     }
 
     fn check_round(&mut self, act: &Act<'_>) -> Result<(), Violation> {
-        let (node, set) = (act.node, act.timer(Timer::PushPull));
+        let node = act.node;
+        let set = act.timer(Timer::PushPull);
         let is_enough =
             |steps: &u64| size(act.swim) <= 16 << steps || !act.mechanisms.scale_push_pull;
         let every = act.config.push_pull * (1..).find(is_enough).unwrap_or(1);

@@ -17,7 +17,8 @@ pub struct Gossip {
 
 impl Gossip {
     pub fn check(&mut self, act: &Act<'_>, news: &[Update]) -> Result<(), Violation> {
-        let (node, fanout) = (act.node, act.config.fanout as usize);
+        let node = act.node;
+        let fanout = act.config.fanout as usize;
         let was_waiting = !self.owed.is_empty();
         for update in news {
             self.deaths.remove(&update.member);
@@ -39,8 +40,8 @@ impl Gossip {
                 .map(|(to, _)| to)
                 .filter(|to| act.is_peer(*to) || self.deaths.contains_key(to))
                 .collect();
-            let (reached, due) =
-                (reached.len(), act.peers().chain(self.deaths.keys()).take(fanout).count());
+            let reached = reached.len();
+            let due = act.peers().chain(self.deaths.keys()).take(fanout).count();
             UPDATES_SPREAD
                 .require(reached == due || reached < due && self.owed.is_empty(), || {
                     format!("{node} gossiped to {reached} members instead of {due}")
@@ -62,8 +63,9 @@ impl Gossip {
         to: NodeId,
         message: &Message,
     ) -> Result<(), Violation> {
-        let (node, mut updates, mut room) =
-            (act.node, &message.updates[..], act.config.piggyback as usize);
+        let node = act.node;
+        let mut updates = &message.updates[..];
+        let mut room = act.config.piggyback as usize;
         if act.config.lifeguard
             && matches!(message.body, Body::Ping(_))
             && let belief = act.swim.list[&to]
@@ -76,7 +78,8 @@ impl Gossip {
             })?;
             (updates, room) = (&updates[1..], room - 1);
         }
-        let (sent, due) = (updates.len(), room.min(self.owed.len()));
+        let sent = updates.len();
+        let due = room.min(self.owed.len());
         UPDATES_SPREAD.require(sent == due, || {
             format!("{node} sent {sent} updates to {to} instead of {due}")
         })?;

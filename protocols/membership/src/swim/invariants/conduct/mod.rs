@@ -50,7 +50,8 @@ pub(crate) struct Act<'a> {
 
 impl<'a> Act<'a> {
     pub fn new(swim: &'a Swim, config: &'a Config, now: Time, event: Event<'a>) -> Self {
-        let (node, mechanisms) = (swim.id, swim.mechanisms);
+        let node = swim.id;
+        let mechanisms = swim.mechanisms;
         Act {
             node,
             swim,

@@ -40,12 +40,14 @@ impl Pace {
     }
 
     pub fn check(&mut self, act: &Act<'_>, news: &[Update]) -> Result<(), Violation> {
-        let (node, open) = (act.node, self.open_probe());
+        let node = act.node;
+        let open = self.open_probe();
         let refutes = |one: &&Update| one.member == node && act.announces.is_none();
         self.doubt(news.iter().filter(refutes).count());
         match act.event {
             Event::Start => {
-                let (set, period) = (act.timer(Timer::Period), act.config.period);
+                let set = act.timer(Timer::Period);
+                let period = act.config.period;
                 let fits =
                     set.is_some_and(|set| set == period || set < period && !act.config.in_step);
                 PROBE_PACE.require(fits, || {
@@ -86,7 +88,8 @@ impl Pace {
     }
 
     fn next_period(&mut self, act: &Act<'_>) -> Result<(), Violation> {
-        let (node, silent) = (act.node, self.silent.take());
+        let node = act.node;
+        let silent = self.silent.take();
         if self.open.take().is_some() {
             self.doubt(silent.map_or(1, |silent| silent.len()));
         }
@@ -113,7 +116,8 @@ impl Pace {
 fn require_timer(act: &Act<'_>, timer: Timer, due: Option<Span>) -> Result<(), Violation> {
     let set = act.timer(timer);
     PROBE_PACE.require(set == due, || {
-        let (due, set) = (when(due), when(set));
+        let due = when(due);
+        let set = when(set);
         format!("the timer {timer:?} of {} must expire {due}, but expires {set}", act.node)
     })
 }

@@ -16,7 +16,8 @@ impl Segments {
     /// `open` is the probe that had no answer before this step.
     pub fn check(&mut self, act: &Act<'_>, open: Option<Probe>) -> Result<(), Violation> {
         self.last = self.last.filter(|(probe, ..)| open == Some(*probe));
-        let (mut own, mut due) = (None, None);
+        let mut own = None;
+        let mut due = None;
         match (act.event, self.last) {
             (Event::Timer(Timer::Ping), _) if act.mechanisms.tcp_pings => {
                 own = open.map(|probe| (probe, Segment::Syn, act.now, Span::secs(1)));
@@ -52,7 +53,8 @@ impl Segments {
         self.last = own;
         let set = act.timer(Timer::Resend);
         TCP_FALLBACK.require(set == Some(wait), || {
-            let (due, set) = (when(Some(wait)), when(set));
+            let due = when(Some(wait));
+            let set = when(set);
             format!("{} must resend its segment {due}, but its timer expires {set}", act.node)
         })
     }

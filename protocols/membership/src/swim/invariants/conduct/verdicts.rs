@@ -76,7 +76,8 @@ impl Verdicts {
         act: &Act<'_>,
         accusation: Option<Update>,
     ) -> Result<Vec<Update>, Violation> {
-        let (node, mut heard) = (act.node, Vec::from_iter(accusation));
+        let node = act.node;
+        let mut heard = Vec::from_iter(accusation);
         match act.event {
             // `planned-changes` checks the first list.
             Event::Start if act.swim.agenda.is_some() => {
@@ -115,7 +116,8 @@ impl Verdicts {
             news.push(own);
         }
         for Update { member, .. } in heard {
-            let (kept, due) = (act.swim.list[&member], self.known(member));
+            let kept = act.swim.list[&member];
+            let due = self.known(member);
             TIMELY_VERDICTS.require(kept == due, || {
                 format!(
                     "{node} lists {member} as {kept:?}, but its probes and messages require {due:?}"
@@ -128,7 +130,8 @@ impl Verdicts {
             let set = act.timer(Timer::Suspicion(*member));
             let is_right = set.is_some_and(|set| set.0.abs_diff(due.0) <= ROUNDING.0);
             TIMELY_VERDICTS.require(is_right, || {
-                let (set, due) = (when(set), when(Some(due)));
+                let set = when(set);
+                let due = when(Some(due));
                 format!(
                     "{node} must end its suspicion of {member} {due}, but its timer expires {set}"
                 )
