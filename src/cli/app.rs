@@ -2,6 +2,7 @@
 
 use crate::cli::args::{Format, Manner};
 use crate::cli::error::Error;
+use crate::cli::files::write_whole;
 use crate::cli::host;
 use crate::cli::output::junit::Junit;
 use crate::cli::output::overwrite_guard::Outputs;
@@ -12,11 +13,12 @@ use reports::Colour;
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
 use std::any::Any;
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-/// How a command ended, from the best to the worst. If a command does several things, the worst result counts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+/// How a command ended. If a command does several things, [`Exit::and`] merges their results.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Exit {
     /// Nothing failed.
     #[default]
@@ -51,12 +53,20 @@ impl Exit {
         if differs { Exit::Unsteady } else { summary.verdict().into() }
     }
 
-    /// The result of two things. An invalid file does not hide a violated promise.
+    /// The result of two things: the worse one.
     pub fn and(self, other: Exit) -> Exit {
-        match (self, other) {
-            (Exit::Misused, worse @ (Exit::Broken | Exit::Unsteady))
-            | (worse @ (Exit::Broken | Exit::Unsteady), Exit::Misused) => worse,
-            _ => self.max(other),
+        if other.severity() > self.severity() { other } else { self }
+    }
+
+    fn severity(self) -> u8 {
+        match self {
+            Exit::Held => 0,
+            Exit::Interrupted => 1,
+            Exit::Undecided => 2,
+            // An invalid file must not hide a violated promise.
+            Exit::Misused => 3,
+            Exit::Broken => 4,
+            Exit::Unsteady => 5,
         }
     }
 
@@ -164,6 +174,14 @@ impl App {
             false => format!("{name} panicked outside of a run: {words}"),
         });
         101
+    }
+
+    /// Writes a file with results. A failure is only a complaint, so that the verdict still counts.
+    pub fn write(&self, path: &Path, text: &str) -> Exit {
+        match write_whole(path, text.as_bytes()) {
+            Ok(()) => Exit::Held,
+            Err(why) => self.complain(why),
+        }
     }
 
     /// Prints an error.

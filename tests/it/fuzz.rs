@@ -188,6 +188,23 @@ fn what_cannot_be_written_is_said_and_hides_no_broken_promise() {
 }
 
 #[test]
+fn a_report_that_cannot_be_written_hides_no_failure_of_run_or_compare() {
+    let room = with_swarm();
+    room.write("blocked", "a file, and no folder");
+
+    let cases = [
+        ("run raft/soak --seeds 5 --bug vote-not-persisted", 1),
+        ("run raft/soak --seeds 1", 2),
+        ("compare bully ring --seeds 1 --set expect.each.elections=0", 1),
+        ("compare bully ring --seeds 1", 2),
+    ];
+    for (command, code) in cases {
+        let said = room.run(&format!("{command} --report blocked/x.html")).ended(code);
+        assert!(said.err.contains("cannot write blocked"), "{}", said.err);
+    }
+}
+
+#[test]
 fn a_share_without_seeds_is_no_result() {
     let room = with_swarm();
     for seeds in ["--seeds 1", "--seeds 40 --search guided"] {

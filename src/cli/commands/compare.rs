@@ -5,7 +5,7 @@ use super::run::never_occurred;
 use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Compare;
 use crate::cli::error::Error;
-use crate::cli::files::{is_standard, write_whole};
+use crate::cli::files::is_standard;
 use crate::cli::output::progress::Progress;
 use crate::cli::output::{expect_between, invocation, page_events, single_run};
 use crate::cli::runs::{campaign, user_programs};
@@ -77,10 +77,11 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     compared.expected = expected.concat();
     add_suites(app, &compared);
     page_events::comparison(&compared);
-    let mut exit = compared.contenders.iter().map(|one| Exit::of(&one.summary)).max();
+    let exits = compared.contenders.iter().map(|contender| Exit::of(&contender.summary));
+    let mut exit = exits.fold(Exit::Held, Exit::and);
     if app.is_json() {
         app.say(&compared::json(&compared));
-    } else if !app.manner.quiet || exit > Some(Exit::Held) {
+    } else if !app.manner.quiet || exit != Exit::Held {
         app.say(&compared::text(
             &compared,
             app.manner.verbose,
@@ -95,20 +96,20 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
         }
     }
     if let (Some(path), Some(form)) = (&args.output.path, form) {
-        write_whole(path, form(&compared).as_bytes())?;
+        exit = exit.and(app.write(path, &form(&compared)));
     }
     if let Some(path) = &args.report.path {
-        write_whole(path, compared::page(&compared).as_bytes())?;
+        exit = exit.and(app.write(path, &compared::page(&compared)));
     }
     for (source, expected) in sources.iter().zip(&expected) {
         // The verdict above includes them.
         let is_notable = |one: &Expectation| one.met != Some(true) && one.needs.is_none();
         if app.is_json() || app.manner.verbose || expected.iter().any(is_notable) {
-            exit = exit.max(Some(expect_between::print(app, source, expected)));
+            exit = exit.and(expect_between::print(app, source, expected));
         }
     }
-    let exit = exit.unwrap_or_default().and(app.judge_ignored(args.strict.is_on));
-    Ok(if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit })
+    let exit = exit.and(app.judge_ignored(args.strict.is_on));
+    Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
 }
 
 struct Probes<'a> {

@@ -98,7 +98,7 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
             reports::explored::limits(&result).iter().for_each(|limit| app.warn(limit));
         }
         let is_interrupted = app.is_stopped() && result.stopped.is_some();
-        exit = exit.max(if is_interrupted { Exit::Interrupted } else { result.verdict.into() });
+        exit = exit.and(if is_interrupted { Exit::Interrupted } else { result.verdict.into() });
         app.junit.add(|report| report.add_search(&result, &plain));
         app.junit.done(&member.name());
         if is_interrupted {

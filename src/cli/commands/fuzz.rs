@@ -97,7 +97,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
         [json, Some(campaign::write_views(app, &args.views, &told, &store))],
         store.iter().filter_map(FailureStore::problem),
     );
-    Ok(if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit })
+    Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
 }
 
 /// Runs the earlier failures: the regression scenarios, and the failures in the corpus.

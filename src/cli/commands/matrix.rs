@@ -3,7 +3,7 @@
 use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Compare;
 use crate::cli::error::Error;
-use crate::cli::files::{is_standard, write_whole};
+use crate::cli::files::is_standard;
 use crate::cli::output::progress::Progress;
 use crate::cli::output::{single_run, terminal};
 use crate::cli::select::protocol_names::{self, bugs_of};
@@ -83,7 +83,7 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     add_replays(&mut found, &runners);
     let exit = Exit::from(judge(claims(&found)).verdict);
     let has_failed = exit == Exit::Broken;
-    let exit = if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit };
+    let mut exit = if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit };
     if app.is_stopped() {
         keep_complete(app, &mut found, &runners);
         if found.faults.is_empty() {
@@ -101,10 +101,10 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
         ));
     }
     if let (Some(path), Some(form)) = (&args.output.path, form) {
-        write_whole(path, form(&found).as_bytes())?;
+        exit = exit.and(app.write(path, &form(&found)));
     }
     if let Some(path) = &args.report.path {
-        write_whole(path, matrix::page(&found).as_bytes())?;
+        exit = exit.and(app.write(path, &matrix::page(&found)));
     }
     Ok(exit)
 }

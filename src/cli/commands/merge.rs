@@ -75,7 +75,7 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
     let views = campaign::write_views(app, &args.views, &told, &store);
     let problems: Vec<String> = store.iter().filter_map(FailureStore::problem).collect();
     if whole.interrupted {
-        exit = exit.max(Exit::Interrupted);
+        exit = exit.and(Exit::Interrupted);
     }
     drop(store);
     let output = args.output.path.as_ref().map(|path| {

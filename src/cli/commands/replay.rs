@@ -124,7 +124,7 @@ fn replay_seed(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
     for Member { scenario, subject, .. } in members {
         let bugs = protocol_names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
-        exit = exit.max(show(app, task, &runner, &runner.case(seed), None)?);
+        exit = exit.and(show(app, task, &runner, &runner.case(seed), None)?);
     }
     Ok(exit)
 }

@@ -82,7 +82,7 @@ pub(super) fn run_all(
     for members in members.chunk_by(|one, next| std::ptr::eq(one.source, next.source)) {
         batch.run_scenario(members, &subjects.bug, after);
     }
-    let exit = if app.is_stopped() { batch.exit.max(Exit::Interrupted) } else { batch.exit };
+    let exit = if app.is_stopped() { batch.exit.and(Exit::Interrupted) } else { batch.exit };
     // After an interruption, the file contains what was measured until then.
     Ok(campaign::complain(app, exit, [batch.measures.map(|measures| measures.write()), None], []))
 }
@@ -166,7 +166,7 @@ impl Batch<'_> {
                     self.write_views(member, &store, &summary).map(|()| exit)
                 },
             );
-            self.exit = self.exit.max(done.unwrap_or_else(|why| app.complain(why)));
+            self.exit = self.exit.and(done.unwrap_or_else(|why| app.complain(why)));
             self.left -= 1;
         }
     }
@@ -272,7 +272,7 @@ impl Batch<'_> {
             terminal::note(&format!("Interrupted {done}"));
         } else if is_stopped && summary.seeds.run == 0 {
             app.warn(&format!("{}: no run was completed in time; allow more time", runner.name));
-            self.exit = self.exit.max(Exit::Undecided);
+            self.exit = self.exit.and(Exit::Undecided);
         } else {
             if is_stopped && summary.seeds.run < count {
                 summary.notes.add(&format!("--max-time ended this scenario {done}"), None);
@@ -300,7 +300,7 @@ impl Batch<'_> {
             Some(fix) => self.exit = self.exit.and(regressions::tell(app, &[fix])),
             None => progress.tell_speed(summary.seeds.run, jobs, summary.virtual_time),
         }
-        self.exit = self.exit.max(Exit::of(&summary));
+        self.exit = self.exit.and(Exit::of(&summary));
         match differs {
             Some(line) if app.is_json() => terminal::note(&line),
             Some(line) => app.say(&line),
