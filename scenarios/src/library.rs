@@ -5,7 +5,7 @@ mod forms;
 mod topics;
 
 #[doc(hidden)]
-pub use family::survival_scenario;
+pub use family::{Chosen, choose_scenario, survival_scenario};
 pub use family::{family_scenario, have_same_service};
 pub use forms::fitting_forms;
 #[doc(hidden)]
@@ -33,8 +33,10 @@ pub fn named(name: &str) -> Option<&'static Shipped> {
 pub fn swarms(protocol: &str) -> impl Iterator<Item = &'static Shipped> {
     let folder = format!("{protocol}/");
     let first = named(&format!("{folder}swarm"));
-    let is_further =
-        move |one: &&Shipped| one.name.starts_with(&folder) && one.name.ends_with("-swarm");
+    let is_further = move |shipped: &&Shipped| {
+        shipped.name.starts_with(&folder) && shipped.name.ends_with("-swarm")
+    };
+
     first.into_iter().chain(LIBRARY.iter().filter(is_further))
 }
 

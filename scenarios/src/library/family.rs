@@ -1,29 +1,49 @@
 //! The scenario on which protocols are compared that a user only names.
 
 use super::named;
+use crate::format;
 use common::{Catalogue, Entry};
 use std::collections::BTreeSet;
+use toml::{Table, Value};
 
-/// Shipped scenarios that compare the protocols of a service, each with one of these protocols, and a neutral title.
-const SCENARIOS: [(&str, &str, &str); 5] = [
-    ("raft", "consensus/compared", "The leader crashes repeatedly, and a node is cut off"),
-    ("bully", "elections/compared", "The leader crashes repeatedly"),
-    (
-        "two-phase-commit",
-        "transactions/saga-vs-2pc",
-        "Transfers and audits, while the coordinator crashes repeatedly",
-    ),
-    ("saga", "saga/choreography-vs-orchestration", "Orders in several steps"),
-    (
-        "etcd",
-        "locks/compared",
-        "The holder of a lock pauses, a server crashes, and the network splits",
-    ),
+/// Protocols with one service, and the shipped scenario that compares them.
+struct Family {
+    /// One of the protocols.
+    member: &'static str,
+    scenario: &'static str,
+    /// The title of the shipped scenario states its result. This one states only its faults.
+    title: &'static str,
+}
+
+const FAMILIES: [Family; 5] = [
+    Family {
+        member: "raft",
+        scenario: "consensus/compared",
+        title: "The leader crashes repeatedly, and a node is cut off",
+    },
+    Family {
+        member: "bully",
+        scenario: "elections/compared",
+        title: "The leader crashes repeatedly",
+    },
+    Family {
+        member: "two-phase-commit",
+        scenario: "transactions/saga-vs-2pc",
+        title: "Transfers and audits, while the coordinator crashes repeatedly",
+    },
+    Family {
+        member: "saga",
+        scenario: "saga/choreography-vs-orchestration",
+        title: "Orders in several steps",
+    },
+    Family {
+        member: "etcd",
+        scenario: "locks/compared",
+        title: "The holder of a lock pauses, a server crashes, and the network splits",
+    },
 ];
 
-const LOG_READS: &str = "reads = \"log\"";
-
-/// For other services, and for protocols that lack a role which the scenario of their family needs.
+/// For other services, and for protocols that cannot run the scenario of their family.
 const GENERAL: &str = r#"nodes    = 5
 duration = "10s"
 seeds    = 30
@@ -34,105 +54,167 @@ delay = { median = "2ms", p99 = "10ms" }
 "#;
 
 /// With the default timeout, the clients' wait at a crashed node would be the outage.
-const QUICK_RETRIES: &str = "\n[clients]\ntimeout = \"100ms\"\n";
+const QUICK_RETRIES: &str = r#"clients = { timeout = "100ms" }"#;
+
+/// Zab reads through the log, as the other protocols for consensus do, and has Raft's heartbeat.
+const ZAB: &str = r#"zab = { reads = "log", tick = "50ms" }"#;
+
+/// In Consul, the servers set the expiry of a session, and 10 s is the shortest.
+const CONSUL: &str = r#"consul = { servers = 5, session-ttl = "10s" }"#;
+
+/// The scenario for some protocols.
+#[non_exhaustive]
+pub struct Chosen {
+    /// The text of its file.
+    pub text: String,
+    /// Why the protocols did not get the scenario of their family, if they have one. The user must see this.
+    pub note: Option<String>,
+}
 
 /// Whether two protocols offer their clients the same. Locks do so with different operations.
-pub fn have_same_service(one: &dyn Entry, other: &dyn Entry) -> bool {
+pub fn have_same_service(first: &dyn Entry, second: &dyn Entry) -> bool {
     let is_lock = |entry: &dyn Entry| entry.loads().contains(&"lock");
-    let is_same = one.service().is_some() && one.service() == other.service();
-    is_same && !one.loads().is_empty() || is_lock(one) && is_lock(other)
+    let is_same = first.service().is_some() && first.service() == second.service();
+
+    is_same && !first.loads().is_empty() || is_lock(first) && is_lock(second)
 }
 
 /// The text of a scenario for these protocols. Beside an election, the others get its faults.
 pub fn family_scenario(catalogue: Catalogue, protocols: &[&dyn Entry]) -> String {
-    let names: Vec<&str> = protocols.iter().map(|entry| entry.name()).collect();
-    let whole =
-        |title: &str, rest: &str| format!("title = \"{title}\"\nprotocols = {names:?}\n{rest}");
-    let fits = |member: &dyn Entry| {
-        let is_same = |entry: &&dyn Entry| have_same_service(member, *entry);
-        protocols.iter().all(is_same) || member.name() == "bully" && protocols.iter().any(is_same)
+    choose_scenario(catalogue, protocols).text
+}
+
+/// The scenario of the family of these protocols, or else a crash and a partition.
+pub fn choose_scenario(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Chosen {
+    let Some(family) = FAMILIES.iter().find(|family| family.has(catalogue, protocols)) else {
+        return Chosen { text: general(protocols), note: None };
     };
-    let family = SCENARIOS.iter().find(|(member, ..)| catalogue.get(member).is_some_and(fits));
-    let text = family.and_then(|(_, name, title)| {
-        let shipped = named(name)?.text;
-        let mut text = setting(shipped, &names);
-        if shipped.contains("\nlike ") && names.contains(&"consul") {
-            return Some(whole(
-                &format!("{title}; sessions last 4 s, in Consul 10 s"),
-                &with_consul(&text, protocols),
-            ));
-        } else if shipped.contains("\nlike ") {
-            text = like(protocols) + &text;
-        } else if shipped.contains(LOG_READS) && names.contains(&"zab") {
-            text += &format!("[zab]\n{LOG_READS}\ntick = \"50ms\"\n");
-        }
-        Some(whole(title, &text))
-    });
-    let text = text.filter(|text| crate::format::read(text.as_bytes(), "", &catalogue).is_ok());
-    let have_clients = protocols.iter().all(|entry| !entry.loads().is_empty());
-    text.unwrap_or_else(|| {
-        whole("A crash and a partition", GENERAL) + if have_clients { QUICK_RETRIES } else { "" }
-    })
+
+    let text = family.scenario_for(protocols);
+    let Err(problems) = format::read(text.as_bytes(), family.scenario, &catalogue) else {
+        return Chosen { text, note: None };
+    };
+
+    // A protocol can lack what the scenario needs, such as a leader to crash.
+    let why = problems.problems.first().map_or("", |problem| &problem.message);
+    let note = format!(
+        "the faults are a crash and a partition, because these protocols cannot run {}: {why}",
+        family.scenario
+    );
+    Chosen { text: general(protocols), note: Some(note) }
 }
 
 /// The text of the survival matrix for these protocols.
 pub fn survival_scenario(names: &[&str]) -> String {
-    let mut text =
-        format!("title = \"What {} tolerate\"\nprotocols = {names:?}\n", names.join(", "));
-    let mut is_wanted = true;
-    for line in named("survival/matrix").map_or("", |shipped| shipped.text).lines() {
-        if let Some(section) = line.strip_prefix('[').and_then(|rest| rest.split(['.', ']']).next())
-        {
-            is_wanted =
-                ["network", "clients", "variants"].contains(&section) || names.contains(&section);
-        }
-        let is_replaced = line.starts_with("protocols")
-            || line.starts_with("title") && !text.contains("[variants");
-        if is_wanted && !is_replaced {
-            text += &format!("{line}\n");
-        }
-    }
-    text
+    let title = format!("What {} tolerate", names.join(", "));
+
+    file(&title, names, set_up("survival/matrix", names))
 }
 
-/// The line that gives each protocol the settings of its product, if it has one.
-fn like(protocols: &[&dyn Entry]) -> String {
+impl Family {
+    /// Whether these protocols are compared on the scenario of this family.
+    fn has(&self, catalogue: Catalogue, protocols: &[&dyn Entry]) -> bool {
+        let Some(member) = catalogue.get(self.member) else { return false };
+        let is_same = |entry: &&dyn Entry| have_same_service(member, *entry);
+
+        // Beside an election, only the elections of the others count, so their service does not matter.
+        match self.member {
+            "bully" => protocols.iter().any(is_same),
+            _ => protocols.iter().all(is_same),
+        }
+    }
+
+    /// The shipped scenario with these protocols in place of its own.
+    fn scenario_for(&self, protocols: &[&dyn Entry]) -> String {
+        let names = names_of(protocols);
+        let mut title = self.title.to_owned();
+        let mut table = set_up(self.scenario, &names);
+
+        match self.member {
+            "raft" if names.contains(&"zab") => table.extend(parsed(ZAB)),
+            "etcd" if names.contains(&"consul") => {
+                title += "; sessions last 4 s, in Consul 10 s";
+                add_lock_variants(&mut table, protocols);
+            }
+            "etcd" => _ = table.insert("like".into(), products(protocols)),
+            _ => {}
+        }
+
+        file(&title, &names, table)
+    }
+}
+
+fn general(protocols: &[&dyn Entry]) -> String {
+    let mut table = parsed(GENERAL);
+    if protocols.iter().all(|entry| !entry.loads().is_empty()) {
+        table.extend(parsed(QUICK_RETRIES));
+    }
+
+    file("A crash and a partition", &names_of(protocols), table)
+}
+
+/// Gives each lock service a variant, because Consul's clients cannot choose the expiry of their sessions.
+fn add_lock_variants(table: &mut Table, protocols: &[&dyn Entry]) {
+    let clients = table.get_mut("clients").and_then(Value::as_table_mut);
+    let expiry = Table::from_iter(clients.and_then(|clients| clients.remove_entry("expiry")));
+
+    let mut variants = Table::new();
+    for &entry in protocols {
+        let mut variant = Table::new();
+        variant.insert("protocol".into(), entry.name().into());
+        variant.insert("like".into(), products(&[entry]));
+        match entry.name() {
+            "consul" => variant.extend(parsed(CONSUL)),
+            _ => _ = variant.insert("clients".into(), expiry.clone().into()),
+        }
+        variants.insert(entry.name().into(), variant.into());
+    }
+
+    table.insert("variants".into(), variants.into());
+}
+
+/// The value of `like` that gives each protocol the settings of its product, if it has one.
+fn products(protocols: &[&dyn Entry]) -> Value {
     let products = protocols.iter().filter_map(|entry| entry.products().first());
     let names: BTreeSet<&str> = products.map(|product| product.name).collect();
-    format!("like = {:?}\n", Vec::from_iter(names))
+
+    Vec::from_iter(names).into()
 }
 
-/// In Consul, the servers set the expiry of a session, and 10 s is the shortest. So each protocol gets a variant.
-fn with_consul(text: &str, protocols: &[&dyn Entry]) -> String {
-    let (expiry, others): (Vec<&str>, Vec<&str>) =
-        text.lines().partition(|line| line.starts_with("expiry"));
-    let mut text = others.join("\n");
-    for entry in protocols {
-        let name = entry.name();
-        text += &format!("\n[variants.{name}]\nprotocol = \"{name}\"\n{}", like(&[*entry]));
-        text += &match name {
-            "consul" => "consul = { servers = 5, session-ttl = \"10s\" }\n".to_owned(),
-            _ => format!("clients.{}\n", expiry.concat()),
-        };
+/// The nodes, clients and faults of a shipped scenario, and its options for the named protocols.
+fn set_up(scenario: &str, names: &[&str]) -> Table {
+    let mut table = parsed(named(scenario).expect("this scenario is shipped").text);
+
+    // The other protocols take their sections with them.
+    let own = table.remove("protocols");
+    let own = own.as_ref().and_then(Value::as_array).into_iter().flatten();
+    for protocol in own.filter_map(Value::as_str) {
+        if !names.contains(&protocol) {
+            table.remove(protocol);
+        }
     }
-    text
+
+    // These keys are true only of the scenario's own protocols.
+    for key in ["title", "claim", "like", "expect"] {
+        table.remove(key);
+    }
+    table
 }
 
-/// A shipped scenario without its protocols and expectations.
-fn setting(text: &str, names: &[&str]) -> String {
-    let mut kept = String::new();
-    let mut is_wanted = true;
-    for line in text.lines() {
-        if line.starts_with('[') {
-            let section = line.trim_matches(['[', ']']);
-            is_wanted =
-                ["network", "clients", "faults"].contains(&section) || names.contains(&section);
-        }
-        if is_wanted
-            && !["#", "title", "claim", "protocols", "like"].iter().any(|key| line.starts_with(key))
-        {
-            kept += &format!("{line}\n");
-        }
-    }
-    kept
+/// The text of a scenario that starts with its title and its protocols.
+fn file(title: &str, names: &[&str], set_up: Table) -> String {
+    let mut table = Table::new();
+    table.insert("title".into(), title.into());
+    table.insert("protocols".into(), names.to_vec().into());
+    table.extend(set_up);
+
+    table.to_string()
+}
+
+fn names_of(protocols: &[&dyn Entry]) -> Vec<&'static str> {
+    protocols.iter().map(|entry| entry.name()).collect()
+}
+
+fn parsed(text: &str) -> Table {
+    text.parse().expect("the texts of this module and the shipped scenarios are valid TOML")
 }
