@@ -39,9 +39,11 @@ pub(crate) fn zookeeper() -> Vec<OwnMeasure> {
     ]
 }
 
+/// The measures of the recipes.
 #[rustfmt::skip]
 pub(crate) fn recipes() -> Vec<OwnMeasure> {
     vec![
+        // Locks and completed work.
         own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock")
             .means(Stake::Effort),
         own_measure!("completed", Count,
@@ -55,6 +57,8 @@ pub(crate) fn recipes() -> Vec<OwnMeasure> {
         own_measure!("done-twice", Count, "tasks, orders or items that were done a second time")
             .means(Stake::Loss)
             .labelled("pieces of work done twice"),
+
+        // Semaphores and rate limits.
         own_measure!("most-holders", Count, "the most clients that held a shared lock or a semaphore at the same time")
             .means(Stake::Neutral)
             .labelled("most holders at a time"),
@@ -62,6 +66,8 @@ pub(crate) fn recipes() -> Vec<OwnMeasure> {
             .means(Stake::Neutral)
             .total()
             .labelled("requests refused by the limit"),
+
+        // Configurations.
         own_measure!("rollout-time", Time samples,
             "time from the request to publish a configuration until a client uses it")
             .means(Stake::Cost)
@@ -72,6 +78,8 @@ pub(crate) fn recipes() -> Vec<OwnMeasure> {
         own_measure!("harmed-clients", Count, "times that a client started to use a harmful configuration")
             .means(Stake::Harm)
             .labelled("uses of a harmful version"),
+
+        // Service discovery.
         own_measure!("removal-time", Time samples,
             "time from the pause of a service's instance until discovery no longer lists it")
             .means(Stake::Harm)
@@ -82,6 +90,8 @@ pub(crate) fn recipes() -> Vec<OwnMeasure> {
             .means(Stake::Harm)
             .total()
             .labelled("calls without an answer"),
+
+        // Groups.
         own_measure!("view-changes", Count, "changes of a group's membership that its members delivered")
             .means(Stake::Effort)
             .labelled("changes of the view"),

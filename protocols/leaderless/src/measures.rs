@@ -3,9 +3,11 @@
 use sim_core::measure::{Better, Headline, OwnMeasure, Stake};
 use sim_core::own_measure;
 
+/// The measures of the Dynamo-style store.
 #[rustfmt::skip]
 pub(crate) fn dynamo() -> Vec<OwnMeasure> {
     vec![
+        // Stale reads.
         own_measure!("stale-gets", Count, "reads that missed a write which was acknowledged before they started")
             .means(Stake::Harm)
             .total()
@@ -25,6 +27,8 @@ pub(crate) fn dynamo() -> Vec<OwnMeasure> {
             "time from the acknowledgement of a write to a read that missed it")
             .means(Stake::Harm)
             .follows(&["stale-gets"]),
+
+        // Conflicts between writes.
         own_measure!("lost-writes", Count,
             "acknowledged writes that are gone although no remaining write had seen them")
             .means(Stake::Loss)
@@ -32,6 +36,8 @@ pub(crate) fn dynamo() -> Vec<OwnMeasure> {
         own_measure!("siblings", Count samples, "concurrent versions that a read returned")
             .means(Stake::Cost)
             .labelled("versions that a read returned"),
+
+        // Repairs and hints.
         own_measure!("divergent-keys", Count, "keys of which a replica lacked a version when the last fault healed")
             .means(Stake::Effort),
         own_measure!("repair-time", Time samples,
@@ -42,6 +48,8 @@ pub(crate) fn dynamo() -> Vec<OwnMeasure> {
             .means(Stake::Neutral),
         own_measure!("hints-replayed", Count, "hints that coordinators removed after their replica had them")
             .means(Stake::Neutral),
+
+        // Tombstones, and changes of the ring.
         own_measure!("purges", Count, "copies that replicas removed because they had only tombstones")
             .means(Stake::Neutral),
         own_measure!("resurrected-gets", Count, "reads that returned a deleted value after its tombstone was removed")

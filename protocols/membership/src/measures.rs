@@ -3,9 +3,11 @@
 use sim_core::measure::{Better, OwnMeasure, Stake};
 use sim_core::own_measure;
 
+/// The measures of SWIM.
 #[rustfmt::skip]
 pub(crate) fn swim() -> Vec<OwnMeasure> {
     vec![
+        // The accuracy and the speed of failure detection.
         own_measure!("false-deaths", Count,
             "times that a running node was declared dead; each incarnation counts once")
             .means(Stake::Harm)
@@ -30,6 +32,8 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
         own_measure!("healthy-deaths", Count, "false deaths of nodes that were never crashed, paused or slow")
             .means(Stake::Harm)
             .follows(&["false-deaths"]),
+
+        // Probes.
         own_measure!("failed-probes", Ratio,
             "share of the probes of running nodes that got no answer, directly or through a relay")
             .means(Stake::Effort),
@@ -38,6 +42,8 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
         own_measure!("probe-gap", Count samples,
             "protocol periods between two probes of the same member by the same node")
             .means(Stake::Neutral),
+
+        // Joins and leaves.
         own_measure!("join-time", Time samples, "time from the start of a join until all members list the node")
             .means(Stake::Cost)
             .labelled("from a join until all members know"),

@@ -76,7 +76,9 @@ impl Process for Database {
     type Config = Config;
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Context<Self>) -> Self {
-        let (values, sessions, open) = Default::default();
+        let values = Default::default();
+        let sessions = Default::default();
+        let open = Default::default();
         let locks = LockTable::new(config.has(Bug::UpgradeDoesNotWait));
         let mut database =
             Database { config: config.clone(), values, sessions, locks, open, attempts: 0 };
@@ -146,6 +148,7 @@ impl Database {
                     ctx.claim(Fact::Acquires { transaction: open.attempt });
                 }
             }
+
             // With a planted bug, an aborted transaction still has locks. Another abort would not free them.
             if let Some(victim) = deadlock::prevent(&self.locks, &self.config)
                 && self.open.get(&victim).is_some_and(Transaction::has_started)
@@ -153,6 +156,7 @@ impl Database {
                 self.abort(victim, ctx);
                 continue;
             }
+
             match self.open.iter().map(|(age, open)| (open.due, *age)).min() {
                 Some((due, age)) if due <= ctx.now() => self.step(age, ctx),
                 Some((due, _)) if due != Time::NEVER => {

@@ -22,6 +22,7 @@ impl Protocol for Database {
         "one database server with two-phase locking or optimistic validation"
     }
 
+    /// Declares the promises, limits and measures of the database for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let Config { optimistic, deadlocks, .. } = *config;
@@ -30,26 +31,32 @@ impl Protocol for Database {
             ALL_END.means("after all faults have healed, every attempt commits or aborts"),
             LIVE_AGAIN.means("after all faults have healed, new transactions commit"),
         ];
+
         let mut measures = crate::measures::database();
-        for measure in measures.iter_mut().filter(|one| one.measure.name == "deadlock-time") {
+        for measure in measures.iter_mut().filter(|own| own.measure.name == "deadlock-time") {
             measure.label = Some("from a deadlock to its end");
         }
+
         Description::<Self>::new()
             .durable("its committed rows", |a, b| a.values == b.values)
+            // Deadlocks and progress depend on the strategy. All other promises hold with each strategy.
             .promise(
                 CRASH_RECOVERY,
                 &[SERIALIZABLE, COMPATIBLE_LOCKS, NEEDED_VICTIMS, FAIR_LOCKS, RETRY_RULES],
             )
             .promise_if(optimistic || prevents.contains(&deadlocks), CRASH_RECOVERY, &[NO_DEADLOCK])
             .promise_if(optimistic || deadlocks != Deadlocks::Ignore, CRASH_RECOVERY, &liveness)
+            // These properties do not apply, or only with some options.
             .without(&[CATCH_UP])
             .only_if(!optimistic, &[COMPATIBLE_LOCKS, FAIR_LOCKS, NO_DEADLOCK, NEEDED_VICTIMS])
             .only_if(deadlocks == Deadlocks::Detection, &[NEEDED_VICTIMS])
+            // There is one server, so the database tolerates no failed node.
             .nodes(1..=1)
             .nodes_to_tolerate(|faults| if faults == 0 { 1 } else { u32::MAX })
             .roles(&[])
             .recovery_time(|_| recovery_time(config))
             .shortest_timer(config.shortest())
+            // The checks of the options, and what a run can measure and plant.
             .validate(|options| {
                 let why =
                     "statement, detect-every, lock-timeout and back-off must be at least 10us";
@@ -67,9 +74,12 @@ fn recovery_time(config: &Config) -> Span {
     (each * super::CONNECTIONS as u64).max(Span::secs(10))
 }
 
+/// Names the options that have no effect with the chosen strategy and load.
 fn warnings(setup: &Setup<'_, Database>) -> Vec<SettingWarning> {
     let Config { optimistic, deadlocks, granularity, .. } = *setup.config;
     let never_aborts = matches!(deadlocks, Deadlocks::Ordering | Deadlocks::Ignore);
+
+    // Each row has a condition, the option that is ignored under it, and the reason.
     let mut ignored = if optimistic {
         let keys = [
             "deadlocks",
@@ -100,12 +110,14 @@ fn warnings(setup: &Setup<'_, Database>) -> Vec<SettingWarning> {
             ),
         ]
     };
+
     let only_scans =
         setup.clients.is_some_and(|clients| clients.load.scans == Chance::percent(100));
     ignored.push((only_scans, "clients.updates", "all statements are scans"));
+
     ignored
         .iter()
-        .filter(|one| one.0)
+        .filter(|(is_ignored, ..)| *is_ignored)
         .map(|(_, key, why)| SettingWarning::ignored(key, why))
         .collect()
 }

@@ -187,7 +187,7 @@ impl LockTable {
         let waits = self
             .waits_for()
             .into_iter()
-            .map(|(one, other)| format!("{} waits for {}", name(one), name(other)));
+            .map(|(waiter, blocker)| format!("{} waits for {}", name(waiter), name(blocker)));
         held.chain(waits).collect::<Vec<_>>().join(", ")
     }
 }

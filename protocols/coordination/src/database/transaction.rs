@@ -35,7 +35,9 @@ pub enum Next {
 
 impl Transaction {
     pub fn new(request: Request<Rows>, attempt: u64, aborts: u32, due: Time) -> Transaction {
-        let (writes, seen, reads) = Default::default();
+        let writes = Default::default();
+        let seen = Default::default();
+        let reads = Default::default();
         Transaction {
             request,
             attempt,
@@ -63,9 +65,12 @@ impl Transaction {
         config: &Config,
         rng: &mut Rng,
     ) -> Next {
+        // A waiting transaction is due only when its lock timeout has passed.
         if self.is_waiting {
             return Next::Abort;
         }
+
+        // After the last statement, an optimistic transaction must pass its validation.
         let Some(&statement) = self.request.op.get(self.executed) else {
             return if config.optimistic && !self.is_valid(values, config) {
                 Next::Abort
@@ -73,9 +78,12 @@ impl Transaction {
                 Next::Commit
             };
         };
+
         if !config.optimistic && !self.lock(age, statement, locks, config) {
             return Next::Wait;
         }
+
+        // Read the rows. The transaction sees its own writes before the committed values.
         for row in statement.rows() {
             let committed = values.get(&row).copied();
             self.reads.push((row, committed));
@@ -83,9 +91,12 @@ impl Transaction {
         }
         self.writes.extend(statement.write());
         self.executed += 1;
+
         if config.has(Bug::UnlocksEarly) {
             locks.release(age);
         }
+
+        // The statement takes time, and so does each request for a lock.
         Next::Busy(config.statement.draw(rng) + config.lock_cost * std::mem::take(&mut self.taken))
     }
 
@@ -112,6 +123,7 @@ impl Transaction {
                 later => later,
             }));
         }
+
         let before = locks.granted;
         let has_all = needed(&statements, config)
             .into_iter()
@@ -127,6 +139,7 @@ fn needed(statements: &[Statement], config: &Config) -> VecMap<Resource, Mode> {
     let mut add = |resource, mode: Mode| {
         locks.entry(resource).and_modify(|known| *known = mode.join(*known)).or_insert(mode);
     };
+
     for statement in statements {
         let (mode, intention) =
             statement.write().map_or((Mode::S, Mode::IS), |_| (Mode::X, Mode::IX));

@@ -41,14 +41,19 @@ pub struct Watches {
 }
 
 impl ClientCheck<EtcdService> for Watches {
+    /// Judges the answers to a client's watches, and where it opens them again.
     fn see(&mut self, act: &ClientAct<'_, EtcdService>) {
         let mut wrong = None;
+
+        // Compare an answer to a watch with the changes that clients have learned of.
         if let (Some((_, id)), ClientCause::Answer(Answer::Done(EtcdReply::Store(reply)))) =
             (act.answered, act.cause)
             && let Some(keys) = self.opened.get(&id).cloned()
         {
             wrong = self.answer(act.client, keys, reply);
         }
+
+        // The results of other operations reveal more changes, which earlier answers must contain.
         for effect in act.effects {
             let more = match effect {
                 ClientEffect::Invoke { id, op: EtcdOp::Store(op) } => {
@@ -67,6 +72,8 @@ impl ClientCheck<EtcdService> for Watches {
             };
             wrong = wrong.or(more);
         }
+
+        // Report only the first violation.
         if let Some(why) = wrong.filter(|_| self.found.is_empty()) {
             let violation = GAPLESS_WATCHES.violation(why);
             self.found.push(TimedViolation { violation, at: act.at, step: act.number });
@@ -127,6 +134,8 @@ impl Watches {
         if let Some(seen) = self.seen.get_mut(&client).filter(|seen| after <= **seen) {
             *seen = until.max(*seen);
         }
+
+        // The changes must be sorted, distinct, and within the revisions that the answer covers.
         let place = |change: &Change| (change.revision, change.key.clone());
         let places: VecSet<Place> = changes.iter().map(place).collect();
         let is_sorted = changes.is_sorted_by_key(|change| change.revision);
@@ -138,10 +147,14 @@ impl Watches {
                 after + 1
             ));
         }
+
+        // The answer must contain all known changes.
         let answer = WatchAnswer { client, keys, after, until, places: places.clone() };
         let known = self.changes.range((after + 1, String::new())..(until + 1, String::new()));
         let lacks = known.into_iter().find_map(|place| answer.lacks(place));
         self.answers.insert((until, self.answers.len()), answer);
+
+        // Its changes are known from here on, so other answers must contain them, too.
         let others: Vec<String> =
             places.into_iter().filter_map(|place| self.learn(place)).collect();
         lacks.or(others.into_iter().next())

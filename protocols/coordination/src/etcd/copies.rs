@@ -53,30 +53,41 @@ impl Copier {
         self.session.call(EtcdOp::Store(op), ctx);
     }
 
+    /// Draws the client's next operation. `seen` is the newest revision that it knows.
     fn draw(&self, seen: u64, ctx: &mut Context) -> StoreOp {
         let key = |at: u64| format!("config/{}", at % u64::from(self.session.load().keys.max(1)));
         let first = ctx.rng().below(1 << 20);
         let kind = ctx.rng().below(28);
+
         // No value is written twice.
         let value = format!("{}.{}", ctx.id(), self.session.turns);
         let put = |key| Edit::Put { key, value: value.clone(), lease: 0 };
         let txn = |when, then| StoreOp::Txn { when, then, get: key(first) };
+
         match kind {
             // No client watches this key.
             0 => txn(Vec::new(), vec![put("configs".to_owned())]),
+
+            // Write one or two keys unconditionally.
             1..=5 => txn(Vec::new(), vec![put(key(first))]),
             6..=9 if self.session.load().keys > 1 => {
                 txn(Vec::new(), vec![put(key(first)), put(key(first + 1))])
             }
+
+            // Write a key if it has not changed since the client copied it, or delete it.
             6..=13 => {
                 let changed = self.copy.get(&key(first)).map_or(0, |entry| entry.changed);
                 txn(vec![Compare::Changed(key(first), changed)], vec![put(key(first))])
             }
             14 | 15 => txn(Vec::new(), vec![Edit::Delete(key(first))]),
+
+            // Compact the store, or read at a past revision. Some revisions are deliberately in the future.
             16 => StoreOp::Compact { revision: seen.saturating_sub(first % 5).max(1) },
             17..=19 => StoreOp::Range { keys: all(), at: seen.saturating_sub(first % 10).max(1) },
             20 => StoreOp::Range { keys: Keys::One(key(first)), at: seen + ctx.rng().below(3) },
-            21 if first % 4 == 0 => StoreOp::Compact { revision: seen + 2 },
+            21 if first.is_multiple_of(4) => StoreOp::Compact { revision: seen + 2 },
+
+            // Write one key and delete another, if both were created when the copy says.
             21 | 22 => {
                 // The store refuses this if both keys are the same.
                 let keys = [key(first), key(first / 7)];
@@ -87,6 +98,8 @@ impl Copier {
                 let [written, deleted] = keys;
                 txn(when.into(), vec![put(written), Edit::Delete(deleted)])
             }
+
+            // Get a lease. Then revoke it, renew it, or attach a key to it.
             _ => match (self.session.id, ctx.rng().below(6)) {
                 (None, _) => StoreOp::Grant { ttl: self.session.load().expiry },
                 (Some(lease), 0) => StoreOp::Revoke { lease },

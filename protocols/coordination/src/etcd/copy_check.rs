@@ -38,11 +38,14 @@ struct Received {
 }
 
 impl Copies {
+    /// Applies an answer to a client's watch to the expected copy. `reacts` is whether the client acted in this step.
     fn receive(&mut self, client: NodeId, reply: &StoreReply, reacts: bool) {
         let Some(copy) = self.copies.get_mut(&client).filter(|copy| !copy.is_compacted) else {
             return;
         };
+
         match &reply.result {
+            // The answer continues the copy. A deleted key has revision 0.
             StoreResult::Changes { after, changes }
                 if (*after..reply.revision).contains(&copy.revision) =>
             {
@@ -54,12 +57,16 @@ impl Copies {
                 }
                 copy.revision = reply.revision;
             }
+
+            // The answer starts after the end of the copy, so an earlier one was lost.
             StoreResult::Changes { after, .. } if *after > copy.revision && !reacts => {
                 let why = format!(
                     "{client} did not open its watch again, although it had missed an answer"
                 );
                 self.report.judge(GAPLESS_WATCHES, Some(why));
             }
+
+            // The store no longer has the changes that the copy lacks.
             &StoreResult::Compacted(gone) if gone > copy.revision => {
                 copy.is_compacted = true;
                 self.report.highlight("compacted watches", client, gone, |client, gone| {
@@ -78,7 +85,7 @@ impl Copies {
             && let (Some(Compare::Changed(key, used)), false) = (when.first(), copy.is_compacted)
         {
             let is_copied = match &copy.keys {
-                Keys::One(one) => key == one,
+                Keys::One(copied) => key == copied,
                 Keys::Prefix(prefix) => key.starts_with(prefix),
             };
             if !is_copied {
@@ -86,6 +93,7 @@ impl Copies {
                     format!("{client} relied on its copy of {key}, but had not read this key");
                 return self.report.judge(TRUE_COPIES, Some(why));
             }
+
             let right = copy.changed.get(key).copied().unwrap_or(0);
             let why = || {
                 format!(
@@ -102,16 +110,19 @@ impl ClientCheck<EtcdService> for Copies {
         (self.healed, self.is_endless) = (clients.persists_from, clients.operations == 0);
         self.is_off = clients.load.recipe != super::load::Recipe::Copies;
     }
+    /// Follows what a client receives, and judges the transactions that rely on its copy.
     fn see(&mut self, act: &ClientAct<'_, EtcdService>) {
         if self.is_off {
             return;
         }
         self.report.advance(act.at, act.number);
+
+        // A transaction shows how far the copies must get, and a watch brings changes to this client's copy.
         if let (Some((_, id)), ClientCause::Answer(Answer::Done(EtcdReply::Store(reply)))) =
             (act.answered, act.cause)
         {
-            if let (StoreResult::Txn { entry: Some(entry), .. }, true) =
-                (&reply.result, act.at < self.healed)
+            if let StoreResult::Txn { entry: Some(entry), .. } = &reply.result
+                && act.at < self.healed
             {
                 self.goal = self.goal.max(entry.changed);
             }
@@ -119,13 +130,17 @@ impl ClientCheck<EtcdService> for Copies {
                 self.receive(act.client, reply, !act.effects.is_empty());
             }
         }
+
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op: EtcdOp::Store(op) } => self.call(*id, op),
+
+                // A successful read of the current keys replaces the copy.
                 ClientEffect::Return { id, ending } => {
                     let Some(keys) = self.reads.remove(id) else { continue };
                     let Ending::Ok(EtcdReply::Store(reply)) = ending else { continue };
                     let StoreResult::Found(found) = &reply.result else { continue };
+
                     let changed =
                         found.iter().map(|(key, entry)| (key.clone(), entry.changed)).collect();
                     self.copies.insert(

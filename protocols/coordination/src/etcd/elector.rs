@@ -49,21 +49,27 @@ impl Elector {
         }
     }
 
+    /// Handles an input of the candidate: a timer, or the end of a request.
     pub(crate) fn on(&mut self, input: Input<'_, EtcdService>, ctx: &mut Context) {
         match self.session.on(input, ctx) {
             SessionEvent::Start => self.start(ctx),
             SessionEvent::Timer(Timer::Turn) => self.read(ctx),
+
             // The library calls `OnStoppedLeading` and returns. It is the application that must exit.
             SessionEvent::Timer(Timer::Lapse) if self.session.goes_on() => {
                 self.is_deposed = true;
                 self.session.cancel(&[Timer::Turn], ctx);
             }
             SessionEvent::Timer(Timer::Lapse) => self.exit(ctx),
+
+            // The leader pays after each piece of work.
             SessionEvent::Timer(Timer::Work) => {
                 let Some(token) = self.session.token else { return };
                 let pay = Pay { token, fenced: self.session.load().fenced };
                 self.session.caller.call(EtcdOp::Pay(pay), Sends::To(self.database), ctx);
             }
+
+            // A deposed leader no longer takes part in the election. It exits when a payment fails.
             SessionEvent::Ended(_, EtcdOp::Store(_), _) if self.is_deposed => {}
             SessionEvent::Ended(_, EtcdOp::Pay(_), reply) => {
                 if self.is_deposed && !matches!(reply, Some(EtcdReply::Paid(Paid::Made(_)))) {
@@ -72,8 +78,12 @@ impl Elector {
                 let work = self.session.load().work.draw(ctx.rng());
                 self.session.set(Timer::Work, work, ctx);
             }
+
+            // Examine the record that was read, or lead after a successful write. Otherwise try again later.
             SessionEvent::Ended(_, _, Some(EtcdReply::Store(reply))) => match reply.result {
-                StoreResult::Found(found) => self.on_record(found.first().map(|one| &one.1), ctx),
+                StoreResult::Found(found) => {
+                    self.on_record(found.first().map(|(_, entry)| entry), ctx)
+                }
                 StoreResult::Txn { done: true, .. } => self.lead(reply.revision, ctx),
                 _ => self.retry(ctx),
             },

@@ -51,21 +51,29 @@ impl Worker {
                 self.mutex = ctx.added().get::<Locking>().mutex;
                 self.rest(ctx);
             }
+
+            // Without a lease, the worker has nothing to give back yet. It leaves when the lease arrives.
             SessionEvent::AcquireTimeout if self.session.id.is_none() => self.is_late = true,
             SessionEvent::AcquireTimeout => self.leave(ctx),
+
+            // A turn starts with a new lease.
             SessionEvent::Timer(Timer::Turn) => {
                 self.session.turns += 1;
                 self.session.begin_wait(ctx);
                 let ttl = self.session.load().expiry;
                 self.session.call_renewing(EtcdOp::Store(StoreOp::Grant { ttl }), ctx);
             }
+
+            // The work is done, so the holder pays with its fencing token.
             SessionEvent::Timer(Timer::Work) => {
                 let Some(token) = self.session.token else { return };
                 let pay = Pay { token, fenced: self.session.load().fenced };
                 self.session.caller.call(EtcdOp::Pay(pay), Sends::To(self.database), ctx);
             }
+
             SessionEvent::Timer(Timer::Renew) => self.renew(ctx),
             SessionEvent::Timer(Timer::Lapse) if !self.ignores_loss() => self.leave(ctx),
+
             SessionEvent::Replica(_, EtcdReply::Store(reply)) => self.on_news(reply, ctx),
             SessionEvent::Ended(id, EtcdOp::Store(StoreOp::Range { .. }), _)
                 if self.listing != Some(id) => {}
@@ -207,9 +215,11 @@ impl Worker {
         self.session.token.is_none() && lease.is_some() && lease == self.session.id
     }
 
+    /// Handles the store's reply to one of the worker's operations.
     fn on_reply(&mut self, op: &StoreOp, reply: StoreReply, ctx: &mut Context) {
         let Session { id, lapses, .. } = self.session;
         match (op, reply.result) {
+            // With its new lease, the worker asks for the lock, unless it has waited too long.
             (StoreOp::Grant { .. }, StoreResult::Lease(lease)) => {
                 self.session.id = Some(lease);
                 if self.is_late {
@@ -218,6 +228,7 @@ impl Worker {
                 self.session.renewed(self.session.load().expiry, ctx.now(), ctx);
                 self.try_lock(ctx);
             }
+
             (StoreOp::KeepAlive { lease }, StoreResult::WasAlive(alive)) if id == Some(*lease) => {
                 match alive {
                     true => self.session.renewed(self.session.load().expiry, ctx.now(), ctx),
@@ -225,6 +236,8 @@ impl Worker {
                     false => self.leave(ctx),
                 }
             }
+
+            // The worker has tried to create its key, and `entry` is what the key contains.
             (StoreOp::Txn { .. }, StoreResult::Txn { entry, .. }) if self.is_own(op) => match entry
             {
                 // The answer may have taken longer than the lease.
@@ -235,10 +248,13 @@ impl Worker {
                 Some(_) => self.session.watch.start(Keys::One(KEY.into()), reply.revision, ctx),
                 None => self.leave(ctx),
             },
+
+            // The worker has listed the queue of the lock.
             (StoreOp::Range { .. }, StoreResult::Found(queue)) => {
                 self.on_queue(&queue, reply.revision, ctx)
             }
-            // Its lease has ended.
+
+            // The worker's lease has ended.
             (_, StoreResult::Refused(_)) if self.is_own(op) => self.leave(ctx),
             _ => {}
         }

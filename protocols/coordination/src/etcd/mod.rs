@@ -110,7 +110,7 @@ impl Model for EtcdService {
     }
     fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
         let [copies, elects] =
-            [Recipe::Copies, Recipe::Kubernetes].map(|one| clients.load.recipe == one);
+            [Recipe::Copies, Recipe::Kubernetes].map(|recipe| clients.load.recipe == recipe);
         let options = [
             ("work", !copies),
             ("fenced", !copies),
@@ -161,7 +161,9 @@ impl Model for EtcdService {
     fn bugs() -> &'static [BugAbout] {
         Bug::ABOUT
     }
+    /// Combines the checks of all loads of etcd.
     fn client_check() -> Option<Box<dyn ClientCheck<EtcdService>>> {
+        // The recipe decides what counts as progress.
         let goal = |ClientsOf::<Self> { load, .. }: &ClientsOf<Self>| {
             let goal = match load.recipe {
                 Recipe::Lock => Goal::AnyPays,
@@ -170,20 +172,23 @@ impl Model for EtcdService {
             };
             (goal, load.expiry, load.work.to)
         };
+
+        // Clients that keep copies take no lock. The others have no queue that the check could rely on.
+        let lock = LockCheck::<Self>::new(
+            |load| {
+                (load.recipe != Recipe::Copies).then_some(Turns {
+                    expiry: load.expiry,
+                    work: load.work.to,
+                    is_fair: false,
+                })
+            },
+            |reply| if let EtcdReply::Paid(paid) = reply { Some(paid) } else { None },
+        );
+        // A wait for the lock starts with the request for a lease.
+        let lock = lock.with_waits(|op| matches!(op, EtcdOp::Store(StoreOp::Grant { .. })));
+
         let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
-            Box::new(
-                LockCheck::<Self>::new(
-                    |load| {
-                        (load.recipe != Recipe::Copies).then_some(Turns {
-                            expiry: load.expiry,
-                            work: load.work.to,
-                            is_fair: false,
-                        })
-                    },
-                    |reply| if let EtcdReply::Paid(paid) = reply { Some(paid) } else { None },
-                )
-                .with_waits(|op| matches!(op, EtcdOp::Store(StoreOp::Grant { .. }))),
-            ),
+            Box::new(lock),
             Box::new(Watches::default()),
             Box::new(copy_check::Copies::default()),
             Box::new(Replay::new(Some(Box::new(StoreRules::default())), &[TIMELY_EXPIRY])),

@@ -44,21 +44,26 @@ fn malformed(op: &StoreOp) -> Option<StoreError> {
         }
         _ => {}
     }
+
     if named.contains(&"") || put.contains(&"") || deleted.contains(&"") {
         return Some(StoreError::EmptyKey);
     }
+
     let mut used = deleted;
     put.into_iter().any(|key| !used.insert(key)).then_some(StoreError::DuplicateKey)
 }
 
 impl StoreRules {
+    /// Executes an operation on the specification, and returns the result that the store must give.
     fn result(&mut self, op: &StoreOp) -> StoreResult {
         if let Some(error) = malformed(op) {
             return StoreResult::Refused(error);
         }
+
         let now = self.revision();
         let gone = StoreResult::Compacted(self.compacted);
         match *op {
+            // Reads and compactions need a revision that exists and is not compacted. A read at 0 means the newest.
             StoreOp::Range { at, .. } | StoreOp::Compact { revision: at } if at > now => {
                 StoreResult::Future
             }
@@ -74,6 +79,8 @@ impl StoreRules {
                 (self.compacted, self.has_compacted) = (revision, true);
                 StoreResult::Done
             }
+
+            // A transaction makes all of its edits or none.
             StoreOp::Txn { ref when, ref then, ref get } => {
                 let done = when.iter().all(|compare| self.holds(compare));
                 if done && !self.edit(then) {
@@ -82,10 +89,14 @@ impl StoreRules {
                 }
                 StoreResult::Txn { done, entry: self.journal.keys.get(get).cloned() }
             }
+
+            // Leases.
             StoreOp::Grant { ttl } => StoreResult::Lease(self.leases.grant(ttl)),
             StoreOp::KeepAlive { lease } => StoreResult::WasAlive(self.leases.renew(lease)),
             StoreOp::Revoke { lease } => self.end(lease, None),
             StoreOp::Expire { lease, renewals } => self.end(lease, Some(renewals)),
+
+            // `judge_answer` judges the answers to watches.
             StoreOp::Watch { .. } => StoreResult::Done,
         }
     }
@@ -129,11 +140,13 @@ impl StoreRules {
 
     fn changes(&self, keys: &Keys, after: u64) -> Vec<Change> {
         let mut changes = Vec::new();
-        for one in self.journal.after(after).iter().filter(|one| covers(keys, &one.key)) {
+        for recorded in
+            self.journal.after(after).iter().filter(|recorded| covers(keys, &recorded.key))
+        {
             changes.push(Change {
-                revision: one.revision,
-                key: one.key.clone(),
-                entry: one.new.clone(),
+                revision: recorded.revision,
+                key: recorded.key.clone(),
+                entry: recorded.new.clone(),
             });
         }
         changes

@@ -267,6 +267,7 @@ impl Store {
                 Ok(done) => StoreResult::Txn { done, entry: self.get(get).cloned() },
                 Err(error) => StoreResult::Refused(error),
             },
+
             StoreOp::Grant { ttl } => {
                 self.granted += 1;
                 self.leases.insert(self.granted, Lease { ttl: *ttl, renewals: 0 });
@@ -277,12 +278,14 @@ impl Store {
                 StoreResult::WasAlive(lease.map(|lease| lease.renewals += 1).is_some())
             }
             StoreOp::Revoke { lease } => StoreResult::WasAlive(self.end(*lease)),
+
             StoreOp::Expire { lease, renewals } => {
                 let is_same = |own: &Lease| own.renewals == *renewals;
                 let is_due = self.leases.get(lease).is_some_and(is_same);
                 let ends = is_due || self.bugs.on(Bug::ExpireIgnoresRenewal);
                 StoreResult::WasAlive(ends && self.end(*lease))
             }
+
             StoreOp::Compact { revision } => self.compact(*revision),
             // A watch reads what the log has applied, so it does not go through the log.
             StoreOp::Watch { .. } => StoreResult::Done,
@@ -309,11 +312,15 @@ impl Store {
             // This includes replicas that have not caught up with the client yet.
             return None;
         }
+
+        // The watch ends if a compaction has removed changes that it has not seen.
         let reply = |result| Some(StoreReply { revision: self.revision, result });
         if let Some(compacted) = self.compacted.filter(|compacted| *checked + 1 < *compacted) {
             (*after, *checked) = (self.revision, self.revision);
             return reply(StoreResult::Compacted(compacted));
         }
+
+        // Collect the new versions of the watched keys, in the order in which they were made.
         let seen = *checked + u64::from(self.bugs.on(Bug::WatchSkipsRevision));
         let changes = self.versions(self.index.changed_after(seen, keys).collect());
         let changes = changes.flat_map(|(key, versions)| {
@@ -322,6 +329,7 @@ impl Store {
         });
         let mut changes: Vec<(&String, &Version)> = changes.collect();
         changes.compact_sort_by_key(|(_, version)| (version.revision, version.place));
+
         let change = |(key, version): (&String, &Version)| Change {
             revision: version.revision,
             key: key.clone(),
@@ -331,6 +339,7 @@ impl Store {
         if self.bugs.on(Bug::WatchSplitsTransaction) {
             changes.dedup_by_key(|change| change.revision);
         }
+
         *checked = self.revision;
         if changes.is_empty() {
             return None;
@@ -355,6 +364,7 @@ impl Store {
         if matches!(keys, Keys::One(key) if key.is_empty()) {
             return StoreResult::Refused(StoreError::EmptyKey);
         }
+
         let at = if at == 0 { self.revision } else { at };
         if at > self.revision {
             return StoreResult::Future;
@@ -362,6 +372,7 @@ impl Store {
         if let Some(compacted) = self.compacted.filter(|compacted| at < *compacted) {
             return StoreResult::Compacted(compacted);
         }
+
         let found = self.versions(
             self.index.existing(keys).chain(self.index.changed_after(at, keys)).collect(),
         );
@@ -385,6 +396,7 @@ impl Store {
         if compared.chain(then.iter().map(Edit::key)).any(String::is_empty) {
             return Err(StoreError::EmptyKey);
         }
+
         let mut puts = then.iter().filter_map(|edit| match edit {
             Edit::Put { key, lease, .. } => Some((key, lease)),
             Edit::Delete(_) => None,
@@ -392,12 +404,15 @@ impl Store {
         if puts.clone().any(|(key, _)| then.iter().filter(|edit| edit.key() == key).count() > 1) {
             return Err(StoreError::DuplicateKey);
         }
+
         if !when.iter().all(|compare| self.holds(compare)) {
             return Ok(false);
         }
+
         if puts.any(|(_, lease)| *lease != 0 && !self.leases.contains_key(lease)) {
             return Err(StoreError::LeaseNotFound);
         }
+
         self.change(then);
         Ok(true)
     }
@@ -445,6 +460,7 @@ impl Store {
         if let Some(compacted) = self.compacted.filter(|compacted| revision <= *compacted) {
             return StoreResult::Compacted(compacted);
         }
+
         self.compacted = Some(revision);
         // A watch can start at this revision, so it needs the deletions of this revision.
         let first_kept = revision + u64::from(self.bugs.on(Bug::CompactionDropsDeletion));
@@ -456,6 +472,7 @@ impl Store {
             if versions[0].entry.is_none() && versions[0].revision < first_kept {
                 versions.remove(0);
             }
+
             if versions.is_empty() {
                 self.keys.remove(&key);
             }

@@ -30,14 +30,15 @@ impl Round {
         for node in (0..ctx.nodes()).map(NodeId) {
             ctx.ask(node, Request { id, oldest: number, op: Op::Lock(command) });
         }
+
         let nodes = ctx.nodes() as usize;
         let needs_yes = match command {
             Command::Extend(_) if bugs.on(Bug::ExtendsOnMinority) => 1,
             _ if bugs.on(Bug::HalfIsEnough) => nodes / 2,
             _ => nodes / 2 + 1,
         };
-        let (yes, no) = Default::default();
-        Round { id, command, yes, no, needs_yes, needs_no: nodes + 1 - needs_yes }
+        let needs_no = nodes + 1 - needs_yes;
+        Round { id, command, yes: NodeSet::default(), no: NodeSet::default(), needs_yes, needs_no }
     }
 
     /// The result when the time is over. An attempt has failed if a majority has answered without agreeing.

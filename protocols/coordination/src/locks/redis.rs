@@ -120,23 +120,24 @@ impl Process for Redis {
 
     fn boot(config: &Config, disk: &[(View, u64)], ctx: &mut Context<Self>) -> Self {
         let (view, voted) = disk.last().copied().unwrap_or_default();
-        let (key, sent, waits_until, votes) = Default::default();
         let mut redis = Redis {
             down_after: config.down_after,
-            key,
-            sent,
+            key: Default::default(),
+            sent: Default::default(),
             view,
             voted,
             heard: ctx.now(),
-            waits_until,
-            votes,
+            waits_until: Default::default(),
+            votes: Default::default(),
             key_options: ctx.added().get(),
             host: None,
         };
+
         if let Some(options) = with_sentinels(ctx.added()).cloned() {
             redis.host = Some(Box::new(Host::boot(&options, config.down_after, disk, ctx)));
             return redis;
         }
+
         redis.claim_role(ctx);
         redis.on_timer((), ctx);
         redis
@@ -173,33 +174,42 @@ impl Process for Redis {
         ctx.set_timer((), tick);
     }
 
+    /// Handles a message of the simple failover, or passes a packet to the host.
     fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
         match *message {
+            // A replica copies the key, unless it has a newer copy. An outdated primary learns the current view
+            // instead.
             Message::Replicate(view, ..) if view.epoch < self.view.epoch => {
                 ctx.send(from, Message::Promote(self.view))
             }
             Message::Replicate(view, sent, ref key) => {
                 self.adopt(view, ctx);
                 if sent >= self.sent {
-                    (self.key, self.sent, self.heard) = (key.clone(), sent, ctx.now());
+                    self.key = key.clone();
+                    self.sent = sent;
+                    self.heard = ctx.now();
                 }
             }
+
+            // A node votes at most once in an epoch, and only if it misses the primary, too.
             Message::IsDown(epoch) if epoch > self.voted && self.misses_primary(ctx) => {
                 self.vote(epoch, from, ctx)
             }
             Message::IsDown(_) => ctx.send(from, Message::Promote(self.view)),
+
+            // With the votes of a majority, the candidate promotes the voter with the most changes.
             Message::Vote(epoch, changes) if epoch == self.voted && epoch > self.view.epoch => {
                 self.votes.insert(from, changes);
+                let has_majority = self.votes.len() > ctx.nodes() as usize / 2;
                 let best = self.votes.iter().max_by_key(|(_, changes)| **changes);
-                if let Some((&primary, _)) =
-                    best.filter(|_| self.votes.len() > ctx.nodes() as usize / 2)
-                {
+                if has_majority && let Some((&primary, _)) = best {
                     self.adopt(View { epoch, primary }, ctx);
                     ctx.broadcast(Message::Promote(self.view));
                 }
             }
             Message::Vote(..) => {}
             Message::Promote(view) => self.adopt(view, ctx),
+
             Message::Packet(ref packet) => {
                 if let Some(host) = &mut self.host {
                     host.on_packet(from, packet, ctx);
@@ -312,16 +322,20 @@ impl Protocol for Redis {
         "a lock on one Redis primary, with asynchronous replicas and failover"
     }
 
+    /// Declares the promises and limits of Redis, with the simple failover or with sentinels.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let sentinels = with_sentinels(options.added);
-        let waits = sentinels.is_some_and(|it| it.wait_replicas > 0);
-        let needs_replicas = sentinels.is_some_and(|it| it.min_replicas_to_write > 0);
+        let waits = sentinels.is_some_and(|deployment| deployment.wait_replicas > 0);
+        let needs_replicas =
+            sentinels.is_some_and(|deployment| deployment.min_replicas_to_write > 0);
+
         // TILT mode and the correction of roles take up to a minute. Several elections in a row can fail.
         let for_sentinels = sentinels.map_or(Span::ZERO, |options| {
             let election = options.failover_timeout * 2 + Span::secs(10);
             Span::secs(60) + election * 4 + options.repl_diskless_sync_delay * 2
         });
+
         // The lock is exclusive only under faults that can neither restart the primary nor start a failover.
         let under =
             [FaultKind::Duplicate, FaultKind::SlowDisk, FaultKind::FullDisk, FaultKind::ClockDrift];
@@ -336,11 +350,22 @@ impl Protocol for Redis {
                 let missing = || "the nodes did not agree on a live primary".to_owned();
                 (failover.agreed < Some(healed)).then(missing)
             })
+            // Each of these properties applies only to the deployments that have its mechanism.
             .only_if(sentinels.is_none(), &[FAILOVER_RULES])
             .only_when(|setup| setup.settings.nodes > 1, &[FAILOVER_RULES, ONE_PRIMARY])
-            .only_when(|setup| layout(setup).is_some_and(|it| it.servers > 1), &[SENTINEL_RULES])
-            .only_when(|setup| layout(setup).is_some_and(|it| it.wait_replicas > 0), &[WAIT_RULES])
-            .only_when(|setup| layout(setup).is_some_and(|it| it.min_replicas > 0), &[MIN_REPLICAS])
+            .only_when(
+                |setup| layout(setup).is_some_and(|used| used.servers > 1),
+                &[SENTINEL_RULES],
+            )
+            .only_when(
+                |setup| layout(setup).is_some_and(|used| used.wait_replicas > 0),
+                &[WAIT_RULES],
+            )
+            .only_when(
+                |setup| layout(setup).is_some_and(|used| used.min_replicas > 0),
+                &[MIN_REPLICAS],
+            )
+            // The targets of faults, the times of a run, and the checks of the options.
             .roles(&[election_roles(), vec![("primary", Target::The(Role::Leader))]].concat())
             .can_make_progress(can_make_progress)
             .recovery_time(move |_| config.down_after * 5 + Span::secs(10) + for_sentinels)

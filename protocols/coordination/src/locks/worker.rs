@@ -176,7 +176,9 @@ impl<K: Kind> Worker<K> {
         }
     }
 
+    /// Handles an input of the worker: an answer of a server, a timer, or the end of a request.
     fn on(&mut self, input: Input<'_, Lock<K>>, ctx: &mut Context<K>) {
+        // Answers to the open round of Redlock are counted here, and do not reach the session.
         if let Input::Answer(from, id, Answer::Done(reply)) = input
             && let Some(round) = self.round.as_mut().filter(|round| round.id == id)
         {
@@ -185,23 +187,26 @@ impl<K: Kind> Worker<K> {
             } else if round.timed_out(ctx.nodes()).is_some() {
                 // Rivals that keep their keys while they wait for a dead instance can block each other forever.
                 let waited = ctx.now() - self.session.asked;
-                self.session.set(
-                    Timer::Silence,
-                    (waited * 3).min(self.session.settings.timeout - waited),
-                    ctx,
-                );
+                let patience = (waited * 3).min(self.session.settings.timeout - waited);
+                self.session.set(Timer::Silence, patience, ctx);
             }
             return;
         }
+
         if let Input::Answer(from, id, Answer::Done(Reply::Yes(_))) = input {
             self.on_late_grant(from, id, ctx);
         }
+
         match self.session.on(input, ctx) {
             SessionEvent::Start => self.start(ctx),
             SessionEvent::Timer(Timer::Turn) => self.attempt(ctx),
             SessionEvent::AcquireTimeout => self.give_up(ctx),
+
+            // The application may choose not to renew the lock, or to go on after it has lapsed.
             SessionEvent::Timer(Timer::Renew) if !self.session.application.renew => {}
             SessionEvent::Timer(Timer::Lapse) if self.session.goes_on() => {}
+
+            // The holder pays when its work is done. Until then it extends the lock, or leaves when the lock lapses.
             SessionEvent::Timer(Timer::Work) => {
                 let Some(token) = self.session.token else { return };
                 let pay = Pay { token, fenced: self.session.load().fenced };
@@ -209,6 +214,8 @@ impl<K: Kind> Worker<K> {
             }
             SessionEvent::Timer(Timer::Renew) => self.send(Command::Extend(self.owner), ctx),
             SessionEvent::Timer(Timer::Lapse) => self.release(ctx),
+
+            // A round or a request has ended.
             SessionEvent::Timer(Timer::Silence) => {
                 let reply = self.round.as_ref().and_then(|round| round.timed_out(ctx.nodes()));
                 self.end_round(reply, ctx);

@@ -60,7 +60,7 @@ impl<S: Model> ClientCheck<S> for Combined<S> {
     }
     fn found(&self) -> Vec<TimedViolation> {
         let mut found = self.gather(|check| check.found());
-        found.retain(|one| !(self.is_careless && CARE.contains(&one.violation.property)));
+        found.retain(|timed| !(self.is_careless && CARE.contains(&timed.violation.property)));
         found
     }
     fn concerns(&self, property: &str) -> bool {
@@ -70,7 +70,10 @@ impl<S: Model> ClientCheck<S> for Combined<S> {
         if S::ENDINGS.contains(&property) && self.is_blocked() {
             return Some(Evidence::new(0, "queues without a forgotten place"));
         }
-        self.checks.iter().filter_map(|check| check.evidence(property)).max_by_key(|one| one.count)
+        self.checks
+            .iter()
+            .filter_map(|check| check.evidence(property))
+            .max_by_key(|evidence| evidence.count)
     }
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
         self.checks.iter().all(|check| check.excuses(property, kind))

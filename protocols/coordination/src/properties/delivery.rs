@@ -33,7 +33,7 @@ impl Delivery {
     pub fn start(&mut self, Settings { network, costs, .. }: &Settings) {
         let is_reliable = [network.loss, network.duplicate, network.reorder, network.corrupt]
             .iter()
-            .all(|one| one.0 == 0)
+            .all(|chance| chance.0 == 0)
             && matches!(
                 (&network.delay, &network.transport),
                 (Delay::Uniform(_), Transport::Datagram | Transport::Ordered)

@@ -24,6 +24,7 @@ impl Expiry {
         timeouts: &[Span],
         report: &mut Report,
     ) {
+        // After a renewal, the service must have one timeout for each open session, with the right length.
         if let Some(session) = leases.renewed.take() {
             self.0.insert(session, (sender, report.now()));
             let expiries = || leases.open.values().map(|(expiry, _)| expiry);
@@ -36,11 +37,14 @@ impl Expiry {
             };
             report.judge(TIMELY_EXPIRY, expiries().ne(timeouts).then(why));
         }
+
         let Some((session, expiry)) = leases.expired.take() else { return };
         let Some(&(client, renewed)) = self.0.get(&session) else { return };
         report.highlight("expired sessions", client, session, |client, session| {
             format!("session {session} of {client} expires")
         });
+
+        // A session must last as long as its expiry, less the drift that is allowed for the leader's clock.
         let lasted = report.now() - renewed;
         let is_early =
             u128::from(lasted.0) * u128::from(1_000_001 + DRIFT) < u128::from(expiry.0) * 1_000_000;

@@ -16,7 +16,7 @@ impl Faults {
             FaultPhase::Strikes if step.kind == FaultKind::Restart => {
                 let crashes = self.0.iter_mut().filter(|(_, kind, _)| kind.is_crash());
                 crashes.for_each(|(.., hit)| {
-                    hit.retain(|one| !one.is_client() || !step.hit.contains(one))
+                    hit.retain(|node| !node.is_client() || !step.hit.contains(node))
                 });
             }
             FaultPhase::Heals => self.0.retain(|(id, ..)| *id != step.id),

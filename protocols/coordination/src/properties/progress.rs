@@ -37,7 +37,7 @@ struct Worker {
 
 /// The number of clients that run the load. Guests only have written operations.
 pub fn participants<L>(clients: &ClientSettings<L>, settings: &Settings) -> u32 {
-    let guests = clients.written.iter().flatten().filter(|one| one.is_guest()).count();
+    let guests = clients.written.iter().flatten().filter(|client| client.is_guest()).count();
     settings.clients.saturating_sub(guests as u32)
 }
 
@@ -54,12 +54,15 @@ impl Progress {
             .div_ceil(u64::from(sim_core::Chance::percent(5).0));
         let call = (network.longest_delay() + costs.sync.to + costs.message * 64) * 4
             + clients.timeout * retries;
+
         // A watch can try each replica that is down, for a second.
         let turn = work + call * 6 + Span::secs(u64::from(nodes / 2) + retries);
         let attempt = expiry + clients.think.to + turn * u64::from(workers);
         let deadline = attempt * u64::from(SETBACKS) + clients.timeout * u64::from(*nodes);
+
         let mut sessions = Sessions::default();
-        (sessions.expiry, sessions.healed) = (expiry, clients.persists_from);
+        sessions.expiry = expiry;
+        sessions.healed = clients.persists_from;
         let operations = clients.operations;
         let workers = vec![Worker::default(); workers as usize];
         Progress { sessions, operations, workers, completed: 0, turn, deadline }
@@ -221,26 +224,32 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
         let (goal, expiry, work) = (self.read)(clients);
         let workers =
             participants(clients, settings).saturating_sub(u32::from(goal != Goal::Answers));
-        (self.goal, self.progress) =
-            (goal, Progress::new(clients, settings, workers, expiry, work));
+        self.goal = goal;
+        self.progress = Progress::new(clients, settings, workers, expiry, work);
         self.progress.allow_pauses(self.backoff);
         self.progress.sessions.habits = habits;
         self.progress.sessions.may_finish = clients.operations > 0;
     }
+
+    /// Counts the attempts, the turns and the completed work of a worker.
     fn see(&mut self, act: &ClientAct<'_, S>) {
         let progress = &mut self.progress;
         let is_random = self.goal == Goal::Answers;
         if act.client.index() >= progress.workers.len() {
             return;
         }
+
+        // Each step of a candidate counts as an attempt. Workers with a lock must also keep their sessions.
         progress.sessions.report.set_time(act.at);
         if self.goal == Goal::LeaderPays {
             progress.attempt(act.client);
         } else if !is_random {
             progress.sessions.see(act);
         }
+
         for effect in act.effects {
             match effect {
+                // A turn ends with the payment. With a random load, each operation is a turn.
                 ClientEffect::Invoke { id, op }
                     if is_random || S::purpose(op) == Purpose::Outside =>
                 {

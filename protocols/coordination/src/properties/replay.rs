@@ -13,7 +13,7 @@ use sim_core::history::Operation;
 use sim_core::service::CONNECTION;
 use sim_core::{
     Added, Answer, ClientCause, ClientEffect, CompactSort, Ending, Evidence, FaultStep, Highlight,
-    NodeId, RequestId, Service, Settings, Span, Time, VecMap,
+    NodeId, Request, RequestId, Service, Settings, Span, Time, VecMap,
 };
 use std::collections::BTreeMap;
 
@@ -66,7 +66,7 @@ struct Receipt {
 /// Splits receipts into those that name a revision and the others. In each list, the one to judge next is last.
 fn in_turn(receipts: &[Receipt]) -> (Vec<Receipt>, Vec<Receipt>) {
     let (mut named, others): (Vec<Receipt>, _) =
-        receipts.iter().rev().partition(|one| one.revision.is_some());
+        receipts.iter().rev().partition(|receipt| receipt.revision.is_some());
     named.compact_sort_by(|a, b| b.revision.cmp(&a.revision));
     (named, others)
 }
@@ -78,23 +78,22 @@ fn step_at(steps: &[(Time, u64)], at: Time) -> u64 {
 
 impl<S: Service> Replay<S> {
     pub fn new(oracle: Option<Box<dyn Oracle<S>>>, own: &'static [Property]) -> Self {
-        let (watches, places, receipts, delivery, steps, report) = Default::default();
         Replay {
             oracle,
             own,
-            watches,
-            places,
+            watches: Vec::new(),
+            places: BTreeMap::new(),
             newest: VecMap::new(),
             nodes: 0,
             moves: true,
             renewals: VecMap::new(),
             confirmed: VecMap::new(),
             first_fault: Time::NEVER,
-            receipts,
-            delivery,
-            steps,
+            receipts: Vec::new(),
+            delivery: Delivery::default(),
+            steps: Vec::new(),
             lacks_order: false,
-            report,
+            report: Report::default(),
         }
     }
 
@@ -128,25 +127,35 @@ impl<S: Service> Replay<S> {
         self.report.judge(WATCHES_FIRE, (!is_served).then(why));
     }
 
+    /// Executes the operations on the specification in the order of the log, and judges answers and expiries on the
+    /// way.
     /// Returns false if the order does not explain the replies. `linearizable` judges this.
     fn replay(&mut self, oracle: &mut dyn Oracle<S>, order: &[&Operation<S>]) -> bool {
         let (mut named, mut others) = in_turn(&self.receipts);
         let mut witnessed = self.delivery.by_witness(self.report.now());
         let mut service = S::default();
         let mut expiry = Expiry::default();
+
         for operation in order {
-            while let Some(receipt) = named.pop_if(|one| one.revision <= Some(oracle.revision())) {
+            // Judge an answer at the revision that it names, or else before the first operation that was called after
+            // it.
+            while let Some(receipt) =
+                named.pop_if(|receipt| receipt.revision <= Some(oracle.revision()))
+            {
                 self.judge_answer(oracle, receipt);
             }
-            while let Some(receipt) = others.pop_if(|one| one.at < operation.invoked) {
+            while let Some(receipt) = others.pop_if(|receipt| receipt.at < operation.invoked) {
                 self.judge_answer(oracle, receipt);
             }
+
             let right = oracle.execute(&operation.op);
             let ended = match &operation.returned {
                 Some((_, Ending::Ok(reply))) if *reply != right => return false,
                 Some((at, _)) => *at,
                 None => operation.invoked,
             };
+
+            // The real service shows which timeouts it has at this point of the log.
             service.apply(&operation.op);
             let timeouts: Vec<Span> = service.timeouts().iter().map(|timeout| timeout.1).collect();
             self.report.advance(operation.invoked, step_at(&self.steps, operation.invoked));
@@ -159,15 +168,47 @@ impl<S: Service> Replay<S> {
                 expiry.renew(session, sent);
             }
             expiry.see(operation.id.client, oracle.leases(), &timeouts, &mut self.report);
+
+            // This operation may prove that a watch had to fire.
             for watch in witnessed.remove(&operation.id).unwrap_or_default() {
                 self.report.advance(ended, step_at(&self.steps, ended));
                 self.judge_delivery(oracle, watch);
             }
         }
+
+        // Judge the remaining answers in the final state.
         while let Some(receipt) = named.pop().or_else(|| others.pop()) {
             self.judge_answer(oracle, receipt);
         }
         true
+    }
+
+    /// Notes a renewal that bypasses the log. A repeated request keeps the time at which it was first sent.
+    fn note_renewal(&mut self, client: NodeId, request: &Request<S>, at: Time) {
+        let is_new = self.renewals.get(&client).is_none_or(|last| last.0 != request.id);
+        let session = S::session(&request.op).filter(|_| is_new);
+        self.renewals.extend(session.map(|session| (client, (request.id, session, at))));
+    }
+
+    /// Notes a watch that a client opens at the replica `to`. The client must not stay with one replica forever.
+    fn note_watch(&mut self, act: &ClientAct<'_, S>, to: NodeId, request: &Request<S>) {
+        let client = act.client;
+        let (replica, in_a_row) = self.newest.entry(client).or_default();
+        *in_a_row = if *replica == to { *in_a_row + 1 } else { 1 };
+        *replica = to;
+        if self.moves && self.nodes > 1 && *in_a_row == SAME_REPLICA {
+            let now = self.report.now();
+            self.report.advance(now, act.number);
+            let why = format!(
+                "{client} opened {SAME_REPLICA} watches in a row at {to}, and none elsewhere"
+            );
+            self.report.judge(WATCHES_FIRE, Some(why));
+        }
+
+        let op = request.op.clone();
+        self.places.insert(request.id, self.watches.len());
+        self.watches.push(Watch { client, replica: to, op, answers: Vec::new() });
+        self.delivery.watch(request.id, to, act.at);
     }
 }
 
@@ -179,9 +220,14 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
         self.nodes = settings.nodes;
         self.delivery.start(settings);
     }
+    /// Records the watches, renewals and calls of a client, for the replay at the end of the run.
     fn see(&mut self, act: &ClientAct<'_, S>) {
-        let (Some(oracle), at, step) = (&self.oracle, act.at, act.number) else { return };
+        let Some(oracle) = &self.oracle else { return };
+        let at = act.at;
+        let step = act.number;
         self.report.set_time(at);
+
+        // Keep the answer to a watch.
         if let Some((_, id)) = act.answered
             && let Some(&watch) = self.places.get(&id)
         {
@@ -194,6 +240,8 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
                 self.delivery.refuse(id);
             }
         }
+
+        // A renewal that a server confirmed before the first fault must delay the expiry of its session.
         if let (ClientCause::Answer(Answer::Done(_)), Some((_, id))) = (act.cause, act.answered)
             && let Some(&(_, session, sent)) =
                 self.renewals.get(&act.client).filter(|last| last.0 == id)
@@ -201,34 +249,19 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
         {
             self.confirmed.insert(session, sent);
         }
+
         for effect in act.effects {
             match effect {
                 ClientEffect::Ask { request, .. } if request.id.number >= FIRST_RENEWAL => {
-                    let is_new =
-                        self.renewals.get(&act.client).is_none_or(|last| last.0 != request.id);
-                    let session = S::session(&request.op).filter(|_| is_new);
-                    self.renewals
-                        .extend(session.map(|session| (act.client, (request.id, session, at))));
+                    self.note_renewal(act.client, request, at)
                 }
                 ClientEffect::Ask { to, request }
                     if S::is_watch(&request.op) && request.id.number != CONNECTION =>
                 {
-                    let client = act.client;
-                    let op = request.op.clone();
-                    let (replica, in_a_row) = self.newest.entry(client).or_default();
-                    (*replica, *in_a_row) = (*to, if replica == to { *in_a_row + 1 } else { 1 });
-                    if self.moves && self.nodes > 1 && *in_a_row == SAME_REPLICA {
-                        let now = self.report.now();
-                        self.report.advance(now, step);
-                        let why = format!(
-                            "{client} opened {SAME_REPLICA} watches in a row at {to}, and none elsewhere"
-                        );
-                        self.report.judge(WATCHES_FIRE, Some(why));
-                    }
-                    self.places.insert(request.id, self.watches.len());
-                    self.watches.push(Watch { client, replica: *to, op, answers: Vec::new() });
-                    self.delivery.watch(request.id, *to, at);
+                    self.note_watch(act, *to, request)
                 }
+
+                // A call can be the witness of a watch.
                 ClientEffect::Invoke { id, op } if !S::is_read(op) => {
                     self.delivery.call(*id, at);
                     self.steps.push((at, step));

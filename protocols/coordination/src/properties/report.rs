@@ -35,7 +35,7 @@ const CASES: &[(Property, &str)] = &[
 
 /// The evidence for `asked`, from a check that has examined this many cases of the property `own`.
 pub fn evidence(own: Property, count: usize, asked: &str) -> Option<Evidence> {
-    let (_, of) = CASES.iter().find(|(one, _)| one.name == asked && own.name == asked)?;
+    let (_, of) = CASES.iter().find(|(property, _)| property.name == asked && own.name == asked)?;
     Some(Evidence::new(count as u64, of))
 }
 
@@ -76,12 +76,12 @@ impl Report {
     }
     /// A view or a registry has other members.
     pub fn highlight_members(&mut self, old: &VecSet<NodeId>, new: &VecSet<NodeId>) {
-        for added in new.iter().filter(|one| !old.contains(*one)) {
+        for added in new.iter().filter(|client| !old.contains(*client)) {
             self.highlight("added members", *added, 0, |client, _| {
                 format!("{client} is listed as a member")
             });
         }
-        for removed in old.iter().filter(|one| !new.contains(*one)) {
+        for removed in old.iter().filter(|client| !new.contains(*client)) {
             self.highlight("removed members", *removed, 0, |client, _| {
                 format!("{client} is no longer listed as a member")
             });

@@ -107,22 +107,23 @@ impl Sessions {
         (Span(span.0 / 10 * 9), span + deadline_check)
     }
 
+    /// Follows how a client opens, renews, uses and gives up its session.
     pub fn see<S: SessionOps>(&mut self, act: &ClientAct<'_, S>) {
         self.report.advance(act.at, act.number);
         self.wake(act.client);
+
+        // A renewal that bypasses the log is no operation, so only its answer shows that it has ended.
         if let (ClientCause::Answer(Answer::Done(reply)), Some((_, id))) = (act.cause, act.answered)
-            && self
-                .clients
-                .entry(act.client)
-                .or_default()
-                .direct
-                .take_if(|own| *own == id)
-                .is_some()
         {
-            self.end(id, S::status(reply));
+            let connection = self.clients.entry(act.client).or_default();
+            if connection.direct.take_if(|renewal| *renewal == id).is_some() {
+                self.end(id, S::status(reply));
+            }
         }
+
         for effect in act.effects {
             match effect {
+                // Such a renewal starts when it is first sent.
                 ClientEffect::Ask { request, .. }
                     if request.id.number >= FIRST_RENEWAL
                         && !self.calls.contains_key(&request.id) =>
@@ -134,6 +135,7 @@ impl Sessions {
                     self.end(*id, S::status(reply))
                 }
                 ClientEffect::Return { id, .. } => self.end(*id, Status::Unknown),
+
                 ClientEffect::Claim(Fact::Enters { .. }) => self.enter(act.client),
                 ClientEffect::Ask { request, .. } if S::purpose(&request.op) == Purpose::GiveUp => {
                     self.give_up(act.client)
@@ -150,6 +152,7 @@ impl Sessions {
         let now = self.report.now();
         let expiry = self.expiry;
         (own.ends_turn, own.is_outdated) = (false, false);
+
         let Some((session, renewed)) = own.session.filter(|_| !own.drifts) else { return };
         let why = if now > own.informed.max(renewed + lasts) {
             let age = (now - renewed).short();
@@ -187,6 +190,7 @@ impl Sessions {
             let old = std::mem::replace(&mut own.direct, new);
             own.calls -= u32::from(old.is_some_and(|old| self.calls.remove(&old).is_some()));
         }
+
         self.calls.insert(id, (purpose, self.report.now()));
         own.calls += u32::from(purpose != Purpose::Outside);
         match (purpose, own.unclosed) {
@@ -212,6 +216,7 @@ impl Sessions {
         if purpose != Purpose::Outside {
             (own.calls, own.idle_since) = (own.calls - 1, now);
         }
+
         let session = match (purpose, status, own.session) {
             (_, Status::Opened(session), _) => *own.unclosed.insert(session),
             (Purpose::Renew(session), Status::Accepted, Some((used, _))) if session == used => {
@@ -219,6 +224,7 @@ impl Sessions {
             }
             _ => return own.losses += u32::from(purpose == Purpose::Open),
         };
+
         let from_answer = self.habits.rules.deadline != Deadline::FromRequest;
         let start = if from_answer { now } else { sent };
         // After a pause, a client may look at its old deadline before it reads the answer.
@@ -235,6 +241,7 @@ impl Sessions {
         let Some((session, renewed)) = own.session.take().filter(|_| !own.ends_turn) else {
             return;
         };
+
         own.losses += 1;
         if own.is_outdated || now - renewed >= lasts {
             own.late_losses += u32::from(now >= self.healed);
@@ -259,9 +266,10 @@ impl Sessions {
                 (own.informed, own.idle_since) = (step.at, step.at);
             }
         }
+
         self.faults.see(step);
         for &client in
-            step.hit.iter().filter(|one| one.is_client() && step.phase == FaultPhase::Strikes)
+            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Strikes)
         {
             if step.kind == FaultKind::ClockDrift {
                 self.clients.entry(client).or_default().drifts = true;

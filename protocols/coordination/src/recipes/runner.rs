@@ -57,27 +57,40 @@ impl<C: Coordinator> Runner<C> {
         self.session.load().can_crash()
     }
 
+    /// Passes an input to the session and the program, and then sends the next call.
     pub fn on(&mut self, input: Input<'_, Recipes<C>>, ctx: &mut Context<C>) {
         if let Input::Answer(..) = input {
             self.check_time(ctx);
         }
+
+        // After a crash, the program starts from the beginning with a new session.
         if let Input::Restart = input {
             let load = self.session.load();
             self.program = Program::new(load, ctx.id().index() as u32, self.workers);
-            (self.queue, self.busy) = ([Call::Open(load.expiry)].into(), false);
-            (self.outside, self.revision) = (None, 0);
+            self.queue = [Call::Open(load.expiry)].into();
+            self.busy = false;
+            self.outside = None;
+            self.revision = 0;
         }
+
         match self.session.on(input, ctx) {
             SessionEvent::Start if self.session.until_start(ctx.now()) != Span::ZERO => {
                 return self.session.set(Timer::Renew, self.session.until_start(ctx.now()), ctx);
             }
+
             // A check of the session here would not help: the process could pause right after it.
             SessionEvent::Timer(ALARM) => self.run(Event::Alarm, ctx),
             SessionEvent::Timer(TICK) => self.run(Event::Tick, ctx),
+
+            // A renewal goes before the calls of the program.
             SessionEvent::Timer(Timer::Renew) => {
-                self.session.id.into_iter().for_each(|id| self.queue.push_front(Call::Renew(id)))
+                if let Some(id) = self.session.id {
+                    self.queue.push_front(Call::Renew(id));
+                }
             }
             SessionEvent::Timer(Timer::Lapse) => self.check_time(ctx),
+
+            // A call, or a request to the outside system, has ended.
             SessionEvent::Ended(_, Op::Call(call), Some(Reply::Call(result))) => {
                 self.on_result(call, Some(result), ctx)
             }
@@ -85,6 +98,8 @@ impl<C: Coordinator> Runner<C> {
             SessionEvent::Ended(id, _, reply) if self.outside == Some(id) => {
                 self.run(Event::Outside(reply.as_ref()), ctx)
             }
+
+            // The current watch has fired, or another worker has sent a message.
             SessionEvent::Replica(number, Reply::Call(result))
                 if number > self.stale && self.session.watch.op.is_some() =>
             {
@@ -96,10 +111,13 @@ impl<C: Coordinator> Runner<C> {
             }
             _ => {}
         }
+
         if self.session.application.is_careless() {
             // A holder that went on without its session may have stopped now.
             self.check_time(ctx);
         }
+
+        // Only one call is open at a time.
         if !self.busy
             && let Some(call) = self.queue.pop_front()
         {
@@ -111,13 +129,16 @@ impl<C: Coordinator> Runner<C> {
         }
     }
 
+    /// Handles the end of a call. `result` is `None` if it is unknown.
     fn on_result(&mut self, call: Call, result: Option<CallResult>, ctx: &mut Context<C>) {
         self.busy = false;
         let expiry = self.session.load().expiry;
         let asked = self.session.asked;
         // The program waits only for its last call.
         let is_awaited = self.queue.iter().all(|next| matches!(next, Call::Renew(_)));
+
         match (&call, result) {
+            // Without a session, only the call that opens one matters.
             (_, Some(CallResult::Opened(id))) => {
                 self.session.id = Some(id);
                 self.session.renewed(expiry, asked, ctx);
@@ -125,11 +146,15 @@ impl<C: Coordinator> Runner<C> {
             }
             (Call::Open(_), None) => self.queue.push_front(call),
             _ if self.session.id.is_none() => {}
+
+            // The session has ended, or was renewed. A renewal without a result is repeated at once.
             (_, Some(CallResult::Expired)) if self.goes_on() => self.session.lapses = ctx.now(),
             (_, Some(CallResult::Expired)) if !self.is_blind() => self.lose(ctx),
             (Call::Renew(_), Some(CallResult::Done)) => self.session.renewed(expiry, asked, ctx),
             (Call::Renew(_), Some(_)) => self.session.set(Timer::Renew, SILENCE, ctx),
             (Call::Renew(_), None) => self.queue.push_front(call),
+
+            // The other results belong to the program. A read without a result is repeated, but an edit is not.
             _ if !is_awaited => {}
             (Call::Edit(..), None) => self.run(Event::Unknown, ctx),
             (_, None) => self.queue.push_back(call),
@@ -182,9 +207,11 @@ impl<C: Coordinator> Runner<C> {
             turns: &mut self.session.turns,
             actions: Vec::new(),
         };
+
         self.program.on(event, &mut api);
         for action in api.actions {
             match (action, self.session.id) {
+                // Calls and watches need a session. A new call closes the open watch.
                 (Action::Call(_) | Action::Watch(_), None) => {}
                 (Action::Call(call), Some(_)) => {
                     self.session.watch.op = None;
@@ -195,6 +222,8 @@ impl<C: Coordinator> Runner<C> {
                     let watch = Watch { session, until, after: self.revision };
                     self.session.watch.open(Op::Watch(Some(watch)), ctx);
                 }
+
+                // The other actions do not involve the coordination service.
                 (Action::Outside(op), _) => {
                     let to = Sends::To(NodeId::client(self.workers));
                     self.outside = Some(self.session.caller.call(op, to, ctx));

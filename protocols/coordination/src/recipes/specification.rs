@@ -34,7 +34,9 @@ impl CallRules {
         if C::IS_SPECIFIED { Some(Box::new(rules)) } else { None }
     }
 
+    /// Executes a call on the specification, and returns the result that the service must give.
     fn result(&mut self, call: &Call) -> CallResult {
+        // In ZooKeeper, each request renews its session, and fails if the session has ended.
         let renews = self.is_tree || matches!(call, Call::Renew(_));
         if let Call::Renew(id)
         | Call::Close(id)
@@ -46,6 +48,8 @@ impl CallRules {
         {
             return CallResult::Expired;
         }
+
+        // Only reads go on after this match.
         let mut found: Vec<Entry> = match *call {
             Call::Open(expiry) => {
                 self.revision += u64::from(self.is_tree);
@@ -64,6 +68,8 @@ impl CallRules {
                     .collect()
             }
         };
+
+        // A read returns its keys in the order of their creation.
         found.compact_sort_by_key(|entry| entry.created);
         CallResult::Found(self.revision, found)
     }
@@ -85,6 +91,8 @@ impl CallRules {
                 self.use_folder(session, folder_of(key));
             }
         }
+
+        // All edits succeed, or none. In ZooKeeper, a refused request also uses a revision.
         let is_possible = |edit: &Edit| match edit {
             Edit::Create(key, _) => self.entry(key).is_none(),
             Edit::Ephemeral(key, _) => self.entry(key).is_none() && self.sessions.has(session),
@@ -97,6 +105,7 @@ impl CallRules {
             self.revision += u64::from(self.is_tree);
             return CallResult::Conflict;
         }
+
         for edit in edits {
             match edit {
                 Edit::Create(key, value) | Edit::Put(key, value) => self.put(key, value, 0),
@@ -141,10 +150,11 @@ impl CallRules {
     }
 
     fn has_changed(&self, watch: &Watch) -> bool {
-        self.journal.after(watch.after).iter().any(|one| match &watch.until {
-            Until::Changed(key) | Until::Created(key) => one.key == *key,
+        self.journal.after(watch.after).iter().any(|recorded| match &watch.until {
+            Until::Changed(key) | Until::Created(key) => recorded.key == *key,
             Until::Children(folder) => {
-                folder_of(&one.key) == folder && (one.creates_or_deletes() || !self.is_tree)
+                folder_of(&recorded.key) == folder
+                    && (recorded.creates_or_deletes() || !self.is_tree)
             }
         })
     }

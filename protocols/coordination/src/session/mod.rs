@@ -154,6 +154,7 @@ impl<S: Service, L: Clone> Session<S, L> {
         &self.settings.load
     }
 
+    /// Handles an input as far as the library can, and returns the event that is left for the client.
     pub fn on<'a>(
         &mut self,
         input: Input<'a, S>,
@@ -162,21 +163,27 @@ impl<S: Service, L: Clone> Session<S, L> {
         if let Input::Answer(from, id, answer) = input {
             self.watch.hear(from, id, answer, ctx.now());
         }
+
         let ended = match input {
             Input::Start | Input::Restart => return self.start(ctx),
+            Input::Request(request) => return SessionEvent::Request(request),
             Input::Timer(RESEND) => return self.on_renewal_silence(ctx),
             Input::Timer(ACQUIRE) => return SessionEvent::AcquireTimeout,
+
+            // The number of a request shows what an answer belongs to: a renewal that bypasses the log, a watch or a
+            // read at a replica, or a call.
             Input::Answer(from, id, answer)
                 if id.number >= FIRST_RENEWAL || id.number == CONNECTION =>
             {
                 self.caller.on_answer(from, id, answer, ctx);
                 return self.on_renewal_answer((from, id, answer), ctx);
             }
-            Input::Request(request) => return SessionEvent::Request(request),
             Input::Answer(_, id, Answer::Done(reply)) if id.number > FIRST_DIRECT => {
                 return SessionEvent::Replica(id.number, reply);
             }
             Input::Answer(from, id, answer) => self.caller.on_answer(from, id, answer, ctx),
+
+            // The session's timers count down from the highest number. All others belong to calls.
             Input::Timer(number) => match self.timers.get((u32::MAX - number) as usize) {
                 Some(Timer::Silence) if self.watch.op.is_some() => {
                     self.watch.on_silence(ctx);
@@ -186,6 +193,8 @@ impl<S: Service, L: Clone> Session<S, L> {
                 None => self.caller.on_timer(number, ctx),
             },
         };
+
+        // An answer or a timer may have ended a call.
         let Some(Ended { id, op, ending }) = ended else { return SessionEvent::Nothing };
         SessionEvent::Ended(id, op, if let Ending::Ok(reply) = ending { Some(reply) } else { None })
     }

@@ -72,18 +72,24 @@ impl Worker {
         self.session.view("worker")
     }
 
+    /// Handles an input of the worker: a timer, a notification, or the end of a request.
     pub(crate) fn on(&mut self, input: Input<'_, ZooKeeperService>, ctx: &mut Context) {
+        // A read at a replica must not be older than any reply that the worker has seen.
         if let Input::Answer(_, _, Answer::Done(ZooKeeperReply::Tree(reply))) = input {
             self.seen = self.seen.max(reply.zxid);
         }
         if let Some(ZooKeeperOp::Tree(TreeOp::Read { after, .. })) = &mut self.session.watch.op {
             *after = self.seen;
         }
+
         match self.session.on(input, ctx) {
             SessionEvent::Start => {
-                (self.busy, self.seen, self.last_session) = (false, 0, None);
+                self.busy = false;
+                self.seen = 0;
+                self.last_session = None;
                 self.rest(ctx);
             }
+
             // The end of the session also removes a node whose creation is still on its way.
             SessionEvent::AcquireTimeout if self.session.id.is_some() => self.lose(ctx),
             SessionEvent::AcquireTimeout => {
@@ -91,18 +97,23 @@ impl Worker {
                 self.busy = false;
                 self.rest(ctx);
             }
+
+            // The worker starts a turn, and pays when its work under the lock is done.
             SessionEvent::Timer(Timer::Turn) => self.turn(ctx),
             SessionEvent::Timer(Timer::Work) => {
                 let Some(token) = self.session.token else { return };
                 let pay = Pay { token, fenced: self.session.load().fenced };
                 self.session.caller.call(ZooKeeperOp::Pay(pay), Sends::To(self.database), ctx);
             }
+
+            // It keeps its session alive, and gives it up when it may have ended.
             SessionEvent::Timer(Timer::Renew) => self.ping(ctx),
             SessionEvent::Timer(Timer::Lapse)
                 if !self.has(Bug::SuspensionIgnored) && !self.session.goes_on() =>
             {
                 self.lose(ctx)
             }
+
             SessionEvent::Replica(number, ZooKeeperReply::Tree(reply)) => {
                 self.on_replica(number, reply, ctx)
             }
@@ -265,14 +276,19 @@ impl Worker {
         self.busy = false;
     }
 
+    /// Handles the end of a request, and sends the next one. `reply` is `None` if the result is unknown.
     fn on_end(&mut self, op: ZooKeeperOp, reply: Option<ZooKeeperReply>, ctx: &mut Context) {
         let reply = if let Some(ZooKeeperReply::Tree(reply)) = reply { Some(reply) } else { None };
         let Session { id, token, .. } = self.session;
+
         match op {
+            // The payment ends the turn, whatever its result.
             ZooKeeperOp::Pay(pay) if token == Some(pay.token) => {
                 self.leave(ctx);
                 self.stage = Stage::Releasing;
             }
+
+            // The worker has asked for a new session.
             ZooKeeperOp::Tree(TreeOp::Connect { timeout }) => {
                 self.busy = false;
                 let Some(TreeReply { result: TreeResult::Connected(session), .. }) = reply else {
@@ -284,6 +300,8 @@ impl Worker {
                 }
                 self.session.renewed(timeout, ctx.now(), ctx);
             }
+
+            // Each answer in the current session renews it, unless it says that the session has expired.
             ZooKeeperOp::Tree(TreeOp::Ask { session, what }) if id == Some(session) => {
                 self.busy = false;
                 match reply {
@@ -297,8 +315,11 @@ impl Worker {
                     None => self.on_silence(&what, ctx),
                 }
             }
+
+            // The request belongs to an earlier turn or session.
             _ => return,
         }
+
         self.proceed(ctx);
     }
 

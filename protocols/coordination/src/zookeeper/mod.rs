@@ -141,28 +141,28 @@ impl Model for ZooKeeperService {
     fn bugs() -> &'static [BugAbout] {
         Bug::ABOUT
     }
+    /// Combines the checks of all loads of ZooKeeper.
     fn client_check() -> Option<Box<dyn ClientCheck<ZooKeeperService>>> {
+        // The recipe decides what counts as progress.
         let goal = |ClientsOf::<Self> { load, .. }: &ClientsOf<Self>| {
-            (
-                if load.recipe == Recipe::Lock { Goal::EachPays } else { Goal::Answers },
-                load.expiry,
-                load.work.to,
-            )
+            let goal = if load.recipe == Recipe::Lock { Goal::EachPays } else { Goal::Answers };
+            (goal, load.expiry, load.work.to)
         };
+
+        // The lock has a queue, so each waiting client must get a turn.
+        let lock = LockCheck::<Self>::new(
+            |load| {
+                (load.recipe == Recipe::Lock).then_some(Turns {
+                    expiry: load.expiry,
+                    work: load.work.to,
+                    is_fair: true,
+                })
+            },
+            |reply| if let ZooKeeperReply::Paid(paid) = reply { Some(paid) } else { None },
+        );
+
         let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
-            Box::new(
-                LockCheck::<Self>::new(
-                    |load| {
-                        (load.recipe == Recipe::Lock).then_some(Turns {
-                            expiry: load.expiry,
-                            work: load.work.to,
-                            is_fair: true,
-                        })
-                    },
-                    |reply| if let ZooKeeperReply::Paid(paid) = reply { Some(paid) } else { None },
-                )
-                .with_waits(joins_queue),
-            ),
+            Box::new(lock.with_waits(joins_queue)),
             Box::new(Queue::default()),
             Box::new(SessionOrder::default()),
             Box::new(Events::default()),

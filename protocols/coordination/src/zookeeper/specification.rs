@@ -57,12 +57,12 @@ fn in_hash_order(names: &[String]) -> Vec<String> {
 }
 
 /// The event that a recorded change is for a watch.
-fn event_of(one: &Recorded<Node>, path: &str, change: Change) -> Option<Event> {
-    if one.key != path {
-        let is_listed = change == Change::Children && split(&one.key).0 == path;
-        return (is_listed && one.creates_or_deletes()).then_some(Event::ChildrenChanged);
+fn event_of(recorded: &Recorded<Node>, path: &str, change: Change) -> Option<Event> {
+    if recorded.key != path {
+        let is_listed = change == Change::Children && split(&recorded.key).0 == path;
+        return (is_listed && recorded.creates_or_deletes()).then_some(Event::ChildrenChanged);
     }
-    match (&one.old, &one.new, change) {
+    match (&recorded.old, &recorded.new, change) {
         (None, _, Change::Creation) => Some(Event::Created),
         (_, None, Change::Node | Change::Children) => Some(Event::Deleted),
         (Some(old), Some(new), Change::Node) if old.version != new.version => Some(Event::Changed),
@@ -127,6 +127,7 @@ impl TreeRules {
         TreeResult::Edited(paths)
     }
 
+    /// Makes one change at the next zxid, and returns the path. The order of the conditions decides the refusal.
     fn edit(&mut self, session: u64, edit: &Edit) -> Result<String, Refusal> {
         let next = self.zxid + 1;
         match edit.clone() {
@@ -134,6 +135,7 @@ impl TreeRules {
                 require_valid(&path)?;
                 self.node(&path, Some(version)).map(|_| path)
             }
+
             Edit::Set { path, data, version } => {
                 require_valid(&path)?;
                 let old = self.node(&path, version)?;
@@ -141,6 +143,7 @@ impl TreeRules {
                 self.nodes.set(next, &path, Some(new));
                 Ok(path)
             }
+
             Edit::Delete { path, version } => {
                 require(path != "/" && path.contains('/'), Refusal::BadPath)?;
                 self.node(&path, version)?;
@@ -148,13 +151,16 @@ impl TreeRules {
                 self.set_child(&path, None);
                 Ok(path)
             }
+
             Edit::Create { mut path, data, ephemeral, sequential } => {
                 require(path.contains('/'), Refusal::BadPath)?;
                 let parent = self.node(split(&path).0, None)?;
+                // A sequential node is numbered by the children that its parent has ever had.
                 path.extend(sequential.then(|| format!("{:010}", parent.creates)));
                 require_valid(&path)?;
                 require(parent.owner == 0, Refusal::EphemeralParent)?;
                 require(self.node(&path, None).is_err(), Refusal::NodeExists)?;
+
                 let [created, changed, listed] = [next; 3];
                 let owner = session * u64::from(ephemeral);
                 let node = Node { data, version: 0, created, changed, listed, creates: 0, owner };
@@ -194,8 +200,8 @@ impl TreeRules {
         let since =
             if change == Change::Creation { after.max(self.zxid.saturating_sub(1)) } else { after };
         let mut changes = self.nodes.after(since).iter();
-        let (zxid, event) =
-            changes.find_map(|one| Some((one.revision, event_of(one, path, change)?)))?;
+        let (zxid, event) = changes
+            .find_map(|recorded| Some((recorded.revision, event_of(recorded, path, change)?)))?;
         (is_open && zxid == self.zxid).then(|| TreeResult::Event { path: path.clone(), event })
     }
 
@@ -221,10 +227,12 @@ impl TreeRules {
 
     fn event(&self, path: &str, change: Change, after: u64) -> Option<Event> {
         let version = |node: &Option<Node>| node.as_ref().map(|node| node.version);
-        let of_data =
-            |one: &Recorded<Node>| one.key == path && version(&one.old) != version(&one.new);
-        let of_list = |one: &Recorded<Node>| {
-            one.creates_or_deletes() && (one.key == path || split(&one.key).0 == path)
+        let of_data = |recorded: &Recorded<Node>| {
+            recorded.key == path && version(&recorded.old) != version(&recorded.new)
+        };
+        let of_list = |recorded: &Recorded<Node>| {
+            recorded.creates_or_deletes()
+                && (recorded.key == path || split(&recorded.key).0 == path)
         };
         let mut since = self.nodes.after(after).iter();
         let exists = self.nodes.keys.contains_key(path);
@@ -265,14 +273,16 @@ impl Oracle<ZooKeeperService> for TreeRules {
         let is_next =
             matches!(watch, ZooKeeperOp::Tree(TreeOp::Watch { after, .. }) if after + 1 == zxid);
         let is_given = |result: &TreeResult| matches!(answer, ZooKeeperReply::Tree(reply) if reply.result == *result);
+
         let direct = self.direct_event(watch).filter(|result| is_next || is_given(result));
-        let right =
-            direct.or_else(|| self.answer(watch)).map_or(Some("no event".to_owned()), |result| {
-                difference::<ZooKeeperService>(
-                    &ZooKeeperReply::Tree(TreeReply { zxid, result }),
-                    answer,
-                )
-            });
+        let right = match direct.or_else(|| self.answer(watch)) {
+            Some(result) => {
+                let expected = ZooKeeperReply::Tree(TreeReply { zxid, result });
+                difference::<ZooKeeperService>(&expected, answer)
+            }
+            None => Some("no event".to_owned()),
+        };
+
         let is_read = matches!(watch, ZooKeeperOp::Tree(TreeOp::Read { .. }));
         let wrong = right.map(|right| format!("at zxid {zxid} the specification requires {right}"));
         (if is_read { TRUE_READS } else { TRUE_EVENTS }, wrong)

@@ -383,6 +383,7 @@ impl Tree {
                 let owner = if *ephemeral { session } else { 0 };
                 self.create(path, data, owner, *sequential)
             }
+
             Edit::Delete { path, version } => {
                 // ZooKeeper does not validate the rest of this path.
                 if path == "/" || parent(path).is_none() {
@@ -395,16 +396,21 @@ impl Tree {
                 self.delete(path);
                 Ok(path.clone())
             }
+
             Edit::Set { path, data, version } => {
                 validate(path)?;
                 let zxid = self.zxid;
                 let ignores = self.bugs.on(Bug::VersionNotChecked);
                 let node = self.find(path, version.filter(|_| !ignores))?;
-                (node.data, node.changed) = (data.clone(), zxid);
+
+                // A change of the data fires the watches on this node.
+                node.data = data.clone();
+                node.changed = zxid;
                 node.version += 1;
                 self.last.events.push((path.clone(), Event::Changed));
                 Ok(path.clone())
             }
+
             Edit::Check { path, version } => {
                 validate(path)?;
                 self.find(path, Some(*version))?;
@@ -421,6 +427,7 @@ impl Tree {
         Ok(node)
     }
 
+    /// Creates a node, and returns its path. `owner` is the session of an ephemeral node, or else 0.
     fn create(
         &mut self,
         path: &str,
@@ -431,6 +438,8 @@ impl Tree {
         let parent = parent(path).ok_or(Refusal::BadPath)?;
         let zxid = self.zxid;
         let above = self.nodes.get(parent).ok_or(Refusal::NoNode)?;
+
+        // A sequential node is numbered by the children that its parent has ever had.
         let suffix = if sequential { format!("{:010}", above.creates) } else { String::new() };
         let path = format!("{path}{suffix}");
         validate(&path)?;
@@ -440,10 +449,12 @@ impl Tree {
         if self.nodes.contains_key(&path) {
             return Err(Refusal::NodeExists);
         }
+
         if let Some(above) = self.nodes.get_mut(parent) {
             above.creates = above.creates.wrapping_add(1);
         }
         self.change_list(&path, Event::Created);
+
         // A watch on the children of an earlier node with this path must fire.
         let [created, changed, listed] = [zxid; 3];
         let node =

@@ -47,10 +47,13 @@ impl HappenedBefore {
         if let Cause::Message { message, .. } = step.cause {
             causes |= self.through(|seen| seen.event.id == message.id);
         }
-        let is_update = matches!(step.cause, Cause::Request(one) if one.op.1 == Command::Update);
+
+        let is_update =
+            matches!(step.cause, Cause::Request(request) if request.op.1 == Command::Update);
         let node = step.node;
         let event = event.clone();
         let new = Seen { node, event, is_update, is_undone: false, is_public: false, causes };
+
         let mut verdict = Ok(());
         for (place, old) in self.window.iter().enumerate().filter(|(_, old)| !old.is_undone) {
             let is_cause = causes >> place & 1 == 1;
@@ -60,6 +63,7 @@ impl HappenedBefore {
             self.lamport_only += u64::from(!is_cause && old.event.lamport != new.event.lamport);
             verdict = verdict.and_then(|()| compare(old, &new, is_cause));
         }
+
         self.window.push_front(new);
         self.window.truncate(WINDOW);
         verdict

@@ -47,5 +47,7 @@ impl Protocol for Clocks {
 
 fn can_update(setup: &Setup<'_, Clocks>) -> bool {
     let written = setup.clients.and_then(|clients| clients.written.as_ref());
-    written.is_none_or(|all| all.iter().any(|one| one.is_random() || one.op.contains("update")))
+    written.is_none_or(|all| {
+        all.iter().any(|operation| operation.is_random() || operation.op.contains("update"))
+    })
 }

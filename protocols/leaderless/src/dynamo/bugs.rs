@@ -80,37 +80,55 @@ impl Bug {
     /// Turns on the feature that contains the bug, and turns off what would hide it.
     pub fn config(self, config: &mut Config) {
         match self {
+            // Conflicts and sessions.
             Bug::TieKeepsLocal => {
-                (config.conflicts, config.sessions) = (Conflicts::LastWriteWins, false)
+                config.conflicts = Conflicts::LastWriteWins;
+                config.sessions = false;
             }
             Bug::SessionIgnored => {
-                (config.conflicts, config.sessions) = (Conflicts::Siblings, true);
-                (config.tombstones, config.ring_changes) = (Tombstones::Keep, Vec::new());
+                config.conflicts = Conflicts::Siblings;
+                config.sessions = true;
+                config.tombstones = Tombstones::Keep;
+                config.ring_changes = Vec::new();
             }
+
+            // Read repair and anti-entropy. Read repair would hide a mistake in anti-entropy.
             Bug::RepairNotAwaited => {
-                (config.read_repair, config.sessions) = (ReadRepair::Blocking, false)
+                config.read_repair = ReadRepair::Blocking;
+                config.sessions = false;
             }
             Bug::MerkleIgnoresVersions => {
-                (config.anti_entropy, config.read_repair) = (true, ReadRepair::Off)
+                config.anti_entropy = true;
+                config.read_repair = ReadRepair::Off;
             }
+
+            // Hints at a substitute and hints at the coordinator exclude each other.
             Bug::ActorIdReuse | Bug::HintOverwritesNewer | Bug::HintDeletedBeforeAck => {
                 config.sloppy = true;
-                (config.hint_window, config.ring_changes) = (Span::ZERO, Vec::new());
+                config.hint_window = Span::ZERO;
+                config.ring_changes = Vec::new();
             }
             Bug::HintCountsForW | Bug::HintSentOnce => {
-                (config.sloppy, config.hint_window) = (false, Span::secs(10))
+                config.sloppy = false;
+                config.hint_window = Span::secs(10);
             }
+
+            // With a short grace period, tombstones are removed within the run.
             Bug::GraceInMilliseconds | Bug::ReapAfterQuorum | Bug::PurgeForgetsCounter => {
                 let reaps = self == Bug::ReapAfterQuorum;
                 config.tombstones = if reaps { Tombstones::Reap } else { Tombstones::Expire };
                 config.tombstone_grace = Span::millis(100);
-                (config.sessions, config.ring_changes) = (false, Vec::new());
+                config.sessions = false;
+                config.ring_changes = Vec::new();
             }
+
+            // The ring must change at least once.
             Bug::PendingNotWritten | Bug::StreamNotAwaited if config.ring_changes.is_empty() => {
                 let leave = Some("n3".to_owned());
                 config.ring_changes = vec![RingChange { at: Span::secs(1), join: None, leave }];
-                (config.sloppy, config.sessions, config.tombstones) =
-                    (false, false, Tombstones::Keep);
+                config.sloppy = false;
+                config.sessions = false;
+                config.tombstones = Tombstones::Keep;
             }
             _ => {}
         }

@@ -140,29 +140,40 @@ pub enum ReadRepair {
 impl Config {
     /// The first invalid option and how to correct it, if there is one.
     pub fn validate(&self) -> Option<String> {
-        for (name, value, most, reason) in [
+        // Each row has an option, its value, its maximum, and another way to make it valid.
+        let numbers = [
             ("n", self.n, super::MOST_NODES, ""),
             ("r", self.r, self.n, ", or raise n"),
             ("w", self.w, self.n, ", or raise n"),
             ("virtual-nodes", self.virtual_nodes, 256, ""),
             ("merkle-depth", self.merkle_depth, 10, ""),
-        ] {
+        ];
+        for (name, value, most, reason) in numbers {
             if !(1..=most).contains(&value) {
                 return Some(format!("{name} is {value}; write a number from 1 to {most}{reason}"));
             }
         }
+
         for (name, time) in [("repair-interval", self.repair_interval), ("timeout", self.timeout)] {
             if !(Span::millis(1)..=Span::secs(3_600)).contains(&time) {
                 return Some(format!("{name} is {time}; write a time from 1ms to 1h"));
             }
         }
+
+        self.combination_complaint()
+    }
+
+    /// The first options that contradict each other, and how to correct them.
+    fn combination_complaint(&self) -> Option<String> {
         let changes = &self.ring_changes;
         let moves = !self.ring_changes.is_empty();
-        let repeats = changes.iter().enumerate().any(|(at, one)| {
-            let last = changes[..at].iter().rfind(|earlier| earlier.node() == one.node());
-            last.is_some_and(|last| last.join.is_some() == one.join.is_some())
+        let repeats = changes.iter().enumerate().any(|(at, change)| {
+            let last = changes[..at].iter().rfind(|earlier| earlier.node() == change.node());
+            last.is_some_and(|last| last.join.is_some() == change.join.is_some())
         });
+
         common::first_complaint(&[
+            // Sessions.
             (
                 self.sessions && self.conflicts != Conflicts::Siblings,
                 "sessions need version vectors; write conflicts = \"siblings\"",
@@ -171,22 +182,24 @@ impl Config {
                 self.sessions && (moves || self.tombstones != Tombstones::Keep),
                 "a session could wait for a version that is gone; write sessions = false",
             ),
+            // Sloppy quorums.
             (
                 self.sloppy && self.has_hints(),
                 "sloppy quorums exclude hints at the coordinator, which hint-window or `like` turns on; \
                  write hint-window = \"0s\" or sloppy = false",
             ),
             (moves && self.sloppy, "ring-changes need strict quorums; write sloppy = false"),
+            // Changes of the ring.
             (
                 moves && self.tombstones == Tombstones::Reap,
                 "reaping needs a fixed ring; write tombstones = \"keep\" or \"expire\"",
             ),
             (
-                changes.iter().any(|one| one.node().is_none()),
+                changes.iter().any(|change| change.node().is_none()),
                 "a ring change needs either join or leave, with one node; write { at = \"1s\", join = \"n4\" }",
             ),
             (
-                !changes.is_sorted_by_key(|one| one.at),
+                !changes.is_sorted_by_key(|change| change.at),
                 "ring-changes are out of order; write the earliest first",
             ),
             (repeats, "a node joins or leaves twice in a row; remove one of these ring-changes"),
@@ -206,14 +219,19 @@ impl Config {
     /// The first members of the ring, and then the time and the result of each change that this cluster can make.
     pub fn rings(&self, nodes: u32) -> Vec<(Span, NodeSet)> {
         let all = NodeSet::first(nodes);
-        let changes = || self.ring_changes.iter().filter_map(|one| Some((one, one.node()?)));
+        let changes =
+            || self.ring_changes.iter().filter_map(|change| Some((change, change.node()?)));
         let joins_first = |node| {
-            changes().find(|(_, named)| *named == node).is_some_and(|(one, _)| one.join.is_some())
+            changes()
+                .find(|(_, named)| *named == node)
+                .is_some_and(|(change, _)| change.join.is_some())
         };
+
         let mut members: NodeSet = all.iter().filter(|node| !joins_first(*node)).collect();
         if members.is_empty() {
             return vec![(Span::ZERO, all)];
         }
+
         let mut rings = vec![(Span::ZERO, members)];
         for (change, node) in changes() {
             let next = match change.join {
@@ -234,20 +252,22 @@ impl Config {
 
     /// Whether a node joins without the data of its keys.
     pub fn joins_empty(&self) -> bool {
-        !self.auto_bootstrap && self.ring_changes.iter().any(|one| one.join.is_some())
+        !self.auto_bootstrap && self.ring_changes.iter().any(|change| change.join.is_some())
     }
 
     /// The options that a cluster of this size lowers, and those that have no effect.
     pub fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
+        // N, R and W cannot be larger than the smallest ring.
         let least = self.smallest_ring(nodes);
-        let what = if least == nodes { "cluster" } else { "smallest ring" };
+        let group = if least == nodes { "cluster" } else { "smallest ring" };
         let small =
-            format!("the {what} has only {least} node{}", if least == 1 { "" } else { "s" });
+            format!("the {group} has only {least} node{}", if least == 1 { "" } else { "s" });
         let lowered = [("n", self.n), ("r", self.r), ("w", self.w)]
             .into_iter()
             .filter(|(_, value)| *value > least);
         let mut all: Vec<_> =
             lowered.map(|(key, _)| SettingWarning::changed(key, least, &small)).collect();
+
         let asked = self.ring_changes.len();
         let possible = self.rings(nodes).len() - 1;
         if possible < asked {
@@ -258,11 +278,13 @@ impl Config {
                 why,
             ));
         }
-        let has_join = self.ring_changes.iter().any(|one| one.join.is_some());
+
+        // Each row has an option, whether it has no effect, and the reason.
+        let has_join = self.ring_changes.iter().any(|change| change.join.is_some());
         let Config { n, r, w, .. } = self.within(nodes);
         let everywhere = "every node is a replica of every key";
         let alone = "each key has only one replica";
-        for (key, is_ignored, why) in [
+        let options = [
             ("sloppy", n == nodes, everywhere),
             ("virtual-nodes", n == nodes, everywhere),
             ("fan-out", r.min(w) == n, "both quorums need all replicas"),
@@ -274,7 +296,8 @@ impl Config {
             ("hint-window", nodes == 1, &small),
             ("tombstone-grace", self.tombstones == Tombstones::Keep, "tombstones stay forever"),
             ("auto-bootstrap", !has_join, "no node joins the ring"),
-        ] {
+        ];
+        for (key, is_ignored, why) in options {
             if is_ignored {
                 all.push(SettingWarning::ignored(key, why));
             }

@@ -141,12 +141,14 @@ impl Dynamo {
             Conflicts::Siblings => self.causal_stamp(key, &seen.clock, ctx.nodes()),
             Conflicts::LastWriteWins => Stamp::Wall { millis: ctx.wall().0 / Span::millis(1).0 },
         };
+
         let id = ctx.rng().bits();
         let parents = seen.versions.clone();
         let expires = self.config.tombstones == Tombstones::Expire && value.items().is_empty();
         let deleted = expires.then(|| ctx.wall());
         let mut siblings =
             Siblings::of(Version { id, value, stamp, request: request.id, parents, deleted });
+
         let reply = Reply::Written(siblings.context());
         siblings.merge(&self.own_copy(request, false, ctx));
         self.start_round(request, Phase::Write(reply), siblings, ctx);

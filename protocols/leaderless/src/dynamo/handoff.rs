@@ -10,7 +10,8 @@ use sim_core::{NodeId, NodeSet};
 
 impl Dynamo {
     pub(super) fn hand_off(&mut self, ctx: &mut Ctx) {
-        let hints = self.data.iter().flat_map(|(key, one)| one.hints.iter().map(|to| (*key, to)));
+        let hints =
+            self.data.iter().flat_map(|(key, stored)| stored.hints.iter().map(|to| (*key, to)));
         let due: Vec<_> = hints.filter(|(_, to)| !self.suspects(*to, ctx.now())).collect();
         for (key, replica) in due {
             self.ask(replica, Message::Handoff { key, siblings: self.siblings(key) }, ctx);

@@ -40,8 +40,8 @@ impl Dynamo {
             return None;
         }
         let [old, new] = [0, 1].map(|next| self.replicas_after(self.stage / STAGES + next, key));
-        let only_in = |one: &[NodeId], other: &[NodeId]| {
-            one.iter().copied().find(|node| !other.contains(node))
+        let only_in = |these: &[NodeId], those: &[NodeId]| {
+            these.iter().copied().find(|node| !those.contains(node))
         };
         only_in(&old, &new).zip(only_in(&new, &old))
     }
@@ -54,7 +54,7 @@ impl Dynamo {
 
     /// The last stage that this node has finished.
     fn finished(&self) -> u32 {
-        let waits = self.rounds.values().any(|one| one.stage < self.stage && !one.is_decided)
+        let waits = self.rounds.values().any(|round| round.stage < self.stage && !round.is_decided)
             || !self.unstreamed.is_empty() && !self.bugs.on(Bug::StreamNotAwaited);
         self.stage - u32::from(waits)
     }

@@ -147,6 +147,7 @@ impl Process for Dynamo {
             unstreamed: VecSet::default(),
             reaps: VecMap::new(),
         };
+
         disk.iter().for_each(|record| node.apply(record.clone()));
         let first = ctx.rng().within(Span::ZERO, config.repair_interval);
         ctx.set_timer(Timer::Repair, first);
@@ -157,9 +158,13 @@ impl Process for Dynamo {
         self.route(request, ctx);
     }
 
+    /// Handles a message from another node.
     fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Ctx) {
+        // Each message shows that its sender is up.
         self.silent.remove(&from);
+
         match message {
+            // Requests, and the rounds of reads and writes (section 4.5).
             Message::Forward(request) => {
                 ctx.send(from, Message::Alive);
                 self.on_forward(request, ctx);
@@ -175,6 +180,8 @@ impl Process for Dynamo {
                 ctx.send(from, Message::WriteAck { round: *round });
             }
             Message::WriteAck { round } => self.on_answer(*round, from, &Siblings::default(), ctx),
+
+            // Repairs, handoffs (section 4.6) and anti-entropy (section 4.7).
             Message::Repair(copies) => {
                 for (key, siblings) in copies {
                     self.repair(*key, siblings, Bug::RepairOverwrites, ctx);
@@ -187,9 +194,13 @@ impl Process for Dynamo {
             Message::HandoffAck { key, digest } => self.on_handoff_ack(from, *key, *digest, ctx),
             Message::Hashes(hashes) => self.on_hashes(from, hashes, ctx),
             Message::Leaves { leaves, copies } => self.on_leaves(from, leaves, copies, ctx),
+
+            // Probes of silent nodes, and the removal of tombstones.
             Message::Probe => ctx.send(from, Message::Alive),
             Message::Alive => {}
             &Message::Reap { key, digest } => self.on_reap(key, digest, ctx),
+
+            // Changes of the ring.
             Message::Finished(stage) => self.on_finished(from, *stage, ctx),
             &Message::Stream { stage, key, ref siblings } => {
                 self.store(key, siblings, None, ctx);

@@ -50,25 +50,32 @@ impl Protocol for Dynamo {
         "store without a leader: quorums, siblings, hints and anti-entropy (DeCandia et al., 2007)"
     }
 
+    /// Declares the promises, limits and measures of the store for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let siblings = config.conflicts == Conflicts::Siblings;
         let keeps = config.tombstones == Tombstones::Keep;
         let streams = !config.joins_empty();
+
+        // With strict quorums and R + W > N, each read meets each acknowledged write.
         let overlap =
             siblings && keeps && streams && !config.sloppy && config.r + config.w > config.n;
         let writes_back = overlap && config.read_repair == ReadRepair::Blocking;
         let repairs_reads = config.read_repair != ReadRepair::Off;
+
         Description::<Self>::new()
+            // What a node must still have after a restart.
             .durable("its copies", |a, b| a.data == b.data)
             .durable("its hints", |a, b| a.hints == b.hints)
             .durable("the stage of the ring", |a, b| a.stage == b.stage)
             .durable("its counter", |a, b| a.counter == b.counter)
+            // What clients can rely on depends on the quorums, the sessions and the handling of conflicts.
             .promise_if(siblings && streams, CRASH_RECOVERY, &[NO_LOST_WRITE])
             .promise(CRASH_RECOVERY, &[TRUE_SIBLINGS])
             .promise_if(overlap, CRASH_RECOVERY, &[FRESH_READS])
             .promise_if(overlap || config.sessions, CRASH_RECOVERY, &[READ_YOUR_WRITES])
             .promise_if(writes_back || config.sessions, CRASH_RECOVERY, &[MONOTONIC_READS])
+            // Each mechanism that is on must work.
             .promise_if(config.anti_entropy, CRASH_RECOVERY, &[REPLICAS_CONVERGE])
             .promise(CRASH_RECOVERY, &[HINTS_DELIVERED, VALID_VALUES, VERSIONS_STORED])
             .promise(CRASH_RECOVERY, &[REQUESTS_ROUTED, QUORUM_ROUNDS])
@@ -86,6 +93,7 @@ impl Protocol for Dynamo {
                         .concat()
                 },
             )
+            // A property applies only if the options and the load use what it is about.
             .without(&[CATCH_UP])
             .only_if(siblings, &[TRUE_SIBLINGS])
             .only_if(!keeps, &[TOMBSTONES_KEPT])
@@ -100,6 +108,7 @@ impl Protocol for Dynamo {
             .only_when(|setup| asks_others(setup, fitted(setup).r), &[READS_REPAIR])
             .only_when(|setup| fitted(setup).n > 1, &[REPLICAS_CONVERGE])
             .only_when(changes_ring, &[RING_CHANGES_END])
+            // The measures, sizes and times of a run, and the checks of the options.
             .measures(crate::measures::dynamo())
             .closed_forms(&[MESSAGES])
             .added_kinds(Self::ADDED_KINDS)

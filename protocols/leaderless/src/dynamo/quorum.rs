@@ -78,6 +78,7 @@ impl Round {
 }
 
 impl Dynamo {
+    /// Starts a round of reads or writes, and asks its first nodes.
     pub(super) fn start_round(
         &mut self,
         request: &Request<Store>,
@@ -87,18 +88,24 @@ impl Dynamo {
     ) {
         let key = request.op.key;
         let is_read = phase == Phase::Read;
+
+        // While the ring changes, a write also goes to the new replica, and needs one more answer.
         let mut replicas = self.replicas(key);
         let pending = self.pending(key).filter(|_| !is_read);
         replicas.extend(pending);
         let quorum = self.quorum(&phase) + usize::from(pending.is_some());
+
+        // The coordinator comes first and suspected nodes come last. The order of the others is random.
         let shuffled = ctx.rng().choose(&replicas, replicas.len());
         let mut seats: Vec<Seat> =
             shuffled.into_iter().map(|node| Seat { replica: node, node }).collect();
         seats.sort_by_key(|seat| (seat.node != self.me, self.suspects(seat.node, ctx.now())));
+
+        // A coordinator that takes part has the first seat, and answers for it at once.
         let mut answers = VecMap::new();
         if !self.is_outside(request, is_read, ctx) {
             if self.config.coordinator == Coordinator::Any && seats[0].node != self.me {
-                // It substitutes for a suspected replica, and these come last.
+                // The coordinator substitutes for a suspected replica, and these come last.
                 seats.rotate_right(1);
             }
             seats[0].node = self.me;
@@ -107,13 +114,15 @@ impl Dynamo {
                 self.store(key, &siblings, seats[0].hint(), ctx);
             }
         }
+
+        let asked = match self.config.fan_out {
+            FanOut::Quorum => quorum,
+            FanOut::QuorumReads if is_read => quorum,
+            FanOut::All | FanOut::QuorumReads => seats.len(),
+        };
         let mut round = Round {
             request: request.clone(),
-            asked: match self.config.fan_out {
-                FanOut::Quorum => quorum,
-                FanOut::QuorumReads if is_read => quorum,
-                FanOut::All | FanOut::QuorumReads => seats.len(),
-            },
+            asked,
             answers,
             started: ctx.now(),
             stage: self.stage,
@@ -125,6 +134,8 @@ impl Dynamo {
             attempts: 0,
             timeout: Time::NEVER,
         };
+
+        // All rounds share one timer, so only the first one sets it.
         if self.rounds.is_empty() {
             ctx.set_timer(Timer::Timeout, self.config.timeout);
         }
@@ -145,6 +156,7 @@ impl Dynamo {
     fn attempt(&mut self, id: RoundId, round: &mut Round, ctx: &mut Ctx) -> bool {
         round.attempts += 1;
         round.timeout = ctx.now() + self.config.timeout;
+
         let key = round.request.op.key;
         let mut has_asked = false;
         for at in round.unanswered() {
@@ -153,6 +165,7 @@ impl Dynamo {
                 None if round.is_decided => continue,
                 None => {}
             }
+
             let seat = round.seats[at];
             let siblings = round.siblings.clone();
             let message = match round.phase {

@@ -129,6 +129,7 @@ impl Dynamo {
                 }
             }
         }
+
         if self.records > 2 * (self.data.len() + self.hints.len()) + SLACK {
             let mut records = Vec::new();
             for (key, stored) in &self.data {

@@ -29,7 +29,7 @@ impl Dynamo {
             if stored
                 .siblings
                 .iter()
-                .all(|one| one.deleted.is_some_and(|at| now.since(at) >= grace))
+                .all(|version| version.deleted.is_some_and(|at| now.since(at) >= grace))
             {
                 self.purge(key, ctx);
             }

@@ -123,7 +123,9 @@ impl Siblings {
             Stamp::Causal { past, .. } => 8 + 4 * past.width() as u32,
             Stamp::Wall { .. } => 8,
         };
-        self.iter().map(|one| 8 + stamp(one) + 12 * one.value.items().len() as u32).sum()
+        self.iter()
+            .map(|version| 8 + stamp(version) + 12 * version.value.items().len() as u32)
+            .sum()
     }
 }
 

@@ -46,17 +46,17 @@ impl State {
         rng: &mut Rng,
     ) -> Option<(NodeId, Note)> {
         let nodes = self.sent.len();
-        let other = NodeId(((me.index() + 1 + rng.index(nodes - 1)) % nodes) as u32);
+        let peer = NodeId(((me.index() + 1 + rng.index(nodes - 1)) % nodes) as u32);
         match application {
             Application::Money if self.balance > 0 => {
                 let amount = 1 + rng.below(self.balance.min(LARGEST_TRANSFER));
                 self.balance -= amount;
-                Some((other, Note::Transfer(amount)))
+                Some((peer, Note::Transfer(amount)))
             }
-            Application::OrderedLocks if other < me => None,
+            Application::OrderedLocks if peer < me => None,
             Application::Locks | Application::OrderedLocks if self.waits_for.is_none() => {
-                self.waits_for = Some(other);
-                Some((other, Note::Request))
+                self.waits_for = Some(peer);
+                Some((peer, Note::Request))
             }
             _ => None,
         }

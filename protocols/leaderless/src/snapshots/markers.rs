@@ -66,7 +66,9 @@ impl ChandyLamport {
         if is_mixed_up || self.bugs.on(Bug::NoChannelRecord) {
             return;
         }
-        for recording in self.recordings.values_mut().filter(|one| !one.closed.contains(from)) {
+        for recording in
+            self.recordings.values_mut().filter(|recording| !recording.closed.contains(from))
+        {
             recording.part.channels[from.index()].push(note);
         }
     }

@@ -28,15 +28,21 @@ impl Protocol for ChandyLamport {
         "consistent snapshots that count money and detect deadlocks (Chandy and Lamport, 1985)"
     }
 
+    /// Declares the promises, limits and measures of the algorithm for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
+
+        // The algorithm does not tolerate crashes.
         let mut under = CRASH_RECOVERY.to_vec();
         under.retain(|kind| !kind.is_crash() && *kind != FaultKind::Restart);
+
         Description::<Self>::new()
+            // Snapshots are right only if the channels keep the order of their messages.
             .promise_if(config.fifo, &under, &[CONSISTENT_CUT, CHANNEL_STATES, SNAPSHOT_TOTAL])
             .promise_if(config.fifo, &under, &[NO_PHANTOM_DEADLOCK, DEADLOCK_DETECTED])
             .promise(&under, &[SNAPSHOT_ENDS, RELIABLE_CHANNELS, APPLICATION_RUNS])
             .deadline(SNAPSHOT_ENDS, |(.., wire), _, healed| wire.unfinished(healed))
+            // These properties do not apply, or only with some applications.
             .without(&[CATCH_UP, LIVE_AGAIN])
             .only_if(config.application == Application::Money, &[SNAPSHOT_TOTAL])
             .only_if(config.application != Application::Money, &[NO_PHANTOM_DEADLOCK])

@@ -186,7 +186,7 @@ impl fmt::Debug for Reply {
 
 /// Siblings as text: `1 | 2`.
 pub fn alternatives(siblings: &[impl fmt::Debug]) -> String {
-    siblings.iter().map(|one| format!("{one:?}")).collect::<Vec<_>>().join(" | ")
+    siblings.iter().map(|sibling| format!("{sibling:?}")).collect::<Vec<_>>().join(" | ")
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ impl Specification<Store> for Items {
             Action::Put(item) => self.0 = item.into_iter().collect(),
             Action::Add { item, limit } => {
                 let is_new = self.0.insert(item);
-                let total = || self.0.iter().map(|one| u64::from(one.amount)).sum::<u64>();
+                let total = || self.0.iter().map(|item| u64::from(item.amount)).sum::<u64>();
                 if is_new && limit.is_some_and(|limit| total() > limit.into()) {
                     self.0.remove(&item);
                     let is_right = matches!(reply, Reply::OverLimit);

@@ -64,11 +64,9 @@ fn draws(clients: &ClientsOf<Store>) -> bool {
 
 /// Whether these clients can ever call a get.
 pub fn can_read(clients: &ClientsOf<Store>) -> bool {
-    let mut written = clients
-        .written
-        .iter()
-        .flatten()
-        .filter_map(|one| Store::read_op(sim_core::ScriptedOperation::split(&one.op).0));
+    let mut written = clients.written.iter().flatten().filter_map(|operation| {
+        Store::read_op(sim_core::ScriptedOperation::split(&operation.op).0)
+    });
     let StoreLoad { business, writes, .. } = clients.load;
     draws(clients) && (business == Business::Objects || writes != Chance::ALWAYS)
         || written.any(|op| op.action == Action::Get)
@@ -79,6 +77,7 @@ pub fn warnings(clients: &ClientsOf<Store>) -> Vec<SettingWarning> {
     use Business::{Carts, Objects, Shop, Tickets, Withdrawals};
     let business = clients.load.business;
     let writes = clients.load.writes != Chance::percent(0);
+
     let options = [
         ("keys", matches!(business, Objects | Carts), "this load has fixed keys"),
         ("deletes", writes && business == Objects, "these clients write no objects"),
@@ -91,6 +90,7 @@ pub fn warnings(clients: &ClientsOf<Store>) -> Vec<SettingWarning> {
         ("writes", true, ""),
         ("business", true, ""),
     ];
+
     let draws = draws(clients);
     let unused = options.into_iter().filter(|(_, is_used, _)| !(draws && *is_used));
     let warnings = unused.map(|(key, _, why)| {

@@ -85,7 +85,10 @@ impl Catalog {
             Query::Service(service) => {
                 let all = self.store.members(service);
                 let healthy = self.healthy();
-                Reply::Service(index, all.iter().map(|one| (*one, healthy.contains(one))).collect())
+                Reply::Service(
+                    index,
+                    all.iter().map(|instance| (*instance, healthy.contains(instance))).collect(),
+                )
             }
         }
     }
@@ -118,28 +121,22 @@ impl Catalog {
         })
     }
 
+    /// Executes a call of a client. A call that has no result of its own returns `Reply::Done`.
     fn call(&mut self, dc: Dc, call: Call) -> Reply {
         match call {
+            // Service discovery.
             Call::Lookup => return Reply::Instances(self.healthy()),
-            Call::Create(terms) => return self.create(dc, terms),
-            Call::Acquire(id) => return self.acquire(id),
-            Call::Renew(id) => match self.sessions.get_mut(&id) {
-                Some(session) => session.renewals += u64::from(!self.bugs.on(Bug::TtlNotReset)),
-                None => return Reply::NoSession,
-            },
-            Call::Destroy(id) | Call::Close(id) => self.invalidate(id, self.store.newest() + 1),
-            Call::Release(id) if self.lock == Lock::Held(id) => self.lock = Lock::Free,
-            Call::Release(_) => {}
-            Call::SetRule(client, resource, access) => self.rules.set(client, resource, access),
             Call::LookupIn(service) => {
                 let mut all = self.healthy();
                 let members = self.store.members(service);
-                all.retain(|one| members.contains(one) || self.bugs.on(Bug::LookupIgnoresService));
+                all.retain(|instance| {
+                    members.contains(instance) || self.bugs.on(Bug::LookupIgnoresService)
+                });
                 return Reply::Instances(all);
             }
-            Call::Get(key) => return self.read(Query::Key(key)),
-            Call::Watch(query, ..) => return self.read(query),
-            Call::Write(key, write) => return self.write(key, write),
+
+            // Sessions.
+            Call::Create(terms) => return self.create(dc, terms),
             Call::Open(terms, behavior) => {
                 let reply = self.create(dc, terms);
                 if let (Reply::Session(id), Behavior::Delete) = (&reply, behavior) {
@@ -147,6 +144,22 @@ impl Catalog {
                 }
                 return reply;
             }
+            Call::Renew(id) => match self.sessions.get_mut(&id) {
+                Some(session) => session.renewals += u64::from(!self.bugs.on(Bug::TtlNotReset)),
+                None => return Reply::NoSession,
+            },
+            Call::Destroy(id) | Call::Close(id) => self.invalidate(id, self.store.newest() + 1),
+
+            // The lock.
+            Call::Acquire(id) => return self.acquire(id),
+            Call::Release(id) if self.lock == Lock::Held(id) => self.lock = Lock::Free,
+            Call::Release(_) => {}
+
+            // The key-value store, and the access rules.
+            Call::Get(key) => return self.read(Query::Key(key)),
+            Call::Watch(query, ..) => return self.read(query),
+            Call::Write(key, write) => return self.write(key, write),
+            Call::SetRule(client, resource, access) => self.rules.set(client, resource, access),
         }
         Reply::Done
     }
@@ -185,9 +198,11 @@ impl Catalog {
         }
     }
 
+    /// Applies an update that the leader has proposed, and ends the sessions whose checks fail after it.
     fn update(&mut self, update: &Update) {
         let index = self.store.newest() + 1;
         match update {
+            // The health of nodes and instances.
             Update::NodeFailed(node) => {
                 self.store.check_node(*node, self.failed.insert(*node), index)
             }
@@ -195,15 +210,19 @@ impl Catalog {
                 self.store.check_node(*node, self.failed.remove(node), index)
             }
             Update::Services(node, all) => {
-                self.registries
-                    .insert(*node, all.iter().map(|(one, (_, passes))| (*one, *passes)).collect());
+                self.registries.insert(
+                    *node,
+                    all.iter().map(|(instance, (_, passes))| (*instance, *passes)).collect(),
+                );
                 self.store.register(*node, all, index);
             }
             Update::Instances(node, registry) => {
                 _ = self.registries.insert(*node, registry.clone())
             }
+
+            // A session expires only if it was not renewed since the leader proposed this.
             Update::Expire(id, renewals)
-                if self.sessions.get(id).is_some_and(|one| one.renewals == *renewals) =>
+                if self.sessions.get(id).is_some_and(|session| session.renewals == *renewals) =>
             {
                 self.invalidate(*id, index);
             }
@@ -213,14 +232,19 @@ impl Catalog {
                     self.lock = Lock::Free
                 }
             }
+
             Update::CopyRules(rules) if rules.version > self.rules.version => {
                 self.rules = rules.clone()
             }
+
             // These became outdated on their way through the log.
             Update::Expire(..) | Update::CopyRules(_) => {}
         }
+
+        // A session ends as soon as one of its checks fails.
         while !self.bugs.on(Bug::SessionIgnoresCheck)
-            && let Some((id, _)) = self.sessions.iter().find(|(_, one)| !self.supports(&one.terms))
+            && let Some((id, _)) =
+                self.sessions.iter().find(|(_, session)| !self.supports(&session.terms))
         {
             self.invalidate(*id, index);
         }

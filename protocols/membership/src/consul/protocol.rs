@@ -74,6 +74,7 @@ impl Protocol for Agent {
         "SWIM beside a catalog on Raft: health checks, sessions, locks, data centers and access rules"
     }
 
+    /// Declares the promises, limits and measures of Consul for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let added = options.added;
@@ -83,6 +84,7 @@ impl Protocol for Agent {
             [common::lock_measures(), crate::measures::swim(), crate::measures::consul()];
         let election_timeout =
             added.get::<Options>().raft_timeout().unwrap_or(config.raft().election_timeout.from);
+
         promises(config, &usage)
             .deadlines(
                 &[CRASHES_DETECTED, MEMBERS_REJOIN, CATALOG_CONVERGES, RULES_REPLICATE],
@@ -90,6 +92,7 @@ impl Protocol for Agent {
                     [detection.unfinished(nodes, healed), diverged(nodes)].concat()
                 },
             )
+            // Most properties apply only if the clients use the feature that they are about.
             .only_when(
                 |setup| setup.clients.is_some(),
                 &[TRUTHFUL_CHECKS, CHECKS_REPORTED, APPLICATION_RULES, RULES_REPLICATE],
@@ -100,6 +103,7 @@ impl Protocol for Agent {
             .only_when(looks_up, &[HEALTHY_LOOKUPS, SEPARATE_CATALOGS, SEPARATE_SERVICES])
             .only_when(makes_calls, &[CALLS_ANSWERED])
             .only_when(|setup| setup.clients.is_some() && makes_calls(setup), &[ACCESS_RULES])
+            // These depend on the options.
             .only_if(added.get::<Options>().services > 1, &[SEPARATE_SERVICES])
             .only_if(usage.watch != Watch::None, &[BLOCKING_QUERIES])
             .only_if(matches!(usage.edits, Edits::Cas | Edits::Put), &[NO_LOST_UPDATE])
@@ -108,12 +112,14 @@ impl Protocol for Agent {
             .only_if(config.lock_delay > Span::ZERO, &[LOCK_DELAY])
             .only_if(config.datacenters > 1, &[SEPARATE_CATALOGS, RULES_REPLICATE])
             .only_if(!config.rules.is_empty(), &[ACCESS_RULES, RULES_REPLICATE])
+            // The size of the cluster, and the nodes that it needs.
             .nodes(2..=100)
             .nodes_to_tolerate(|faults| faults.saturating_mul(2).saturating_add(1).max(2))
             // A client needs its own agent, and only n1 is sure to have one.
             .can_make_progress(|nodes| nodes.process(0).is_some() && has_quorum(nodes))
             .quorum(has_quorum)
             .members(primary_servers)
+            // The times of a run, and the checks of the options.
             .recovery_time(|settings| recovery_time(config, added, settings))
             // As in SWIM, a network that loses messages can disturb the lists again at any time.
             .time_after_recovery(|_| Span::ZERO)
@@ -135,12 +141,14 @@ fn promises<'a>(config: &Config, usage: &Usage) -> Description<'a, Agent> {
     let raft = config.raft();
     let added = Added::default();
     let mut of_log = Raft::<Catalog>::describe(Configured::new(&raft, &added)).promised().to_vec();
-    of_log.retain(|one| [LIVE_AGAIN.name, CATCH_UP.name].contains(&one.property));
+    of_log.retain(|promise| [LIVE_AGAIN.name, CATCH_UP.name].contains(&promise.property));
+
     // The promises of a service usually come with `linearizable`.
     let of_clients = [APPLICATION_RULES, LOCK_RECIPE, CALLS_ANSWERED, LOCK_PROGRESS];
     let of_reads = if config.reads == Reads::Stale { &of_clients } else { UNLESS_STALE };
     let mut own = [&LIST_PROMISES, ALWAYS, of_reads].concat();
-    own.retain(|one| usage.edits != Edits::Put || *one != NO_LOST_UPDATE);
+    own.retain(|property| usage.edits != Edits::Put || *property != NO_LOST_UPDATE);
+
     let mut without_pauses = CRASH_RECOVERY.to_vec();
     without_pauses.retain(|kind| *kind != FaultKind::Pause);
     Description::new()

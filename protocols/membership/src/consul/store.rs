@@ -49,7 +49,9 @@ impl Store {
     /// The index that an answer to the query has.
     pub fn index(&self, query: Query) -> Index {
         let index = match query {
-            Query::Key(key) => self.entries.get(&key).map_or(self.keys_changed, |one| one.modified),
+            Query::Key(key) => {
+                self.entries.get(&key).map_or(self.keys_changed, |entry| entry.modified)
+            }
             Query::Service(service) => {
                 let own = self.services.get(&service).copied();
                 own.or(self.extinction).unwrap_or(self.health_changed)
@@ -69,6 +71,7 @@ impl Store {
         let index = self.newest() + 1;
         let Entry { session: holder, locks, modified, .. } = old.unwrap_or_default();
         let is_current = |read| read == modified || bugs.on(Bug::CasIgnoresIndex);
+
         let (value, session, locks) = match write {
             Write::Cas(_, read) if !is_current(read) => return Reply::Rejected,
             // A lock is advisory. A plain write keeps its holder, but resets its index.
@@ -83,6 +86,8 @@ impl Store {
             Write::Release(value, id) if holder == Some(id) => (value, None, locks),
             Write::Acquire(..) | Write::Release(..) => return Reply::Rejected,
         };
+
+        // A write that changes nothing keeps its index.
         let created = old.map_or(index, |old| old.created);
         let new = Entry { value, created, modified, locks, session };
         if old != Some(new) {
@@ -101,7 +106,8 @@ impl Store {
     /// Releases or deletes the keys of a session that has ended, and starts their lock-delays.
     pub fn end_session(&mut self, id: SessionId, session: Session, index: Index, bugs: Bugs) {
         let deletes = self.deleting.remove(&id) && !bugs.on(Bug::SessionKeepsKeys);
-        while let Some((&key, &old)) = self.entries.iter().find(|(_, one)| one.session == Some(id))
+        while let Some((&key, &old)) =
+            self.entries.iter().find(|(_, entry)| entry.session == Some(id))
         {
             if deletes {
                 self.delete(key, index, bugs);

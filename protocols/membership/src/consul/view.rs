@@ -40,6 +40,7 @@ fn add_catalog(catalog: &Catalog, status: &mut Status) {
             }
         }
     }
+
     match catalog.lock {
         Lock::Free => {}
         Lock::Held(session) => {
@@ -48,10 +49,12 @@ fn add_catalog(catalog: &Catalog, status: &mut Status) {
         }
         Lock::Delayed(..) => status.add_state("keys", &"lock", &"blocked by the lock-delay", true),
     }
+
     for (key, entry) in catalog.store.entries.iter() {
         let held = entry.session.map_or_else(String::new, |id| format!(", held by session {id}"));
         status.add("keys", key, &entry.value, &format_args!("index {}{held}", entry.modified));
     }
+
     for (id, session) in catalog.sessions.iter() {
         let ttl = session.terms.ttl.map_or_else(String::new, |ttl| format!("TTL {ttl}"));
         status.add("sessions", id, &session.terms.owner, &ttl);

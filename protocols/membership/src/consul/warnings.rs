@@ -5,9 +5,11 @@ use super::added::{Edits, Usage, Watch};
 use common::Setup;
 use sim_core::{Chance, SettingWarning};
 
+/// All warnings for this setup.
 pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
     let config = setup.config;
     let nodes = setup.settings.nodes;
+
     let smallest = nodes / config.datacenters;
     let mut all = config.swim.warnings("consul.swim", smallest);
     if config.servers > smallest {
@@ -17,12 +19,33 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
             "a data center has only this many nodes",
         ));
     }
+
+    add_ignored(setup, &mut all);
+
+    // The last client is the database, so a rule can name only the clients before it.
+    let applications = setup.settings.clients.saturating_sub(1).max(1);
+    if setup.clients.is_some()
+        && let Some(rule) = config.rules.iter().find(|rule| rule.client > applications)
+    {
+        let used = format!("no rule for c{}", rule.client);
+        let why = format!("the last application is c{applications}");
+        all.push(SettingWarning::changed("consul.rules", used, &why));
+    }
+    all
+}
+
+/// Adds a warning for each setting that has no effect with this load.
+fn add_ignored(setup: &Setup<'_, Agent>, all: &mut Vec<SettingWarning>) {
+    let config = setup.config;
     let mut ignore = |is_ignored: bool, keys: &[&str], why: &str| {
         all.extend(keys.iter().filter(|_| is_ignored).map(|key| SettingWarning::ignored(key, why)));
     };
     let load = setup.clients.map(|clients| &clients.load);
-    let (locks, lookups) = load.map_or((false, false), |load| (load.locks, load.lookups));
+    let locks = load.is_some_and(|load| load.locks);
+    let lookups = load.is_some_and(|load| load.lookups);
     let usage = setup.added.get::<Usage>();
+
+    // Sessions and the lock.
     let of_sessions = [
         "consul.session-checks",
         "consul.session-ttl",
@@ -30,7 +53,6 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
         "consul.lock-delay-restarts",
     ];
     let of_locks = ["consul.renew", "consul.holder-timeout", "clients.work"];
-    let of_remote = ["clients.remote", "clients.failover"];
     ignore(!locks && usage.edits != Edits::Random, &of_sessions, "no client takes the lock");
     ignore(!locks, &of_locks, "no client takes the lock");
     ignore(
@@ -38,6 +60,9 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
         &["consul.session-ttl-min"],
         "sessions have no time to live",
     );
+
+    // Lookups, keys and blocking queries.
+    let of_remote = ["clients.remote", "clients.failover"];
     ignore(!lookups && !usage.makes_calls(), &["consul.reads"], "no client looks up instances");
     ignore(!lookups, &of_remote, "no client looks up instances");
     ignore(
@@ -47,6 +72,8 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
     );
     ignore(usage.edits == Edits::None, &["clients.keys"], "no client edits keys");
     ignore(usage.watch == Watch::None, &["clients.wait"], "no client sends blocking queries");
+
+    // The other data center.
     ignore(
         config.datacenters == 1,
         &["consul.wan", "consul.wan-gossip-interval", "consul.wan-gossip-to-the-dead"],
@@ -59,6 +86,8 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
         &["clients.failover"],
         "all lookups ask the other data center",
     );
+
+    // The clients and their turns.
     ignore(
         load.is_none(),
         &["consul.check", "consul.check-interval", "consul.rules"],
@@ -70,13 +99,4 @@ pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
     let has_interval = setup.clients.is_some_and(|clients| clients.interval.is_some());
     ignore(has_interval && has_turns, &["clients.think"], "the interval sets the pauses");
     ignore(true, &[".operations"], "the applications of Consul choose their own calls");
-    let applications = setup.settings.clients.saturating_sub(1).max(1);
-    if let Some(rule) =
-        config.rules.iter().find(|rule| load.is_some() && rule.client > applications)
-    {
-        let used = format!("no rule for c{}", rule.client);
-        let why = format!("the last application is c{applications}");
-        all.push(SettingWarning::changed("consul.rules", used, &why));
-    }
-    all
 }

@@ -110,7 +110,7 @@ impl Churn {
 
     /// The changes of a node, in their order.
     pub(super) fn of(&self, node: NodeId) -> impl Iterator<Item = &Change> {
-        self.changes.iter().filter(move |change| change.nodes().any(|one| *one == node))
+        self.changes.iter().filter(move |change| change.nodes().any(|named| *named == node))
     }
 
     pub(super) fn is_permanent(&self, node: NodeId) -> bool {
@@ -143,6 +143,7 @@ impl Churn {
     pub(super) fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
         let usual = Churn::default();
         let is_lost = |change: &Change| change.join.is_some() && self.seed(change, nodes).is_none();
+
         let mut all = SettingWarning::all_ignored(&[
             (
                 self.changes.iter().any(is_lost),
@@ -160,6 +161,7 @@ impl Churn {
                 "no node leaves",
             ),
         ]);
+
         if let Some(node) = self.nodes().iter().find(|node| node.0 >= nodes) {
             let why = format!("the cluster has no {node}");
             all.push(SettingWarning::changed("swim.changes", "the other changes", &why));

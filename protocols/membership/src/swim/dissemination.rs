@@ -28,12 +28,14 @@ impl Swim {
                 source: suspicion.accusers[0],
             });
         }
+
         self.news.sort_by_key(|(sent, _)| *sent);
         let room = self.config.piggyback as usize - updates.len();
         for (sent, update) in self.news.iter_mut().take(room) {
             *sent += 1;
             updates.push(*update);
         }
+
         let limit = self.config.transmissions(self.group_size());
         self.news.retain(|(sent, _)| *sent < limit);
         ctx.send(to, Message { body, updates });

@@ -37,27 +37,31 @@ pub(super) struct Agenda {
 impl Swim {
     /// Starts a node of a group with changes. After a restart, a change counts as done once its range has begun.
     pub(super) fn boot_with(config: &Config, churn: &Churn, ctx: &mut Context<Self>) -> Swim {
+        // Split the changes into the last one that is done and those to come. The next one is last.
         let mut coming = Vec::new();
-        let mut done = None;
+        let mut last_change = None;
         for change in churn.of(ctx.id()) {
             let phase = match change.join {
                 Some(_) => Phase::Joining(churn.seed(change, ctx.nodes())),
                 None => Phase::Leaving,
             };
             if Time::ZERO + change.at.from < ctx.now() {
-                done = Some(phase);
+                last_change = Some(phase);
             } else {
                 coming.insert(0, (change.at, phase));
             }
         }
+
+        // The first members know each other. Any other node starts with an empty list.
         let is_founder = |node| churn.of(node).next().is_none_or(|first| first.leave.is_some());
-        let is_in = done.is_none() && is_founder(ctx.id());
+        let is_in = last_change.is_none() && is_founder(ctx.id());
         let entry = |node| (node, if is_in && is_founder(node) { FIRST } else { Belief::UNKNOWN });
         let list = (0..ctx.nodes()).map(NodeId).map(entry).collect();
         let mut swim = Swim::new(ctx.id(), config, ctx.added().get(), list);
         let Churn { retry_join, leave_delay, .. } = *churn;
         swim.agenda = Some(Agenda { coming, retry_join, leave_delay });
-        match done {
+
+        match last_change {
             Some(Phase::Joining(seed)) => swim.enter(seed, ctx),
             _ if is_in => swim.start(ctx),
             _ => swim.phase = Phase::Outside,

@@ -154,7 +154,9 @@ impl Swim {
     fn group_size(&self) -> usize {
         match self.agenda {
             None => self.list.len(),
-            Some(_) => self.list.values().filter(|one| one.status != Status::Left).count().max(1),
+            Some(_) => {
+                self.list.values().filter(|belief| belief.status != Status::Left).count().max(1)
+            }
         }
     }
 
@@ -187,12 +189,14 @@ impl Process for Swim {
         if self.phase == Phase::Outside {
             return;
         }
+
         for update in &message.updates {
             self.learn(*update, ctx);
         }
         if self.has(Bug::OthersRaiseIncarnation) && self.list[&from].status == Status::Suspect {
             self.revive(from, self.list[&from].incarnation + 1, ctx);
         }
+
         match &message.body {
             Body::Ping(probe) => self.send(from, Body::Ack(*probe), ctx),
             Body::PingReq(probe) => self.on_ping_req(*probe, ctx),

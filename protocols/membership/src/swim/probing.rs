@@ -96,7 +96,8 @@ impl Swim {
         if probe.origin != self.id {
             self.relayed.retain(|_, relayed| *relayed != probe);
             self.send(probe.origin, Body::Ack(probe), ctx);
-        } else if let Some(pending) = self.pending.as_ref().filter(|one| one.probe == probe) {
+        } else if let Some(pending) = self.pending.as_ref().filter(|pending| pending.probe == probe)
+        {
             if let Some(end) = pending.usual_end {
                 ctx.set_timer(Timer::Period, end.since(ctx.now()));
             }

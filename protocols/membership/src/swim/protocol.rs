@@ -34,12 +34,15 @@ impl Protocol for Swim {
         "failure detection by random probes and gossip (Das, Gupta and Motivala, 2002), with Lifeguard"
     }
 
+    /// Declares the promises, limits and measures of SWIM for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let added = options.added;
         let mechanisms = added.get::<Mechanisms>();
         let churn = added.get::<Churn>();
         let has_changes = !churn.changes.is_empty();
+
+        // Each member follows the rules of the protocol. Joins and leaves have promises of their own.
         let conduct =
             [TIMELY_VERDICTS, PROBE_PACE, PROBES_ANSWERED, UPDATES_SPREAD, LISTS_EXCHANGED];
         let mut promised = [LIST_PROMISES, conduct].concat();
@@ -48,11 +51,15 @@ impl Protocol for Swim {
         }
         if !mechanisms.reconnect {
             // Two members that list each other as dead never speak again.
-            promised.retain(|one| ![MEMBERS_REJOIN, JOINS_SPREAD, LEAVES_SPREAD].contains(one));
+            promised.retain(|property| {
+                ![MEMBERS_REJOIN, JOINS_SPREAD, LEAVES_SPREAD].contains(property)
+            });
         }
+
         // Members store nothing, so no fault of a disk matters.
         let mut faults = FaultKind::ALL.to_vec();
         faults.retain(|kind| CRASH_RECOVERY.contains(kind) || kind.hurts_disks());
+
         Description::<Self>::new()
             .promise(&faults, &promised)
             .promise_if(mechanisms.tcp_pings, &faults, &[TCP_FALLBACK])
@@ -64,6 +71,7 @@ impl Protocol for Swim {
                     [detection.unfinished(nodes, healed), roster.unfinished(nodes)].concat()
                 },
             )
+            // These properties do not apply, or only with some options.
             .without(&[LIVE_AGAIN, CATCH_UP, LINEARIZABLE])
             .only_when(
                 |setup| setup.config.relays > 0 && setup.settings.nodes > 2,
@@ -74,6 +82,7 @@ impl Protocol for Swim {
             .only_if(has_changes, &[PLANNED_CHANGES, TRUTHFUL_LEAVES])
             .only_if(churn.has_joins(), &[JOINS_SPREAD])
             .only_if(churn.has_leaves(), &[LEAVES_SPREAD])
+            // The size of the group, and the nodes that it needs.
             .nodes(2..=1_000)
             .nodes_to_tolerate(|faults| faults.saturating_add(1).max(2))
             .roles(&[])
@@ -82,6 +91,7 @@ impl Protocol for Swim {
             .recovery_time(|settings| recovery_time(config, added, settings))
             // The run ends when the lists are right. A network that loses messages can disturb them again at any time.
             .time_after_recovery(|_| Span::ZERO)
+            // The times and the checks of the options, and what a run can measure and plant.
             .timeouts(&[("timeout", config.timeout)])
             .shortest_timer(shortest_timer(config))
             .validate(|options| options.config.complaint())

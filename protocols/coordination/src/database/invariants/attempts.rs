@@ -55,6 +55,7 @@ impl Attempts {
         }
     }
 
+    /// Updates what is known of an open transaction, and judges its abort, its wait and its timer.
     fn follow(
         &self,
         (age, open): (Age, &Transaction),
@@ -64,12 +65,17 @@ impl Attempts {
     ) -> Result<(), &'static str> {
         let before = *known;
         known.waits_since = open.is_waiting.then(|| before.waits_since.unwrap_or(now));
+
+        // A new attempt means that the last one was aborted. This needs a reason.
         if open.attempt != before.attempt {
-            (known.attempt, known.aborts) = (open.attempt, before.aborts + 1);
+            known.attempt = open.attempt;
+            known.aborts = before.aborts + 1;
             require(
                 self.may_abort(age, before, has_detected, now, config),
                 "was aborted without a reason",
             )?;
+
+            // The longest pause doubles with each of the first six aborts.
             let longest = config.back_off * (1 << before.aborts.min(6));
             let pause = open.due - now;
             require(
@@ -77,13 +83,61 @@ impl Attempts {
                 "got a wrong pause after its abort",
             )?;
         }
+
+        // With the strategy `timeout`, each wait for a lock must end in time.
         let gives_up = open.is_waiting && config.deadlocks == Deadlocks::Timeout;
         require(
             !gives_up || open.due <= now + config.lock_timeout,
             "waits longer than the lock timeout",
         )?;
+
+        // Only a transaction that waits without a timeout can do without a timer.
         let continues = self.wakes.is_some_and(|at| at <= open.due);
         require(continues || open.is_waiting && !gives_up, "has no timer for its next step")
+    }
+
+    /// Follows all open transactions, and compares them with those after the last step. `writers` is the number of
+    /// commits with writes before this step. Returns the first mistake, and the transactions that are no longer open.
+    fn follow_all(
+        &mut self,
+        database: &Database,
+        writers: u64,
+        has_detected: bool,
+        now: Time,
+    ) -> (Option<(RequestId, &'static str)>, Vec<RequestId>) {
+        let mut all = Vec::with_capacity(database.open.len());
+        let mut wrong = None;
+        let mut gone = Vec::new();
+
+        // Both lists are sorted by age, so one pass finds the earlier state of each transaction.
+        let mut earlier = self.open.iter().peekable();
+        for (&age, open) in database.open.iter() {
+            while let Some((_, older)) = earlier.next_if(|(old_age, _)| *old_age < age) {
+                gone.push(older.id);
+            }
+            let id = open.request.id;
+            let before = earlier.next_if(|(old_age, _)| *old_age == age).map(|(_, before)| *before);
+            gone.extend(before.map(|before| before.id).filter(|old_id| *old_id != id));
+
+            // Judge the change since the last step.
+            let Transaction { attempt, aborts, .. } = *open;
+            let mut known =
+                before.unwrap_or(Open { id, attempt, aborts, writers, waits_since: None });
+            let judged =
+                self.follow((age, open), &mut known, (has_detected, now), &database.config);
+            wrong = wrong.or(judged.err().map(|mistake| (id, mistake)));
+
+            // Only later writers can justify the abort of a new optimistic attempt.
+            if before.is_none_or(|before| before.attempt != attempt) {
+                known.writers = writers;
+                self.count += 1;
+            }
+            all.push((age, known));
+        }
+        gone.extend(earlier.map(|(_, younger)| younger.id));
+
+        self.open = all;
+        (wrong, gone)
     }
 
     /// Returns the transactions that commit in this step.
@@ -92,7 +146,9 @@ impl Attempts {
         for effect in step.effects {
             match effect {
                 Effect::Append { record: Record::Commit(request, writes, _), .. } => {
-                    let rows = |one: &Statement| if let Statement::Scan(_) = one { 32 } else { 1 };
+                    let rows = |statement: &Statement| {
+                        if let Statement::Scan(_) = statement { 32 } else { 1 }
+                    };
                     self.unanswered.insert(request.id, request.op.iter().map(rows).sum());
                     self.writers += u64::from(!writes.is_empty());
                     committed.push(request.id);
@@ -115,53 +171,36 @@ impl Attempts {
 impl Invariant<Database> for Attempts {
     const PROPERTIES: &'static [&'static str] = &[RETRY_RULES.name];
 
+    /// Checks the aborts, timers and answers of the database after one of its steps.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(database) = nodes.process(step.machine) else { return Ok(()) };
+
+        // A restart ends all transactions, and a timer that has fired is no longer set.
         match step.cause {
             Cause::Boot => *self = Attempts { count: self.count, ..Attempts::default() },
             Cause::Timer(Timer::Continue) => self.wakes = None,
             _ => {}
         }
+
         let now = nodes.clock(step.machine, step.at);
         let writers = self.writers;
         let committed = self.effects(step, now);
         let has_detected = matches!(step.cause, Cause::Timer(Timer::Detect));
-        let mut all = Vec::with_capacity(database.open.len());
-        let mut wrong = None;
-        let mut earlier = self.open.iter().peekable();
-        let mut gone = Vec::new();
-        for (&age, open) in database.open.iter() {
-            while let Some((_, older)) = earlier.next_if(|(other, _)| *other < age) {
-                gone.push(older.id);
-            }
-            let id = open.request.id;
-            let before = earlier.next_if(|(other, _)| *other == age).map(|(_, before)| *before);
-            gone.extend(before.map(|before| before.id).filter(|other| *other != id));
-            let Transaction { attempt, aborts, .. } = *open;
-            let mut known =
-                before.unwrap_or(Open { id, attempt, aborts, writers, waits_since: None });
-            let judged =
-                self.follow((age, open), &mut known, (has_detected, now), &database.config);
-            wrong = wrong.or(judged.err().map(|what| (id, what)));
-            if before.is_none_or(|before| before.attempt != attempt) {
-                (known.writers, self.count) = (writers, self.count + 1);
-            }
-            all.push((age, known));
-        }
-        gone.extend(earlier.map(|(_, younger)| younger.id));
-        self.open = all;
+        let (mut wrong, gone) = self.follow_all(database, writers, has_detected, now);
+
+        // The server repeats a transaction until it commits, so only a commit can end it.
         if let Some(id) = gone.into_iter().rfind(|id| !committed.contains(id)) {
             wrong = Some((id, "lost its place without a commit"));
         }
+
+        // Answers may wait for the disk. After that, each commit must have its answer.
         if !nodes.waits_for_disk(step.machine) {
-            wrong = wrong.or(self
-                .unanswered
-                .keys()
-                .next()
-                .map(|id| (*id, "committed without a complete answer")));
+            let unanswered = self.unanswered.keys().next();
+            wrong = wrong.or(unanswered.map(|id| (*id, "committed without a complete answer")));
             self.unanswered.clear();
         }
-        wrong.map_or(Ok(()), |(id, what)| Err(RETRY_RULES.violation(format!("{id} {what}"))))
+
+        wrong.map_or(Ok(()), |(id, mistake)| Err(RETRY_RULES.violation(format!("{id} {mistake}"))))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

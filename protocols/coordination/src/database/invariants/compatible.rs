@@ -24,28 +24,35 @@ impl Invariant<Database> for CompatibleLocks {
         if let Cause::Boot = step.cause {
             self.earlier += self.granted;
         }
+
+        // Only a new grant can create a conflict.
         if std::mem::replace(&mut self.granted, database.locks.granted) == self.granted {
             return Ok(());
         }
+
         let held: Vec<_> = database.locks.held().filter(|(.., mode)| *mode >= Mode::S).collect();
         // The locks are sorted, and those of rows come last.
-        let larger = held.partition_point(|(its, ..)| !matches!(its, Resource::Row(_)));
+        let larger = held.partition_point(|(locked, ..)| !matches!(locked, Resource::Row(_)));
+
+        // No other transaction may lock a row that an exclusive lock covers.
         for &(resource, writer, _) in held.iter().filter(|(.., mode)| *mode == Mode::X) {
             let rows = resource.rows();
             let inside =
-                &held[held.partition_point(|(its, ..)| *its < Resource::Row(rows.start))..];
-            let inside = inside.iter().take_while(|(its, ..)| *its < Resource::Row(rows.end));
-            let overlap = held[..larger].iter().chain(inside).find(|(its, other, _)| {
-                *other != writer && its.rows().start < rows.end && rows.start < its.rows().end
+                &held[held.partition_point(|(locked, ..)| *locked < Resource::Row(rows.start))..];
+            let inside = inside.iter().take_while(|(locked, ..)| *locked < Resource::Row(rows.end));
+            let overlap = held[..larger].iter().chain(inside).find(|(locked, rival, _)| {
+                *rival != writer && locked.rows().start < rows.end && rows.start < locked.rows().end
             });
-            if let Some(&(its, other, _)) = overlap {
-                let [writer, other] = [writer, other].map(|age| database.name(age));
+
+            if let Some(&(locked, rival, _)) = overlap {
+                let [writer, rival] = [writer, rival].map(|age| database.name(age));
                 let why = format!(
-                    "{writer} had an exclusive lock on {resource} while {other} had a lock on {its}"
+                    "{writer} had an exclusive lock on {resource} while {rival} had a lock on {locked}"
                 );
                 return Err(COMPATIBLE_LOCKS.violation(why));
             }
         }
+
         Ok(())
     }
 

@@ -31,16 +31,20 @@ impl Graph {
         }
     }
 
-    /// Those that wait for themselves, without these aborted ones. Each waiter is one bit: there are at most 100.
+    /// The transactions that wait for themselves, if the `aborted` ones are left out.
+    /// Each waiter is one bit: there are at most 100.
     fn stuck(&self, aborted: &[Age]) -> Vec<Age> {
         let ages: Vec<Age> =
             self.waiters.keys().copied().filter(|age| !aborted.contains(age)).take(128).collect();
+
         let mut reaches = vec![0u128; ages.len()];
-        for (waiter, other) in &self.edges {
-            if let (Ok(from), Ok(to)) = (ages.binary_search(waiter), ages.binary_search(other)) {
+        for (waiter, blocker) in &self.edges {
+            if let (Ok(from), Ok(to)) = (ages.binary_search(waiter), ages.binary_search(blocker)) {
                 reaches[from] |= 1 << to;
             }
         }
+
+        // Compute the transitive closure of the waits.
         for via in 0..ages.len() {
             let further = reaches[via];
             reaches
@@ -48,7 +52,11 @@ impl Graph {
                 .filter(|set| (**set >> via) & 1 == 1)
                 .for_each(|set| *set |= further);
         }
-        (0..ages.len()).filter(|one| (reaches[*one] >> one) & 1 == 1).map(|one| ages[one]).collect()
+
+        (0..ages.len())
+            .filter(|index| (reaches[*index] >> index) & 1 == 1)
+            .map(|index| ages[index])
+            .collect()
     }
 }
 
@@ -94,6 +102,7 @@ impl Cycles {
             }
             victims.push(*age);
         }
+
         let left = database.name(self.graph.stuck(&victims).pop()?);
         Some(wrong_strategy(format!("the detector left {left} in a deadlock")))
     }
@@ -121,6 +130,7 @@ impl Cycles {
         if self.graph == self.before {
             return None;
         }
+
         let is_new = |age: &&Age| !self.before.waiters.contains_key(*age);
         self.waits += self.graph.waiters.keys().filter(is_new).count() as u64;
         let stuck = self.graph.stuck(&[]);
@@ -128,6 +138,7 @@ impl Cycles {
             self.times.extend(self.since.take().map(|(since, _)| (at - since).0));
             return self.forbidden_wait(database);
         }
+
         if self.since.is_none() {
             self.show(database, at, &stuck);
             let names: Vec<String> = stuck.into_iter().map(|age| database.name(age)).collect();

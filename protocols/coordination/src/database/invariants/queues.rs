@@ -22,8 +22,9 @@ fn is_needed(database: &Database, age: Age, resource: Resource, mode: Mode) -> b
         Granularity::Page => 8,
         Granularity::Row => 1,
     };
+
     let needs = |statement: &Statement| {
-        let (its, size) = match *statement {
+        let (used, size) = match *statement {
             Statement::Update(row, _) => (row..row + 1, size),
             _ if mode == Mode::X => return false,
             Statement::Read(row) => (row..row + 1, size),
@@ -32,8 +33,9 @@ fn is_needed(database: &Database, age: Age, resource: Resource, mode: Mode) -> b
                 if config.intention_locks { size.max(32) } else { size },
             ),
         };
-        rows.end - rows.start == size && rows.start < its.end && its.start < rows.end
+        rows.end - rows.start == size && rows.start < used.end && used.start < rows.end
     };
+
     !config.optimistic
         && database.open.get(&age).is_some_and(|open| open.request.op.iter().any(needs))
 }
@@ -61,15 +63,21 @@ impl Queues {
                 return Some((age, "had a needless lock on"));
             }
         }
+
+        // The first transaction in the queue must have a reason to wait.
         let &(first, mode) = lock.queue.front()?;
         if in_the_way(lock, first, mode).next().is_none() {
             return Some((first, "waited without a reason for"));
         }
+
+        // Upgrades come before new requests.
         let holds = |age: &Age| lock.holders.contains_key(age);
         if let Some(upgrade) = lock.queue.iter().map(|(age, _)| *age).skip_while(holds).find(holds)
         {
             return Some((upgrade, "waited behind a new request to upgrade its lock on"));
         }
+
+        // Compare the queue with its state after the last step.
         Some((
             overtaker(self.0.get(&resource).filter(|before| *before != lock)?, lock)?,
             "overtook another transaction in the queue for",

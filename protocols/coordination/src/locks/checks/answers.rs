@@ -52,8 +52,13 @@ struct Server {
 
 impl Default for Server {
     fn default() -> Self {
-        let (waiting, last_jump, unsent) = Default::default();
-        Server { states: vec![None], waiting, last_jump, owner_retakes: true, unsent }
+        Server {
+            states: vec![None],
+            waiting: VecDeque::new(),
+            last_jump: None,
+            owner_retakes: true,
+            unsent: Vec::new(),
+        }
     }
 }
 
@@ -73,10 +78,12 @@ impl Server {
     fn after(&self, (command, now): (Command, Time), agrees: bool) -> Vec<State> {
         let mut states = Vec::new();
         for &state in &self.states {
+            // If the end of the key is not known, it may have expired or not.
             let has_ended = state.and_then(|(.., end)| end).map(|end| now >= end);
-            let kept = has_ended != Some(true);
-            let expired = has_ended != Some(false);
-            for state in kept.then_some(state).into_iter().chain(expired.then_some(None)) {
+            let may_remain = has_ended != Some(true);
+            let may_expire = has_ended != Some(false);
+
+            for state in may_remain.then_some(state).into_iter().chain(may_expire.then_some(None)) {
                 let expiry = match (state, command) {
                     (Some((_, expiry, _)), _) | (None, Command::Take(_, expiry)) => expiry,
                     _ => Span::ZERO,
@@ -150,14 +157,18 @@ pub struct Answers {
 impl<P: KeyServer> Invariant<P> for Answers {
     const PROPERTIES: &'static [&'static str] = &[KEY_RULES.name];
 
+    /// Queues the events that change a server's key, and compares its answers with the specification.
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         let Some(process) = nodes.process(step.machine) else { return Ok(()) };
         let server = self.servers.entry(step.node).or_default();
         let copy = process.holder().map(|(owner, expiry)| (owner, expiry, None));
+
         // A fault that waits for an effect is shown before the step, but occurs after the node has read its clock.
         // So the time that the node reads in such a step is not known.
         let jumps = server.last_jump == Some(step.at);
         server.waiting.extend(jumps.then_some(Event::ClockJump));
+
+        // Queue what the cause of the step does to the key.
         let withheld = process.withheld();
         let mut wrong = None;
         match step.cause {
@@ -173,6 +184,7 @@ impl<P: KeyServer> Invariant<P> for Answers {
                 if let Op::Lock(command) = request.op {
                     let wall = nodes.wall_clock(step.machine, step.at);
                     server.waiting.push_back(Event::Command(command, wall));
+                    // A server that withholds its answer has already decided it, so judge it here.
                     if let Some(answer) = &withheld {
                         wrong = server.answer(answer);
                         server.unsent.push((request.id, answer.clone()));
@@ -182,6 +194,8 @@ impl<P: KeyServer> Invariant<P> for Answers {
             _ => {}
         }
         server.waiting.extend(jumps.then_some(Event::ClockJump));
+
+        // Judge the answers that the server sends.
         for effect in step.effects {
             if let Effect::Reply { id, answer } = effect {
                 self.count += u64::from(matches!(answer, Answer::Done(_)));
@@ -191,9 +205,11 @@ impl<P: KeyServer> Invariant<P> for Answers {
                 });
             }
         }
+
         // The server has ignored the commands that are left.
         while !nodes.waits_for_disk(step.machine) && server.next_command().is_some() {}
-        wrong.map_or(Ok(()), |what| Err(KEY_RULES.violation(format!("{} {what}", step.node))))
+
+        wrong.map_or(Ok(()), |mistake| Err(KEY_RULES.violation(format!("{} {mistake}", step.node))))
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {

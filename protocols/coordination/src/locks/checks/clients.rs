@@ -38,7 +38,12 @@ impl<K: Kind> Default for Clients<K> {
             |reply| if let Reply::Paid(paid) = reply { Some(paid) } else { None },
         )
         .with_waits(|op| matches!(op, Op::Lock(Command::Take(..))));
-        let (workers, ledger, expiry, renewed, is_careless, drifting) = Default::default();
+        let workers = Default::default();
+        let ledger = Default::default();
+        let expiry = Default::default();
+        let renewed = Default::default();
+        let is_careless = false;
+        let drifting = Default::default();
         Clients {
             lock,
             workers,
@@ -78,18 +83,21 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
         self.lock.see(act);
         let ClientAct { at, client, number: step, .. } = *act;
         let Some(worker) = self.workers.get_mut(client.index()) else { return };
+
         let since = worker.holds_since;
         let is_stalled = self.lock.holders.is_stalled(client);
-        if let Err((property, what)) = worker.see(act, is_stalled)
+        if let Err((property, mistake)) = worker.see(act, is_stalled)
             && !self.is_careless
             && !self.drifting.contains(&client)
         {
             self.ledger.advance(at, step);
-            self.ledger.fail(property, format!("{client} {what}"));
+            self.ledger.fail(property, format!("{client} {mistake}"));
         }
+
         if self.max_attempts > 0 {
             self.lock.progress.wants(client, (1..self.max_attempts).contains(&worker.attempts));
         }
+
         if worker.holds_since.is_none()
             && !is_stalled
             && !self.is_careless
@@ -101,7 +109,7 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.lock.fault(step);
         for &client in
-            step.hit.iter().filter(|one| one.is_client() && step.phase == FaultPhase::Strikes)
+            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Strikes)
         {
             if step.kind == FaultKind::ClockDrift {
                 self.drifting.insert(client);
@@ -151,7 +159,7 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
         let waiting =
             self.lock.progress.waiting(&|client| self.lock.holders.outages().is_stopped(client));
         if let Some(client) =
-            waiting.iter().find(|one| self.workers[one.index()].last_attempt < healed)
+            waiting.iter().find(|client| self.workers[client.index()].last_attempt < healed)
         {
             all.push((LOCK_AGAIN.name, format!("{client} did not ask for the lock")));
         }

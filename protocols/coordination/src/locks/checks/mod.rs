@@ -63,22 +63,18 @@ impl<S: Service> LockCheck<S> {
         turns: fn(&LoadOf<S>) -> Option<Turns>,
         paid: fn(&S::Reply) -> Option<&Paid>,
     ) -> Self {
-        let (holders, progress, open, answers, occupancy) = Default::default();
-        let asks = |_: &S::Op| false;
-        let waits = None;
-        let backoff = Span::ZERO;
         LockCheck {
-            holders,
-            progress,
+            holders: Holders::default(),
+            progress: Progress::default(),
             turns,
             paid,
             has_lock: true,
-            asks,
-            waits,
-            backoff,
-            occupancy,
-            open,
-            answers,
+            asks: |_| false,
+            waits: None,
+            backoff: Span::ZERO,
+            occupancy: Occupancy::default(),
+            open: VecMap::new(),
+            answers: BTreeMap::new(),
         }
     }
 
@@ -109,10 +105,14 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
                 timeout.is_none_or(|timeout| timeout > self.progress.shortest_wait);
         }
     }
+    /// Follows who asks for the lock, who holds it, and which payments the database accepts.
     fn see(&mut self, act: &ClientAct<'_, S>) {
         self.holders.lock = LOCK;
         self.holders.advance(act.at, act.number);
+
+        // The step in which the client called the operation that is answered here, and that may grant it the lock.
         let asked = act.answered.and_then(|(_, id)| self.open.get(&id).copied());
+
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op } => {
@@ -122,12 +122,16 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
                     }
                 }
                 ClientEffect::Return { id, .. } => _ = self.open.remove(id),
+
+                // A worker says that it takes or leaves the lock.
                 ClientEffect::Claim(Fact::Enters { token, .. }) => {
                     self.holders.enter(act.client, *token, asked);
                     self.progress.enter(act.client, act.at);
                     self.waits.iter_mut().for_each(|waits| waits.enter(act.client, act.at));
                 }
                 ClientEffect::Claim(Fact::Leaves { .. }) => self.holders.leave(act.client),
+
+                // The database decides on a payment. A repeated answer is no new write.
                 ClientEffect::Reply { id, reply } => {
                     if let ClientCause::Request(request) = act.cause
                         && let Some((pay, paid)) = S::payment(&request.op).zip((self.paid)(reply))
@@ -143,6 +147,7 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
                 _ => {}
             }
         }
+
         self.occupancy.set(self.holders.count(), act.at);
     }
     fn fault(&mut self, step: &FaultStep<'_>) {

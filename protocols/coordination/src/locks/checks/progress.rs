@@ -31,11 +31,15 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
+    /// Estimates how long the turns after the faults may take, and whether the settings allow a turn at all.
     pub fn new<L>(turns: Turns, clients: &ClientSettings<L>, settings: &Settings) -> Progress {
         let Turns { expiry, work, is_fair } = turns;
         let network = &settings.network;
-        let guests = clients.written.iter().flatten().filter(|one| one.is_guest()).count();
+
+        // All clients are workers, except the guests and the database.
+        let guests = clients.written.iter().flatten().filter(|client| client.is_guest()).count();
         let workers = settings.clients.saturating_sub(guests as u32 + 1);
+
         // A request goes to the leader, to its followers and their disks, and back. It can wait for all other clients.
         let queue = settings.costs.message * (u64::from(workers) * u64::from(settings.nodes));
         let sending = network.bandwidth.map_or(0, |rate| Span::secs(256).0 / rate.max(1));
@@ -43,10 +47,13 @@ impl Progress {
             (network.longest_delay() + Span(sending)) * 4 + settings.costs.sync.to * 2 + queue;
         let loss = Chance(network.loss.0 + network.corrupt.0);
         let request = if loss.0 == 0 { trip } else { trip + clients.timeout };
+
         // A renewal has almost two thirds of the expiry. Long work needs many renewals in a row.
         let spare = Span(expiry.0 / 5 * 3);
         let renewals = work.0 / (expiry.0 / 3).max(1) + 1;
         let attempts = (spare.0.saturating_sub(trip.0) / clients.timeout.0.max(1) + 1).min(8);
+
+        // The lock lapses if all attempts of a renewal are lost. This must not be likely for a whole turn.
         let lapses_in_billion = (0..attempts).fold(1_000_000_000, |risk, _| {
             risk * (u64::from(loss.0) * 3).min(1_000_000_000) / 1_000_000_000
         });
@@ -54,10 +61,13 @@ impl Progress {
             && trip < clients.timeout * 2
             && loss <= Chance::percent(10)
             && lapses_in_billion.saturating_mul(renewals) <= 500_000_000;
+
+        // A round waits for an old lock to expire. With a queue, each worker then has a turn.
         let turn = work + request * 4;
         let round = expiry + clients.think.to + turn * if is_fair { workers.into() } else { 1 };
         let endless =
             if clients.operations == 0 && clients.until == Time::NEVER { workers } else { 0 };
+
         Progress {
             time: (round * if loss.0 == 0 { 4 } else { 20 }).in_tenths(),
             is_possible,

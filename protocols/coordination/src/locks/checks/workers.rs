@@ -71,14 +71,19 @@ impl WorkerCheck {
     pub fn see<K: Kind>(&mut self, act: &ClientAct<'_, Lock<K>>, is_stalled: bool) -> Judged {
         let now = act.at;
         let mut judged = if is_stalled { Ok(()) } else { self.waited_until(now) };
+
         if let (Some((from, id)), ClientCause::Answer(Answer::Done(reply))) =
             (act.answered, act.cause)
         {
             self.answer(from, id, matches!(reply, Reply::Yes(_)), now, K::INDEPENDENT);
         }
+
+        // Judge what the worker does in this step.
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op } => judged = judged.and(self.call(*id, op, now)),
+
+                // Note a release, and the servers that the open request went to.
                 ClientEffect::Ask { to, request } => {
                     self.has_key &=
                         self.owner.is_none_or(|own| request.op != Op::Lock(Command::Release(own)));
@@ -87,9 +92,12 @@ impl WorkerCheck {
                         asked.servers.insert(*to);
                     }
                 }
+
                 ClientEffect::Return { id, .. } => {
                     judged = judged.and(self.end(*id, act.answered.is_some(), now))
                 }
+
+                // The worker may enter only once for a grant, and only while the grant is valid.
                 ClientEffect::Claim(Fact::Enters { .. }) => {
                     let is_new = self.holds_since.replace(now).is_none();
                     let wrong = "took the lock without a valid grant";
@@ -102,6 +110,7 @@ impl WorkerCheck {
                 _ => {}
             }
         }
+
         judged.and(self.after_step(now))
     }
 
@@ -124,6 +133,7 @@ impl WorkerCheck {
     ) {
         self.has_key |= agrees && is_one_of_many && self.take == Some(id);
         let Some(asked) = self.asked.as_mut().filter(|asked| asked.id == id) else { return };
+
         let same = asked.answers.entry(agrees).or_default();
         same.insert(from);
         if agrees && same.len() * 2 > self.servers {
@@ -138,6 +148,7 @@ impl WorkerCheck {
         self.asked = None;
     }
 
+    /// Notes an operation that the worker starts, and judges whether it may do so.
     fn call(&mut self, id: RequestId, op: &Op, now: Time) -> Judged {
         let asked = Some(Asked { id, at: now, servers: VecSet::new(), answers: VecMap::new() });
         match *op {
@@ -145,18 +156,27 @@ impl WorkerCheck {
                 self.payment = Some(id);
                 require(self.holds_since.is_some(), VALID_GRANT, "paid without the lock")
             }
+
+            // Each attempt needs a new owner's name, or it could be mistaken for an earlier one.
             Op::Lock(Command::Take(owner, expiry)) => {
                 let is_new = self.owner.replace(owner) < Some(owner) && owner.0 == id.client;
-                (self.asked, self.take, self.has_key) = (asked, Some(id), true);
-                (self.attempts, self.last_attempt) = (self.attempts + 1, now);
+                self.asked = asked;
+                self.take = Some(id);
+                self.has_key = true;
+                self.attempts += 1;
+                self.last_attempt = now;
+
                 require(is_new, VALID_GRANT, "asked for the lock without a new name of its own")?;
                 require(expiry == self.expiry, VALID_GRANT, "asked for a wrong expiry")
             }
+
             Op::Lock(Command::Extend(owner)) => {
                 self.asked = asked;
                 let holds = self.holds_since.is_some() && self.owner == Some(owner);
                 require(holds, RENEW_AND_RELEASE, "renewed a lock that it did not hold")
             }
+
+            // A release. The worker must have left the lock before, and may only remove its own key.
             Op::Lock(command) => {
                 self.has_key = false;
                 require(
@@ -191,6 +211,7 @@ impl WorkerCheck {
                 "did not ask all servers",
             );
         }
+
         let holds = self.holds_since.is_some();
         require(
             holds || now >= self.valid_until,

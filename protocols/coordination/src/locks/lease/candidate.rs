@@ -38,9 +38,12 @@ impl Candidate {
         if lapses <= ctx.now().max(self.lapses) {
             return;
         }
+
         self.lapses = lapses;
         ctx.set_timer(Timer::Lapse, lapses - ctx.now());
         ctx.set_timer(Timer::Ask, (asked + Span(self.config.lease.0 / 3)).since(ctx.now()));
+
+        // A grant with a new epoch starts a new term.
         if self.leads != Some(epoch) {
             self.step_down(ctx);
             self.leads = Some(epoch);

@@ -28,21 +28,27 @@ impl Protocol for Node {
         "leadership by a lease, with fencing tokens or STONITH (Gray and Cheriton, 1989)"
     }
 
+    /// Declares the promises, limits and measures of lease leadership for these options.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let added = options.added;
         let switch = SwitchOptions::wanted(config, added);
+
         // A switch that really cuts the power also stops a leader that is too slow to notice the end of its lease.
         let cuts_power =
             switch.as_ref().is_some_and(|switch| switch.false_success == Chance::NEVER);
         let answers = switch.is_none_or(|switch| switch.switch_ignores == Chance::NEVER);
+
+        // Without such a switch, the lease is exclusive only under faults that do not delay a leader.
         let mut in_time = CRASH_RECOVERY.to_vec();
         in_time.retain(|kind| !matches!(kind, FaultKind::Pause | FaultKind::SlowNode));
+
         Description::<Self>::new()
             .durable("its last grant", |a, b| match (a, b) {
                 (Node::Grantor(a), Node::Grantor(b)) => a.stored == b.stored,
                 _ => true,
             })
+            // The promises depend on the power switch and on fencing.
             .promise_if(cuts_power, CRASH_RECOVERY, &[EXCLUSIVE, POWERED_OFF_FIRST])
             .promise_if(!cuts_power, &in_time, &[EXCLUSIVE])
             .promise_if(answers, CRASH_RECOVERY, &[WRITES_AGAIN])
@@ -52,6 +58,7 @@ impl Protocol for Node {
             .deadline(WRITES_AGAIN, |(leaders, ..), _, healed| {
                 (leaders.last_write <= healed).then(|| "no leader wrote".to_owned())
             })
+            // These properties do not apply, or only with a switch.
             .without(&[LINEARIZABLE, LIVE_AGAIN, CATCH_UP])
             .only_when(has_switch, &[POWERED_OFF_FIRST])
             .nodes(2..=101)
@@ -63,6 +70,7 @@ impl Protocol for Node {
                 ("followers", Target::Every(Role::Follower)),
                 ("grantor", Target::Node(GRANTOR)),
             ])
+            // The times of a run, and the checks of the options.
             .can_make_progress(can_make_progress)
             .recovery_time(|settings| recovery_time(config, added, settings))
             .timeouts(&[("lease", config.lease)])

@@ -55,11 +55,13 @@ impl common::AddedConfig for Deployment {
         if self.failover == Mode::Simple && *self != unchanged {
             return Some(needs_sentinels.to_owned());
         }
+
         let counts =
             [("servers", self.servers), ("sentinels", self.sentinels), ("quorum", self.quorum)];
         if let Some((key, _)) = counts.iter().find(|(_, count)| *count == Some(0)) {
             return Some(format!("{key} must be at least 1"));
         }
+
         let times = [
             ("failover-timeout", self.failover_timeout, Span::millis(1)),
             ("wait-timeout", self.wait_timeout, Span::millis(1)),
@@ -108,8 +110,11 @@ impl Deployment {
         }
     }
 
+    /// Names the options that have no effect, and the counts that do not fit on this many nodes.
     pub(super) fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
         let used = self.layout(nodes);
+
+        // Each row has an option, its written value, the value in use, and the reason for a difference.
         let replicas = "there are no more replicas; raise `nodes` or `servers`";
         let counts = [
             ("sentinels", self.sentinels, used.sentinels, "a node runs at most one; raise `nodes`"),
@@ -128,6 +133,8 @@ impl Deployment {
             ),
             ("wait-replicas", Some(self.wait_replicas), used.wait_replicas, replicas),
         ];
+
+        // Some options belong to a mechanism that is off.
         let mut all = SettingWarning::all_ignored(&[
             (used.wait_replicas == 0, "wait-timeout", "`wait-replicas` is 0"),
             (used.min_replicas == 0, "min-replicas-max-lag", "`min-replicas-to-write` is 0"),
@@ -137,6 +144,7 @@ impl Deployment {
                 "a single server has no failover",
             ),
         ]);
+
         for (key, written, used, why) in counts {
             if written.is_some_and(|written| written != used) {
                 all.push(SettingWarning::changed(key, used, why));

@@ -34,10 +34,13 @@ struct Seen {
 }
 
 impl Seen {
+    /// Predicts what the cause of a step does to the node, and compares this with its state after the step.
     fn step(&mut self, redis: &Redis, step: &Step<'_, Redis>, now: Time, nodes: usize) -> Judged {
         let is_primary = self.view.primary == step.node;
         let misses = !is_primary && now >= self.heard + redis.down_after;
+
         match step.cause {
+            // After a restart, the node must still know all that it has announced.
             Cause::Boot => {
                 let Redis { view, voted, .. } = *redis;
                 *self =
@@ -45,6 +48,8 @@ impl Seen {
                 let remembers = view.epoch >= self.announced.0 && voted >= self.announced.1;
                 require(remembers, "forgot its primary or its vote in a restart")?;
             }
+
+            // Only the primary executes commands, and it must replicate each change.
             Cause::Request(_) if !is_primary => {
                 require(redis.key.version() == self.version, "executed a command as a replica")?;
             }
@@ -60,21 +65,19 @@ impl Seen {
                         redis.key.version() > self.version,
                         "did not count a change of the key",
                     )?;
-                    self.owed.push((
-                        Target::Peers,
-                        Message::Replicate(self.view, now, redis.key.clone()),
-                    ));
+                    self.owe_key(redis, now);
                 }
             }
-            Cause::Timer(()) if is_primary => self
-                .owed
-                .push((Target::Peers, Message::Replicate(self.view, now, redis.key.clone()))),
+
+            // The primary sends its key as a heartbeat. A replica that misses it starts an election.
+            Cause::Timer(()) if is_primary => self.owe_key(redis, now),
             Cause::Timer(()) => {
                 if misses && self.voted_at.is_none_or(|at| (now - at).0 >= redis.down_after.0 / 2) {
                     self.vote(step.node, self.voted + 1, now);
                     self.owed.push((Target::Peers, Message::IsDown(self.voted)));
                 }
             }
+
             Cause::Message { from, message: &Message::IsDown(epoch) }
                 if misses && epoch > self.voted =>
             {
@@ -83,6 +86,8 @@ impl Seen {
             Cause::Message { from, message } => self.receive(redis, from, message, now, nodes)?,
             Cause::Synced | Cause::Killed => {}
         }
+
+        // The node's view and vote must be the predicted ones.
         self.version = redis.key.version();
         require(
             redis.view == self.view,
@@ -92,6 +97,13 @@ impl Seen {
         require(redis.voted == self.voted, "did not vote in the current epoch")
     }
 
+    /// The primary must send its key to the replicas.
+    fn owe_key(&mut self, redis: &Redis, now: Time) {
+        self.owed.push((Target::Peers, Message::Replicate(self.view, now, redis.key.clone())));
+    }
+
+    /// Judges what the node did with a message, and notes the answer that it owes. `step` handles the votes that it
+    /// gives.
     fn receive(
         &mut self,
         redis: &Redis,
@@ -101,6 +113,7 @@ impl Seen {
         nodes: usize,
     ) -> Judged {
         match *message {
+            // A replica must copy the key of a current primary, unless it has a newer copy.
             Message::Replicate(view, sent, ref key) if view.epoch >= self.view.epoch => {
                 self.learn(view, now);
                 if sent < self.copied {
@@ -109,13 +122,19 @@ impl Seen {
                         "went back to an older copy of the key",
                     );
                 }
-                (self.copied, self.heard) = (sent, now);
+
+                self.copied = sent;
+                self.heard = now;
                 require(redis.key == *key, "did not copy the key of its primary")?;
             }
+
+            // An outdated primary, or a candidate that gets no vote, must be sent the current view.
             Message::Replicate(..) | Message::IsDown(_) => {
                 self.owed.push((Target::One(from), Message::Promote(self.view)))
             }
             Message::Promote(view) => self.learn(view, now),
+
+            // With a majority, the candidate must promote the voter with the most changes.
             Message::Vote(epoch, changes) if epoch == self.voted && epoch > self.view.epoch => {
                 self.votes.insert(from, changes);
                 if self.votes.len() * 2 > nodes {
@@ -143,11 +162,15 @@ impl Seen {
         }
     }
 
+    /// Judges the timers, messages and refusals of a step.
     fn effects(&mut self, redis: &Redis, step: &Step<'_, Redis>, waits_for_disk: bool) -> Judged {
+        // A start and each tick must set the timer for the next tick.
         let mut ticks = !matches!(step.cause, Cause::Boot | Cause::Timer(()));
         for effect in step.effects {
             match effect {
                 Effect::SetTimer { after, .. } => ticks |= *after * 2 <= redis.down_after,
+
+                // A message is no longer owed when it is sent, and a restart must not forget its epoch.
                 Effect::Send { to, message } => {
                     self.owed.retain(|owed| (&owed.0, &owed.1) != (to, message));
                     match *message {
@@ -160,6 +183,7 @@ impl Seen {
                         Message::Packet(_) => {}
                     }
                 }
+
                 Effect::Reply { answer: Answer::Refused(hint), .. }
                     if matches!(step.cause, Cause::Request(_)) =>
                 {
@@ -172,6 +196,8 @@ impl Seen {
             }
         }
         require(ticks, "did not schedule its next heartbeat or check in time")?;
+
+        // Each owed message must be sent by now, unless it waits for the disk.
         if waits_for_disk {
             return Ok(());
         }
@@ -211,12 +237,12 @@ impl Failover {
                 self.promotions.push((step.at, View { epoch, primary: step.node }));
             }
         }
-        let follows =
-            |other: &Redis| other.host.as_ref().is_some_and(|host| host.follows(step.node));
+
+        let follows = |peer: &Redis| peer.host.as_ref().is_some_and(|host| host.follows(step.node));
         match step.cause {
             _ if !host.server.as_ref().is_some_and(|server| server.is_primary()) => {}
             Cause::Boot => self.primary_restarted |= step.at > Time::ZERO,
-            Cause::Timer(()) if nodes.live().all(|(_, other)| follows(other)) => {
+            Cause::Timer(()) if nodes.live().all(|(_, peer)| follows(peer)) => {
                 self.agreed = Some(step.at)
             }
             _ => {}
@@ -233,10 +259,12 @@ impl Invariant<Redis> for Failover {
             self.holders_continue = !stops_in_time(nodes.added());
         }
         self.messages += u64::from(matches!(step.cause, Cause::Message { .. }));
+
         if let Some(host) = &redis.host {
             self.see_host(nodes, step, host);
             return Ok(());
         }
+
         let seen = self.nodes.entry(step.node).or_default();
         if redis.view.primary == step.node {
             if redis.view.epoch > seen.view.epoch && self.promotions.len() < MAX_SHOWN {
@@ -244,15 +272,16 @@ impl Invariant<Redis> for Failover {
             }
             match step.cause {
                 Cause::Boot => self.primary_restarted |= step.at > Time::ZERO,
-                Cause::Timer(()) if nodes.live().all(|(_, other)| other.view == redis.view) => {
+                Cause::Timer(()) if nodes.live().all(|(_, peer)| peer.view == redis.view) => {
                     self.agreed = Some(step.at);
                 }
                 _ => {}
             }
         }
+
         let judged = seen.step(redis, step, nodes.clock(step.machine, step.at), nodes.len());
         let judged = judged.and(seen.effects(redis, step, nodes.waits_for_disk(step.machine)));
-        judged.map_err(|what| FAILOVER_RULES.violation(format!("{} {what}", step.node)))
+        judged.map_err(|mistake| FAILOVER_RULES.violation(format!("{} {mistake}", step.node)))
     }
 
     fn fault(&mut self, _: &Nodes<Redis>, step: &FaultStep<'_>) {

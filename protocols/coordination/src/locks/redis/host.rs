@@ -48,7 +48,9 @@ impl Host {
         if let Some(server) = &mut self.server {
             server.on_timer(ctx);
         }
-        if let Some(sentinel) = self.sentinel.as_mut().filter(|one| ctx.now() >= one.next_tick) {
+        if let Some(sentinel) =
+            self.sentinel.as_mut().filter(|sentinel| ctx.now() >= sentinel.next_tick)
+        {
             sentinel.tick(ctx);
         }
         self.alarm = Time::NEVER;

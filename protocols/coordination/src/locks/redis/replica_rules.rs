@@ -1,5 +1,6 @@
 //! `wait-rules` and `min-replicas`: what a primary confirms, judged by what its replicas have received and sent.
 
+use super::deployment::{Deployment, Layout};
 use super::packet::Packet;
 use super::{Message, Redis, with_sentinels};
 use crate::locks::key::{Command, Reply};
@@ -33,9 +34,72 @@ pub struct ReplicaRules {
     confirmed: u64,
 }
 
+impl Seen {
+    /// `min-replicas`: a server that executes a command must have heard from enough replicas recently.
+    fn judge_command(
+        &self,
+        me: NodeId,
+        options: &Deployment,
+        layout: Layout,
+        now: Time,
+    ) -> Option<Violation> {
+        let limit = options.min_replicas_max_lag + Span::secs(1);
+        let good = self.heard.values().filter(|at| now - **at <= limit).count();
+        if good >= layout.min_replicas as usize {
+            return None;
+        }
+
+        let why = format!(
+            "{me} executed a command although it had heard from {good} of its replicas in {limit}"
+        );
+        Some(MIN_REPLICAS.violation(why))
+    }
+}
+
+impl ReplicaRules {
+    /// Notes that a replica has all changes of this primary up to a version.
+    fn note_copy(&mut self, primary: NodeId, replica: NodeId, version: u64) {
+        let open = &mut self.servers.entry(primary).or_default().unconfirmed;
+        for change in open.iter_mut().filter(|change| change.version <= version) {
+            change.copies.insert(replica);
+        }
+    }
+
+    /// `wait-rules`: a server confirms a lock only when enough replicas have it. Returns the last violation of the
+    /// step.
+    fn judge_replies(&mut self, step: &Step<'_, Redis>, layout: Layout) -> Option<Violation> {
+        let me = step.node;
+        let unconfirmed = &mut self.servers.entry(me).or_default().unconfirmed;
+        let mut violation = None;
+        for effect in step.effects {
+            let Effect::Reply { id, answer } = effect else { continue };
+            let confirms = match answer {
+                Answer::Done(Reply::Yes(_)) => true,
+                Answer::Expired => false,
+                _ => continue,
+            };
+            let Some(place) = unconfirmed.iter().position(|change| change.id == *id) else {
+                continue;
+            };
+
+            let copies = unconfirmed.remove(place).copies.len();
+            self.confirmed += u64::from(confirms);
+            if confirms && copies < layout.wait_replicas as usize {
+                let why = format!(
+                    "{me} confirmed the lock of {} when {copies} of its replicas had it",
+                    id.client
+                );
+                violation = Some(WAIT_RULES.violation(why));
+            }
+        }
+        violation
+    }
+}
+
 impl Invariant<Redis> for ReplicaRules {
     const PROPERTIES: &'static [&'static str] = &[WAIT_RULES.name, MIN_REPLICAS.name];
 
+    /// Follows the replication of each grant, and judges the commands that a server executes and confirms.
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
         let server = nodes.process(step.machine).and_then(Redis::server);
         let Some((server, options)) = server.zip(with_sentinels(nodes.added())) else {
@@ -44,18 +108,19 @@ impl Invariant<Redis> for ReplicaRules {
         let me = step.node;
         let now = nodes.clock(step.machine, step.at);
         let layout = options.layout(nodes.len() as u32);
-        let mut judged = Ok(());
+
+        // A replica has a change only if it has adopted the key that it received.
         if let Cause::Message { from, message: Message::Packet(Packet::Data { key, .. }) } =
             step.cause
             && server.key == *key
         {
-            let open = &mut self.servers.entry(from).or_default().unconfirmed;
-            for change in open.iter_mut().filter(|change| change.version <= key.version()) {
-                change.copies.insert(me);
-            }
+            self.note_copy(from, me, key.version());
         }
+
+        let mut violation = None;
         let seen = self.servers.entry(me).or_default();
         match step.cause {
+            // At the start of a run, the replicas are already in sync.
             Cause::Boot => {
                 *seen = Seen::default();
                 for replica in (1..layout.servers).filter(|_| step.at == Time::ZERO) {
@@ -65,16 +130,11 @@ impl Invariant<Redis> for ReplicaRules {
             Cause::Message { from, message: Message::Packet(Packet::Ack { .. }) } => {
                 _ = seen.heard.insert(from, now)
             }
+
+            // The server has executed a command. A grant or an extension must then wait for the replicas.
             Cause::Request(request) if server.result.is_some() => {
                 self.commands += 1;
-                let limit = options.min_replicas_max_lag + Span::secs(1);
-                let good = seen.heard.values().filter(|at| now - **at <= limit).count();
-                if good < layout.min_replicas as usize {
-                    let why = format!(
-                        "{me} executed a command although it had heard from {good} of its replicas in {limit}"
-                    );
-                    judged = Err(MIN_REPLICAS.violation(why));
-                }
+                violation = seen.judge_command(me, options, layout, now);
                 if let Op::Lock(Command::Take(..) | Command::Extend(_)) = request.op
                     && server.result != Some(Reply::No)
                 {
@@ -85,26 +145,8 @@ impl Invariant<Redis> for ReplicaRules {
             }
             _ => {}
         }
-        for effect in step.effects {
-            if let Effect::Reply {
-                id,
-                answer: answer @ (Answer::Done(Reply::Yes(_)) | Answer::Expired),
-            } = effect
-                && let Some(place) = seen.unconfirmed.iter().position(|change| change.id == *id)
-            {
-                let copies = seen.unconfirmed.remove(place).copies.len();
-                let confirms = *answer != Answer::Expired;
-                self.confirmed += u64::from(confirms);
-                if confirms && copies < layout.wait_replicas as usize {
-                    let why = format!(
-                        "{me} confirmed the lock of {} when {copies} of its replicas had it",
-                        id.client
-                    );
-                    judged = Err(WAIT_RULES.violation(why));
-                }
-            }
-        }
-        judged
+
+        self.judge_replies(step, layout).or(violation).map_or(Ok(()), Err)
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

@@ -94,6 +94,7 @@ fn is_older(time: Option<Time>, age: Span, now: Time) -> bool {
 }
 
 impl Sentinel {
+    /// Starts a sentinel with the view and the vote from its configuration file.
     pub fn boot(
         options: &Deployment,
         down_after: Span,
@@ -102,15 +103,18 @@ impl Sentinel {
     ) -> Sentinel {
         let now = ctx.now();
         let (view, voted) = ConfigFile::Sentinel.read(disk);
+
         let mut sentinel = Sentinel {
             down_after,
             failover_timeout: options.failover_timeout,
             layout: options.layout(ctx.nodes()),
             bugs: Bugs::of(&options.bugs),
+            // The configuration file keeps these across a restart.
             view,
             epoch: voted.max(view.epoch),
             voted,
             vote: None,
+            // The sentinel has no contacts and no failover yet, and all periodic tasks are due.
             servers: Vec::new(),
             opinions: VecMap::new(),
             phase: Phase::Idle,
@@ -123,6 +127,7 @@ impl Sentinel {
             tilt_ends: now,
         };
         sentinel.switch(view, now);
+
         if now == Time::ZERO {
             // The sentinels have run for a while, so their periods are out of step.
             let next_ping = now + ctx.rng().within(Span::ZERO, PING_PERIOD.min(down_after));
@@ -163,15 +168,21 @@ impl Sentinel {
         self.misses_primary() && others + 1 >= self.layout.quorum as usize
     }
 
+    /// Runs the periodic tasks: detects failures, advances a failover, pings the servers and sends hellos.
     pub fn tick(&mut self, ctx: &mut Context<Redis>) {
         let now = ctx.now();
         let wall = ctx.wall();
+
         // The random frequency of 10 to 19 Hz keeps the sentinels from splitting their votes.
         self.next_tick = now + Span::millis(1_000 / (10 + ctx.rng().below(10)));
+
+        // After a jump of the clock or a long pause, the sentinel cannot trust its timeouts. It enters TILT mode.
         if wall < self.last_tick || wall - self.last_tick > TILT_TRIGGER {
             self.tilt_ends = now + TILT_PERIOD;
         }
         self.last_tick = wall;
+
+        // In TILT mode, it only watches and takes no action.
         if now >= self.tilt_ends {
             self.find_silent_servers(now);
             self.opinions.retain(|_, opinion| now - opinion.at <= VALIDITY);
@@ -184,7 +195,10 @@ impl Sentinel {
             self.advance_failover(ctx);
             self.ask_sentinels(starts, ctx);
         }
+
         self.probe_servers(ctx);
+
+        // Hellos spread the newest configuration.
         if now >= self.next_hello {
             self.next_hello = now + HELLO_PERIOD;
             let hello = Packet::Hello(self.epoch, self.view);
@@ -298,29 +312,40 @@ impl Sentinel {
         fit.min_by_key(|(_, server)| (Reverse(offset(server)), server.run_id)).map(|(node, _)| node)
     }
 
+    /// Handles a packet from a server or from another sentinel.
     pub fn on_packet(&mut self, from: NodeId, packet: &Packet, ctx: &mut Context<Redis>) {
         let now = ctx.now();
         match *packet {
             Packet::Pong => {
                 let server = &mut self.servers[from.index()];
-                (server.unanswered, server.last_pong) = (None, now);
+                server.unanswered = None;
+                server.last_pong = now;
                 server.next_ping = now + PING_PERIOD.min(self.down_after);
             }
-            // It tries to connect again at once, and this attempt counts as a ping.
+            // The sentinel tries to connect again at once, and this attempt counts as a ping.
             Packet::Reset => {
                 let server = &mut self.servers[from.index()];
-                (server.next_ping, server.last_info) = (now, None);
+                server.next_ping = now;
+                server.last_info = None;
             }
+
+            // A server answers `INFO` with its role and its offset.
             Packet::Status { follows, offset, run_id } => {
                 let server = &mut self.servers[from.index()];
                 if server.follows != follows {
-                    (server.follows, server.follows_since) = (follows, now);
+                    server.follows = follows;
+                    server.follows_since = now;
                 }
-                (server.last_info, server.offset, server.run_id) = (Some(now), offset, run_id);
+                server.last_info = Some(now);
+                server.offset = offset;
+                server.run_id = run_id;
+
                 if now >= self.tilt_ends && from != self.view.primary {
                     self.on_status(from, follows, ctx);
                 }
             }
+
+            // The configuration with the highest epoch wins.
             Packet::Hello(epoch, view) => {
                 self.epoch = self.epoch.max(epoch);
                 if view.epoch > self.view.epoch {
@@ -328,7 +353,9 @@ impl Sentinel {
                     self.store(ctx);
                 }
             }
-            // It votes even if it does not miss the primary itself.
+
+            // Another sentinel asks for an opinion, and with an epoch also for a vote. This sentinel votes even if
+            // it does not miss the primary itself.
             Packet::IsDown { primary, epoch } => {
                 let is_same = primary == self.view.primary;
                 let epoch = epoch.filter(|_| is_same);
@@ -337,10 +364,13 @@ impl Sentinel {
                 {
                     self.give_vote(epoch, from, ctx);
                 }
+
                 let is_down = is_same && self.misses_primary() && now >= self.tilt_ends;
                 let vote = epoch.and(self.vote).map(|sentinel| (self.voted, sentinel));
                 Packet::Opinion { primary, is_down, vote }.send(from, ctx);
             }
+
+            // An opinion without a vote does not erase an earlier vote.
             Packet::Opinion { primary, is_down, vote } if primary == self.view.primary => {
                 let vote = vote.max(self.opinions.get(&from).and_then(|last| last.vote));
                 self.opinions.insert(from, Opinion { at: now, is_down, vote });
@@ -354,16 +384,21 @@ impl Sentinel {
         let now = ctx.now();
         let primary = self.view.primary;
         match &mut self.phase {
+            // A failover waits until the selected replica reports that it is a primary.
             Phase::Promoting(replica) if *replica == node && follows == node => {
                 self.announce(node, ctx)
             }
             Phase::Promoting(replica) if *replica == node => {
                 Packet::ReplicaOf(node).send(node, ctx)
             }
+
+            // Then the other replicas must follow the new primary.
             Phase::Reconfiguring(left) if follows == primary => _ = left.remove(&node),
             Phase::Reconfiguring(left) if left.contains(&node) => {
                 Packet::ReplicaOf(primary).send(node, ctx)
             }
+
+            // In all other cases, a server with a wrong role is corrected, if the primary looks healthy.
             _ if follows == primary || follows == node && self.bugs.on(Bug::OldPrimaryStays) => {}
             _ => {
                 // The server may follow a newer configuration, which a hello would bring in this time.

@@ -57,6 +57,7 @@ impl Seen {
         require(is_silent || is_replica, "took the primary for down before `down-after` had passed")
     }
 
+    /// Judges a sentinel that has entered another phase of a failover.
     fn judge_phase(
         &self,
         sentinel: &Sentinel,
@@ -65,6 +66,8 @@ impl Seen {
         now: Time,
     ) -> Judged {
         let primary = sentinel.view.primary;
+
+        // A failover starts only when a quorum agrees that the primary is down.
         if self.phase == Some(Phase::Idle) {
             let others =
                 self.agreed.iter().filter(|((of, _), at)| *of == primary && now - **at <= RECENT);
@@ -72,11 +75,15 @@ impl Seen {
                 sentinel.misses_primary() && others.count() as u32 + 1 >= layout.quorum;
             require(has_quorum, "started a failover before a quorum missed the primary")?;
         }
+
+        // To lead it, the sentinel must win the election. It has its own vote.
         if matches!(sentinel.phase, Phase::Elected | Phase::Selected(_) | Phase::Promoting(_)) {
             let votes = 1 + self.voters.get(&sentinel.failover_epoch).map_or(0, VecSet::len) as u32;
             let has_won = votes * 2 > layout.sentinels && votes >= layout.quorum;
             require(has_won, "led a failover without the votes of a majority and a quorum")?;
         }
+
+        // It must select the replica with the most changes, among those that have answered recently.
         let Phase::Selected(replica) = sentinel.phase else { return Ok(()) };
         let &(.., selected) =
             self.infos.get(&replica).ok_or("selected a replica that it did not know")?;
@@ -98,6 +105,7 @@ pub struct SentinelRules {
 }
 
 impl SentinelRules {
+    /// Follows what a sentinel receives, and judges each decision that it makes in this step.
     fn judge(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Judged {
         let Some(redis) = nodes.process(step.machine) else { return Ok(()) };
         let Some((sentinel, options)) = redis.sentinel().zip(with_sentinels(nodes.added())) else {
@@ -105,6 +113,8 @@ impl SentinelRules {
         };
         let me = step.node;
         let now = nodes.clock(step.machine, step.at);
+
+        // Note what the sentinel learns. Reports from an older configuration no longer count.
         let seen = self.nodes.entry(me).or_default();
         match step.cause {
             Cause::Boot => *seen = Seen::default(),
@@ -116,23 +126,28 @@ impl SentinelRules {
         if std::mem::replace(&mut seen.epoch, sentinel.view.epoch) != sentinel.view.epoch {
             seen.infos.clear();
         }
+
+        // The sentinel has just decided that the primary is down.
         let mut judged = Ok(());
-        if !std::mem::replace(&mut seen.missed, sentinel.misses_primary()) && seen.missed {
+        let missed_before = std::mem::replace(&mut seen.missed, sentinel.misses_primary());
+        if seen.missed && !missed_before {
             self.decisions += 1;
             judged = seen.judge_down(sentinel.view.primary, redis.down_after, now);
         }
+
+        // It has entered another phase.
         if seen.phase.as_ref() != Some(&sentinel.phase) {
             let layout = options.layout(nodes.len() as u32);
             judged = judged.and(seen.judge_phase(sentinel, layout, redis.down_after, now));
             self.decisions += u64::from(seen.phase.replace(sentinel.phase.clone()).is_some());
         }
+
+        // It has one vote in each epoch. A request for votes is a vote for itself.
         for effect in step.effects {
-            let (epoch, elected) = match effect {
-                Effect::Send { message: Message::Packet(packet), .. } => match *packet {
-                    Packet::IsDown { epoch: Some(epoch), .. } => (epoch, me),
-                    Packet::Opinion { vote: Some(vote), .. } => vote,
-                    _ => continue,
-                },
+            let Effect::Send { message: Message::Packet(packet), .. } = effect else { continue };
+            let (epoch, elected) = match *packet {
+                Packet::IsDown { epoch: Some(epoch), .. } => (epoch, me),
+                Packet::Opinion { vote: Some(vote), .. } => vote,
                 _ => continue,
             };
             let is_same = *self.votes.entry((epoch, me)).or_insert(elected) == elected;

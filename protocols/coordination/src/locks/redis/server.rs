@@ -69,6 +69,7 @@ impl Server {
         let is_first = ctx.now() == Time::ZERO;
         let (announced, follows) = ConfigFile::Server.read(disk);
         let run_id = ctx.rng().bits();
+
         let mut server = Server {
             options: options.clone(),
             key_options: ctx.added().get(),
@@ -82,6 +83,7 @@ impl Server {
             announced,
             clients: VecSet::new(),
             leads: None,
+            // A restarted server starts a history of its own, because it has lost its key.
             history: if is_first { 0 } else { run_id },
             inherited: None,
             started: None,
@@ -90,11 +92,14 @@ impl Server {
             waiting: Vec::new(),
             next_cron: ctx.now() + ctx.rng().within(Span::ZERO, CRON),
         };
+
+        // The first primary starts with all of its replicas online.
         if is_first && server.is_primary() {
             for replica in ctx.peers().filter(|node| layout.has_server(*node)) {
                 server.links.insert(replica, Link { is_online: true, ..Link::default() });
             }
         }
+
         server.claim_lead(ctx);
         server.acknowledge(ctx);
         server
@@ -117,11 +122,14 @@ impl Server {
         if !self.is_primary() || !is_found || !self.has_good_replicas(ctx.now()) {
             return false;
         }
+
         self.clients.insert(id.client);
         let before = self.key.version();
         let reply = self.key.execute(command, ctx.wall(), self.key_options);
         let offset = self.key.version();
         self.result = Some(reply.clone());
+
+        // With `WAIT`, the answer to a grant waits for the replicas.
         let grants =
             reply != Reply::No && matches!(command, Command::Take(..) | Command::Extend(_));
         if grants && self.layout.wait_replicas > 0 {
@@ -131,6 +139,8 @@ impl Server {
         } else {
             ctx.reply(id, reply);
         }
+
+        // Send a change to the replicas.
         for (replica, _) in self.links.iter().filter(|(_, link)| link.is_online && offset > before)
         {
             self.data(None).send(*replica, ctx);
@@ -184,6 +194,7 @@ impl Server {
         }
     }
 
+    /// Handles a packet from a sentinel or from another server.
     pub fn on_packet(&mut self, from: NodeId, packet: &Packet, ctx: &mut Context<Redis>) {
         match *packet {
             Packet::Ping => Packet::Pong.send(from, ctx),
@@ -192,19 +203,25 @@ impl Server {
                 let Server { follows, run_id, .. } = *self;
                 Packet::Status { follows, offset: self.key.version(), run_id }.send(from, ctx);
             }
+
+            // Sentinels announce the primary, and change the role of this server.
             Packet::Hello(_, view) if view.epoch > self.announced.epoch => {
                 self.announced = view;
                 self.store(ctx);
                 self.claim_lead(ctx);
             }
             Packet::ReplicaOf(primary) if primary != self.follows => self.follow(primary, ctx),
+
+            // Replication. A replica takes newer data of its history, or the data of a history that started later.
             Packet::Ack { history, offset } if self.is_primary() => {
                 self.on_ack(from, history, offset, ctx)
             }
             Packet::Data { history, starts, ref key } if from == self.follows => {
                 let continues = history == self.history && key.version() > self.key.version();
-                if continues || history != self.history && starts > self.started {
-                    (self.key, self.history) = (key.clone(), history);
+                let starts_anew = history != self.history && starts > self.started;
+                if continues || starts_anew {
+                    self.key = key.clone();
+                    self.history = history;
                     self.started = self.started.max(starts);
                 }
                 if self.layout.wait_replicas > 0 && history == self.history {

@@ -23,37 +23,57 @@ fn items(keys: &[Entry]) -> impl Iterator<Item = &Entry> {
     keys.iter().filter(|entry| entry.key.starts_with(ITEM))
 }
 
+/// Judges the edits of a producer or a consumer by the keys that it has last read.
+fn judge_edits(client: NodeId, edits: &[Edit], run: &Run, report: &mut Report) {
+    let keys = run.last_read(client);
+    match edits {
+        // A producer adds an item.
+        [Edit::Create(..), ..] => {
+            let why = || format!("{client} added an item to a queue that already had {CAPACITY}");
+            report.judge(WITHIN_LIMIT, (items(keys).count() >= CAPACITY).then(why));
+        }
+
+        // A consumer claims an item. It must be the oldest one without a claim.
+        [.., Edit::Ephemeral(claim, _)] => {
+            let mut claims = items(keys).map(|item| item.key.replace("item", "claim"));
+            let oldest = claims.find(|claim| keys.iter().all(|entry| entry.key != *claim));
+            let why = || format!("{client} created {claim}, which is not for the oldest free item");
+            report.judge(FIRST_COME, (oldest.as_ref() != Some(claim)).then(why));
+        }
+
+        // A consumer removes an item. It must own the claim, and remove it, too.
+        [Edit::Check(claim, _), .., Edit::Delete(item)] => {
+            let owner = keys.iter().find(|entry| entry.key == *claim).map(|entry| entry.number(0));
+            if owner != run.session(client) || !edits.contains(&Edit::Delete(claim.clone())) {
+                let why =
+                    format!("{client} did not remove {item} together with a claim of its own");
+                report.judge(FIRST_COME, Some(why));
+            }
+        }
+        _ => {}
+    }
+}
+
+impl Backlog {
+    /// Ends the turn of a producer whose item is in the queue. An item from before the faults healed must be processed.
+    fn add(&mut self, producer: NodeId, run: &mut Run) {
+        run.progress.end_turn(producer);
+        let added = self.added.entry(producer).or_default();
+        *added += 1;
+
+        let name = format!("item {added} of {producer}");
+        if !run.progress.has_healed() && !self.processed.contains(&name) {
+            self.waiting.insert(name);
+        }
+    }
+}
+
 impl Check for Backlog {
+    /// Follows each item from its producer until it is processed and removed.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
-        let keys = run.last_read(client);
         match seen {
-            Observation::Call(Call::Edit(_, edits)) => match &edits[..] {
-                [Edit::Create(..), ..] => {
-                    let why =
-                        || format!("{client} added an item to a queue that already had {CAPACITY}");
-                    report.judge(WITHIN_LIMIT, (items(keys).count() >= CAPACITY).then(why));
-                }
-                [.., Edit::Ephemeral(claim, _)] => {
-                    let mut claims = items(keys).map(|item| item.key.replace("item", "claim"));
-                    let oldest = claims.find(|claim| keys.iter().all(|entry| entry.key != *claim));
-                    let why = || {
-                        format!("{client} created {claim}, which is not for the oldest free item")
-                    };
-                    report.judge(FIRST_COME, (oldest.as_ref() != Some(claim)).then(why));
-                }
-                [Edit::Check(claim, _), .., Edit::Delete(item)] => {
-                    let owner =
-                        keys.iter().find(|entry| entry.key == *claim).map(|entry| entry.number(0));
-                    if owner != run.session(client) || !edits.contains(&Edit::Delete(claim.clone()))
-                    {
-                        let why = format!(
-                            "{client} did not remove {item} together with a claim of its own"
-                        );
-                        report.judge(FIRST_COME, Some(why));
-                    }
-                }
-                _ => {}
-            },
+            Observation::Call(Call::Edit(_, edits)) => judge_edits(client, edits, run, report),
+
             // A conflict means that an earlier attempt has added the item.
             Observation::Result(
                 Call::Edit(_, edits),
@@ -63,21 +83,19 @@ impl Check for Backlog {
                 if let [Edit::Create(..), ..] = &edits[..]
                     && run.session(client).is_some()
                 {
-                    run.progress.end_turn(client);
-                    let added = self.added.entry(client).or_default();
-                    *added += 1;
-                    let name = format!("item {added} of {client}");
-                    if !run.progress.has_healed() && !self.processed.contains(&name) {
-                        self.waiting.insert(name);
-                    }
+                    self.add(client, run);
                 }
                 run.progress.attempt(client);
+
+                // A consumer has completed its work when the item is removed.
                 if *result == CallResult::Done
                     && matches!(edits.last(), Some(Edit::Delete(key)) if key.starts_with(ITEM))
                 {
                     run.progress.complete(client);
                 }
             }
+
+            // An item may be processed again after its consumer has failed.
             Observation::Note(Note::Processes(name)) => {
                 self.waiting.remove(name);
                 if !self.processed.insert(name.clone()) {

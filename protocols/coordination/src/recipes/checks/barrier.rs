@@ -17,23 +17,29 @@ pub struct Barrier {
 }
 
 impl Check for Barrier {
+    /// Follows the members through their rounds, and judges when each starts and leaves.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         let Observation::Note(note) = seen else { return };
         let round = self.arrived.get(&client).copied().unwrap_or(0);
+
         match *note {
             Note::Arrives(_) => {
                 let round = round + 1;
                 self.arrived.insert(client, round);
                 self.busy.insert(client, round);
             }
+
+            // A member may start only when all members have arrived.
             Note::Starts(..) => {
                 self.working.insert(client);
                 let is_missing = |member: &NodeId| self.arrived.get(member) < Some(&round);
                 let missing = (0..run.workers).map(NodeId::client).find(is_missing);
                 let why =
-                    |other| format!("{client} started round {round} before {other} had arrived");
+                    |member| format!("{client} started round {round} before {member} had arrived");
                 report.judge(ALL_TOGETHER, missing.map(why));
             }
+
+            // A member that has finished or lost its session no longer keeps the others from leaving.
             Note::Finishes(_) | Note::LosesSession => {
                 self.busy.remove(&client);
                 if !self.working.remove(&client) && *note != Note::LosesSession {
@@ -43,11 +49,15 @@ impl Check for Barrier {
                     report.judge(ALL_TOGETHER, Some(why));
                 }
             }
+
+            // A member may leave only when no member is busy in this round or an earlier one.
             Note::Departs(_) => {
-                let busy = self.busy.iter().find(|(_, its)| **its <= round);
-                let why =
-                    |(other, _)| format!("{client} left round {round} before {other} had finished");
+                let busy = self.busy.iter().find(|(_, busy_in)| **busy_in <= round);
+                let why = |(member, _)| {
+                    format!("{client} left round {round} before {member} had finished")
+                };
                 report.judge(ALL_TOGETHER, busy.map(why));
+
                 report.complete(true);
                 if round > self.completed {
                     self.completed = round;

@@ -53,8 +53,10 @@ impl Config {
 }
 
 impl Check for Config {
+    /// Follows each version from its publication to its use.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
+            // The publisher sends a version, and the service acknowledges it.
             Observation::Result(call, _, CallResult::Done) => {
                 let Some((version, for_all)) = published(call) else { return };
                 self.stored[usize::from(for_all)] = Some(version.clone());
@@ -67,20 +69,24 @@ impl Check for Config {
                     self.published.insert(version.clone(), report.now());
                 }
             }
+
+            // A client reads the configuration.
             Observation::Result(Call::List(_, folder), _, CallResult::Found(_, keys))
                 if folder.starts_with(FOLDER) =>
             {
                 self.read.extend(keys.first().map(|host| (client, host.value.clone())));
             }
+
+            // A client uses a configuration. In a staged release, only the canary may get a harmful one.
             Observation::Note(Note::Uses(values)) => {
                 report.judge(WHOLE_CONFIG, self.mistake(client, values));
                 let Some(version) = values.first() else { return };
                 if run.load.staged && client.index() != 1 && version.ends_with(HARMFUL) {
-                    report.judge(
-                        SAFE_ROLLOUT,
-                        Some(format!("{client} used \"{version}\", which only the canary may get")),
-                    );
+                    let why = format!("{client} used \"{version}\", which only the canary may get");
+                    report.judge(SAFE_ROLLOUT, Some(why));
                 }
+
+                // Only a change of the client's version counts for the measures.
                 if self.used.insert(client, version.clone()).as_ref() == Some(version) {
                     return;
                 }
@@ -103,7 +109,7 @@ impl Check for Config {
             self.behind(&self.stored, run).into_iter().find(|&(client, _)| {
                 run.progress.runs(client)
                     && !run.progress.has_completed(client)
-                    && unsent.iter().any(|one| one.0 == client)
+                    && unsent.iter().any(|(behind, _)| *behind == client)
             })?;
         Some(format!("{client} did not get version \"{version}\""))
     }

@@ -26,6 +26,7 @@ pub fn see(client: NodeId, seen: Observation<'_>, run: &mut Run) {
         }
         _ => return,
     };
+
     if ends_turn {
         run.progress.end_turn(client);
     }
@@ -43,11 +44,13 @@ pub fn missing(Run { load, progress, .. }: &Run) -> Option<String> {
         Recipe::RateLimit => progress.any("get a permit"),
         Recipe::Orders => progress.any("process an order"),
         // A leader keeps the lock after its last task.
-        Recipe::Election if progress.all().all(|one| progress.owes(one) || !progress.runs(one)) => {
+        Recipe::Election
+            if progress.all().all(|client| progress.owes(client) || !progress.runs(client)) =>
+        {
             progress.any("lead and execute a task")
         }
         // A round needs all members.
-        Recipe::Barrier if progress.all().all(|one| progress.owes(one)) => {
+        Recipe::Barrier if progress.all().all(|client| progress.owes(client)) => {
             progress.each("complete a round")
         }
         _ => None,

@@ -26,6 +26,7 @@ pub struct Group {
 const BUSY: u32 = 100;
 
 impl Check for Group {
+    /// Judges the messages that a member delivers, and the views in which it publishes.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
             Observation::Note(Note::Delivers(_, text)) => {
@@ -33,15 +34,17 @@ impl Check for Group {
                 self.count(client, text, run);
             }
             Observation::Watch(_) => drop(self.in_a_row.remove(&client)),
+
+            // A member publishes a message or a new view.
             Observation::Call(Call::Edit(_, edits)) => {
                 let [Edit::Create(_, text) | Edit::Put(_, text)] = &edits[..] else { return };
                 run.progress.attempt(client);
                 if self.views.get(&client) == Some(text) {
-                    report.judge(
-                        TRUE_VIEWS,
-                        Some(format!("{client} published the current view again")),
-                    );
+                    let why = format!("{client} published the current view again");
+                    report.judge(TRUE_VIEWS, Some(why));
                 }
+
+                // The view must name the members that the client has read, and the client must be one of them.
                 let view =
                     if text.starts_with(VIEW) { Some(text) } else { self.views.get(&client) };
                 let named: VecSet<&str> =
@@ -92,12 +95,17 @@ impl Group {
     fn deliver(&mut self, client: NodeId, text: &String, report: &mut Report) {
         let place = self.delivered.entry(client).or_default();
         let wrong = match self.sequence.get(*place) {
-            Some((first, other)) => {
+            // Another member has delivered this place of the sequence before.
+            Some((first, member)) => {
                 let why = || {
-                    format!("{client} delivered \"{text}\" where {other} had delivered \"{first}\"")
+                    format!(
+                        "{client} delivered \"{text}\" where {member} had delivered \"{first}\""
+                    )
                 };
                 (first != text).then(why)
             }
+
+            // This member is the first, so it extends the sequence.
             None => {
                 let is_view = text.starts_with(VIEW);
                 report.count("view-changes", is_view);
@@ -114,6 +122,7 @@ impl Group {
                 is_copy.then(|| format!("{client} delivered \"{text}\" twice"))
             }
         };
+
         *place += 1;
         report.complete(!text.starts_with(VIEW));
         report.judge(SAME_MESSAGES, wrong);

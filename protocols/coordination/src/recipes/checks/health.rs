@@ -23,11 +23,14 @@ struct Instance {
 }
 
 impl Check for Health {
+    /// Counts the health checks of each instance, and judges when its registrar removes it.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
             Observation::Heard(from, Note::Healthy) => {
                 self.0.entry(from).or_default().unanswered = 0
             }
+
+            // A registrar sends a health check.
             Observation::Sent(to, Note::Probe) => {
                 let instance = self.0.entry(to).or_default();
                 let missed = instance.unanswered;
@@ -35,6 +38,8 @@ impl Check for Health {
                 instance.registrar = client;
                 instance.checks_after_faults += u32::from(run.progress.has_healed());
                 instance.has_failed |= missed >= MISSES;
+
+                // If it is not busy with a request, it must have removed an instance that missed too many.
                 let Some(session) = run.session(client) else { return };
                 let is_listed = run
                     .last_read(client)
@@ -48,6 +53,8 @@ impl Check for Health {
                 };
                 report.judge(HEALTH_CHECKED, (missed > MISSES && is_listed && is_idle).then(why));
             }
+
+            // A registrar may remove only a failed instance. A registration clears an earlier failure.
             Observation::Call(Call::Edit(_, edits)) => {
                 for edit in edits {
                     let (Edit::Delete(key) | Edit::Create(key, _) | Edit::Ephemeral(key, _)) = edit
@@ -74,9 +81,13 @@ impl Check for Health {
 
     /// A new session also starts a health check, which must not hide that the regular ones have stopped.
     fn missing(&self, Run { progress, .. }: &Run) -> Option<String> {
-        let is_owed = |one: &Instance| one.checks_after_faults < 2 && progress.runs(one.registrar);
-        let (name, instance) =
-            self.0.iter().find(|(_, one)| one.registrar.is_client() && is_owed(one))?;
+        let is_owed = |instance: &Instance| {
+            instance.checks_after_faults < 2 && progress.runs(instance.registrar)
+        };
+        let (name, instance) = self
+            .0
+            .iter()
+            .find(|(_, instance)| instance.registrar.is_client() && is_owed(instance))?;
         Some(format!("{} did not go on checking the health of {name}", instance.registrar))
     }
 }

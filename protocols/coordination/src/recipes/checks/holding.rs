@@ -54,12 +54,15 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
     fn start(&mut self, clients: &ClientSettings<Load>, _: &Settings) {
         self.recipe = Some(clients.load.recipe);
     }
+    /// Follows the writers and readers of the lock, and the tasks that they execute.
     fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {
         self.lock.see(act);
         for effect in act.effects {
             match effect {
                 ClientEffect::Claim(Fact::Enters { .. }) => self.enter(act.client, false),
                 ClientEffect::Claim(Fact::Leaves { .. }) => drop(self.holders.remove(&act.client)),
+
+                // Readers report their access in notes.
                 ClientEffect::Ask { request, .. } => match (&request.op, self.recipe) {
                     (Op::Note(Note::Shares(_)), Some(Recipe::SharedLock)) => {
                         self.enter(act.client, true)
@@ -75,6 +78,8 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
                     },
                     _ => {}
                 },
+
+                // A task is a write with a fencing token. A repeated answer is no new write.
                 ClientEffect::Reply { id, reply: Reply::Task(next) } => {
                     if let ClientCause::Request(request) = act.cause
                         && let Op::Task(Task { number: Some(_), token: Some(token) }) = request.op

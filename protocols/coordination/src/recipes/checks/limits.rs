@@ -12,9 +12,11 @@ pub struct Limits {
 }
 
 impl Check for Limits {
+    /// Counts the clients with shared access, and compares this with the permits of a semaphore.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
             Observation::Outside(true) => report.complete(true),
+
             Observation::Note(Note::Shares(_)) => {
                 self.sharers.insert(client);
                 report.peak("most-holders", self.sharers.len());
@@ -24,6 +26,8 @@ impl Check for Limits {
                     self.sharers.len() as u64,
                     |client, holders| format!("{client} gets shared access, as holder {holders}"),
                 );
+
+                // A shared lock has no limit.
                 if run.load.recipe != Recipe::Semaphore {
                     return;
                 }
@@ -37,6 +41,7 @@ impl Check for Limits {
                 };
                 report.judge(WITHIN_LIMIT, (self.sharers.len() > permits as usize).then(why));
             }
+
             Observation::Note(Note::Releases) => report.complete(self.sharers.remove(&client)),
             Observation::Crashed => _ = self.sharers.remove(&client),
             _ => {}

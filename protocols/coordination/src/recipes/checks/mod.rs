@@ -136,6 +136,7 @@ impl Checks {
         let load = clients.load.clone();
         let workers = participants(clients, settings).saturating_sub(1);
         let work = load.work.to * if load.recipe == Recipe::ReentrantLock { 2 } else { 1 };
+
         let mut progress = Progress::new(clients, settings, workers, load.expiry, work);
         progress.deadline += match load.recipe {
             Recipe::Queue => progress.turn * backlog::CAPACITY as u64,
@@ -148,6 +149,7 @@ impl Checks {
             Recipe::Group => (clients.persists_from - Time::ZERO) * (2 * u64::from(workers)),
             _ => Span::ZERO,
         };
+
         let mut all = Checks { checks: checks_of(load.recipe), ..Checks::default() };
         all.run = Run { load, workers, progress, reads: VecMap::new() };
         all.report.complete(false);
@@ -185,11 +187,10 @@ impl Checks {
     ) {
         let is_old = self.watches.get(&client).is_some_and(|(_, first)| number < *first);
         if is_old && reads && *result == CallResult::Changed {
-            self.report.judge(
-                TRUE_EVENTS,
-                Some(format!("{client} was woken by a watch that it had closed")),
-            );
+            let why = format!("{client} was woken by a watch that it had closed");
+            self.report.judge(TRUE_EVENTS, Some(why));
         }
+
         if self.watches.get(&client).is_some_and(|(_, first)| number >= *first)
             && let Some((watch, _)) = self.watches.remove(&client)
             && *result == CallResult::Changed
@@ -228,26 +229,30 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
         self.run.progress.allow_pauses(self.backoff);
         self.run.progress.sessions.habits = sessions.habits;
     }
+    /// Translates a step of a client into observations, and shows them to the checks of its recipe.
     fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {
         self.report.advance(act.at, act.number);
         self.run.progress.sessions.see(act);
+
+        // The client may have received the notification of a watch, or a message of another worker.
         match (act.cause, act.answered) {
             (ClientCause::Answer(Answer::Done(Reply::Call(result))), Some((_, id)))
                 if id.number < FIRST_RENEWAL =>
             {
-                let calls = |one: &_| {
+                let reads = |effect: &_| {
                     matches!(
-                        one,
+                        effect,
                         ClientEffect::Invoke { op: Op::Call(Call::List(..) | Call::Get(..)), .. }
                     )
                 };
-                self.notify(id, result, act.effects.iter().any(calls))
+                self.notify(id, result, act.effects.iter().any(reads))
             }
             (ClientCause::Request(Request { id, op: Op::Note(note), .. }), _) => {
                 self.show(act.client, Observation::Heard(id.client, note))
             }
             _ => {}
         }
+
         for effect in act.effects {
             match effect {
                 ClientEffect::Claim(fact) => self.show(act.client, Observation::Claim(fact)),
@@ -257,6 +262,8 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
                     self.show(act.client, Observation::Call(call));
                 }
                 ClientEffect::Return { id, ending } => self.end(*id, ending),
+
+                // The outside system has executed a task for the client that sent the request.
                 ClientEffect::Reply { id, reply: Reply::Task(Some(_)) } => {
                     if let ClientCause::Request(request) = act.cause
                         && let Op::Task(Task { number: Some(number), .. }) = request.op
@@ -272,7 +279,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
         self.report.set_time(step.at);
         self.run.progress.sessions.fault(step);
         if step.kind.is_crash() && step.phase == FaultPhase::Strikes {
-            for &client in step.hit.iter().filter(|one| one.is_client()) {
+            for &client in step.hit.iter().filter(|node| node.is_client()) {
                 self.watches.remove(&client);
                 self.show(client, Observation::Crashed);
             }

@@ -58,19 +58,23 @@ impl Once {
 }
 
 impl Check for Once {
+    /// Follows tasks, orders and items, and finds those that are skipped, repeated or lost.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
+            // Tasks have consecutive numbers, so a higher number means that one was skipped.
             Observation::Task(number, request) if self.requests.insert(request) => {
                 let next = self.completed.len() as u64;
-                let why = || {
-                    format!("{client} executed task {number}, but task {next} was never executed")
-                };
                 if number > next {
-                    report.judge(EACH_ONCE, Some(why()));
+                    let why = format!(
+                        "{client} executed task {number}, but task {next} was never executed"
+                    );
+                    report.judge(EACH_ONCE, Some(why));
                 }
                 let again = self.complete(&format!("task {number}"), client, report);
                 report.count("done-twice", again);
             }
+
+            // Remember which item a key holds, because its deletion completes the item.
             Observation::Call(Call::Edit(_, edits)) => {
                 if let [Edit::Create(key, name), ..] = &edits[..]
                     && key.starts_with(queue::ITEM)
@@ -81,18 +85,19 @@ impl Check for Once {
             Observation::Result(Call::Edit(_, edits), _, CallResult::Done) => {
                 edits.iter().for_each(|edit| self.edited(edit, client, run, report));
             }
+
             Observation::Note(Note::Processes(name)) => {
                 report.count("done-twice", !self.processed.insert(name.clone()))
             }
+
+            // An item that was removed before it was processed is lost when its consumer fails.
             Observation::Note(Note::LosesSession) => {
                 let Some(name) = self.removed.get(&client) else { return };
-                let why = || {
-                    format!(
-                        "{name} is lost: {client} removed it, and failed before it had processed it"
-                    )
-                };
                 if !self.processed.contains(name) {
-                    report.judge(EACH_ONCE, Some(why()));
+                    let why = format!(
+                        "{name} is lost: {client} removed it, and failed before it had processed it"
+                    );
+                    report.judge(EACH_ONCE, Some(why));
                 }
             }
             _ => {}

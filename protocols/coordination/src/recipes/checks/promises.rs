@@ -44,9 +44,12 @@ pub fn applies(
     let waits = count > 2;
     let watches = !is(Recipe::RateLimit) && !only_reads && waits;
     let has_permits = is(Recipe::Semaphore) || is(Recipe::RateLimit);
+
+    // Each row has some properties, and whether this load promises them.
     let rows: &[(&[Property], bool)] = &[
         (&[PROGRESS, SESSIONS_KEPT, TIMELY_EXPIRY], true),
         (&[TRUE_EVENTS, WATCHES_FIRE], watches),
+        // Locks, and the recipes that build on them.
         (&[MUTUAL_EXCLUSION], has_tokens || only_reads || is(Recipe::Orders)),
         (&[FENCED], has_tokens && (load.fenced || !is(Recipe::Election))),
         (&[FIRST_COME], has_tokens || is(Recipe::Orders) || is(Recipe::Queue)),
@@ -54,6 +57,7 @@ pub fn applies(
         (&[NO_ORPHANS], has_tokens || only_reads || is(Recipe::Semaphore)),
         (&[WITHIN_LIMIT], has_permits || is(Recipe::Queue)),
         (&[NO_NEEDLESS_WAIT], has_permits || is(Recipe::SharedLock) && load.readers.0 > 0),
+        // The guarantees of single recipes.
         (&[EACH_ONCE], is(Recipe::Election) || is(Recipe::Orders) || is(Recipe::Queue)),
         (&[ALL_TOGETHER], is(Recipe::Barrier)),
         (&[WHOLE_CONFIG, SAFE_ROLLOUT], is(Recipe::Config)),
@@ -61,5 +65,6 @@ pub fn applies(
         (&[HEALTH_CHECKED], is(Recipe::Registry) && load.polls()),
         (&[SAME_MESSAGES, TRUE_VIEWS], is(Recipe::Group)),
     ];
+
     rows.iter().any(|(properties, applies)| *applies && is_one_of(property, properties))
 }

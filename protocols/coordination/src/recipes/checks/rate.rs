@@ -16,14 +16,22 @@ pub struct Rate {
 }
 
 impl Check for Rate {
+    /// Counts the permits of the current window, and judges each request that a client admits or refuses.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         let limit = run.load.permits;
         let period = run.load.period;
-        if report.now().0 / period.0 > self.window {
-            (self.window, self.admitted, self.taken) = (report.now().0 / period.0, 0, 0);
+
+        // Each window starts with all of its permits.
+        let window = report.now().0 / period.0;
+        if window > self.window {
+            self.window = window;
+            self.admitted = 0;
+            self.taken = 0;
         }
+
         let is_in_time = self.asked.get(&client) == Some(&self.window);
         match seen {
+            // A client reads, and then asks for a permit. This counts only if both are in the same window.
             Observation::Result(Call::Get(..), ..) => drop(self.asked.insert(client, self.window)),
             Observation::Call(Call::Edit(..)) if is_in_time => self.taken += 1,
             Observation::Result(Call::Edit(..), _, CallResult::Conflict) if is_in_time => {
@@ -32,11 +40,13 @@ impl Check for Rate {
             Observation::Result(Call::Edit(..), _, CallResult::Done) if !is_in_time => {
                 run.progress.setback(client)
             }
+
             Observation::Note(Note::Admits(..)) => {
                 self.admitted += 1;
                 let count = self.admitted;
                 report.complete(true);
                 report.count("throttled", false);
+
                 let why = || {
                     format!(
                         "{client} sent request {count} in a window of {period}, but the limit is {limit}"
@@ -44,12 +54,15 @@ impl Check for Rate {
                 };
                 report.judge(WITHIN_LIMIT, (count > limit).then(why));
                 report.judge(NO_NEEDLESS_WAIT, None);
+
                 if count == limit {
                     report.highlight("full windows", client, limit.into(), |client, limit| {
                         format!("{client} uses permit {limit}, the last of this window")
                     });
                 }
             }
+
+            // A client may refuse a request only if all permits are taken.
             Observation::Note(Note::Throttles) => {
                 report.count("throttled", true);
                 let taken = self.taken;

@@ -51,10 +51,74 @@ fn expected(run: &Run) -> impl Iterator<Item = (NodeId, bool)> {
     })
 }
 
+impl Registry {
+    /// Judges a list of instances that a client asked for at `asked`, and notes what has changed in the registry.
+    fn see_list(
+        &mut self,
+        client: NodeId,
+        asked: Time,
+        (revision, keys): (u64, &[Entry]),
+        run: &Run,
+        report: &mut Report,
+    ) {
+        // The list must not contain an entry whose session had ended before the request.
+        let dead = keys.iter().find_map(|entry| {
+            let (_, session) = owners(&entry.key)?;
+            let end = self.closed.get(&session).filter(|end| **end < asked)?.short();
+            Some(format!("{client} found {}, whose session had ended by {end}", entry.key))
+        });
+        report.judge(NO_DEAD_ENTRIES, dead);
+
+        if revision > self.listed.0 {
+            let (_, old) = std::mem::replace(&mut self.listed, (revision, instances(keys)));
+            report.highlight_members(&old, &self.listed.1);
+        }
+
+        // After the faults, `progress` requires that the chooser sees each instance in its true state once.
+        let [chooser, _] = chooser_and_caller(run);
+        if client == chooser && run.progress.has_healed() {
+            let listed = instances(keys);
+            let right =
+                expected(run).filter(|(instance, is_up)| listed.contains(instance) == *is_up);
+            self.settled.extend(right.map(|(instance, _)| instance));
+        }
+
+        // Measure how long each paused instance stayed in the registry.
+        self.paused.retain(|paused, since| {
+            let is_listed = self.listed.1.contains(paused);
+            if !is_listed {
+                report.time_since("removal-time", *since);
+            }
+            is_listed
+        });
+    }
+
+    /// Measures a call that has ended. It has succeeded only if the caller says so and its answer has arrived.
+    fn end_call(
+        &mut self,
+        client: NodeId,
+        reports_success: bool,
+        run: &mut Run,
+        report: &mut Report,
+    ) {
+        let served = self.call.take().filter(|(.., is_served)| *is_served && reports_success);
+        let took = served.map(|(_, since, _)| report.now() - since);
+        if took.is_some() {
+            run.progress.complete(client);
+        }
+
+        report.complete(took.is_some());
+        report.count("failed-calls", took.is_none());
+        report.samples("call-time").extend(took.map(|took| took.0));
+    }
+}
+
 impl Check for Registry {
+    /// Follows the calls to instances, and the lists from which these instances are chosen.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         let [chooser, caller] = chooser_and_caller(run);
         match seen {
+            // A call starts at the caller. The chooser must send it to an instance from its last list.
             Observation::Sent(to, Note::Call(_, number)) => {
                 if client == caller {
                     self.call = Some((*number, report.now(), false));
@@ -65,10 +129,8 @@ impl Check for Registry {
                             "{client} called {to}, which was not in the last list that it had received"
                         )
                     };
-                    report.judge(
-                        NO_DEAD_ENTRIES,
-                        (!instances(run.last_read(client)).contains(&to)).then(why),
-                    );
+                    let is_listed = instances(run.last_read(client)).contains(&to);
+                    report.judge(NO_DEAD_ENTRIES, (!is_listed).then(why));
                 }
             }
             Observation::Heard(_, Note::Served(_, number)) if client == caller => {
@@ -77,6 +139,8 @@ impl Check for Registry {
                     _ => run.progress.setback(client),
                 }
             }
+
+            // Later lists must show that a session has ended, or that an instance has stopped.
             Observation::Result(Call::Close(session), ..) => {
                 self.closed.insert(*session, report.now());
             }
@@ -84,50 +148,14 @@ impl Check for Registry {
                 self.paused.entry(client).or_insert(report.now());
             }
             Observation::Paused(false) => drop(self.paused.remove(&client)),
+
             Observation::Result(
                 Call::List(_, folder),
                 since,
                 CallResult::Found(revision, keys),
-            ) if folder == FOLDER => {
-                let dead = keys.iter().find_map(|entry| {
-                    let end = self
-                        .closed
-                        .get(&owners(&entry.key)?.1)
-                        .filter(|end| **end < since)?
-                        .short();
-                    Some(format!("{client} found {}, whose session had ended by {end}", entry.key))
-                });
-                report.judge(NO_DEAD_ENTRIES, dead);
-                if *revision > self.listed.0 {
-                    let old = std::mem::replace(&mut self.listed, (*revision, instances(keys)));
-                    report.highlight_members(&old.1, &self.listed.1);
-                }
-                if client == chooser && run.progress.has_healed() {
-                    let listed = instances(keys);
-                    self.settled.extend(
-                        expected(run)
-                            .filter(|(one, is_up)| listed.contains(one) == *is_up)
-                            .map(|one| one.0),
-                    );
-                }
-                self.paused.retain(|paused, since| {
-                    let is_listed = self.listed.1.contains(paused);
-                    if !is_listed {
-                        report.time_since("removal-time", *since);
-                    }
-                    is_listed
-                });
-            }
+            ) if folder == FOLDER => self.see_list(client, since, (*revision, keys), run, report),
             Observation::Note(Note::Called(reported)) => {
-                let served =
-                    self.call.take().filter(|(.., is_served)| *is_served && reported.is_some());
-                let took = served.map(|(_, since, _)| report.now() - since);
-                if took.is_some() {
-                    run.progress.complete(client);
-                }
-                report.complete(took.is_some());
-                report.count("failed-calls", took.is_none());
-                report.samples("call-time").extend(took.map(|took| took.0));
+                self.end_call(client, reported.is_some(), run, report)
             }
             _ => {}
         }
@@ -139,8 +167,9 @@ impl Check for Registry {
             return None;
         }
         let listed = instances(run.last_read(chooser));
-        let wrong = expected(run)
-            .find(|(one, is_up)| listed.contains(one) != *is_up && !self.settled.contains(one));
+        let wrong = expected(run).find(|(instance, is_up)| {
+            listed.contains(instance) != *is_up && !self.settled.contains(instance)
+        });
         if let Some((instance, is_up)) = wrong {
             let verb = if is_up { "discover" } else { "drop" };
             return Some(format!("{chooser} did not {verb} the instance {instance}"));

@@ -36,24 +36,25 @@ impl Rollout {
             return None;
         }
         let (last, is_reported) = self.trial.replace((version.clone(), false))?;
-        let is_settled =
-            self.stored[1].is_some() && self.stored.iter().flatten().all(|one| *one == self.good);
+        let is_settled = self.stored[1].is_some()
+            && self.stored.iter().flatten().all(|stored| *stored == self.good);
         (!is_reported || !is_settled)
             .then(|| format!("before \"{last}\" was promoted or rolled back"))
     }
 }
 
 impl Check for Rollout {
+    /// Follows each version from its trial to its release or its rollback.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
             Observation::Call(call) => {
                 let Some((version, for_all)) = published(call) else { return };
                 let wrong = self.publish(version, for_all && run.load.staged);
-                report.judge(
-                    SAFE_ROLLOUT,
-                    wrong.map(|how| format!("{client} published \"{version}\" {how}")),
-                );
+                let why = wrong.map(|how| format!("{client} published \"{version}\" {how}"));
+                report.judge(SAFE_ROLLOUT, why);
             }
+
+            // The service has stored a version. Only a change counts as progress.
             Observation::Result(call, _, CallResult::Done) => {
                 let Some((version, for_all)) = published(call) else { return };
                 let old = self.stored[usize::from(for_all)].replace(version.clone());
@@ -62,6 +63,7 @@ impl Check for Rollout {
                 if old.as_ref() == Some(version) {
                     return;
                 }
+
                 run.progress.complete(client);
                 if old.is_some_and(|old| old.ends_with(HARMFUL)) && *version == self.good {
                     report.highlight("roll-backs", client, number, |client, number| {
@@ -73,6 +75,8 @@ impl Check for Rollout {
                     });
                 }
             }
+
+            // The publisher reads the canary's report. A harmless version is good once it is reported.
             Observation::Result(Call::Get(..), _, CallResult::Found(_, found)) => {
                 let Some((version, is_reported)) = &mut self.trial else { return };
                 *is_reported |= found.first().is_some_and(|entry| entry.value == *version);

@@ -3,7 +3,7 @@
 use super::{Call, CallResult, Check, Note, Observation, Report, Run};
 use crate::properties::queue::QueueCheck;
 use crate::properties::{FIRST_COME, NO_NEEDLESS_WAIT};
-use crate::recipes::coordinator::{Edit, Until};
+use crate::recipes::coordinator::{Edit, Entry, Until};
 use crate::recipes::load::Recipe;
 use crate::recipes::programs::mutex::FOLDER;
 use sim_core::{Fact, NodeId, VecMap};
@@ -30,13 +30,41 @@ impl Default for Waiting {
     }
 }
 
+/// The entry with this key, if the list has it.
+fn find<'a>(entries: &'a [Entry], key: &str) -> Option<&'a Entry> {
+    entries.iter().find(|entry| entry.key == key)
+}
+
+/// `no-needless-wait`: judges a watch that a client opens, by the keys that it has last read.
+fn judge_wait(client: NodeId, until: &Until, is_reader: bool, run: &Run, report: &mut Report) {
+    let read = run.last_read(client);
+    match until {
+        // A reader waits only for a writer.
+        Until::Changed(key) if is_reader => {
+            let why = |_| format!("the reader {client} waited for {key}, which is a reader, too");
+            let reader = find(read, key).filter(|watched| watched.value == "reader");
+            report.judge(NO_NEEDLESS_WAIT, reader.map(why));
+        }
+
+        // A client of a semaphore waits only if all permits are taken.
+        Until::Children(_) => {
+            let permits = run.load.permits as usize;
+            let taken = read.len();
+            let why =
+                || format!("{client} waited although only {taken} of {permits} permits were taken");
+            report.judge(NO_NEEDLESS_WAIT, (taken < permits).then(why));
+        }
+        _ => {}
+    }
+}
+
 impl Check for Waiting {
+    /// Follows a client through the queue of the lock: it joins, lists the queue, waits, wakes up and enters.
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         let (own, is_reader) =
             self.keys.get(&client).map_or(("", false), |(key, is_reader)| (key, *is_reader));
         let read = run.last_read(client);
-        let permits = run.load.permits as usize;
-        let entry = |key: &str| read.iter().find(|entry| entry.key == key);
+
         match seen {
             Observation::Call(Call::Edit(session, edits)) => {
                 if let [Edit::Ephemeral(key, mode)] = &edits[..] {
@@ -44,52 +72,39 @@ impl Check for Waiting {
                     self.keys.insert(client, (key.clone(), mode == "reader"));
                 }
             }
+
+            // The revision that created the client's key is its place in the queue. Each place is good for one turn.
             Observation::Claim(Fact::Enters { .. }) => {
-                let Some(place) = entry(own).map(|own| own.created) else { return };
+                let Some(place) = find(read, own).map(|own| own.created) else { return };
                 self.queue.enter(client, place, report);
                 if self.places.insert(client, place) == Some(place) {
-                    report.judge(
-                        FIRST_COME,
-                        Some(format!("{client} took another turn without releasing the lock")),
-                    );
+                    let why = format!("{client} took another turn without releasing the lock");
+                    report.judge(FIRST_COME, Some(why));
                 }
             }
+
+            // `no-herd`: the end of a key, or a free permit, must wake only one client that needs it alone.
             Observation::Woken(Until::Changed(key))
                 if !is_reader && run.load.recipe != Recipe::Orders =>
             {
                 self.queue.wake(client, key, report)
             }
             Observation::Woken(Until::Children(_)) => {
-                let Some(newest) = read.get(permits - 1) else { return };
-                self.queue.wake(
-                    client,
-                    &format!("a permit after revision {}", newest.created),
-                    report,
-                );
+                let Some(newest) = read.get(run.load.permits as usize - 1) else { return };
+                let permit = format!("a permit after revision {}", newest.created);
+                self.queue.wake(client, &permit, report);
             }
-            Observation::Watch(Until::Changed(key)) if is_reader => {
-                let why =
-                    |_| format!("the reader {client} waited for {key}, which is a reader, too");
-                report.judge(
-                    NO_NEEDLESS_WAIT,
-                    entry(key).filter(|other| other.value == "reader").map(why),
-                );
-            }
-            Observation::Watch(Until::Children(_)) => {
-                let why = || {
-                    format!(
-                        "{client} waited although only {} of {permits} permits were taken",
-                        read.len()
-                    )
-                };
-                report.judge(NO_NEEDLESS_WAIT, (read.len() < permits).then(why));
-            }
+
+            Observation::Watch(until) => judge_wait(client, until, is_reader, run, report),
             Observation::Note(Note::Shares(_)) => report.judge(NO_NEEDLESS_WAIT, None),
+
+            // `no-orphans` needs the session of each place in the queue.
             Observation::Result(Call::List(_, folder), _, CallResult::Found(_, queue))
                 if folder == FOLDER =>
             {
-                let places =
-                    queue.iter().filter_map(|one| Some((*self.sessions.get(&one.key)?, &one.key)));
+                let places = queue
+                    .iter()
+                    .filter_map(|entry| Some((*self.sessions.get(&entry.key)?, &entry.key)));
                 self.queue.list(places, report);
             }
             _ => {}

@@ -21,9 +21,11 @@ impl Coordinator for Store {
             Call::List(_, ref folder) => StoreOp::Range { keys: all_in(folder), at: 0 },
             Call::Edit(lease, ref edits) => transaction(lease, edits),
         });
+
         if revision.is_multiple_of(RETENTION) {
             self.apply(&StoreOp::Compact { revision: revision - RETENTION });
         }
+
         match result {
             StoreResult::Lease(lease) => CallResult::Opened(lease),
             StoreResult::WasAlive(false) => CallResult::Expired,

@@ -11,7 +11,9 @@ impl Coordinator for Tree {
     const EDITS_NEED_SESSION: bool = true;
     const IS_SPECIFIED: bool = true;
 
+    /// Executes a call of a recipe on the tree.
     fn call(&mut self, call: &Call) -> CallResult {
+        // Translate the call into an operation. Missing folders are created first.
         let ask = |session, what| TreeOp::Ask { session, what };
         let op = match *call {
             Call::Open(timeout) => TreeOp::Connect { timeout },
@@ -28,6 +30,8 @@ impl Coordinator for Tree {
                 ask(session, Ask::Edit(edits.collect()))
             }
         };
+
+        // Execute the operation, and translate its result back.
         let TreeReply { zxid, result } = self.apply(&op);
         match (call, result) {
             (_, TreeResult::Connected(session)) => CallResult::Opened(session),

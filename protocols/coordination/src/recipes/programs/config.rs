@@ -36,12 +36,16 @@ enum Stage {
 }
 
 impl Publisher {
+    /// Advances the release of a version to its next stage, and sends the request of this stage.
     pub fn on(&mut self, event: Event<'_>, api: &mut Api<'_>) {
         let first = if api.load.staged { CANARY } else { FOLDER };
+
         match (self.stage.clone(), event) {
             (_, Event::Lost) => return,
             (Stage::Resting, Event::Alarm) => self.stage = self.draft(api),
             (Stage::Trying(version), Event::Done) => self.stage = Stage::Waiting(version),
+
+            // Wait for the canary's report on this version.
             (Stage::Waiting(_), Event::Found([])) => {
                 return api.watch(Until::Created(REPORT.to_owned()));
             }
@@ -49,6 +53,8 @@ impl Publisher {
                 if report.value != version {
                     return api.watch(Until::Changed(REPORT.to_owned()));
                 }
+
+                // Roll a harmful version back. In a staged release, a good one then goes to all clients.
                 if report.value.ends_with(HARMFUL) {
                     self.stage = Stage::Concluding(first);
                 } else {
@@ -58,9 +64,10 @@ impl Publisher {
                 }
             }
             (Stage::Concluding(_), Event::Done) => self.stage = Stage::Resting,
-            // After every other event, it repeats the request of its stage.
+            // After every other event, the publisher repeats the request of its stage.
             _ => {}
         }
+
         match &self.stage {
             Stage::Resting => api.rest(),
             Stage::Trying(version) => publish(first, version, api),
@@ -102,16 +109,20 @@ pub struct Subscriber {
 }
 
 impl Subscriber {
+    /// Reads the configuration when a watch fires or a poll is due. The canary also reports on each version.
     pub fn on(&mut self, event: Event<'_>, api: &mut Api<'_>) {
         let is_canary = api.me.index() == 1;
         let folder = if is_canary && api.load.staged { CANARY } else { FOLDER };
+
         if matches!(event, Event::Connected | Event::Tick) && api.load.updates != Updates::Push {
             let period = api.load.period;
             // Clients do not poll in step.
             let first = api.rng.within(Default::default(), period);
             api.tick(if matches!(event, Event::Tick) { period } else { first });
         }
+
         match event {
+            // Use the settings, and watch for the next version. The canary tries a new version for a while.
             Event::Found(settings) => {
                 self.is_reading = false;
                 self.apply(settings, api);
@@ -124,15 +135,16 @@ impl Subscriber {
                     api.work();
                 }
             }
+
+            // The canary reports the version that it has tried, or repeats a report whose result is unknown.
             Event::Alarm | Event::Unknown => {
                 self.is_reading = true;
-                api.edit(
-                    self.settings
-                        .first()
-                        .map(|one| Edit::Put(REPORT.to_owned(), one.value.clone())),
-                );
+                let host = self.settings.first();
+                api.edit(host.map(|host| Edit::Put(REPORT.to_owned(), host.value.clone())));
             }
             Event::Lost => self.reported = 0,
+
+            // Every other event starts a read, except a poll while a request is open.
             Event::Tick if self.is_reading => {}
             _ => {
                 self.is_reading = true;
@@ -146,7 +158,7 @@ impl Subscriber {
             self.settings = settings.to_vec();
         }
         if !settings.is_empty() {
-            api.log(Note::Uses(self.settings.iter().map(|one| one.value.clone()).collect()));
+            api.log(Note::Uses(self.settings.iter().map(|entry| entry.value.clone()).collect()));
         }
     }
 }

@@ -59,7 +59,9 @@ impl Mutex {
         }
     }
 
+    /// Advances the lock by an event. Returns the event if it does not concern the lock.
     pub fn on<'a>(&mut self, event: Event<'a>, api: &mut Api<'_>) -> Progress<'a> {
+        // The queue lock is shared with ZooKeeper's workers, and takes its planted bugs as flags.
         let bugs = LockBugs {
             create_retried_blindly: api.has(Bug::CreateRetriedBlindly),
             release_not_repeated: false,
@@ -71,14 +73,19 @@ impl Mutex {
             enters_without_check: api.has(Bug::EntersWithoutCheck),
             own_key_not_checked: api.has(Bug::OwnKeyNotChecked),
         };
+
         match (&self.stage, event) {
             (_, Event::Lost) => {
                 *self = Mutex::default();
                 return Progress::Other(event);
             }
+
+            // The creation or deletion of the client's key has ended. A conflict means that the key exists already.
             (Stage::Joining | Stage::Releasing, Event::Unknown) => self.stage.on_edit(false, bugs),
             (Stage::Joining | Stage::Releasing, Event::Done) => self.stage.on_edit(true, bugs),
             (Stage::Joining, Event::Conflict) => self.stage.on_edit(true, bugs),
+
+            // Only two readers do not conflict with each other.
             (Stage::Listing(_), Event::Found(queue)) => {
                 let places = queue.iter().map(|Entry { key, value, created, .. }| {
                     let conflicts = !self.is_reader || value != READER;
@@ -86,6 +93,7 @@ impl Mutex {
                 });
                 self.stage.on_queue(places.collect(), &self.key(api), bugs);
             }
+
             (Stage::Waiting(_, key), Event::Woken { changed }) => {
                 if changed && !self.is_reader {
                     api.log(Note::Wakes(key.clone()));
@@ -94,6 +102,7 @@ impl Mutex {
             }
             _ => return Progress::Other(event),
         }
+
         self.proceed(api)
     }
 

@@ -79,6 +79,8 @@ impl Consumer {
             let key = claim_key(item);
             keys.iter().find(|entry| entry.key == key)
         };
+
+        // Process an item that this session has claimed.
         let mut claimed = items(keys).filter_map(|item| Some((item, claim(item)?)));
         if let Some((item, own)) = claimed.find(|(_, claim)| claim.number(0) == api.session) {
             let removal = vec![
@@ -88,6 +90,8 @@ impl Consumer {
             ];
             return self.process(item, removal, api);
         }
+
+        // Otherwise claim the oldest free item, or wait for one.
         match items(keys).find(|item| claim(item).is_none()) {
             None => api.watch(Until::Children(FOLDER.to_owned())),
             Some(item) if api.has(Bug::TakesWithoutClaim) => {

@@ -109,6 +109,8 @@ impl Registrar {
             }
             _ => {}
         }
+
+        // Register the healthy instances that are missing, and remove those that have failed.
         let Some(registered) = &self.registered else { return };
         let create = if api.has(Bug::PersistentEntry) { Edit::Create } else { Edit::Ephemeral };
         let edits = self.unanswered.iter().filter_map(|(index, unanswered)| {

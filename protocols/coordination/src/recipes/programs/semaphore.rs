@@ -27,22 +27,29 @@ enum Stage {
 }
 
 impl Worker {
+    /// Advances a turn: the worker takes the lock, adds its key if a permit is free, unlocks, works, and releases.
     pub fn on(&mut self, event: Event<'_>, api: &mut Api<'_>) {
+        // The lock sees each event first.
         let event = match self.mutex.on(event, api) {
             Progress::Locked(_) => return self.count(api),
             Progress::Unlocked => return self.hold(api),
             Progress::Pending => return,
             Progress::Other(event) => event,
         };
+
         match (&self.stage, event) {
             (_, Event::Connected) | (Stage::Releasing, Event::Done) => {
                 self.stage = Stage::Resting;
                 api.rest();
             }
+
+            // A turn starts with the lock.
             (Stage::Resting, Event::Alarm) if api.has(Bug::PermitsCountedUnlocked) => {
                 self.count(api)
             }
             (Stage::Resting, Event::Alarm) => self.mutex.lock(false, api),
+
+            // Under the lock, count the holders until the worker's own key is one of them.
             (Stage::Counting, Event::Found(holders)) => self.on_holders(holders, api),
             (Stage::Counting, Event::Done) => self.mutex.unlock(api),
             (Stage::Counting, Event::Conflict | Event::Unknown) => self.count(api),
@@ -52,6 +59,8 @@ impl Worker {
                 }
                 self.count(api);
             }
+
+            // Give the permit back, and repeat this until the result is known.
             (Stage::Holding, Event::Alarm | Event::Lost) => {
                 self.stage = Stage::Releasing;
                 api.log(Note::Releases);

@@ -38,18 +38,22 @@ impl ClientCheck<ZooKeeperService> for Queue {
         (self.sessions.expiry, self.lacks_lock) =
             (clients.load.expiry, clients.load.recipe != Recipe::Lock);
     }
+    /// Shows the check each list of the queue that a client reads, each notification, and each entry into the lock.
     fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
         let Queue { check, sessions, places, lacks_lock: false, report } = self else { return };
         sessions.see(act);
         let session = sessions.clients[&act.client].session;
         let place = places.entry(act.client).or_default();
         report.advance(act.at, act.number);
+
         if let ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply))) = act.cause {
             match &reply.result {
                 TreeResult::Children(names) => {
                     // A violation names the earlier of two places first.
                     let mut names = names.clone();
                     names.compact_sort_by(String::cmp);
+
+                    // The client's place is the highest one of its session.
                     let all = names.iter().filter_map(|name| Some((number(name, 0)?, name)));
                     let own = all
                         .clone()
@@ -57,12 +61,15 @@ impl ClientCheck<ZooKeeperService> for Queue {
                     *place = own.filter_map(|(_, name)| number(name, 1)).fold(*place, u64::max);
                     check.list(all, report);
                 }
+
                 // A client ignores what it no longer waits for.
                 TreeResult::Event { path, .. } if !act.effects.is_empty() => {
                     check.wake(act.client, path, report);
-                    // Otherwise its next ping would hide that it ignores notifications.
-                    let acts =
-                        |one: &_| matches!(one, ClientEffect::Ask { .. } | ClientEffect::Claim(_));
+
+                    // An idle client must react. Otherwise its next ping would hide that it ignores notifications.
+                    let acts = |effect: &_| {
+                        matches!(effect, ClientEffect::Ask { .. } | ClientEffect::Claim(_))
+                    };
                     if sessions.clients[&act.client].calls == 0 && !act.effects.iter().any(acts) {
                         let why = format!(
                             "{} was notified about {path}, and did not read the queue",
@@ -74,6 +81,7 @@ impl ClientCheck<ZooKeeperService> for Queue {
                 _ => {}
             }
         }
+
         for effect in act.effects {
             if let ClientEffect::Claim(Fact::Enters { .. }) = effect {
                 check.enter(act.client, *place, report);

@@ -24,16 +24,20 @@ pub struct SessionOrder {
 }
 
 impl ClientCheck<ZooKeeperService> for SessionOrder {
+    /// Checks that no read is older than what its client had seen, and measures how old reads are.
     fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
         if let (Some((node, id)), ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply)))) =
             (act.answered, act.cause)
         {
+            // The lag of a read is the time for which a newer zxid had been known when the read was sent.
             let read = self.reads.get(&id);
             let newer = self.known.get(self.known.partition_point(|(zxid, _)| *zxid <= reply.zxid));
             self.lags.extend(read.map(|(_, sent)| newer.map_or(0, |(_, at)| sent.since(*at).0)));
             if self.known.last().is_none_or(|(zxid, _)| *zxid < reply.zxid) {
                 self.known.push((reply.zxid, act.at));
             }
+
+            // Report the first read that went back in time.
             let late = read.filter(|(seen, _)| reply.zxid < *seen);
             if let Some((seen, _)) = late.filter(|_| self.found.is_empty()) {
                 let why = format!(
@@ -43,9 +47,12 @@ impl ClientCheck<ZooKeeperService> for SessionOrder {
                 let violation = SESSION_ORDER.violation(why);
                 self.found.push(TimedViolation { violation, at: act.at, step: act.number });
             }
+
             let seen = self.seen.entry(act.client).or_default();
             *seen = reply.zxid.max(*seen);
         }
+
+        // Remember what the client had seen when it sent a read.
         for effect in act.effects {
             if let ClientEffect::Ask { request, .. } = effect
                 && matches!(request.op, ZooKeeperOp::Tree(TreeOp::Read { .. }))

@@ -91,7 +91,7 @@ impl AllCopies {
     }
 
     pub fn ids(&self, key: Key, except: NodeSet) -> Vec<VersionId> {
-        self.versions(key, except).map(|one| one.id).collect()
+        self.versions(key, except).map(|version| version.id).collect()
     }
 
     pub fn at(&self, key: Key, machine: Machine) -> Siblings {

@@ -69,9 +69,10 @@ impl Durability {
         if siblings.iter().count() < 2 {
             return Ok(());
         }
-        let parents: Vec<_> = siblings.iter().flat_map(|one| &one.parents).copied().collect();
+        let parents: Vec<_> =
+            siblings.iter().flat_map(|sibling| &sibling.parents).copied().collect();
         let unseen = self.lineage.missing(&siblings.ids(), &parents);
-        let Some(seen) = siblings.iter().find(|one| !unseen.contains(&one.id)) else {
+        let Some(seen) = siblings.iter().find(|sibling| !unseen.contains(&sibling.id)) else {
             return Ok(());
         };
         let why = format!("{node} keeps {key:?} = {seen:?} beside a write that has seen it");
@@ -93,7 +94,7 @@ impl Durability {
 
     fn learn(&mut self, key: Key, id: RequestId, versions: &[VersionId]) {
         let known = self.known.entry((id.client, key)).or_default();
-        for version in versions.iter().filter(|one| self.lineage.version(**one).is_some()) {
+        for version in versions.iter().filter(|version| self.lineage.version(**version).is_some()) {
             for old in self.lineage.overwritten.get(&id).into_iter().flatten() {
                 known.remove(old);
             }
@@ -104,17 +105,18 @@ impl Durability {
     /// Counts requests and not versions, because a retry writes a second version.
     fn lost_writes(&self, key: Key, acknowledged: &[RequestId]) -> u64 {
         let versions = || self.copies.versions(key, self.former(key));
-        let highest = versions().filter_map(|one| rank(one)).max();
-        let winners: Vec<_> =
-            versions().filter(|one| rank(one) == highest).map(|one| one.id).collect();
-        let kept = self
-            .lineage
-            .ancestry(&winners, 0)
-            .into_iter()
-            .chain(self.lineage.deleted.iter().copied());
-        let kept: VecSet<_> =
-            kept.filter_map(|id| Some(self.lineage.version(id)?.request)).collect();
-        acknowledged.iter().filter(|request| !kept.contains(request)).count() as u64
+        let highest = versions().filter_map(|version| rank(version)).max();
+        let winners: Vec<_> = versions()
+            .filter(|version| rank(version) == highest)
+            .map(|version| version.id)
+            .collect();
+
+        // A write survives if a winner has seen it, or if it was deleted.
+        let ancestry = self.lineage.ancestry(&winners, 0);
+        let versions = ancestry.into_iter().chain(self.lineage.deleted.iter().copied());
+        let surviving: VecSet<_> =
+            versions.filter_map(|id| Some(self.lineage.version(id)?.request)).collect();
+        acknowledged.iter().filter(|request| !surviving.contains(request)).count() as u64
     }
 }
 

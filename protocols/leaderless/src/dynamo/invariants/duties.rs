@@ -57,6 +57,7 @@ impl Duties {
         if matches!(step.cause, Cause::Boot) {
             open.clear();
         }
+
         for (node, message) in sent(step) {
             open.retain(|(duty, to)| !(to.contains(node) && duty.is_met_by(message)));
         }
@@ -65,11 +66,13 @@ impl Duties {
                 open.retain(|(duty, _)| *duty != Duty::Handle(*id));
             }
         }
+
+        // An open duty is a violation, unless its message may still wait for the disk.
         let Some((duty, to)) = open.pop_if(|_| !nodes.waits_for_disk(step.machine)) else {
             return Ok(());
         };
         let to = if to.len() > 1 { format!("any of {to}") } else { to.to_string() };
-        let what = match duty {
+        let task = match duty {
             Duty::Handle(id) => format!("handle the request {id}"),
             Duty::Ask(_, key) => format!("ask {to} about {key:?} after a timeout"),
             Duty::Repair(key) => format!("repair {key:?} at {to}, whose copy was outdated"),
@@ -77,6 +80,6 @@ impl Duties {
             Duty::Confirm(key, _) => format!("acknowledge the handoff of {key:?} from {to}"),
             Duty::Send(kind) => format!("send the message `{kind}` to {to} when it was due"),
         };
-        Err(property.violation(format!("{} did not {what}", step.node)))
+        Err(property.violation(format!("{} did not {task}", step.node)))
     }
 }

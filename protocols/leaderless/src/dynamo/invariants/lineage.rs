@@ -41,6 +41,8 @@ impl Lineage {
                 (place, version.clone())
             });
         }
+
+        // A purged tombstone has deleted all of its ancestors.
         for (key, tombstones) in purged(step) {
             let mut next = tombstones.ids();
             while let Some(id) = next.pop() {
@@ -51,7 +53,8 @@ impl Lineage {
                     next.extend(self.overwritten.get(&version.request).into_iter().flatten());
                 }
             }
-            for rank in tombstones.iter().filter_map(|one| rank(one)) {
+
+            for rank in tombstones.iter().filter_map(|tombstone| rank(tombstone)) {
                 let highest = self.purged_ranks.entry(key).or_insert(rank);
                 *highest = rank.max(*highest);
             }
@@ -152,7 +155,7 @@ impl Lineage {
     }
 
     pub fn show(&self, id: VersionId) -> String {
-        let shown = self.version(id).map(|one| format!("{one:?} of {}", one.request));
+        let shown = self.version(id).map(|version| format!("{version:?} of {}", version.request));
         shown.unwrap_or_else(|| "with an outdated time".into())
     }
 }

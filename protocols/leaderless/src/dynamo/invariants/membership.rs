@@ -35,6 +35,7 @@ impl Membership {
             .map(|stage| ring_for_reads(*stage.unwrap_or(&0)))
     }
 
+    /// Follows the stages of the ring, and checks the keys whose copies or replicas have changed.
     pub fn check(
         &mut self,
         known: &mut Known,
@@ -44,9 +45,12 @@ impl Membership {
         step: &Step<'_>,
     ) -> Result<(), Violation> {
         if self.w == 0 {
-            (self.w, self.rings) = (node.config.w as usize, node.rings.clone());
+            self.w = node.config.w as usize;
+            self.rings = node.rings.clone();
             self.stages = vec![0; nodes.len()];
         }
+
+        // A change of the ring has ended when all nodes have reached the last of its four stages.
         let before = self.rings_in_use();
         if let Some(stage) = self.stages.get_mut(step.machine as usize) {
             *stage = node.stage;
@@ -54,9 +58,11 @@ impl Membership {
         if self.stages.iter().all(|stage| *stage as usize / 4 > self.ended.len()) {
             self.ended.push(step.at);
         }
+
+        // With other rings in use, any key can have other replicas.
         let rings = self.rings_in_use();
         let keys = if rings == before {
-            changes.iter().map(|one| one.key).collect()
+            changes.iter().map(|change| change.key).collect()
         } else {
             known.copies.keys()
         };
@@ -69,7 +75,7 @@ impl Membership {
     fn check_key(&self, Known { lineage, copies, .. }: &Known, key: Key) -> Result<(), Violation> {
         let required =
             self.required.get(&key).into_iter().flatten().filter_map(|id| lineage.version(*id));
-        for version in required.filter(|one| !lineage.is_gone(key, one)) {
+        for version in required.filter(|version| !lineage.is_gone(key, version)) {
             for replicas in self.replicas.get(&key).copied().unwrap_or_default() {
                 let has_it = |node: &NodeId| lineage.covers(&copies.at(key, node.0), version);
                 let holders = replicas.iter().filter(has_it).count();

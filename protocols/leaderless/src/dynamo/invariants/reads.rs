@@ -74,11 +74,11 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
     fn unreflected(&self, mut due: Vec<Due>, found: &[VersionId]) -> Vec<Due> {
         if self.last_write_wins {
             let newest = found.iter().filter_map(|id| self.lineage.place(*id)).max();
-            due.retain(|one| Some(one.place) > newest);
+            due.retain(|write| Some(write.place) > newest);
         } else {
-            let wanted: Vec<VersionId> = due.iter().map(|one| one.id).collect();
+            let wanted: Vec<VersionId> = due.iter().map(|write| write.id).collect();
             let missing = self.lineage.missing(&wanted, found);
-            due.retain(|one| missing.contains(&one.id));
+            due.retain(|write| missing.contains(&write.id));
         }
         due
     }
@@ -90,8 +90,8 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
             return false;
         };
         let found = found.iter().filter_map(|id| lineage.version(*id));
-        let mut values = found.filter(|one| !one.value.items().is_empty());
-        values.all(|one| !self.last_write_wins && !lineage.replaces(due, one))
+        let mut values = found.filter(|version| !version.value.items().is_empty());
+        values.all(|version| !self.last_write_wins && !lineage.replaces(due, version))
     }
 
     fn require(&mut self, key: Key, versions: &[VersionId], step: &ClientStep<'_, Dynamo>) {
@@ -108,10 +108,12 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
     fn judge(&mut self, id: RequestId, call: Call, found: &[VersionId]) -> Result<(), Violation> {
         self.siblings.push(found.len() as u64);
         let Some(age) = call.due.last().map(|last| call.at - last.since) else { return Ok(()) };
+
         let mut missed = self.unreflected(call.due, found);
-        missed.retain(|one| !self.is_purged(call.key, one.id, found));
+        missed.retain(|write| !self.is_purged(call.key, write.id, found));
         let (stale, all) = &mut self.by_age[AGES.partition_point(|(_, from)| *from <= age) - 1];
         *all += 1;
+
         let Some(missed) = missed.first() else { return Ok(()) };
         *stale += 1;
         self.missed_ages.push((call.at - missed.since).0);

@@ -52,14 +52,14 @@ fn lacking(
     copies: &[&Siblings],
 ) -> VecSet<VersionId> {
     let versions = || copies.iter().flat_map(|copy| copy.iter());
-    if let highest @ Some(_) = versions().filter_map(|one| rank(one)).max() {
+    if let highest @ Some(_) = versions().filter_map(|version| rank(version)).max() {
         return gaps
             .iter()
             .filter(|(_, gap)| rank(&gap.version) > highest)
             .map(|(id, _)| *id)
             .collect();
     }
-    let heads: Vec<_> = versions().map(|one| one.id).collect();
+    let heads: Vec<_> = versions().map(|version| version.id).collect();
     lineage.missing(&Vec::from_iter(gaps.keys().copied()), &heads).into_iter().collect()
 }
 
@@ -81,7 +81,8 @@ impl Repairs {
         for key in self.copies.keys() {
             let replicas = self.placement.after(self.ring, key, node);
             let old = self.replicas.insert(key, replicas).unwrap_or_default();
-            let copies: Vec<_> = replicas.iter().map(|one| self.copies.at(key, one.0)).collect();
+            let copies: Vec<_> =
+                replicas.iter().map(|replica| self.copies.at(key, replica.0)).collect();
             for replica in old.without(replicas).iter() {
                 self.gaps.remove(&(key, replica));
             }
@@ -116,6 +117,7 @@ impl Repairs {
             });
             gap.substitutes = gap.substitutes.or(substitute.into_iter().collect());
         }
+
         // A purged tombstone need not spread. A value that it deleted must, for as long as a node still has it.
         gaps.retain(|id, gap| {
             if !self.lineage.is_gone(key, &gap.version) {
@@ -131,14 +133,17 @@ impl Repairs {
     fn follow(&mut self, replica: NodeId, change: &Change, step: &Step<'_, Dynamo>) {
         let Change { key, old, new } = change;
         let gaps = self.gaps.entry((*key, replica)).or_default();
+
         if matches!(step.cause, Cause::Boot) {
-            // The crash has undone what was not synced.
-            let copies: Vec<_> = self.copies.of(*key).map(|one| &one.siblings).collect();
+            // The crash has undone what was not synced. A version that no node has any more need not spread.
+            let copies: Vec<_> = self.copies.of(*key).map(|copy| &copy.siblings).collect();
             let lacking = lacking(&self.lineage, gaps, &copies);
             gaps.retain(|id, _| !lacking.contains(id));
             gaps.values_mut()
                 .for_each(|gap| gap.substitutes = gap.substitutes.without(NodeSet::of(step.node)));
         }
+
+        // A change of the replica's own copy closes gaps.
         let mut versions: Vec<&Rc<Version>> = new.siblings.iter().collect();
         if replica == step.node {
             let lacking = lacking(&self.lineage, gaps, &[&new.siblings]);
@@ -152,10 +157,13 @@ impl Repairs {
                 }
                 !is_closed
             });
-            if old.siblings.iter().any(|one| !self.lineage.covers(&new.siblings, one)) {
-                versions = self.copies.of(*key).flat_map(|one| one.siblings.iter()).collect();
+
+            // If the replica has lost a version, it may lack anything that another node has.
+            if old.siblings.iter().any(|version| !self.lineage.covers(&new.siblings, version)) {
+                versions = self.copies.of(*key).flat_map(|copy| copy.siblings.iter()).collect();
             }
         }
+
         let substitute = new.hints.contains(replica).then_some(step.node);
         self.open(*key, replica, versions.into_iter().cloned().collect(), substitute, step.at);
     }
@@ -177,6 +185,7 @@ impl Repairs {
             if !is_up(&replica) {
                 continue;
             }
+
             let mut peers =
                 self.replicas.get(&key).copied().unwrap_or_default().iter().filter(is_up);
             let has_it = |peer: &NodeId| {
@@ -189,10 +198,11 @@ impl Repairs {
             ];
             for (property, source) in sources {
                 let Some(source) = source else { continue };
-                let what = || format!("{replica} did not get {key:?} = {version:?} from {source}");
-                found.entry(property.name).or_insert_with(what);
+                let why = || format!("{replica} did not get {key:?} = {version:?} from {source}");
+                found.entry(property.name).or_insert_with(why);
             }
         }
+
         found.into_iter().collect()
     }
 }

@@ -67,6 +67,7 @@ impl Watched {
         let own = takes_part.then_some(node.me);
         let asks_all = node.config.fan_out == FanOut::All
             || node.config.fan_out == FanOut::QuorumReads && !is_read;
+
         Watched {
             key,
             replicas,
@@ -104,25 +105,29 @@ impl Watched {
     fn check(&self, node: &Dynamo, holds_messages: bool) -> Result<(), Violation> {
         let Watched { key, quorum, width, .. } = *self;
         let me = node.me;
+
+        // The coordinator must ask the right number of nodes. After a timeout, it may ask more.
         let asked = self.asked.len();
-        let answers = self.answers.len();
         QUORUM_ROUNDS.require(
             holds_messages || asked == width || asked > width && self.timeouts > 0,
             || format!("{me} asked {asked} nodes about {key:?} instead of {width}"),
         )?;
+
+        // It must prefer the replicas that are not silent.
         let is_allowed = node.config.sloppy || self.asked.without(self.replicas).is_empty();
         QUORUM_ROUNDS.require(is_allowed, || {
             format!("{me} used a substitute for {key:?}, although quorums are strict")
         })?;
         // A substitute that has read for an add also writes, even if the replicas are back by then.
         let is_substitute = !self.replicas.contains(me) && self.asked.contains(me);
-        QUORUM_ROUNDS.require(
-            self.timeouts > 0
-                || is_substitute
-                || self.healthy.len() < width
-                || self.asked.without(self.healthy).is_empty(),
-            || format!("{me} passed over a replica of {key:?} that was not silent"),
-        )?;
+        let may_pass_over = self.timeouts > 0 || is_substitute || self.healthy.len() < width;
+        QUORUM_ROUNDS
+            .require(may_pass_over || self.asked.without(self.healthy).is_empty(), || {
+                format!("{me} passed over a replica of {key:?} that was not silent")
+            })?;
+
+        // The round is decided exactly when it has its quorum. Only a read in a session may wait for more answers.
+        let answers = self.answers.len();
         QUORUM_ROUNDS.require(!self.is_decided || answers >= quorum, || {
             format!("{me} accepted {answers} answers about {key:?} as a quorum of {quorum}")
         })?;
@@ -130,6 +135,7 @@ impl Watched {
             self.is_decided || answers < quorum || self.is_read && node.config.sessions,
             || format!("{me} waits for more than its quorum of {quorum} answers about {key:?}"),
         )?;
+
         QUORUM_ROUNDS.require(self.timeouts < TIMEOUTS, || {
             format!("{me} still asks about {key:?} after {TIMEOUTS} timeouts")
         })
@@ -154,6 +160,13 @@ impl Coordinator {
         if let Some(round) = self.rounds.get_mut(round) {
             round.answers.insert(from, found);
         }
+    }
+
+    /// Removes and returns the rounds that the node no longer has.
+    fn take_ended(&mut self, node: &Dynamo) -> Vec<Watched> {
+        let ended: Vec<_> =
+            self.rounds.keys().copied().filter(|id| !node.rounds.contains_key(id)).collect();
+        ended.iter().filter_map(|id| self.rounds.remove(id)).collect()
     }
 }
 
@@ -181,6 +194,8 @@ impl Rounds {
         QUORUM_ROUNDS.require(round.timeouts > 0 || round.answers.len() >= round.width, || {
             format!("{me} stopped waiting for answers about {key:?} before the timeout")
         })?;
+
+        // After a read, the coordinator must repair each replica whose answer was outdated.
         if !round.is_read || node.config.read_repair == ReadRepair::Off {
             return Ok(());
         }
@@ -192,7 +207,7 @@ impl Rounds {
                 .any(|found| self.lineage.first_lacking(key, copy, found).is_some())
         };
         for (replica, answer) in
-            round.answers.iter().filter(|(one, _)| round.replicas.contains(**one))
+            round.answers.iter().filter(|(node, _)| round.replicas.contains(**node))
         {
             if *replica == me {
                 READS_REPAIR.require(!is_outdated(&copy(node, key).siblings), || {
@@ -209,6 +224,7 @@ impl Rounds {
 impl Invariant<Dynamo> for Rounds {
     const PROPERTIES: &'static [&'static str] = &[QUORUM_ROUNDS.name, READS_REPAIR.name];
 
+    /// Follows the rounds of a coordinator through a step, and judges those that are open and those that have ended.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
         self.lineage.note(nodes, step);
@@ -217,9 +233,11 @@ impl Invariant<Dynamo> for Rounds {
             Cause::Timer(Timer::Timeout) => self.on_timeout(node, nodes, step),
             _ => {}
         }
-        let own = self.coordinators.entry(step.machine).or_default();
+
+        // Watch each new round. While the ring changes, writes go to the old and the new replicas.
+        let coordinator = self.coordinators.entry(step.machine).or_default();
         for (id, round) in &node.rounds {
-            let watched = own.rounds.entry(*id).or_insert_with(|| {
+            let watched = coordinator.rounds.entry(*id).or_insert_with(|| {
                 self.rounds += 1;
                 let replicas = match round.phase {
                     Phase::Read => self.placement.replicas(round.request.op.key, node),
@@ -231,20 +249,25 @@ impl Invariant<Dynamo> for Rounds {
             });
             watched.is_decided = round.is_decided;
         }
-        own.note_messages(step);
-        own.holds_messages = nodes.waits_for_disk(step.machine);
+
+        // Note the messages and the timer of this step.
+        coordinator.note_messages(step);
+        coordinator.holds_messages = nodes.waits_for_disk(step.machine);
         if let Some(after) = timer_set(step, Timer::Timeout) {
-            own.has_timer = after <= node.config.timeout;
+            coordinator.has_timer = after <= node.config.timeout;
         }
-        let ended: Vec<_> =
-            own.rounds.keys().copied().filter(|id| !node.rounds.contains_key(id)).collect();
-        let ended: Vec<_> = ended.iter().filter_map(|id| own.rounds.remove(id)).collect();
-        let is_timed = own.has_timer || own.rounds.is_empty();
-        let mut verdict =
-            own.rounds.values().try_for_each(|round| round.check(node, own.holds_messages));
+
+        let ended = coordinator.take_ended(node);
+        let is_timed = coordinator.has_timer || coordinator.rounds.is_empty();
+        let mut verdict = coordinator
+            .rounds
+            .values()
+            .try_for_each(|round| round.check(node, coordinator.holds_messages));
         for round in &ended {
             verdict = verdict.and(self.on_end(round, node, step));
         }
+
+        // Retries and repairs must be sent as soon as the disk allows.
         let retried = self.retries.check(QUORUM_ROUNDS, nodes, step);
         self.repairs.check(READS_REPAIR, nodes, step).and(retried).and(verdict)?;
         QUORUM_ROUNDS

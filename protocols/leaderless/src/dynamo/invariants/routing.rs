@@ -43,20 +43,23 @@ impl Routing {
             Cause::Synced => return Ok(()),
             _ => {}
         }
+
         use Message::{Forward, Handoff, Read, Write};
-        let questions = sent(step).filter(|(_, one)| {
-            matches!(one, Forward(_) | Read { .. } | Write { .. } | Handoff { .. })
+        let questions = sent(step).filter(|(_, message)| {
+            matches!(message, Forward(_) | Read { .. } | Write { .. } | Handoff { .. })
         });
         // Questions that wait for a sync are not visible yet.
         let held = node.silent.keys().filter(|_| nodes.waits_for_disk(step.machine));
         for peer in questions.map(|(to, _)| to).chain(held.copied()) {
             owed.entry(peer).or_insert(nodes.clock(step.machine, step.at));
         }
+
         REQUESTS_ROUTED.require(*owed == node.silent, || {
             format!("{} has lost track of which peers owe it an answer", step.node)
         })
     }
 
+    /// Judges what a node does with a request: it coordinates it, passes it to a replica, or refuses it.
     fn on_request(
         &mut self,
         request: &Request<Store>,
@@ -67,21 +70,31 @@ impl Routing {
         self.requests += 1;
         let me = step.node;
         let id = request.id;
+
+        // Only a replica can coordinate a write with version vectors. Other nodes pass the request on.
         let replicas = self.placement.replicas(request.op.key, node);
         let needs_dot =
             node.config.conflicts == Conflicts::Siblings && request.op.action != Action::Get;
         let coordinates =
             replicas.contains(me) || node.config.coordinator == Coordinator::Any && !needs_dot;
         let next = if coordinates { NodeSet::default() } else { replicas.without(silent) };
-        let rounds =
-            node.rounds.values().filter(|one| one.request.id == id && !one.is_decided).count();
+
+        // A repeated request must not start a second round.
+        let rounds = node
+            .rounds
+            .values()
+            .filter(|round| round.request.id == id && !round.is_decided)
+            .count();
         REQUESTS_ROUTED
             .require(rounds <= 1, || format!("{me} coordinates {id} twice at the same time"))?;
         if rounds == 0 || !next.is_empty() {
             self.duties.add(step, Duty::Handle(id), next);
         }
-        let refuses =
-            |one: &Effect<Dynamo>| matches!(one, Effect::Reply { answer: Answer::Refused(_), .. });
+
+        // A node may refuse only a request that it cannot coordinate or pass on.
+        let refuses = |effect: &Effect<Dynamo>| {
+            matches!(effect, Effect::Reply { answer: Answer::Refused(_), .. })
+        };
         let is_misdirected = matches!(step.cause, Cause::Message { .. }) && node.rings.len() > 1;
         let may_refuse = !coordinates && (is_misdirected || !node.config.sloppy && next.is_empty());
         REQUESTS_ROUTED.require(may_refuse || !step.effects.iter().any(refuses), || {
@@ -102,6 +115,7 @@ impl Invariant<Dynamo> for Routing {
         {
             self.on_request(request, node, silent(), step)?;
         }
+
         match step.cause {
             Cause::Message { from, message: Message::Forward(_) | Message::Probe } => {
                 self.duties.add(step, Duty::Send("alive"), NodeSet::of(from));
@@ -113,6 +127,7 @@ impl Invariant<Dynamo> for Routing {
             }
             _ => {}
         }
+
         self.duties.check(REQUESTS_ROUTED, nodes, step)
     }
 

@@ -11,7 +11,7 @@ use crate::dynamo::properties::VERSIONS_STORED;
 use crate::dynamo::version::{Siblings, Stamp};
 use crate::store::Key;
 use checkers::kit::Highlights;
-use sim_core::{Cause, Evidence, Highlight, Invariant, NodeId, Time, Violation};
+use sim_core::{Cause, Evidence, Highlight, Invariant, NodeId, NodeSet, Time, Violation};
 
 #[derive(Default)]
 pub struct Storage {
@@ -25,48 +25,66 @@ pub struct Storage {
 }
 
 impl Storage {
+    /// Judges a change of a node's copy of one key.
     fn check_change(&mut self, change: &Change, node: &Dynamo, at: Time) -> Result<(), Violation> {
         let Change { key, old, new } = change;
         let me = node.me;
         let replicas = self.placement.replicas(*key, node);
         self.changes += 1;
-        for replica in new.hints.without(old.hints).iter() {
-            self.accepted.push(at, (me, *key, replica));
-            VERSIONS_STORED.require(
-                replicas.contains(replica) && !replicas.contains(me),
-                || {
-                    format!(
-                        "{me} substitutes for {replica}, but the replicas of {key:?} are {replicas}"
-                    )
-                },
-            )?;
-        }
-        for replica in old.hints.without(new.hints).iter() {
-            let theirs = self.copies.at(*key, replica.0);
-            VERSIONS_STORED.require(
-                self.lineage.first_lacking(*key, &theirs, &old.siblings).is_none(),
-                || format!("{me} removed its hint for {key:?} before {replica} had the versions"),
-            )?;
-            self.handed_off.push(at, (me, *key, replica));
-        }
+        self.check_hints(change, replicas, me, at)?;
+
         VERSIONS_STORED.require(
             node.config.conflicts == Conflicts::Siblings || new.siblings.iter().count() <= 1,
             || format!("{me} keeps siblings of {key:?}, although the last write wins"),
         )?;
+
+        // A replica, or a substitute that still has a hint, must keep what it had.
         if self.placement.so_far(*key, node).contains(me) || !new.hints.is_empty() {
             return self.check_has(*key, &old.siblings, node);
         }
+
+        // Any other node must store nothing new. It may keep a copy only for the sake of its own counter.
         VERSIONS_STORED.require(
             self.lineage.first_lacking(*key, &old.siblings, &new.siblings).is_none(),
             || format!("{me} stores {key:?} without a hint, but its replicas are {replicas}"),
         )?;
-        let has_counter = new.siblings.iter().any(|one| match &one.stamp {
+        let has_counter = new.siblings.iter().any(|version| match &version.stamp {
             Stamp::Causal { dot, past } => dot.0 == me || past.get(me) > 0,
             Stamp::Wall { .. } => false,
         });
         VERSIONS_STORED.require(has_counter || new.siblings.iter().next().is_none(), || {
             format!("{me} keeps its copy of {key:?} after the last handoff")
         })
+    }
+
+    /// A substitute accepts hints only for replicas of the key, and removes one only when its replica has the versions.
+    fn check_hints(
+        &mut self,
+        change: &Change,
+        replicas: NodeSet,
+        me: NodeId,
+        at: Time,
+    ) -> Result<(), Violation> {
+        let Change { key, old, new } = change;
+        for replica in new.hints.without(old.hints).iter() {
+            self.accepted.push(at, (me, *key, replica));
+            let is_substitute = replicas.contains(replica) && !replicas.contains(me);
+            VERSIONS_STORED.require(is_substitute, || {
+                format!(
+                    "{me} substitutes for {replica}, but the replicas of {key:?} are {replicas}"
+                )
+            })?;
+        }
+
+        for replica in old.hints.without(new.hints).iter() {
+            let theirs = self.copies.at(*key, replica.0);
+            let is_delivered = self.lineage.first_lacking(*key, &theirs, &old.siblings).is_none();
+            VERSIONS_STORED.require(is_delivered, || {
+                format!("{me} removed its hint for {key:?} before {replica} had the versions")
+            })?;
+            self.handed_off.push(at, (me, *key, replica));
+        }
+        Ok(())
     }
 
     fn check_has(&self, key: Key, due: &Siblings, node: &Dynamo) -> Result<(), Violation> {
@@ -91,9 +109,11 @@ impl Invariant<Dynamo> for Storage {
         if !matches!(step.cause, Cause::Boot) {
             // `tombstones-kept` checks the purges.
             let mut others =
-                changes.iter().filter(|one| purged(step).all(|(key, _)| key != one.key));
+                changes.iter().filter(|change| purged(step).all(|(key, _)| key != change.key));
             others.try_for_each(|change| self.check_change(change, node, step.at))?;
         }
+
+        // The node must store all that a message has brought.
         let Cause::Message { message, .. } = step.cause else { return Ok(()) };
         if let Message::Write { key, hint: Some(replica), .. } = message {
             VERSIONS_STORED.require(copy(node, *key).hints.contains(*replica), || {

@@ -33,6 +33,7 @@ fn is_tombstone(version: &Version) -> bool {
 }
 
 impl Purges {
+    /// Judges that a node removes tombstones only after their grace period, and expired ones without delay.
     pub fn check(
         &mut self,
         known: &mut Known,
@@ -44,29 +45,17 @@ impl Purges {
         let me = step.node;
         let rule = node.config.tombstones;
         let grace = node.config.tombstone_grace;
+
+        // The grace of a tombstone starts by the wall clock of its coordinator, or when all replicas have it.
         let wall = (known.jumped != Some(step.at)).then(|| nodes.wall_clock(step.machine, step.at));
-        for (_, version) in written(nodes, step).into_iter().filter(|(_, one)| is_tombstone(one)) {
+        for (_, version) in
+            written(nodes, step).into_iter().filter(|(_, version)| is_tombstone(version))
+        {
             self.deleted.entry(version.id).or_insert(wall);
         }
-        for Change { key, old, new } in changes {
-            let replicas = known.placement.replicas(*key, node);
-            if rule == Tombstones::Reap {
-                self.note_complete(known, *key, replicas, nodes, step.at);
-            }
-            if new.siblings.iter().next().is_none()
-                && replicas.contains(me)
-                && !matches!(step.cause, Cause::Boot)
-            {
-                for one in old.siblings.iter().filter(|one| is_tombstone(one)) {
-                    self.removed
-                        .entry(*key)
-                        .or_default()
-                        .entry(one.id)
-                        .or_insert((step.at, one.clone()));
-                }
-            }
-        }
-        // None if the clocks do not show it.
+        self.note_changes(known, changes, node, nodes, step);
+
+        // Whether a version is a tombstone whose grace is over. None if the clocks do not show it.
         let is_old = |version: &Version| match rule {
             _ if !is_tombstone(version) => Some(false),
             Tombstones::Keep => Some(false),
@@ -75,26 +64,55 @@ impl Purges {
                 nodes.clock(step.machine, step.at).since(clocks[step.machine as usize]) >= grace
             })),
         };
+
+        // A purge needs a copy without hints that has only old tombstones.
         for (key, tombstones) in purged(step) {
             self.purges += 1;
             self.story.push(step.at, (me, key));
-            let old = changes.iter().find(|one| one.key == key).map(|one| &one.old);
+            let old = changes.iter().find(|change| change.key == key).map(|change| &change.old);
             let is_due = old.is_some_and(|old| old.siblings == *tombstones && old.hints.is_empty())
-                && tombstones.iter().all(|one| is_old(one) != Some(false));
+                && tombstones.iter().all(|version| is_old(version) != Some(false));
             TOMBSTONES_KEPT.require(is_due, || {
                 let place = if rule == Tombstones::Reap { " with it on all replicas" } else { "" };
                 format!("{me} removed {key:?} = {tombstones:?} before its grace of {grace} had passed{place}")
             })?;
         }
+
+        // Each repair interval must remove such copies if tombstones expire.
         if rule == Tombstones::Expire && matches!(step.cause, Cause::Timer(Timer::Repair)) {
-            for (key, stored) in node.data.iter().filter(|(_, one)| one.hints.is_empty()) {
-                let may_stay = stored.siblings.iter().any(|one| is_old(one) != Some(true));
+            for (key, stored) in node.data.iter().filter(|(_, stored)| stored.hints.is_empty()) {
+                let may_stay = stored.siblings.iter().any(|version| is_old(version) != Some(true));
                 TOMBSTONES_KEPT.require(may_stay, || {
                     format!("{me} keeps the tombstone of {key:?} after its grace of {grace}")
                 })?;
             }
         }
         Ok(())
+    }
+
+    /// Notes the tombstones that have reached all replicas, and those that a replica has removed without a successor.
+    fn note_changes(
+        &mut self,
+        known: &mut Known,
+        changes: &[Change],
+        node: &Dynamo,
+        nodes: &Nodes,
+        step: &Step<'_>,
+    ) {
+        for Change { key, old, new } in changes {
+            let replicas = known.placement.replicas(*key, node);
+            if node.config.tombstones == Tombstones::Reap {
+                self.note_complete(known, *key, replicas, nodes, step.at);
+            }
+
+            let is_empty = new.siblings.iter().next().is_none();
+            if is_empty && replicas.contains(step.node) && !matches!(step.cause, Cause::Boot) {
+                for tombstone in old.siblings.iter().filter(|version| is_tombstone(version)) {
+                    let removed = self.removed.entry(*key).or_default();
+                    removed.entry(tombstone.id).or_insert((step.at, tombstone.clone()));
+                }
+            }
+        }
     }
 
     fn note_complete(
@@ -106,7 +124,7 @@ impl Purges {
         at: Time,
     ) {
         for version in
-            known.copies.versions(key, NodeSet::default()).filter(|one| is_tombstone(one))
+            known.copies.versions(key, NodeSet::default()).filter(|version| is_tombstone(version))
         {
             let has_it =
                 |replica: NodeId| known.lineage.covers(&known.copies.at(key, replica.0), version);
@@ -127,13 +145,17 @@ impl Purges {
         found: &[VersionId],
     ) -> Result<(), Violation> {
         let lineage = &known.lineage;
-        for value in
-            found.iter().filter_map(|id| lineage.version(*id)).filter(|one| !is_tombstone(one))
+        for value in found
+            .iter()
+            .filter_map(|id| lineage.version(*id))
+            .filter(|version| !is_tombstone(version))
         {
             let mut removed = self.removed.get(&key).into_iter().flat_map(VecMap::values);
-            let deletes =
-                |(at, one): &&(Time, Rc<Version>)| *at < started && lineage.replaces(one, value);
+            let deletes = |(at, tombstone): &&(Time, Rc<Version>)| {
+                *at < started && lineage.replaces(tombstone, value)
+            };
             let Some((at, tombstone)) = removed.find(deletes) else { continue };
+
             self.resurrected += 1;
             let why = format!(
                 "the read {id} returned {key:?} = {:?}, which {} had deleted; a replica removed the tombstone at {}",

@@ -31,10 +31,11 @@ pub struct Upkeep {
 }
 
 fn digest_of(siblings: &Siblings) -> u64 {
-    siblings.iter().fold(0, |all, one| all ^ one.id)
+    siblings.iter().fold(0, |all, version| all ^ version.id)
 }
 
 impl Upkeep {
+    /// Follows the length of a node's log, and judges its compactions.
     fn check_log(
         &mut self,
         node: &Dynamo,
@@ -47,29 +48,31 @@ impl Upkeep {
         if matches!(step.cause, Cause::Boot) {
             *length = nodes.durable(step.machine).count();
         }
+
+        // A compaction must keep the current record of each key and hint, and of the stage and the counter.
         for effect in step.effects {
             if let Effect::Rewrite { records, .. } = effect {
                 *length = records.len();
-                let kept = records.iter().filter(|record| match record {
+                let current = records.iter().filter(|record| match record {
                     Record::Copy(key, stored) => node.data.get(key) == Some(stored),
                     Record::Hint(to, key, hint) => node.hints.get(&(*to, *key)) == hint.as_ref(),
                     Record::Stage(stage) => *stage == node.stage,
                     Record::Counter(counter) => *counter == node.counter,
                     Record::Purge(..) => false,
                 });
-                BACKGROUND_WORK.require(
-                    kept.count()
-                        == entries + usize::from(node.stage > 0) + usize::from(node.counter > 0),
-                    || format!("{me} lost a copy when it compacted its log"),
-                )?;
+                let due = entries + usize::from(node.stage > 0) + usize::from(node.counter > 0);
+                BACKGROUND_WORK.require(current.count() == due, || {
+                    format!("{me} lost a copy when it compacted its log")
+                })?;
             }
             *length += usize::from(matches!(effect, Effect::Append { .. }));
         }
-        BACKGROUND_WORK.require(
-            !matches!(step.cause, Cause::Timer(Timer::Repair))
-                || *length <= 2 * entries + SPARE_RECORDS,
-            || format!("{me} did not compact its log of {length} records"),
-        )
+
+        // Each repair interval must compact a log that has grown too long.
+        let is_interval = matches!(step.cause, Cause::Timer(Timer::Repair));
+        BACKGROUND_WORK.require(!is_interval || *length <= 2 * entries + SPARE_RECORDS, || {
+            format!("{me} did not compact its log of {length} records")
+        })
     }
 
     fn on_interval(&mut self, node: &Dynamo, nodes: &Nodes, step: &Step<'_>) {
@@ -78,6 +81,7 @@ impl Upkeep {
         for (replica, key) in node.hints.keys().filter(|(to, _)| !silent.contains(*to)) {
             self.duties.add(step, Duty::Handoff(*key), NodeSet::of(*replica));
         }
+
         let mut partners = NodeSet::default();
         for (key, stored) in &node.data {
             for replica in stored.hints.without(silent).iter() {
@@ -88,6 +92,7 @@ impl Upkeep {
                 partners = partners.or(replicas.without(NodeSet::of(step.node)));
             }
         }
+
         for peer in partners.iter() {
             let waited = self.waited.entry((step.machine, peer)).or_default();
             *waited = (*waited + 1) % nodes.len();
@@ -111,7 +116,9 @@ impl Upkeep {
             .data
             .iter()
             .filter(|(key, _)| self.placement.replicas(**key, node).and(pair) == pair);
+
         match message {
+            // If the two nodes have the same versions of their common keys, their trees must have the same root.
             Message::Hashes(hashes) => {
                 let [(1, root)] = hashes[..] else { return Ok(()) };
                 let digest = common.fold(0, |all, (_, stored)| all ^ digest_of(&stored.siblings));
@@ -121,6 +128,8 @@ impl Upkeep {
                     format!("{me} and {to} have different Merkle trees for the same versions")
                 })?;
             }
+
+            // The message must have exactly the common keys that belong to its leaves.
             Message::Leaves { leaves, copies } => {
                 let leaf = |key| (1 << depth) + (ring::hash(key) >> (64 - depth)) as u32;
                 BACKGROUND_WORK.require(
@@ -133,6 +142,7 @@ impl Upkeep {
         Ok(())
     }
 
+    /// Notes what a node owes after a message of a handoff or of anti-entropy.
     fn on_message(
         &mut self,
         from: NodeId,
@@ -144,6 +154,8 @@ impl Upkeep {
             Message::Handoff { key, siblings } => {
                 self.duties.add(step, Duty::Confirm(*key, digest_of(siblings)), NodeSet::of(from))
             }
+
+            // After the acknowledgement, a hint may stay only if the copy has changed meanwhile.
             Message::HandoffAck { key, digest } => {
                 let own = copy(node, *key);
                 let has_changed = digest_of(&own.siblings) != *digest;
@@ -151,6 +163,8 @@ impl Upkeep {
                     format!("{} keeps its hint for {key:?} after the handoff to {from}", step.node)
                 })?;
             }
+
+            // The node must send its own copy of each key that differs.
             Message::Leaves { copies, .. } => {
                 for (key, _) in
                     copies.iter().filter(|(key, theirs)| copy(node, **key).siblings != **theirs)
@@ -171,13 +185,16 @@ impl Upkeep {
 impl Invariant<Dynamo> for Upkeep {
     const PROPERTIES: &'static [&'static str] = &[BACKGROUND_WORK.name];
 
+    /// Judges the background work of a node in one step.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node @ Dynamo { me, config, .. }) = nodes.process(step.machine) else {
             return Ok(());
         };
         self.check_log(node, nodes, step)?;
+
+        // After a restart or in a new stage of the ring, the turns of anti-entropy start again.
         if matches!(step.cause, Cause::Boot)
-            || appended(step).any(|one| matches!(one, Record::Stage(_)))
+            || appended(step).any(|record| matches!(record, Record::Stage(_)))
         {
             self.waited.retain(|(machine, _), _| *machine != step.machine);
         }
@@ -186,16 +203,21 @@ impl Invariant<Dynamo> for Upkeep {
             Cause::Message { from, message } => self.on_message(from, message, node, step)?,
             _ => {}
         }
+
+        // Each interval must plan the next one.
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Repair)) {
             let next = timer_set(step, Timer::Repair);
             let is_planned = next.is_some_and(|after| after <= config.repair_interval);
             BACKGROUND_WORK
                 .require(is_planned, || format!("{me} plans no repair within the next interval"))?;
         }
+
+        // A message that has waited for a sync may be older than the copies, so it is not compared with them.
         for (to, message) in sent(step) {
             if !matches!(step.cause, Cause::Synced) {
                 self.check_exchange(to, message, node)?;
             }
+
             let is_allowed = match message {
                 Message::Hashes(_) => {
                     self.waited.remove(&(step.machine, to));
@@ -208,6 +230,7 @@ impl Invariant<Dynamo> for Upkeep {
                 format!("{me} uses a kind of repair that is switched off")
             })?;
         }
+
         self.duties.check(BACKGROUND_WORK, nodes, step)
     }
 

@@ -46,6 +46,7 @@ impl Values {
         if let Action::Put(Some(item)) | Action::Add { item, .. } = op.action {
             self.written.entry(key).or_default().insert(item);
         }
+
         match op.action {
             Action::Get => false,
             Action::Put(item) => {
@@ -55,7 +56,7 @@ impl Values {
                 let parents =
                     version.parents.iter().filter_map(|id| self.versions.get(&(key, *id)));
                 let mut items: VecSet<Item> =
-                    parents.flat_map(|one| one.value.items()).copied().collect();
+                    parents.flat_map(|parent| parent.value.items()).copied().collect();
                 let is_over = items.insert(item)
                     && limit.is_some_and(|limit| total(items.iter()) > limit.into());
                 !is_over && items.iter().eq(version.value.items())
@@ -109,6 +110,7 @@ impl Invariant<Dynamo> for Values {
             self.last_write_wins = node.config.conflicts == Conflicts::LastWriteWins;
             self.offsets.remove(&step.machine);
         }
+
         for (key, version) in written(nodes, step) {
             if self.versions.insert((key, version.id), version.clone()).is_some() {
                 continue;
@@ -118,6 +120,9 @@ impl Invariant<Dynamo> for Values {
             VALID_VALUES.require(self.is_requested(key, version), || {
                 format!("{me} wrote {key:?} = {version:?}, which does not match the request {id}")
             })?;
+
+            // A timestamp must come from the node's own clock, so its offset from the monotonic clock must stay the
+            // same.
             let Stamp::Wall { millis } = version.stamp else { continue };
             if self.jumped == Some(step.at) {
                 continue;

@@ -2,7 +2,7 @@
 
 use super::{Nodes, Step};
 use crate::checks::{sent, timer_set};
-use crate::snapshots::application::{Note, OPENING_BALANCE};
+use crate::snapshots::application::{Note, OPENING_BALANCE, State};
 use crate::snapshots::config::Application;
 use crate::snapshots::message::{Packet, Payload};
 use crate::snapshots::properties::{APPLICATION_RUNS, RELIABLE_CHANNELS};
@@ -44,6 +44,7 @@ impl Account {
         if number < link.next_in || link.ahead.contains_key(&number) {
             return;
         }
+
         let mut note = if let Payload::Note(note) = payload { Some(*note) } else { None };
         let mut due = Vec::from_iter(note.take_if(|_| !fifo));
         link.ahead.insert(number, note);
@@ -51,6 +52,7 @@ impl Account {
             link.next_in += 1;
             due.extend(note);
         }
+
         for note in due {
             link.notes_in += 1;
             match note {
@@ -61,10 +63,13 @@ impl Account {
         }
     }
 
+    /// Counts the packets that the node sends in a step, and judges them by the rules of the application.
     fn send(&mut self, application: Application, step: &Step<'_>) -> Result<(), Violation> {
         let me = step.node;
         for (to, packet) in sent(step) {
             let Packet::Data(number, payload) = packet else { continue };
+
+            // A packet must have the next number, or repeat one that was not acknowledged.
             let link = self.links.entry(to).or_default();
             if *number != link.next_out {
                 RELIABLE_CHANNELS.require(link.unacknowledged.contains(number), || {
@@ -74,6 +79,8 @@ impl Account {
             }
             link.next_out += 1;
             link.unacknowledged.insert(*number);
+
+            // A node asks for one lock at a time, and grants its own only to an applicant and only while it is free.
             let Payload::Note(note) = payload else { continue };
             link.notes_out += 1;
             let is_allowed = match note {
@@ -97,34 +104,59 @@ impl Account {
         }
         Ok(())
     }
+
+    /// The state of the node `me` must follow from the notes that it has sent and received.
+    fn check_state(&self, state: &State, me: NodeId) -> Result<(), Violation> {
+        for (peer, link) in &self.links {
+            let counted = (state.sent[peer.index()], state.received[peer.index()]);
+            RELIABLE_CHANNELS.require(counted == (link.notes_out, link.notes_in), || {
+                format!("{me} did not count each message from and to {peer} once and in its turn")
+            })?;
+        }
+
+        let balance = (OPENING_BALANCE + self.earned).checked_sub(self.spent);
+        let is_right = balance == Some(state.balance) && state.waits_for == self.waits_for;
+        APPLICATION_RUNS
+            .require(is_right, || format!("the state of {me} does not follow from its messages"))?;
+        APPLICATION_RUNS.require(self.waits_for.is_some() || self.applicants.is_empty(), || {
+            format!("{me} is free, but does not grant its lock to {}", self.applicants)
+        })
+    }
 }
 
 impl Invariant<ChandyLamport> for Channels {
     const PROPERTIES: &'static [&'static str] = &[RELIABLE_CHANNELS.name, APPLICATION_RUNS.name];
 
+    /// Follows the packets of a step, and compares the node's state with them.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(ChandyLamport { config, state, .. }) = nodes.process(step.machine) else {
             return Ok(());
         };
         let me = step.node;
-        let own = self.accounts.entry(step.machine).or_default();
+        let account = self.accounts.entry(step.machine).or_default();
+
         match step.cause {
-            Cause::Boot => *own = Account::default(),
+            Cause::Boot => *account = Account::default(),
             Cause::Message { from, message: Packet::Ack(number) } => {
-                own.links.entry(from).or_default().unacknowledged.remove(number);
+                account.links.entry(from).or_default().unacknowledged.remove(number);
             }
+
+            // Each packet needs an acknowledgement, even a repeated one.
             Cause::Message { from, message: packet @ Packet::Data(number, payload) } => {
                 self.ledger.count(RELIABLE_CHANNELS);
-                own.receive(from, *number, payload, config.fifo);
-                let is_acknowledged = sent(step).any(|one| one == (from, &Packet::Ack(*number)));
+                account.receive(from, *number, payload, config.fifo);
+                let is_acknowledged =
+                    sent(step).any(|reply| reply == (from, &Packet::Ack(*number)));
                 RELIABLE_CHANNELS.require(is_acknowledged, || {
                     format!("{me} did not acknowledge {packet:?} of {from}")
                 })?;
             }
+
+            // The application must send something in each of its steps, unless it may have nothing to do.
             Cause::Timer(Timer::Step) => {
                 self.ledger.count(APPLICATION_RUNS);
                 let may_rest = config.application == Application::OrderedLocks && me.0 > 0
-                    || own.waits_for.is_some()
+                    || account.waits_for.is_some()
                     || state.balance == 0;
                 APPLICATION_RUNS.require(may_rest || sent(step).next().is_some(), || {
                     format!("the application of {me} skipped a step")
@@ -132,20 +164,11 @@ impl Invariant<ChandyLamport> for Channels {
             }
             _ => {}
         }
-        own.send(config.application, step)?;
-        for (peer, link) in &own.links {
-            let counted = (state.sent[peer.index()], state.received[peer.index()]);
-            RELIABLE_CHANNELS.require(counted == (link.notes_out, link.notes_in), || {
-                format!("{me} did not count each message from and to {peer} once and in its turn")
-            })?;
-        }
-        let is_right = (OPENING_BALANCE + own.earned).checked_sub(own.spent) == Some(state.balance)
-            && state.waits_for == own.waits_for;
-        APPLICATION_RUNS
-            .require(is_right, || format!("the state of {me} does not follow from its messages"))?;
-        APPLICATION_RUNS.require(own.waits_for.is_some() || own.applicants.is_empty(), || {
-            format!("{me} is free, but does not grant its lock to {}", own.applicants)
-        })?;
+
+        account.send(config.application, step)?;
+        account.check_state(state, me)?;
+
+        // The application must plan its next step.
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Step)) {
             let pauses = config.think.from..=config.think.to;
             APPLICATION_RUNS.require(

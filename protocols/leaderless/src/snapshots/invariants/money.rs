@@ -31,10 +31,12 @@ impl Invariant<ChandyLamport> for Money {
                     }
                 }
             }
+
             let counted = at_nodes.saturating_add(in_flight);
             let total = OPENING_BALANCE * nodes.len() as u64;
             self.counted.push(counted);
             self.in_flight.push(in_flight);
+
             SNAPSHOT_TOTAL.require(
                 (state.money(), state.money_in_flight()) == (counted, in_flight),
                 || format!("{id:?} reports other sums than its parts have"),

@@ -87,6 +87,8 @@ impl Wire {
         let in_flight = crossings(state).map(|(.., notes)| notes.len()).sum();
         self.ended.push(now, (*id, in_flight, *deadlocked));
         self.durations.push((now - open.started).0);
+
+        // The state of each channel must be the notes that crossed the cut.
         for (from, to, notes) in crossings(state) {
             let recorded = &state.0[&to].channels[from.index()];
             let crossing = self.notes(from, to).get(notes).unwrap_or_default();
@@ -96,6 +98,7 @@ impl Wire {
                 return Err(CHANNEL_STATES.violation(why));
             }
         }
+
         let missed = open.deadlocked_at_start.without(*deadlocked);
         if !missed.is_empty() {
             let why = format!("{id:?} misses the deadlock of {missed}, which existed at its start");
@@ -110,6 +113,7 @@ impl Invariant<ChandyLamport> for Wire {
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         self.has_restarted |= matches!(step.cause, Cause::Boot) && !self.booted.insert(step.node);
+
         for (to, message) in sent(step) {
             let Packet::Data(number, payload) = message else { continue };
             let (next, notes) = self.channels.entry((step.node, to)).or_default();
@@ -130,6 +134,7 @@ impl Invariant<ChandyLamport> for Wire {
                 }
             }
         }
+
         let verdict = appended(step).try_for_each(|snapshot| self.judge(snapshot, step.at));
         if let Some(node) = nodes.process(step.machine) {
             self.follow_initiator(node, step);
@@ -143,7 +148,7 @@ impl Invariant<ChandyLamport> for Wire {
         }
         let all =
             [CONSISTENT_CUT, CHANNEL_STATES, SNAPSHOT_TOTAL, NO_PHANTOM_DEADLOCK, SNAPSHOT_ENDS];
-        let is_counted = all.iter().any(|one| one.name == property);
+        let is_counted = all.iter().any(|counted| counted.name == property);
         is_counted.then(|| Evidence::new(self.durations.len() as u64, "complete snapshots"))
     }
 

@@ -96,13 +96,18 @@ impl Process for Agent {
             matches!(message, Message::Swim(..)) && !agent.config.has(Bug::GossipWaitsForDisk)
         });
 
+    /// Starts an agent: it joins its groups of SWIM, and starts a server if the layout has one on this node.
     fn boot(config: &Config, disk: &[Record<Catalog>], ctx: &mut Context<Self>) -> Self {
         let layout = Layout::new(config, ctx.nodes());
         let dc = layout.dc(ctx.id());
         let options = ctx.added().get::<Options>();
         let mechanisms = ctx.added().get();
+
+        // Each agent is a member of the group of its data center.
         let lan = Pool::Lan
             .run(ctx, |ctx| Swim::join_with(&config.swim, mechanisms, &layout.agents(dc), ctx));
+
+        // With several data centers, the servers also form one group across all of them.
         let server = Server::start(config, layout, disk, ctx);
         let wan = (server.is_some() && config.datacenters > 1).then(|| {
             let all: Vec<_> = layout.datacenters().flat_map(|dc| layout.servers(dc)).collect();
@@ -110,9 +115,10 @@ impl Process for Agent {
             let wan = options.wan.unwrap_or_else(|| config.wan());
             Pool::Wan.run(ctx, |ctx| Swim::join_with(&wan, mechanisms, &all, ctx))
         });
+
         ctx.set_timer(Timer::Check, config.check_interval);
         ctx.set_timer(Timer::Report, RETRY);
-        let (registry, passed) = Default::default();
+
         Agent {
             config: config.clone(),
             layout,
@@ -120,10 +126,10 @@ impl Process for Agent {
             lan,
             wan,
             server,
-            registry,
+            registry: Default::default(),
             is_reporting: false,
             checked: ctx.now(),
-            passed,
+            passed: Default::default(),
         }
     }
 

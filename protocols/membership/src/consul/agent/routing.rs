@@ -15,13 +15,18 @@ use sim_core::{Answer, Context, NodeId, Request, RequestId, Service, Span};
 const HOPS: u8 = 3;
 
 impl Agent {
+    /// Takes a request one step towards a server that can answer it. `hops` is how often it was forwarded so far.
     pub(super) fn route(&mut self, mut rpc: Rpc, hops: u8, ctx: &mut Context<Self>) {
+        // An agent without a server passes each request to a server of its data center.
         let Some(server) = &mut self.server else {
             return forward(self.live_server(self.dc, ctx), rpc, hops, ctx);
         };
+
         let is_read = matches!(&rpc, Rpc::Call(request) if Catalog::is_read(&request.op));
         // After a restart, the catalog is empty until a leader has said what is committed.
         let serves_stale = self.config.reads == Reads::Stale && server.raft.last_applied() > 0;
+
+        // A call for another data center goes to one of its servers.
         if let Rpc::Call(Request { id, op: Op::Call(dc, token, _), .. }) = &mut rpc
             && *dc != self.dc
             && !self.config.has(Bug::AnswersForOtherDatacenter)
@@ -29,16 +34,25 @@ impl Agent {
             if self.config.has(Bug::ForwardsWithOwnToken) {
                 *token = Token::Management;
             }
+
             match self.live_server(*dc, ctx) {
                 None if is_read => answer(*id, Answer::Done(Reply::NoPath), ctx),
                 remote => forward(remote, rpc, hops, ctx),
             }
-        } else if server.leads() || is_read && serves_stale {
+            return;
+        }
+
+        // The leader handles all requests, and a follower may handle stale reads.
+        if server.leads() || is_read && serves_stale {
             let drops = self.dc != Dc::PRIMARY && self.config.has(Bug::SecondaryDropsCalls);
             if !(drops && matches!(rpc, Rpc::Call(_))) {
                 server.handle(rpc, ctx);
             }
-        } else if let Rpc::Call(request) = &rpc
+            return;
+        }
+
+        // Without a leader, a server may hold a call until the election has ended.
+        if let Rpc::Call(request) = &rpc
             && server.leader().is_none()
             && server.hold_timeout > Span::ZERO
         {
@@ -47,9 +61,10 @@ impl Agent {
             }
             let until = ctx.now() + server.hold_timeout;
             server.leaderless.hold(Held { request: request.clone(), hops, until });
-        } else {
-            forward(server.leader(), rpc, hops, ctx);
+            return;
         }
+
+        forward(server.leader(), rpc, hops, ctx);
     }
 
     /// Forwards the held calls if there is a leader now. Otherwise it refuses those whose time is over.

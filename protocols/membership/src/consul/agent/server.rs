@@ -78,9 +78,11 @@ impl Group {
         })
     }
 
+    /// Translates an effect of Raft, which knows only the places of its group, into the effects of the agent.
     fn translate(&self, effect: Effect<Log>, nodes: u32) -> Vec<Effect<Agent>> {
         let send = |to, message| Effect::Send { to: Target::One(to), message };
         vec![match effect {
+            // Messages go to the servers at these places.
             Effect::Send { to: Target::One(to), message } => {
                 send(self.servers[to.index()], Message::Raft(message))
             }
@@ -89,6 +91,8 @@ impl Group {
                 let peers = self.servers.iter().filter(|server| **server != own);
                 return peers.map(|to| send(*to, Message::Raft(message.clone()))).collect();
             }
+
+            // An answer goes to the agent of its client. The leader's own proposals need none.
             Effect::Reply { id, .. } if id.client.names_a_leader() => return Vec::new(),
             // Newer rules allow the query, so it may have to wait. The client asks again.
             Effect::Reply { id, answer: Answer::Done(Reply::Entry(..) | Reply::Service(..)) }
@@ -99,12 +103,15 @@ impl Group {
             Effect::Reply { id, answer } => {
                 send(host(id.client, nodes), Message::Answer(id, answer))
             }
+
             Effect::Claim(claim) => {
                 return Vec::from_iter(self.claim(claim.fact).map(Effect::Claim));
             }
             Effect::Propose { id, op } => {
                 Effect::Propose { id: RequestId { number: self.unique(id.number), ..id }, op }
             }
+
+            // Timers and the disk are those of the agent.
             Effect::SetTimer { timer, after } => {
                 Effect::SetTimer { timer: Timer::Raft(timer), after }
             }
@@ -147,12 +154,16 @@ impl Server {
         let servers = layout.servers(dc);
         let own_place = place(&servers, ctx.id())?;
         let group = Group { dc, own_place, servers, forbidden: VecMap::new() };
+
         let options = ctx.added().get::<Options>();
         let usage = ctx.added().get::<Usage>();
+
+        // With `raft-multiplier`, elections follow the timers of HashiCorp's Raft.
         let timeout = options.raft_timeout();
         let of_raft =
             timeout.map_or(config.raft(), |timeout| Election::raft(timeout, config.raft()));
         let raft = group.run(ctx, None, |ctx| Raft::boot(&of_raft, disk, ctx));
+
         ctx.set_timer(Timer::Reconcile, RETRY);
         let has_names = options.services > 1 || usage.watch == Watch::Service;
         let mut server = Server {
@@ -167,6 +178,7 @@ impl Server {
             services: has_names.then_some(options.services),
             delays: (!options.lock_delay_restarts).then(VecMap::new),
         };
+
         server.note_delays(ctx.now());
         Some(server)
     }
@@ -230,7 +242,7 @@ impl Server {
 
     pub fn on_timer(&mut self, timer: RaftTimer, ctx: &mut Context<Agent>) {
         if timer == RaftTimer::Election
-            && self.election.as_ref().is_some_and(|one| !one.is_due(ctx))
+            && self.election.as_ref().is_some_and(|election| !election.is_due(ctx))
         {
             return;
         }
@@ -283,7 +295,7 @@ impl Server {
 
     fn registration(&self, node: NodeId, registry: Registry) -> Update {
         let Some(services) = self.services else { return Update::Instances(node, registry) };
-        let named = |(one, passes)| (one, (service(one, services), passes));
+        let named = |(instance, passes)| (instance, (service(instance, services), passes));
         Update::Services(node, registry.into_iter().map(named).collect())
     }
 
@@ -319,12 +331,15 @@ impl Agent {
     /// it also asks for new access rules. Each server answers the blocking queries whose time is over.
     pub(super) fn reconcile(&mut self, ctx: &mut Context<Self>) {
         ctx.set_timer(Timer::Reconcile, RETRY);
-        let (Some(server), now) = (&mut self.server, ctx.now()) else { return };
+
+        let Some(server) = &mut self.server else { return };
+        let now = ctx.now();
         let over = server.blocked.take(&|held| now >= held.until);
         server.answer_queries(over, ctx);
         if !server.leads() {
             return;
         }
+
         for (node, belief) in self.lan.list() {
             match (belief.status, server.raft.service().failed.contains(node)) {
                 (Status::Dead, false) => server.propose(Update::NodeFailed(*node), ctx),
@@ -334,6 +349,7 @@ impl Agent {
                 _ => {}
             }
         }
+
         let version = server.raft.service().rules.version;
         if self.dc != Dc::PRIMARY
             && !(version > 0 && self.config.has(Bug::RulesCopiedOnce))

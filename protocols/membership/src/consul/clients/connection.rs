@@ -43,8 +43,10 @@ impl Connection {
         let dc = Layout::new(config, ctx.nodes()).dc(agent);
         let usage = ctx.added().get::<Usage>();
         let services = ctx.added().get::<Options>().services;
+
         let patience = settings.patience + usage.longest_wait();
         let caller = Caller::new(Patience { patience, ..Patience::of(settings) });
+
         Connection {
             settings: settings.clone(),
             config: config.clone(),

@@ -50,6 +50,7 @@ impl Worker {
         self.call(consul, ctx);
     }
 
+    /// Moves to the next phase of the recipe after a call has ended, and plans the next call.
     pub fn on_result(
         &mut self,
         consul: &mut Connection,
@@ -57,29 +58,41 @@ impl Worker {
         reply: Option<Reply>,
         ctx: &mut Ctx,
     ) {
+        // Only the newest call counts. Its success covers the time from when it was sent.
         let Some((_, sent)) = self.asked.filter(|(newest, _)| *newest == id) else { return };
         let stops = sent + consul.config.holder_timeout;
+
         match (self.phase, reply) {
+            // With a new or renewed session, try to acquire the lock.
             (Phase::Creating, Some(Reply::Session(session)))
             | (Phase::Waiting(session), Some(Reply::Done)) => {
                 return self.proceed(Phase::Acquiring(session), consul, ctx);
             }
+
+            // Start the work, unless the grant has arrived too late.
             (Phase::Acquiring(session), Some(Reply::Acquired(token))) if ctx.now() < stops => {
-                (self.phase, self.stops) = (Phase::Holding(session, token), Some(stops));
+                self.phase = Phase::Holding(session, token);
+                self.stops = Some(stops);
                 ctx.claim(Fact::Enters { lock: lock_of(consul.dc), token });
                 let work = consul.settings.load.work.draw(ctx.rng());
                 ctx.set_timer(timer::WORK, work);
                 stop_at(stops, consul, ctx);
             }
+
+            // After a failed attempt, wait for the next one. A session that has ended needs a new one.
             (Phase::Acquiring(_) | Phase::Waiting(_), Some(Reply::NoSession)) => {
                 self.phase = Phase::Creating
             }
             (Phase::Acquiring(session), _) => self.phase = Phase::Waiting(session),
+
+            // A renewal lets the holder go on. Without its session, it must leave.
             (Phase::Holding(..), Some(Reply::Done)) => {
                 self.stops = Some(stops);
                 stop_at(stops, consul, ctx);
             }
             (Phase::Holding(..), Some(Reply::NoSession)) => return self.leave(consul, ctx),
+
+            // After the release, destroy the session. This ends the turn.
             (Phase::Releasing(session), Some(_)) => {
                 return self.proceed(Phase::Destroying(session), consul, ctx);
             }
@@ -89,6 +102,7 @@ impl Worker {
             }
             _ => {}
         }
+
         ctx.set_timer(timer::CALL, consul.config.renew);
     }
 

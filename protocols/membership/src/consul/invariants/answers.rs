@@ -59,14 +59,18 @@ impl Answers {
         else {
             return Ok(());
         };
+
         let client = id.client;
         let is_denied = *reply == Reply::Denied;
         self.denied += u64::from(is_denied);
         if let Reply::Instances(instances) = reply {
             self.instances += instances.len() as u64;
             self.remote += u64::from(self.dc(client) != Some(dc));
-            instances.iter().try_for_each(|one| self.check_instance(client, *one, dc, index))?;
+            instances
+                .iter()
+                .try_for_each(|instance| self.check_instance(client, *instance, dc, index))?;
         }
+
         // If the rules changed during the call, only the check of linearizability can judge the answer.
         let rules = &self.newest.0[&dc].1.rules;
         let Some((resource, access, is_allowed)) =

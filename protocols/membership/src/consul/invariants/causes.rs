@@ -54,7 +54,7 @@ impl Invariant<Agent> for Causes {
 
     fn fault(&mut self, nodes: &Nodes<Agent>, step: &FaultStep<'_>) {
         self.has_drifting_client |=
-            step.kind == FaultKind::ClockDrift && step.hit.iter().any(|one| one.is_client());
+            step.kind == FaultKind::ClockDrift && step.hit.iter().any(|node| node.is_client());
         step.hit
             .iter()
             .for_each(|node| self.look_at(*node, nodes, step.at, step.kind.hurts_disks()));
@@ -62,7 +62,7 @@ impl Invariant<Agent> for Causes {
 
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
         let needs_catalog =
-            LIST_PROMISES.iter().chain(&WITHOUT_CATALOG).all(|one| one.name != property);
+            LIST_PROMISES.iter().chain(&WITHOUT_CATALOG).all(|promise| promise.name != property);
         match kind {
             FaultKind::ClockDrift => {
                 self.has_bad_clock || self.has_drifting_client && property == MUTUAL_EXCLUSION.name

@@ -34,7 +34,7 @@ impl Invariant<Agent> for Convergence {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let with_rules =
-            |dc| self.servers.values().filter(|one| **one == (Dc(dc), true)).count() as u64;
+            |dc| self.servers.values().filter(|server| **server == (Dc(dc), true)).count() as u64;
         let rows = [
             (CATALOG_CONVERGES, self.servers.len() as u64, "catalogs on running servers"),
             (

@@ -79,7 +79,9 @@ impl Invariant<Agent> for Health {
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Some((_, old, new)) = self.newest.advance(nodes, step) {
             let healthy = listed(new);
-            for (node, instance) in listed(&old).into_iter().filter(|one| !healthy.contains(one)) {
+            for (node, instance) in
+                listed(&old).into_iter().filter(|entry| !healthy.contains(entry))
+            {
                 self.note_deregistration(instance, node, step.at);
                 self.story.push(step.at, (instance, new.failed.contains(&node).then_some(node)));
             }
@@ -106,6 +108,7 @@ impl Invariant<Agent> for Health {
                 *is_served |= step.at <= *sent + CALL_TIMEOUT;
             }
         }
+
         for effect in step.effects {
             if let ClientEffect::Ask { request, .. } = effect
                 && request.op == Op::Direct(Direct::Serve)

@@ -26,9 +26,9 @@ pub struct Leaders {
 }
 
 fn check_proposals(step: &Step<'_, Agent>, due: &[Update]) -> Result<(), Violation> {
-    let why = if let Some(missing) = due.iter().find(|one| !proposes(step, one)) {
+    let why = if let Some(missing) = due.iter().find(|update| !proposes(step, update)) {
         format!("the leader {} did not propose {missing:?} when it was due", step.node)
-    } else if let Some(extra) = proposals(step).find(|one| !due.contains(one)) {
+    } else if let Some(extra) = proposals(step).find(|update| !due.contains(update)) {
         format!("the leader {} proposed {extra:?}, which was not due", step.node)
     } else {
         return Ok(());
@@ -51,10 +51,10 @@ fn due_verdicts(agent: &Agent, catalog: &Catalog) -> Vec<Update> {
     let returned = catalog
         .failed
         .iter()
-        .filter(|node| list.get(node).is_some_and(|one| one.status == Status::Alive));
+        .filter(|node| list.get(node).is_some_and(|belief| belief.status == Status::Alive));
     let dead = list
         .iter()
-        .filter(|(node, one)| one.status == Status::Dead && !catalog.failed.contains(node));
+        .filter(|(node, belief)| belief.status == Status::Dead && !catalog.failed.contains(node));
     returned
         .copied()
         .map(Update::NodeAlive)
@@ -77,7 +77,7 @@ fn check_fetch(
 }
 
 impl Leaders {
-    /// A leader examines its timeouts at each heartbeat.
+    /// The updates that a leader must propose at this heartbeat, because their timeouts are over.
     fn due_timeouts(
         &mut self,
         machine: Machine,
@@ -85,26 +85,32 @@ impl Leaders {
         catalog: &Catalog,
         now: Time,
     ) -> Vec<Update> {
+        // A session expires after twice its time to live, and each lock-delay has a timeout, too.
         let mut running = Vec::new();
         if let Some(ttl) = agent.config.session_ttl {
             running.extend(
                 catalog
                     .sessions
                     .iter()
-                    .map(|(id, one)| (Update::Expire(*id, one.renewals), ttl + ttl)),
+                    .map(|(id, session)| (Update::Expire(*id, session.renewals), ttl + ttl)),
             );
         }
         running.extend(delayed(catalog).map(|id| (Update::EndDelay(id), agent.config.lock_delay)));
+
+        // A timeout starts at the first heartbeat that sees it, and starts again when it was due.
         let known = self.timeouts.entry(machine).or_default();
         let before = std::mem::take(known);
         let mut due = Vec::new();
         for (update, wait) in running {
             let since =
-                before.iter().find(|(one, _)| *one == update).map_or(now, |(_, since)| *since);
+                before.iter().find(|(timed, _)| *timed == update).map_or(now, |(_, since)| *since);
             let is_due = now - since >= wait;
             due.extend(is_due.then(|| update.clone()));
             known.push((update, if is_due { now } else { since }));
         }
+
+        // Without `lock-delay-restarts`, a new leader also ends the delays that began before its term, by its own
+        // clock.
         let term = agent.raft().map(|raft| raft.term());
         for (id, (since, owned)) in
             self.delays.get_mut(&machine).into_iter().flat_map(|all| all.iter_mut())
@@ -133,10 +139,12 @@ impl Leaders {
 impl Invariant<Agent> for Leaders {
     const PROPERTIES: &'static [&'static str] = &[TIMELY_UPDATES.name];
 
+    /// Judges what a server proposes at its heartbeats and when it reconciles the catalog.
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some(agent) = nodes.process(step.machine).filter(|agent| agent.raft().is_some()) else {
             return Ok(());
         };
+
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Reconcile)) {
             TIMELY_UPDATES.require(timer(step, Timer::Reconcile) == Some(SOON), || {
                 format!(
@@ -145,6 +153,8 @@ impl Invariant<Agent> for Leaders {
                 )
             })?;
         }
+
+        // Only a leader has timeouts and proposes updates.
         self.see_delays(nodes, agent, step);
         match (leads(agent), &step.cause) {
             (None, _) | (_, Cause::Boot) => _ = self.timeouts.remove(&step.machine),

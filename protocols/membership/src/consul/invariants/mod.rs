@@ -108,7 +108,9 @@ fn listed(catalog: &Catalog) -> Vec<(NodeId, NodeId)> {
     for (node, registry) in
         catalog.registries.iter().filter(|(node, _)| !catalog.failed.contains(node))
     {
-        all.extend(registry.iter().filter_map(|(one, passes)| passes.then_some((*node, *one))));
+        all.extend(
+            registry.iter().filter_map(|(instance, passes)| passes.then_some((*node, *instance))),
+        );
     }
     all
 }
@@ -121,7 +123,10 @@ fn leads(agent: &Agent) -> Option<&Catalog> {
 /// The servers of a data center that this member does not list as dead.
 fn live_servers(member: Option<&Swim>, places: Places, dc: Dc) -> Vec<NodeId> {
     let status = |node: &NodeId| Some(member?.list().get(node)?.status);
-    places.servers(dc).filter(|node| status(node).is_some_and(|one| one != Status::Dead)).collect()
+    places
+        .servers(dc)
+        .filter(|node| status(node).is_some_and(|listed| listed != Status::Dead))
+        .collect()
 }
 
 fn sent<'a>(step: &Step<'a, Agent>) -> impl Iterator<Item = (NodeId, &'a Message)> {
@@ -146,7 +151,7 @@ fn proposals<'a>(step: &Step<'a, Agent>) -> impl Iterator<Item = &'a Update> {
 }
 
 fn proposes(step: &Step<'_, Agent>, update: &Update) -> bool {
-    proposals(step).any(|one| one == update)
+    proposals(step).any(|proposal| proposal == update)
 }
 
 /// The time to which a step sets a timer.

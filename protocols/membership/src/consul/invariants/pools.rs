@@ -23,7 +23,7 @@ fn check_groups(node: NodeId, agent: &Agent, places: Places) -> Result<(), Viola
     let is_in_wan = places.is_server(node) && agent.config.datacenters > 1;
     let wan = agent.wan.iter().flat_map(|wan| wan.list().keys().copied());
     let is_right = agent.lan.list().keys().copied().eq(places.agents(places.dc(node)))
-        && wan.eq(places.nodes().filter(|one| is_in_wan && places.is_server(*one)))
+        && wan.eq(places.nodes().filter(|peer| is_in_wan && places.is_server(*peer)))
         && agent.raft().is_some() == places.is_server(node);
     SWIM_RULES.require(is_right, || {
         format!("{node} joined other groups than its place in the cluster requires")
@@ -31,6 +31,7 @@ fn check_groups(node: NodeId, agent: &Agent, places: Places) -> Result<(), Viola
 }
 
 impl Pools {
+    /// Shows the part of a step that belongs to one group to the checks of SWIM.
     fn see(
         &mut self,
         pool: Pool,
@@ -39,6 +40,7 @@ impl Pools {
         now: Time,
         step: &Step<'_, Agent>,
     ) -> Result<(), Violation> {
+        // Unless the group across data centers has options of its own, it is five times slower.
         let (conduct, swim, factor) = match (pool, &agent.wan) {
             (Pool::Lan, _) => (&mut self.lan, &agent.lan, 1),
             (Pool::Wan, Some(wan)) => (&mut self.wan, wan, 5),
@@ -53,6 +55,8 @@ impl Pools {
             act.mechanisms.gossip_interval = self.options.wan_gossip_interval;
             act.mechanisms.gossip_to_the_dead = self.options.wan_gossip_to_the_dead;
         }
+
+        // Collect the messages and timers of this group.
         for effect in step.effects {
             match effect {
                 Effect::Send { to: Target::One(to), message: Message::Swim(of, message) }
@@ -69,9 +73,10 @@ impl Pools {
                 _ => {}
             }
         }
+
         conduct
             .see(step.machine, &act)
-            .map_err(|found| Violation { property: SWIM_RULES.name, ..found })
+            .map_err(|violation| Violation { property: SWIM_RULES.name, ..violation })
     }
 }
 

@@ -49,15 +49,18 @@ fn check_held(agent: &Agent, node: NodeId, now: Time) -> Result<(), Violation> {
 }
 
 impl Queries {
+    /// Judges the reply to a blocking query, an increment or a lookup of one service.
     fn check_end(&mut self, id: RequestId, reply: &Reply, now: Time) -> Result<(), Violation> {
-        let (Some(&(dc, call, sent)), client) = (self.open.get(&id), id.client) else {
-            return Ok(());
-        };
+        let Some(&(dc, call, sent)) = self.open.get(&id) else { return Ok(()) };
+        let client = id.client;
+
         match (call, reply) {
+            // A blocking query returns only after a change, or when its wait is over. A clock may be 1 % fast.
             (Call::Watch(_, known, wait), Reply::Entry(index, _) | Reply::Service(index, _)) => {
                 self.answers += 1;
                 let changed = self.applied.get(&(dc, *index)).filter(|_| known > 0);
                 self.delays.extend(changed.filter(|_| *index > known).map(|at| (now - *at).0));
+
                 let is_over = now - sent + Span(wait.0.div_ceil(100)) >= wait;
                 BLOCKING_QUERIES.require(*index > known || is_over, || {
                     let waited = (now - sent).short();
@@ -66,21 +69,25 @@ impl Queries {
                     )
                 })
             }
+
+            // Two increments that write the same number have lost an update.
             (Call::Write(key, Write::Put(value) | Write::Cas(value, _)), Reply::Done)
                 if self.has_counters =>
             {
-                let Some(other) = self.written.insert((dc, key, value), client) else {
+                let Some(earlier) = self.written.insert((dc, key, value), client) else {
                     return Ok(());
                 };
                 self.lost += 1;
-                let why = format!("{other} and {client} both incremented key {key} to {value}");
+                let why = format!("{earlier} and {client} both incremented key {key} to {value}");
                 Err(NO_LOST_UPDATE.violation(why))
             }
-            (Call::LookupIn(service), Reply::Instances(all)) => all.iter().try_for_each(|one| {
+
+            // A lookup returns only instances of the service that it names.
+            (Call::LookupIn(service), Reply::Instances(all)) => all.iter().try_for_each(|instance| {
                 self.instances += 1;
-                SEPARATE_SERVICES.require(one.index() as u32 % self.services == service, || {
+                SEPARATE_SERVICES.require(instance.index() as u32 % self.services == service, || {
                     format!(
-                        "{client} looked up service {service}, but got {one} of another service"
+                        "{client} looked up service {service}, but got {instance} of another service"
                     )
                 })
             }),

@@ -36,7 +36,9 @@ impl Record {
             Cause::Boot => *self = Record { since: now, ..Record::default() },
             Cause::Timer(Timer::Check) => {
                 self.since = now;
-                self.health.iter_mut().for_each(|(one, passes)| *passes = self.passed.remove(one));
+                self.health
+                    .iter_mut()
+                    .for_each(|(instance, passes)| *passes = self.passed.remove(instance));
                 return Some(self.health.keys().copied().filter(|_| !is_passive).collect());
             }
             Cause::Request(Request { id, op: Op::Direct(direct), .. }) => {
@@ -77,6 +79,7 @@ impl Record {
             Cause::Boot => Some(SOON),
             _ => is_report.then_some(SOON),
         };
+
         let check = matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Check))
             .then_some(agent.config.check_interval);
         for (name, due) in [(Timer::Report, report), (Timer::Check, check)] {
@@ -100,9 +103,11 @@ impl Invariant<Agent> for Reports {
         let record = self.agents.entry(step.machine).or_default();
         let before = record.counts();
         let now = nodes.clock(step.machine, step.at);
+
         let Some(checked) = record.see(step, agent.config.check == Check::Passive, now) else {
             return Ok(());
         };
+
         let has_changed = record.counts() != before && !matches!(step.cause, Cause::Boot);
         self.changes += u64::from(has_changed);
         CHECKS_REPORTED.require(agent.registry == record.health, || {
@@ -111,6 +116,7 @@ impl Invariant<Agent> for Reports {
                 agent.registry, record.health
             )
         })?;
+
         let check = Answer::Done(Reply::Check(record.since));
         for instance in checked {
             let is_sent =
@@ -119,6 +125,7 @@ impl Invariant<Agent> for Reports {
                 format!("{node} did not start the check of {instance}")
             })?;
         }
+
         record.check_timers(agent, step, has_changed)
     }
 

@@ -55,6 +55,7 @@ impl Hop<'_> {
         })
     }
 
+    /// Judges what an agent does with a request that was forwarded `hops` times.
     fn check_way(&self, rpc: &Rpc, hops: u8) -> Result<(), Violation> {
         let agent = self.agent;
         let own = self.places.dc(self.step.node);
@@ -65,23 +66,28 @@ impl Hop<'_> {
             _ => (own, None),
         };
         let is_stale = lookup.is_some() && agent.config.reads == Reads::Stale;
+
+        // Find the nodes that the request may go to next, unless its way ends here.
         let next: Vec<NodeId> = match agent.raft() {
             None => live_servers(Some(&agent.lan), self.places, own),
             Some(_) if dc != own => {
-                match (live_servers(agent.wan.as_ref(), self.places, dc), lookup) {
-                    (none, Some(id)) if none.is_empty() => {
-                        return self.must_answer(id, &Answer::Done(Reply::NoPath));
-                    }
-                    (servers, _) => servers,
+                let servers = live_servers(agent.wan.as_ref(), self.places, dc);
+                if servers.is_empty()
+                    && let Some(id) = lookup
+                {
+                    return self.must_answer(id, &Answer::Done(Reply::NoPath));
                 }
+                servers
             }
             Some(raft) if leads(agent).is_some() || is_stale && raft.last_applied() > 0 => {
                 return self.check_arrival(rpc, lookup);
             }
             Some(raft) => Vec::from_iter(
-                raft.leader().and_then(|one| self.places.servers(own).nth(one.index())),
+                raft.leader().and_then(|leader| self.places.servers(own).nth(leader.index())),
             ),
         };
+
+        // The agent must forward the request if it can. Otherwise it holds or refuses a call, and may drop a report.
         match rpc {
             _ if hops < LONGEST_WAY && !next.is_empty() => {
                 let due = Message::Rpc(rpc.clone(), hops + 1);
@@ -110,21 +116,27 @@ impl Hop<'_> {
         self.must(does, &|| "forward or refuse a call that it held".to_owned())
     }
 
+    /// Judges a server at which the way of a request ends. `lookup` names the request if it only reads.
     fn check_arrival(&self, rpc: &Rpc, lookup: Option<RequestId>) -> Result<(), Violation> {
+        // The leader confirms a report that the catalog has already, and proposes any other.
         if let (Rpc::Report(node, registry), Some(catalog)) = (rpc, leads(self.agent)) {
             let does = if super::has_registry(catalog, *node, registry) {
-                sent(self.step).any(|one| one == (*node, &Message::Listed(registry.clone())))
+                sent(self.step)
+                    .any(|message| message == (*node, &Message::Listed(registry.clone())))
             } else {
                 proposals(self.step).any(|update| match update {
                     Update::Instances(of, all) => (of, all) == (node, registry),
                     Update::Services(of, all) => {
-                        of == node && all.iter().map(|(one, state)| (one, &state.1)).eq(registry)
+                        of == node
+                            && all.iter().map(|(instance, state)| (instance, &state.1)).eq(registry)
                     }
                     _ => false,
                 })
             };
             return self.must(does, &|| format!("record or confirm the report of {node}"));
         }
+
+        // A read that is not held as a blocking query must follow the mode of `reads`.
         let is_blocked =
             |id: &RequestId| self.agent.blocked().iter().any(|held| held.request.id == *id);
         let Some(id) = lookup.filter(|id| !is_blocked(id)) else { return Ok(()) };
@@ -145,10 +157,12 @@ impl Hop<'_> {
 impl Invariant<Agent> for Routes {
     const PROPERTIES: &'static [&'static str] = &[REQUESTS_ROUTED.name];
 
+    /// Judges each step in which an agent has a request or an answer to pass on.
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
             self.holds = nodes.added().get::<Options>().rpc_hold_timeout > Span::ZERO;
         }
+
         // While a server waits for its disk, a step does not show its messages.
         let Some(agent) =
             nodes.process(step.machine).filter(|_| !nodes.waits_for_disk(step.machine))
@@ -157,7 +171,9 @@ impl Invariant<Agent> for Routes {
         };
         let hop =
             Hop { agent, places: Places::new(&agent.config, nodes.len()), step, holds: self.holds };
+
         let result = match step.cause {
+            // A request arrives from a client, from the agent itself, or from another agent.
             Cause::Request(request @ Request { op: Op::Call(..), .. }) => {
                 hop.check_way(&Rpc::Call(request.clone()), 0)
             }
@@ -171,12 +187,15 @@ impl Invariant<Agent> for Routes {
                 hop.check_way(&Rpc::Report(step.node, agent.registry.clone()), 0)
             }
             Cause::Message { message: Message::Rpc(rpc, hops), .. } => hop.check_way(rpc, *hops),
+
+            // An answer goes on to its client. A refusal loses its hint.
             Cause::Message { message: Message::Answer(id, answer), .. } => match answer {
                 Answer::Refused(_) => hop.must_answer(*id, &Answer::Refused(None)),
                 answer => hop.must_answer(*id, answer),
             },
             _ => return Ok(()),
         };
+
         self.requests += 1;
         result
     }

@@ -39,6 +39,7 @@ pub struct Sessions {
 }
 
 impl Sessions {
+    /// Judges the end of a session. `held` is whether it had the lock.
     fn check_end(
         &mut self,
         key: (Dc, SessionId),
@@ -52,6 +53,8 @@ impl Sessions {
         if is_taken {
             self.taken.insert(dc, (at, terms.lock_delay));
         }
+
+        // The owner may destroy its session at any time.
         let renewed = self.renewed.remove(&key);
         if self.destroyed.remove(&key) {
             return Ok(());
@@ -60,6 +63,8 @@ impl Sessions {
         if is_taken {
             self.story.push(at, terms.owner);
         }
+
+        // Without health checks, only the time to live can have ended the session.
         let (SessionChecks::None, Some(renewed)) = (terms.checks, renewed) else { return Ok(()) };
         SESSION_TTL.require(terms.ttl.is_some_and(|ttl| at >= renewed + ttl), || {
             let owner = terms.owner;
@@ -70,6 +75,7 @@ impl Sessions {
         })
     }
 
+    /// Judges how the lock changes from one state of the catalog to the next.
     fn check_lock(
         &mut self,
         dc: Dc,
@@ -79,6 +85,8 @@ impl Sessions {
     ) -> Result<(), Violation> {
         let is_acquired = matches!(new.lock, Lock::Held(_)) && new.lock != old.lock;
         self.grants += u64::from(is_acquired);
+
+        // Each new holder gets a higher lock index.
         let before = old.lock_index;
         let after = new.lock_index;
         GROWING_SEQUENCER.require(after >= before + u64::from(is_acquired), || {
@@ -86,6 +94,8 @@ impl Sessions {
                 "the lock of {dc:?} changed its holder, and its index went from {before} to {after}"
             )
         })?;
+
+        // After a session has lost the lock, the next holder must wait for the lock-delay. A clock may be 1 % fast.
         if after > before
             && let Some((since, delay)) = self.taken.remove(&dc)
         {

@@ -31,12 +31,13 @@ impl Keys {
     }
 
     fn last(&self, change: Change) -> Option<Index> {
-        self.changes.iter().rfind(|(_, one)| *one == change).map(|(index, _)| *index)
+        self.changes.iter().rfind(|(_, recorded)| *recorded == change).map(|(index, _)| *index)
     }
 
     pub fn service(&self, service: u32, failed: &VecSet<NodeId>) -> Vec<(NodeId, bool)> {
         let own = self.instances.iter().filter(|(_, (of, _))| *of == service);
-        own.map(|((node, one), (_, passes))| (*one, *passes && !failed.contains(node))).collect()
+        own.map(|((node, instance), (_, passes))| (*instance, *passes && !failed.contains(node)))
+            .collect()
     }
 
     pub fn read(&self, query: Query, failed: &VecSet<NodeId>) -> Reply {
@@ -58,6 +59,7 @@ impl Keys {
     pub fn write(&mut self, key: Key, write: Write, is_live: &dyn Fn(SessionId) -> bool) -> Reply {
         let old = self.entries.get(&key).copied();
         let mut new = old.unwrap_or(Entry { created: self.now, ..Entry::default() });
+
         let is_allowed = match write {
             Write::Put(_) | Write::Delete => true,
             Write::Cas(_, 0) => old.is_none(),
@@ -71,6 +73,7 @@ impl Keys {
         if !is_allowed {
             return Reply::Rejected;
         }
+
         match write {
             Write::Put(value) | Write::Cas(value, _) => (new.value, new.locks) = (value, 0),
             Write::Acquire(value, id) => {
@@ -106,10 +109,11 @@ impl Keys {
         let none = VecSet::new();
         self.has_reports = true;
         self.see_report();
-        self.instances.retain(|(other, _), _| *other != node);
-        self.instances.extend(all.iter().map(|(one, state)| ((node, *one), *state)));
-        for (one, other) in [(&before, &self.instances), (&self.instances, &before)] {
-            for (_, (service, _)) in one.iter().filter(|(at, state)| other.get(at) != Some(state)) {
+        self.instances.retain(|(host, _), _| *host != node);
+        self.instances.extend(all.iter().map(|(instance, state)| ((node, *instance), *state)));
+        for (these, those) in [(&before, &self.instances), (&self.instances, &before)] {
+            for (_, (service, _)) in these.iter().filter(|(at, state)| those.get(at) != Some(state))
+            {
                 let is_gone = self.service(*service, &none).is_empty();
                 let change = if is_gone { Change::Extinction } else { Change::Service(*service) };
                 self.changes.push((self.now, change));

@@ -63,8 +63,10 @@ impl CatalogSpecification {
         self.holder.is_some_and(|(holder, _)| holder == id)
     }
 
+    /// Executes a call of a client, and returns the reply that the catalog must give.
     fn call(&mut self, call: Call) -> Reply {
         match call {
+            // Service discovery.
             Call::Lookup => {
                 let healthy = self.passing.iter().filter(|(node, _)| !self.failed.contains(node));
                 return Reply::Instances(healthy.map(|(_, instance)| *instance).collect());
@@ -72,14 +74,18 @@ impl CatalogSpecification {
             Call::LookupIn(service) => {
                 let all = self.keys.service(service, &self.failed).into_iter();
                 return Reply::Instances(
-                    all.filter_map(|(one, is_up)| is_up.then_some(one)).collect(),
+                    all.filter_map(|(instance, is_up)| is_up.then_some(instance)).collect(),
                 );
             }
+
+            // The key-value store.
             Call::Get(key) => return self.keys.read(Query::Key(key), &self.failed),
             Call::Watch(query, ..) => return self.keys.read(query, &self.failed),
             Call::Write(key, write) => {
                 return self.keys.write(key, write, &|id| self.sessions.contains_key(&id));
             }
+
+            // A new session whose checks fail ends at once, and uses up no id.
             Call::Create(terms) | Call::Open(terms, _) => {
                 let deletes = matches!(call, Call::Open(_, Behavior::Delete));
                 self.behaviors.insert(self.created + 1, (deletes, terms.lock_delay > Span::ZERO));
@@ -89,12 +95,15 @@ impl CatalogSpecification {
                 self.created += u64::from(exists);
                 return if exists { Reply::Session(self.created) } else { Reply::NoSession };
             }
+
             Call::Renew(id) | Call::Acquire(id) if !self.sessions.contains_key(&id) => {
                 return Reply::NoSession;
             }
             Call::Renew(id) => {
                 _ = self.sessions.entry(id).and_modify(|(_, renewals)| *renewals += 1)
             }
+
+            // The lock. During a lock-delay, the session that has ended still counts as the holder.
             Call::Acquire(id) => {
                 self.grants += u64::from(self.holder.is_none());
                 self.holder.get_or_insert((id, self.sessions[&id].0.lock_delay));
@@ -104,6 +113,7 @@ impl CatalogSpecification {
                 self.holder = None
             }
             Call::Release(_) => {}
+
             Call::Destroy(id) | Call::Close(id) => _ = self.sessions.remove(&id),
             Call::SetRule(client, resource, access) => {
                 self.rules.entry(client).or_default().insert(resource, access);
@@ -113,7 +123,9 @@ impl CatalogSpecification {
         Reply::Done
     }
 
+    /// Applies an update that the leader has proposed.
     fn update(&mut self, update: &Update) -> Reply {
+        // The keys and the indexes of services change first, because this depends on the old state of the node.
         match update {
             Update::NodeFailed(node) if !self.failed.contains(node) => self.keys.change_node(*node),
             Update::NodeAlive(node) if self.failed.contains(node) => self.keys.change_node(*node),
@@ -121,27 +133,34 @@ impl CatalogSpecification {
             Update::EndDelay(id) => self.keys.delayed.retain(|_, by| by != id),
             _ => {}
         }
+
         match update {
             Update::Services(node, all) => {
                 self.keys.register(*node, all);
-                let checks = all.iter().map(|(one, state)| (*one, state.1)).collect();
+                let checks = all.iter().map(|(instance, state)| (*instance, state.1)).collect();
                 self.update(&Update::Instances(*node, checks));
             }
+
             Update::NodeFailed(node) => _ = self.failed.insert(*node),
             Update::NodeAlive(node) => _ = self.failed.remove(node),
             Update::Instances(node, all) => {
-                self.passing.retain(|(other, _)| other != node);
-                self.passing
-                    .extend(all.iter().filter_map(|(one, passes)| passes.then_some((*node, *one))));
+                self.passing.retain(|(host, _)| host != node);
+                self.passing.extend(
+                    all.iter()
+                        .filter_map(|(instance, passes)| passes.then_some((*node, *instance))),
+                );
             }
+
+            // An update has no effect if it became outdated on its way through the log.
             Update::Expire(id, after) => {
-                self.sessions.retain(|one, (_, renewals)| (one, &*renewals) != (id, after))
+                self.sessions.retain(|session, (_, renewals)| (session, &*renewals) != (id, after))
             }
             Update::EndDelay(id) if self.is_holder(*id) && !self.sessions.contains_key(id) => {
                 self.holder = None
             }
             Update::CopyRules(copy) if copy.version > self.rule_changes => {
-                (self.rules, self.rule_changes) = (copy.by_client.clone(), copy.version);
+                self.rules = copy.by_client.clone();
+                self.rule_changes = copy.version;
             }
             Update::EndDelay(_) | Update::CopyRules(_) => {}
         }

@@ -65,7 +65,7 @@ fn status<P: Member>(process: &P, member: NodeId) -> Option<Status> {
 fn unaware<P: Member>(nodes: &Nodes<P>, member: NodeId) -> Option<NodeId> {
     let is_unaware = |process| {
         status::<P>(process, member)
-            .is_some_and(|one| matches!(one, Status::Alive | Status::Suspect))
+            .is_some_and(|status| matches!(status, Status::Alive | Status::Suspect))
     };
     nodes
         .live()
@@ -83,26 +83,26 @@ impl Detection {
     ) -> Vec<(&'static str, String)> {
         let missed = self.down.keys().find_map(|member| {
             let observer = unaware(nodes, *member)?;
-            Some((
-                CRASHES_DETECTED.name,
-                format!("{observer} had not declared the crashed {member} dead"),
-            ))
+            let why = format!("{observer} had not declared the crashed {member} dead");
+            Some((CRASHES_DETECTED.name, why))
         });
+
         let excluded = self.buried.iter().find_map(|((observer, member), since)| {
             let is_listed = status(nodes.process(observer.0)?, *member) == Some(Status::Dead);
             let is_running = nodes.process(member.0).is_some() && !self.away.contains(member);
             (is_listed && *since <= before && is_running).then(|| {
-                (
-                    MEMBERS_REJOIN.name,
-                    format!("the running {member} had not returned to the list of {observer}"),
-                )
+                let why =
+                    format!("the running {member} had not returned to the list of {observer}");
+                (MEMBERS_REJOIN.name, why)
             })
         });
+
         let is_open = self.suspected.iter().any(|((observer, member), since)| {
             let listed = nodes.process(observer.0).and_then(|process| status(process, *member));
             listed == Some(Status::Suspect) && *since <= before
         });
         let open = is_open.then(|| ("open-suspicion", String::new()));
+
         missed.into_iter().chain(excluded).chain(open).collect()
     }
 
@@ -126,6 +126,7 @@ impl Detection {
             (Status::Alive, _) if old.status == Status::Dead && is_later => News::Returns,
             _ => return,
         };
+
         match news {
             News::Returns => self.absent.remove(&member),
             _ => self.absent.insert(member, new.incarnation),
@@ -162,17 +163,20 @@ impl<P: Member> Invariant<P> for Detection {
             self.down.remove(&step.node);
             self.are_all_down = false;
         }
+
         if matches!(process.swim().phase, Phase::Outside | Phase::Leaving) {
             self.away.insert(step.node);
         } else {
             self.away.remove(&step.node);
         }
+
         for change in self.lists.changes(process.swim(), step) {
             self.note_story(step.node, &change, nodes.is_paused(change.member.0), step.at);
             self.returns += u64::from(change.old.status == Status::Dead && is_in(change.new));
             if matches!(change.new.status, Status::Suspect | Status::Dead) {
                 self.note_accusation(nodes, &change, step.at);
             }
+
             if change.new.status == Status::Suspect {
                 self.suspected.insert((step.node, change.member), step.at);
             } else {
@@ -229,16 +233,18 @@ impl<P: Member> Invariant<P> for Detection {
         for (stage, times) in STAGES.iter().zip(&self.times) {
             outcome.distribution(stage, times);
         }
+
         for (member, (since, reached)) in &self.down {
             // The others may have accused it before its crash. Then there was nothing to wait for.
             let views: Vec<Status> =
-                nodes.live().filter_map(|(_, one)| status(one, *member)).collect();
+                nodes.live().filter_map(|(_, process)| status(process, *member)).collect();
             // It crashed before a member learned that it had joined.
-            if !views.is_empty() && views.iter().all(|one| *one == Status::Left) {
+            if !views.is_empty() && views.iter().all(|status| *status == Status::Left) {
                 continue;
             }
+
             let is_open = [
-                views.iter().all(|one| matches!(one, Status::Alive | Status::Left)),
+                views.iter().all(|status| matches!(status, Status::Alive | Status::Left)),
                 !views.contains(&Status::Dead),
                 unaware(nodes, *member).is_some(),
             ];
@@ -248,6 +254,7 @@ impl<P: Member> Invariant<P> for Detection {
                 outcome.add_open_wait(STAGES[stage], end - *since);
             }
         }
+
         outcome.count("false-suspicions", self.false_suspicions);
         outcome.count("false-deaths", self.false_deaths);
         outcome.count("healthy-deaths", self.healthy_deaths);

@@ -26,7 +26,7 @@ const SMALL: usize = 12;
 fn rank(belief: Belief) -> (u32, [bool; 3]) {
     (
         belief.incarnation,
-        [Status::Left, Status::Dead, Status::Suspect].map(|one| belief.status == one),
+        [Status::Left, Status::Dead, Status::Suspect].map(|status| belief.status == status),
     )
 }
 
@@ -82,18 +82,21 @@ impl Lists {
         if has_joined || matches!(step.cause, Cause::Boot) {
             self.0.remove(&step.node);
         }
+
         let first = || match swim.agenda {
             None => (0, 0, vec![Belief::default(); swim.list.len()]),
             // `planned-changes` checks the first list.
             Some(_) => (swim.joins, 0, swim.list.values().copied().collect()),
         };
         let (_, seen, copy) = self.0.entry(step.node).or_insert_with(first);
+
         let has_updates = matches!(step.cause, Cause::Message { message, .. }
- if P::swim_message(message).is_some_and(|one| !one.updates.is_empty()));
+ if P::swim_message(message).is_some_and(|message| !message.updates.is_empty()));
         let looks = copy.len() <= SMALL && (has_updates || matches!(step.cause, Cause::Timer(_)));
         if std::mem::replace(seen, swim.changes) == swim.changes && !looks {
             return Vec::new();
         }
+
         let changed = swim.list.iter().zip(copy).filter(|((_, new), old)| **new != **old);
         changed
             .map(|((&member, &new), old)| Change { member, old: std::mem::replace(old, new), new })

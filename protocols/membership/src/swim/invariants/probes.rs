@@ -96,6 +96,27 @@ impl Probes {
         })
     }
 
+    /// Judges the end of a member's period and the start of its next one. `changes` are those of its list in this step.
+    fn next_period(
+        &mut self,
+        swim: &Swim,
+        changes: &[Change],
+        nodes: &Nodes<Swim>,
+        step: &Step<'_, Swim>,
+    ) -> Result<(), Violation> {
+        self.accusations += changes.len() as u64;
+        *self.periods.entry(step.node).or_default() += 1;
+        let accused =
+            changes.iter().try_for_each(|change| self.check_accusation(step.node, change));
+        self.end_period(step.node, nodes);
+
+        let started = match sent(step).next() {
+            Some(Body::Ping(probe)) => self.start(swim, *probe),
+            _ => Ok(()),
+        };
+        accused.and(started).and(self.check_forgotten(swim))
+    }
+
     fn check_relays(&mut self, swim: &Swim, step: &Step<'_, Swim>) -> Result<(), Violation> {
         let Some(open) = self.open.get(&step.node).filter(|open| !open.is_answered) else {
             return Ok(());
@@ -125,8 +146,11 @@ impl Invariant<Swim> for Probes {
     const PROPERTIES: &'static [&'static str] =
         &[INDIRECT_PROBES.name, JUSTIFIED_SUSPICION.name, BOUNDED_PROBE_GAP.name];
 
+    /// Follows each probe from its ping to the end of its period.
     fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine) else { return Ok(()) };
+
+        // A member that is dead or has left needs no probes, so its gap does not count.
         let changes = self.lists.changes(swim, step);
         for change in &changes {
             if !is_in(change.new) {
@@ -134,6 +158,8 @@ impl Invariant<Swim> for Probes {
                 self.unprobed.entry(step.node).or_default().remove(&change.member);
             }
         }
+
+        // Each message counts for the probe that it belongs to.
         for body in sent(step) {
             if let Body::Ping(probe)
             | Body::PingReq(probe)
@@ -145,7 +171,9 @@ impl Invariant<Swim> for Probes {
                 open.messages += 1;
             }
         }
+
         match step.cause {
+            // A member that leaves goes on probing for a while. One that starts or joins has no earlier probes.
             Cause::Timer(Timer::Change) if swim.phase == Phase::Leaving => {}
             Cause::Boot | Cause::Timer(Timer::Change) => {
                 self.open.remove(&step.node);
@@ -153,6 +181,8 @@ impl Invariant<Swim> for Probes {
                 self.unprobed.remove(&step.node);
             }
             _ if swim.phase == Phase::Outside => {}
+
+            // A probe has succeeded when an ack reaches its origin.
             Cause::Message { message, .. } => {
                 if let Body::Ack(probe) | Body::Tcp(Segment::Ack, probe) = &message.body
                     && let Some(open) = self.find(probe)
@@ -160,19 +190,9 @@ impl Invariant<Swim> for Probes {
                     open.is_answered |= probe.origin == step.node;
                 }
             }
+
             Cause::Timer(Timer::Ping) => self.check_relays(swim, step)?,
-            Cause::Timer(Timer::Period) => {
-                self.accusations += changes.len() as u64;
-                *self.periods.entry(step.node).or_default() += 1;
-                let accused =
-                    changes.iter().try_for_each(|one| self.check_accusation(step.node, one));
-                self.end_period(step.node, nodes);
-                let started = match sent(step).next() {
-                    Some(Body::Ping(probe)) => self.start(swim, *probe),
-                    _ => Ok(()),
-                };
-                accused.and(started).and(self.check_forgotten(swim))?;
-            }
+            Cause::Timer(Timer::Period) => self.next_period(swim, &changes, nodes, step)?,
             _ => {}
         }
         Ok(())

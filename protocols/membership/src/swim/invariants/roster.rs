@@ -57,9 +57,10 @@ fn open_join(nodes: &Nodes<Swim>) -> Option<String> {
     });
     waiting.or_else(|| {
         let is_member =
-            |node: NodeId| nodes.process(node.0).is_some_and(|one| one.phase == Phase::Member);
+            |node: NodeId| nodes.process(node.0).is_some_and(|swim| swim.phase == Phase::Member);
         members(nodes).find_map(|observer| {
-            let mut unlisted = observer.list.iter().filter(|(_, one)| one.status == Status::Left);
+            let mut unlisted =
+                observer.list.iter().filter(|(_, belief)| belief.status == Status::Left);
             let (member, _) = unlisted.find(|(node, _)| is_member(**node))?;
             Some(format!("{} had not learned that {member} is a member", observer.id))
         })
@@ -68,7 +69,7 @@ fn open_join(nodes: &Nodes<Swim>) -> Option<String> {
 
 /// A node that is away must be in no list. If the newest entry says that it has left, all members must have it.
 fn open_leave(nodes: &Nodes<Swim>, node: NodeId) -> Option<String> {
-    let newest = members(nodes).map(|swim| swim.list[&node]).max_by_key(|one| rank(*one))?;
+    let newest = members(nodes).map(|swim| swim.list[&node]).max_by_key(|belief| rank(*belief))?;
     let is_wrong =
         |belief: Belief| is_in(belief) || newest.status == Status::Left && belief != newest;
     let observer = members(nodes).find(|swim| is_wrong(swim.list[&node]))?;
@@ -129,6 +130,7 @@ impl Roster {
             self.failed_leaves += u64::from(new.status == Status::Dead);
             *worst = new.status;
         }
+
         let Some(since) = self.spreading.get(&member).copied() else { return };
         let has_left = self.away.contains(&member);
         let knows = |swim: &Swim| match swim.list[&member] {
@@ -152,10 +154,12 @@ impl Invariant<Swim> for Roster {
         let Some(swim) = nodes.process(step.machine).filter(|swim| swim.agenda.is_some()) else {
             return Ok(());
         };
+
         self.note_phase(swim, step.at);
         if self.members.contains(&step.node) != (swim.phase == Phase::Member) {
             self.count_members(nodes);
         }
+
         let mut result = Ok(());
         for change in self.lists.changes(swim, step) {
             self.entries += 1;
@@ -164,6 +168,7 @@ impl Invariant<Swim> for Roster {
             if member == step.node && swim.phase == Phase::Leaving {
                 self.announced.insert((member, new.incarnation));
             }
+
             let is_true =
                 new.status != Status::Left || self.announced.contains(&(member, new.incarnation));
             result = result.and(TRUTHFUL_LEAVES.require(is_true, || {
@@ -200,10 +205,11 @@ impl Invariant<Swim> for Roster {
     }
 
     fn add_measures(&self, nodes: &Nodes<Swim>, end: Time, outcome: &mut Outcome) {
-        let Some(churn) = nodes.added().find::<Churn>().filter(|it| **it != Churn::default())
+        let Some(churn) = nodes.added().find::<Churn>().filter(|churn| **churn != Churn::default())
         else {
             return;
         };
+
         outcome.distribution("join-time", &self.join_times);
         outcome.distribution("leave-time", &self.leave_times);
         for (node, since) in &self.spreading {
@@ -214,6 +220,7 @@ impl Invariant<Swim> for Roster {
                     .add_open_wait(if has_left { "leave-time" } else { "join-time" }, end - *since);
             }
         }
+
         if churn.has_leaves() {
             outcome.count("suspected-leaves", self.suspected_leaves);
             outcome.count("failed-leaves", self.failed_leaves);

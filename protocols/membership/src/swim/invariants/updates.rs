@@ -23,6 +23,7 @@ pub struct Updates {
 }
 
 impl Updates {
+    /// Judges a change of an entry in a member's list. `received` are the updates on the message of this step.
     fn check_change(
         &mut self,
         swim: &Swim,
@@ -38,8 +39,10 @@ impl Updates {
         if *member == node {
             *issued = new.incarnation.max(*issued);
         }
+
         self.changes += 1;
         self.raised += u64::from(new.incarnation > old.incarnation);
+        // An entry only moves forward, and only its own member can raise its incarnation.
         UPDATE_ORDER.require(rank(*new) > rank(*old), || {
             format!("{node} changed {member} from {old:?} back to {new:?}")
         })?;
@@ -48,7 +51,10 @@ impl Updates {
                 "{node} lists {member} as {new:?}, but {member} has only reached incarnation {issued}"
             )
         })?;
-        let is_received = received.iter().any(|one| one.member == *member && one.belief == *new);
+
+        // A member that declares another one dead by itself must have suspected it for long enough.
+        let is_received =
+            received.iter().any(|update| update.member == *member && update.belief == *new);
         if new.status != Status::Dead || is_received {
             return Ok(());
         }
@@ -74,26 +80,30 @@ impl<P: Member> Invariant<P> for Updates {
         let Some(swim) = nodes.process(step.machine).map(P::swim) else { return Ok(()) };
         let received: &[Update] = match step.cause {
             Cause::Message { message, .. } if swim.phase != Phase::Outside => {
-                P::swim_message(message).map_or(&[], |one| &one.updates)
+                P::swim_message(message).map_or(&[], |message| &message.updates)
             }
             _ => &[],
         };
         let node = step.node;
         let now = nodes.clock(step.machine, step.at);
         let mut result = Ok(());
+
         let changes = self.lists.changes(swim, step);
         // Within this step, a suspicion may have started before these nodes were known.
-        let is_new =
-            |one: &&Change| one.old.status == Status::Left && one.new.status != Status::Left;
+        let is_new = |change: &&Change| {
+            change.old.status == Status::Left && change.new.status != Status::Left
+        };
         let new = changes.iter().filter(is_new).count();
         for change in &changes {
             let members = size(swim).saturating_sub(new);
             result = result.and(self.check_change(swim, change, received, (now, members)));
         }
-        for Update { member, belief, .. } in received.iter().filter(|one| one.member != node) {
-            let kept = swim.list[member];
-            result = result.and(UPDATE_ORDER.require(rank(kept) >= rank(*belief), || {
-                format!("{node} received {belief:?} about {member}, but lists it as {kept:?}")
+
+        for Update { member, belief, .. } in received.iter().filter(|update| update.member != node)
+        {
+            let listed = swim.list[member];
+            result = result.and(UPDATE_ORDER.require(rank(listed) >= rank(*belief), || {
+                format!("{node} received {belief:?} about {member}, but lists it as {listed:?}")
             }));
         }
         result

@@ -42,6 +42,8 @@ impl Grants {
         self.count += 1;
         let is_confirmed = std::mem::take(&mut self.is_confirmed);
         self.order = None;
+
+        // The same holder and epoch make a renewal.
         let Some(old) = self.lease.replace(new) else { return Ok(()) };
         if (old.holder, old.epoch) == (new.holder, new.epoch) {
             return require(
@@ -49,8 +51,11 @@ impl Grants {
                 "renewed a lease that had ended",
             );
         }
+
+        // Any other grant is a takeover.
         require(new.epoch > old.epoch, "granted a new lease without a higher epoch")?;
         require(now >= old.ends.0, "granted a new lease before the last one had ended")?;
+
         if self.has_switch {
             return require(is_confirmed, "did not wait for the confirmation of the power switch");
         }
@@ -83,6 +88,39 @@ impl Grants {
         )
     }
 
+    /// Judges a message that the grantor sends to `to`. It is a grant, or else belongs to a power-off.
+    fn judge_sent(
+        &mut self,
+        to: NodeId,
+        message: &Message,
+        at: Time,
+        now: Time,
+        config: &Config,
+    ) -> Result<(), &'static str> {
+        if let Message::Granted { epoch, asked, .. } = *message {
+            let arrived = self.arrived.get(&(to, asked)).copied();
+            let ends = (arrived.unwrap_or(now) + config.lease, now + config.lease);
+            // Later orders may have waited for the disk together with this grant.
+            let ordered = (now >= ends.0).then_some(ends.0);
+            let granted = self.grant(Lease { holder: to, epoch, ends, ordered }, now, config);
+            return require(arrived.is_some(), "answered a request that it never got").and(granted);
+        }
+
+        // An order to the switch names the node to power off. Any other message goes to this node itself.
+        let mut victim = to;
+        let mut judged = Ok(());
+        if let Message::Order { order, target } = *message {
+            self.order = Some(order);
+            victim = target;
+            let is_holder = self.lease.is_some_and(|lease| lease.holder == target);
+            judged = require(is_holder, "ordered to power off the wrong node");
+        }
+
+        judged = judged.and(self.order(victim, now, config));
+        self.orders.push(at, victim);
+        judged
+    }
+
     fn ignore(&self, from: NodeId, now: Time, config: &Config) -> Result<(), &'static str> {
         let Some(Lease { holder, ends, .. }) = self.lease else { return Ok(()) };
         require(from != holder || now >= ends.0, "did not renew a running lease")?;
@@ -104,13 +142,16 @@ impl Grants {
 impl Invariant<Node> for Grants {
     const PROPERTIES: &'static [&'static str] = &[GRANTOR_RULES.name];
 
+    /// Judges a step of the grantor: its restart, its messages, and a request that it leaves unanswered.
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         let Some(Node::Grantor(grantor)) = nodes.process(step.machine) else { return Ok(()) };
         let config = &grantor.config;
         let now = nodes.clock(step.machine, step.at);
+        self.has_switch = grantor.has_switch;
+
+        // Note what the grantor learns in this step.
         let mut judged = Ok(());
         let mut unanswered = None;
-        self.has_switch = grantor.has_switch;
         match step.cause {
             Cause::Boot => {
                 judged = self.restart(nodes.durable(step.machine).next_back(), now, config)
@@ -124,32 +165,20 @@ impl Invariant<Node> for Grants {
             }
             _ => {}
         }
+
+        // Judge what it sends. After a crash, `restart` also needs to know what it wrote.
         for effect in step.effects {
             if let Effect::Append { record, .. } = effect {
                 self.written.entry(record.epoch).or_insert(now);
             }
             let Effect::Send { to: Target::One(to), ref message } = *effect else { continue };
-            if let Message::Granted { epoch, asked, .. } = *message {
-                let arrived = self.arrived.get(&(to, asked)).copied();
-                let ends = (arrived.unwrap_or(now) + config.lease, now + config.lease);
-                // Later orders may have waited for the disk together with this grant.
-                let ordered = (now >= ends.0).then_some(ends.0);
-                let granted = self.grant(Lease { holder: to, epoch, ends, ordered }, now, config);
-                judged = judged
-                    .and(require(arrived.is_some(), "answered a request that it never got"))
-                    .and(granted);
+            judged = judged.and(self.judge_sent(to, message, step.at, now, config));
+            if matches!(message, Message::Granted { .. }) {
                 unanswered = None;
-            } else {
-                let mut to = to;
-                if let Message::Order { order, target } = *message {
-                    (self.order, to) = (Some(order), target);
-                    let is_holder = self.lease.is_some_and(|lease| lease.holder == target);
-                    judged = judged.and(require(is_holder, "ordered to power off the wrong node"));
-                }
-                judged = judged.and(self.order(to, now, config));
-                self.orders.push(step.at, to);
             }
         }
+
+        // If no answer waits for the disk, a request without an answer was ignored. This needs a reason.
         if !nodes.waits_for_disk(step.machine) {
             self.arrived.clear();
             self.written.clear();
@@ -160,7 +189,8 @@ impl Invariant<Node> for Grants {
             // An order may wait for the disk.
             lease.ordered.get_or_insert(now);
         }
-        judged.map_err(|what| GRANTOR_RULES.violation(format!("{} {what}", step.node)))
+
+        judged.map_err(|mistake| GRANTOR_RULES.violation(format!("{} {mistake}", step.node)))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

@@ -41,9 +41,25 @@ impl Leaders {
         (!accepted && !may_refuse).then(|| GRANTOR_RULES.violation(why()))
     }
 
+    /// Follows a claim of a leader or of the storage. Returns the violation if the storage refused a write without a
+    /// reason.
+    fn see_claim(&mut self, node: NodeId, fact: &Fact) -> Option<Violation> {
+        match *fact {
+            Fact::Enters { token, .. } => {
+                let granted = self.grants.get(&(node, token)).copied();
+                self.holders.enter(node, token, granted);
+            }
+            Fact::Leaves { .. } => self.holders.leave(node),
+            Fact::Writes { .. } => return self.decide(true),
+            Fact::Rejects { .. } => return self.decide(false),
+            _ => {}
+        }
+        None
+    }
+
     fn new_violation(&mut self, node: NodeId) -> Option<Violation> {
         let mut found = self.holders.found().into_iter().map(|found| found.violation);
-        let new = found.find(|one| !self.reported.contains(&one.property))?;
+        let new = found.find(|violation| !self.reported.contains(&violation.property))?;
         self.reported.push(new.property);
         if new.property == MUTUAL_EXCLUSION.name {
             let is_slow = self.slowed.iter().any(|slow| *slow != node && self.holders.holds(*slow));
@@ -56,9 +72,12 @@ impl Leaders {
 impl Invariant<Node> for Leaders {
     const PROPERTIES: &'static [&'static str] = &[MUTUAL_EXCLUSION.name, FENCED.name];
 
+    /// Follows who leads and whose writes the storage accepts. Returns the first new violation.
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         self.holders.lock = LOCK;
         self.holders.advance(step.at, step.number);
+
+        // The storage is on the grantor's node. A restart loses its undecided writes, or ends the term of a leader.
         match (&step.cause, nodes.process(step.machine)) {
             (Cause::Boot, Some(Node::Grantor(_))) => self.received.clear(),
             (Cause::Boot, _) => self.holders.leave(step.node),
@@ -66,12 +85,14 @@ impl Invariant<Node> for Leaders {
                 &Cause::Message { from, message: &Message::Write(token) },
                 Some(Node::Grantor(grantor)),
             ) => {
+                // Only fencing allows a refusal, and only after a higher token.
                 let may_refuse = grantor.config.fencing == Fencing::Token && token < self.highest;
                 self.received.push_back((from, token, may_refuse));
                 self.highest = self.highest.max(token);
             }
             _ => {}
         }
+
         let mut wrong = None;
         for effect in step.effects {
             match *effect {
@@ -81,25 +102,14 @@ impl Invariant<Node> for Leaders {
                 Effect::Send { message: Message::Write(_), .. } => {
                     _ = self.sent.insert(step.node, step.at)
                 }
-                Effect::Claim(Claim { fact, .. }) => {
-                    match fact {
-                        Fact::Enters { token, .. } => {
-                            self.holders.enter(
-                                step.node,
-                                token,
-                                self.grants.get(&(step.node, token)).copied(),
-                            );
-                        }
-                        Fact::Leaves { .. } => self.holders.leave(step.node),
-                        Fact::Writes { .. } => wrong = wrong.or(self.decide(true)),
-                        Fact::Rejects { .. } => wrong = wrong.or(self.decide(false)),
-                        _ => {}
-                    }
+                Effect::Claim(Claim { ref fact, .. }) => {
+                    wrong = wrong.or(self.see_claim(step.node, fact));
                     wrong = wrong.or_else(|| self.new_violation(step.node));
                 }
                 _ => {}
             }
         }
+
         wrong.map_or(Ok(()), Err)
     }
 

@@ -28,12 +28,15 @@ impl Invariant<Node> for Power {
 
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         self.has_switch |= matches!(nodes.process(step.machine), Some(Node::Switch(_)));
+
         let mut judged = Ok(());
         for effect in step.effects.iter().filter(|_| self.has_switch) {
             let Effect::Send { to: Target::One(to), ref message } = *effect else { continue };
             if matches!(message, Message::PowerCut(_)) {
                 self.cuts.push(step.at, to);
             }
+
+            // A grant with another epoch is a takeover. The old holder must have been down since its grant.
             let Message::Granted { epoch, .. } = *message else { continue };
             let new = Grant { holder: to, epoch, was_down: nodes.process(to.0).is_none() };
             let Some(old) = self.last.replace(new).filter(|old| old.epoch != epoch) else {

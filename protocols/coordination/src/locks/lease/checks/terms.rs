@@ -21,19 +21,22 @@ struct Term {
 }
 
 impl Term {
+    /// Follows a step of the candidate, and judges its state and its timers afterwards.
     fn step(
         &mut self,
         step: &Step<'_, Node>,
         now: Time,
         config: &Config,
     ) -> Result<(), &'static str> {
+        // The cause of the step decides which grant the candidate has, and which message it must send.
         let mut owed = None;
         match step.cause {
             Cause::Boot => *self = Term { asks_by: now + config.retry, ..Term::default() },
             Cause::Message { message: &Message::Granted { epoch, asked, .. }, .. } => {
                 let ends = asked + common::lease::length(config.lease, config.drift_ppm);
                 if ends > now && ends > self.ends {
-                    (self.granted, self.ends) = (Some(epoch), ends);
+                    self.granted = Some(epoch);
+                    self.ends = ends;
                     self.asks_by = now.max(asked + Span(config.lease.0 / 2));
                 }
             }
@@ -41,7 +44,8 @@ impl Term {
                 self.timers.remove(&timer);
                 match timer {
                     Timer::Ask => {
-                        (owed, self.asks_by) = (Some(Message::Acquire(now)), now + config.retry)
+                        owed = Some(Message::Acquire(now));
+                        self.asks_by = now + config.retry;
                     }
                     Timer::Work => owed = self.granted.map(Message::Write),
                     Timer::Lapse => self.granted = None,
@@ -50,6 +54,8 @@ impl Term {
             }
             _ => {}
         }
+
+        // Note what the candidate does.
         let mut sent = None;
         for effect in step.effects {
             match effect {
@@ -64,12 +70,16 @@ impl Term {
                 _ => {}
             }
         }
+
+        // A leader needs a grant, and timers for its work and for the end of the grant.
         if self.leads.is_some() {
             require(self.leads == self.granted, "leads without a valid grant for its epoch")?;
             let in_time = self.timers.get(&Timer::Lapse) == Some(&self.ends);
             require(in_time, "does not plan to step down at the end of its grant")?;
             require(self.timers.contains_key(&Timer::Work), "leads, but has stopped its work")?;
         }
+
+        // These rules hold for leaders and other candidates alike.
         require(self.leads == self.granted, "does not lead, although it has a valid grant")?;
         require(sent == owed.as_ref(), "did not send the request or the write that was due")?;
         let asks = self.timers.get(&Timer::Ask).is_some_and(|at| *at <= self.asks_by);

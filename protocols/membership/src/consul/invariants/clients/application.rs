@@ -46,11 +46,14 @@ impl Application {
         }
     }
 
+    /// Judges a step of an application, and notes what it must do next.
     pub fn check(&mut self, act: &Act<'_>, duties: &mut Duties) -> Result<(), Violation> {
         self.steps += 1;
         if act.sends(act.agent, Direct::Register) {
             duties.expect(Duty::Register, act.step.at + Span(act.config.check_interval.0 / 3));
         }
+
+        // A call that ends creates the duty to make the next one.
         match act.ended {
             Some((Open { call: Call::Lookup | Call::LookupIn(_), dc, .. }, reply)) => {
                 check_result(act, dc, reply, duties)?
@@ -63,14 +66,13 @@ impl Application {
             }
             _ => {}
         }
+
+        // Each new call must be the one that is due.
         for Open { dc, call, .. } in act.calls() {
             if let Call::SetRule(..) = call {
                 duties.check_done(Duty::ChangeRule, act)?;
-                must(
-                    act,
-                    dc == Dc(0) && self.rules.values().next() == Some(&call),
-                    "send the next access rule to dc1",
-                )?;
+                let is_next = dc == Dc(0) && self.rules.values().next() == Some(&call);
+                must(act, is_next, "send the next access rule to dc1")?;
             } else if let Call::Lookup | Call::LookupIn(_) = call {
                 let next = (act.step.client.index() as u32 + 1) % act.services;
                 let due = if act.services == 1 { Call::Lookup } else { Call::LookupIn(next) };
@@ -78,22 +80,8 @@ impl Application {
                 check_lookup(act, dc, duties)?;
             }
         }
-        for effect in act.step.effects {
-            if let ClientEffect::Ask { to, request: Request { op: Op::Call(_, token, call), .. } } =
-                effect
-            {
-                let due = if let Call::SetRule(..) = call {
-                    Token::Management
-                } else {
-                    Token::Of(act.step.client)
-                };
-                must(
-                    act,
-                    (*to, *token) == (act.agent, due),
-                    "call its own agent with the right token",
-                )?;
-            }
-        }
+
+        check_tokens(act)?;
         check_service(act)
     }
 }
@@ -111,6 +99,21 @@ fn check_lookup(act: &Act<'_>, dc: Dc, duties: &mut Duties) -> Result<(), Violat
     must(act, remote != impossible, "ask the data center that `remote` requires")
 }
 
+/// Each call goes to the client's own agent. Only a change of the access rules has the management token.
+fn check_tokens(act: &Act<'_>) -> Result<(), Violation> {
+    for effect in act.step.effects {
+        let ClientEffect::Ask { to, request } = effect else { continue };
+        let Op::Call(_, token, call) = request.op else { continue };
+
+        let due = match call {
+            Call::SetRule(..) => Token::Management,
+            _ => Token::Of(act.step.client),
+        };
+        must(act, (*to, token) == (act.agent, due), "call its own agent with the right token")?;
+    }
+    Ok(())
+}
+
 fn check_result(
     act: &Act<'_>,
     dc: Dc,
@@ -118,6 +121,7 @@ fn check_result(
     duties: &mut Duties,
 ) -> Result<(), Violation> {
     must(act, reply != Some(&Reply::NoPath), "count a lookup as failed that no catalog answered")?;
+
     if let Some(Reply::Instances(all)) = reply {
         if all.is_empty()
             && act.settings.load.failover
@@ -127,10 +131,13 @@ fn check_result(
             duties.expect(Duty::FailOver, act.step.at);
             return Ok(());
         }
-        let mut others = all.iter().filter(|one| **one != act.step.client).peekable();
-        let calls = others.peek().is_none() || others.any(|one| act.sends(*one, Direct::Serve));
+
+        let mut others = all.iter().filter(|instance| **instance != act.step.client).peekable();
+        let calls =
+            others.peek().is_none() || others.any(|instance| act.sends(*instance, Direct::Serve));
         must(act, calls, "call one of the other instances that its lookup returned")?;
     }
+
     if act.settings.interval.is_none() {
         duties.expect_turn(Duty::LookUp, act);
     }
@@ -148,6 +155,7 @@ fn check_service(act: &Act<'_>) -> Result<(), Violation> {
         }
         _ => return Ok(()),
     };
+
     match (act.database.filter(|_| needs_database), asker) {
         (Some(database), _) => must(
             act,

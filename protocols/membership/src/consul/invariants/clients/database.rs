@@ -20,6 +20,7 @@ impl Database {
                 .require(act.replies(request.id, Reply::Row(asker)), || {
                     format!("the database did not answer a query of {from}")
                 }),
+
             Op::Direct(Direct::Write(dc, token)) => {
                 let lock = u64::from(dc.0) + 1;
                 let newest = self.newest.entry(lock).or_default();

@@ -84,7 +84,7 @@ impl Act<'_> {
     }
 
     fn sends(&self, to: NodeId, direct: Direct) -> bool {
-        self.sent().any(|one| one == (to, direct))
+        self.sent().any(|message| message == (to, direct))
     }
 
     fn replies(&self, id: RequestId, reply: Reply) -> bool {
@@ -107,6 +107,31 @@ struct Record {
     progress: progress::Progress,
 }
 
+impl Record {
+    /// Forgets the calls and duties that a crash has ended. The client's old session may still have the lock.
+    fn restart(&mut self) {
+        let acquires = self.open.values().any(|open| matches!(open.call, Call::Acquire(_)));
+        self.progress.restart(acquires);
+        self.recipe.restart();
+        self.open.clear();
+        self.duties.clear();
+    }
+
+    /// Removes and returns the call that ends in this step, with its reply if it succeeded.
+    fn take_ended<'a>(
+        &mut self,
+        step: &ClientAct<'a, Catalog>,
+    ) -> Option<(Open, Option<&'a Reply>)> {
+        step.effects.iter().find_map(|effect| match effect {
+            ClientEffect::Return { id, ending: Ending::Ok(reply) } => {
+                Some((self.open.remove(id)?, Some(reply)))
+            }
+            ClientEffect::Return { id, .. } => Some((self.open.remove(id)?, None)),
+            _ => None,
+        })
+    }
+}
+
 /// Checks [`CLIENT_PROMISES`].
 #[derive(Default)]
 pub struct Clients {
@@ -124,6 +149,7 @@ pub struct Clients {
 }
 
 impl Clients {
+    /// Passes a step of a client to the checks of its role: the database, or an application with its worker.
     fn judge(&mut self, step: &ClientAct<'_, Catalog>) -> Result<(), Violation> {
         let client = step.client;
         let count = self.records.len() as u32;
@@ -131,11 +157,13 @@ impl Clients {
         else {
             return Ok(());
         };
+
+        // A client starts its work when its agent has sent it the options. Until then, it must keep asking for them.
         let starts = !record.has_options;
         let restarts = std::mem::take(&mut record.has_crashed);
         if starts {
             let ClientCause::Answer(Answer::Done(Reply::Options(config))) = step.cause else {
-                if step.effects.iter().any(|one| matches!(one, ClientEffect::Ask { .. })) {
+                if step.effects.iter().any(|effect| matches!(effect, ClientEffect::Ask { .. })) {
                     record.duties.expect(Duty::Greet, step.at + settings.timeout);
                 }
                 return Ok(());
@@ -144,21 +172,11 @@ impl Clients {
             record.has_options = true;
             record.duties.clear();
         } else if restarts {
-            record
-                .progress
-                .restart(record.open.values().any(|one| matches!(one.call, Call::Acquire(_))));
-            record.recipe.restart();
-            record.open.clear();
-            record.duties.clear();
+            record.restart();
         }
+
         let Some(config) = &self.config else { return Ok(()) };
-        let ended = step.effects.iter().find_map(|effect| match effect {
-            ClientEffect::Return { id, ending: Ending::Ok(reply) } => {
-                Some((record.open.remove(id)?, Some(reply)))
-            }
-            ClientEffect::Return { id, .. } => Some((record.open.remove(id)?, None)),
-            _ => None,
-        });
+        let ended = record.take_ended(step);
         let places = Places::new(config, self.nodes);
         let database = (count > 1).then(|| NodeId::client(count - 1));
         let act = &Act {
@@ -174,6 +192,8 @@ impl Clients {
         if database == Some(client) {
             return self.database.check(act);
         }
+
+        // All other clients are applications.
         let Record { open, duties, application, recipe, progress, .. } = record;
         open.extend(act.calls().map(|call| (call.id, call)));
         progress.see(act);
@@ -184,6 +204,8 @@ impl Clients {
             application.start(act, duties);
             recipe.start(act, duties);
         }
+
+        // A client that was stopped may be late.
         if !self.outages.was_stopped_since(client, step.at) {
             duties.check_overdue(client, step.at)?;
         }
@@ -196,8 +218,8 @@ impl Clients {
         }
         self.swept = now;
         self.all()
-            .filter(|(one, _)| !self.outages.was_stopped_since(*one, now))
-            .try_for_each(|(one, record)| record.duties.check_overdue(one, now))
+            .filter(|(client, _)| !self.outages.was_stopped_since(*client, now))
+            .try_for_each(|(client, record)| record.duties.check_overdue(client, now))
     }
 
     fn all(&self) -> impl Iterator<Item = (NodeId, &Record)> {
@@ -212,9 +234,10 @@ impl ClientCheck<Catalog> for Clients {
     }
 
     fn start(&mut self, clients: &ClientsOf<Catalog>, settings: &Settings) {
-        (self.settings, self.nodes) = (Some(clients.alone()), settings.nodes as usize);
+        self.settings = Some(clients.alone());
+        self.nodes = settings.nodes as usize;
         self.records.resize_with(settings.clients as usize, Record::default);
-        self.records.iter_mut().for_each(|one| one.duties.expect(Duty::Greet, Time::ZERO));
+        self.records.iter_mut().for_each(|record| record.duties.expect(Duty::Greet, Time::ZERO));
     }
 
     fn see(&mut self, act: &ClientAct<'_, Catalog>) {
@@ -226,7 +249,7 @@ impl ClientCheck<Catalog> for Clients {
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.outages.see(step);
         for client in
-            step.hit.iter().filter(|one| one.is_client() && step.phase == FaultPhase::Strikes)
+            step.hit.iter().filter(|node| node.is_client() && step.phase == FaultPhase::Strikes)
         {
             if let Some(record) = self.records.get_mut(client.index()) {
                 record.has_crashed |= step.kind.is_crash();
@@ -242,16 +265,16 @@ impl ClientCheck<Catalog> for Clients {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let sum = |count: fn(&Record) -> u64| self.records.iter().map(count).sum();
         let rows = [
-            (APPLICATION_RULES, sum(|one| one.application.steps), "steps of applications"),
-            (LOCK_RECIPE, sum(|one| one.recipe.grants), "grants of the lock"),
+            (APPLICATION_RULES, sum(|record| record.application.steps), "steps of applications"),
+            (LOCK_RECIPE, sum(|record| record.recipe.grants), "grants of the lock"),
             (
                 CALLS_ANSWERED,
-                sum(|one| one.progress.answers),
+                sum(|record| record.progress.answers),
                 "answers after all faults had healed",
             ),
             (
                 LOCK_PROGRESS,
-                sum(|one| one.progress.uses),
+                sum(|record| record.progress.uses),
                 "uses of the lock after all faults had healed",
             ),
         ];

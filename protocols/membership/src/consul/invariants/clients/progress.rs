@@ -3,7 +3,7 @@
 use super::{Act, Clients, Duty, Open, Places, Record};
 use crate::consul::api::{Call, Reply};
 use crate::consul::catalog::Catalog;
-use crate::consul::config::SessionChecks;
+use crate::consul::config::{Config, SessionChecks};
 use crate::consul::layout::Dc;
 use crate::properties::{CALLS_ANSWERED, LOCK_PROGRESS};
 use checkers::model::ClientsOf;
@@ -31,26 +31,33 @@ pub struct Progress {
 }
 
 impl Progress {
+    /// Counts the call that ends in this step, and follows whether the worker's session has the lock.
     pub fn see(&mut self, act: &Act<'_>) {
         let Some((open @ Open { call, at, .. }, reply)) = act.ended else { return };
         let counts = at >= act.settings.persists_from;
         let is_denied = reply == Some(&Reply::Denied);
         self.has_failed = reply.is_none();
         self.answers += u64::from(counts && reply.is_some());
+
+        // The rest concerns only the calls of the lock recipe.
         match call {
             _ if !open.is_for_lock() => return,
             Call::Acquire(_) | Call::Release(_) => self.is_denied_key = is_denied,
             _ => self.is_denied_session = is_denied,
         }
+
+        // An attempt without a reply may have got the lock.
         match (call, reply) {
             (Call::Acquire(_), None) => self.may_hold = true,
             (_, Some(Reply::Acquired(_))) => self.holds = true,
             (_, Some(Reply::NoSession)) | (Call::Destroy(_), Some(Reply::Done)) => {
-                (self.holds, self.may_hold) = (false, false)
+                self.holds = false;
+                self.may_hold = false;
             }
             (Call::Release(_), Some(Reply::Done)) => self.holds = false,
             _ => {}
         }
+
         // A node that counts as dead gets no session, but it must return.
         let is_temporary =
             matches!(call, Call::Create(terms) if terms.checks == SessionChecks::Node);
@@ -79,51 +86,62 @@ pub fn extra_time(settings: &ClientsOf<Catalog>) -> Span {
         + handover
 }
 
+/// Whether a lock can pass to the next worker in time, if its session needs `wait` to end.
+fn fits_handover(config: &Config, wait: Span) -> bool {
+    (wait + config.lock_delay + config.renew * HOPELESS.into()) * 2 <= HANDOVER
+}
+
+/// Whether this worker may keep the lock from all others.
+/// By design, a session keeps the lock until its owner, a check or its time to live ends it.
+fn may_block(record: &Record, config: &Config, runs: bool, is_host_up: bool) -> bool {
+    let progress = &record.progress;
+    let expires = config.session_ttl.is_some_and(|ttl| fits_handover(config, ttl * 2));
+    let fails_check = match config.session_checks {
+        SessionChecks::None => false,
+        SessionChecks::Node => !is_host_up,
+        SessionChecks::Service => fits_handover(config, config.check_interval * 2),
+    };
+    let is_stuck = if runs { progress.is_denied() } else { !expires && !fails_check };
+
+    let acquires = record.open.values().any(|open| matches!(open.call, Call::Acquire(_)));
+    let may_hold = progress.holds || progress.may_hold || acquires;
+    is_stuck && may_hold || progress.has_orphan && !expires
+}
+
+/// The promises that the clients still wait for, each with the reason.
 pub fn unfinished(clients: &Clients) -> Vec<(&'static str, String)> {
     let Some(config) = &clients.config else { return Vec::new() };
     let places = Places::new(config, clients.nodes);
-    let is_up = |one| clients.outages.since(one).is_none();
+    let is_up = |node| clients.outages.since(node).is_none();
     let runs = |client| is_up(client) && is_up(places.host(client));
-    let waits = |(client, one): &(NodeId, &Record)| {
-        let tries_again = one.progress.has_failed && one.duties.has(Duty::LookUp);
-        runs(*client) && one.progress.answers == 0 && (tries_again || !one.open.is_empty())
-    };
     let mut all = Vec::new();
+
+    // `calls-answered`: a running client that makes calls must get an answer.
+    let waits = |(client, record): &(NodeId, &Record)| {
+        let tries_again = record.progress.has_failed && record.duties.has(Duty::LookUp);
+        runs(*client) && record.progress.answers == 0 && (tries_again || !record.open.is_empty())
+    };
     if let Some((client, _)) = clients.all().find(waits) {
         all.push((CALLS_ANSWERED.name, format!("no new call of {client} succeeded")));
     }
 
-    let fits =
-        |wait: Span| (wait + config.lock_delay + config.renew * HOPELESS.into()) * 2 <= HANDOVER;
-    let expires = config.session_ttl.is_some_and(|ttl| fits(ttl * 2));
-    // By design, a session keeps the lock until its owner, a check or its time to live ends it.
-    let blocks = |(client, one): (NodeId, &Record)| {
-        let acquires = one.open.values().any(|open| matches!(open.call, Call::Acquire(_)));
-        let fails_check = match config.session_checks {
-            SessionChecks::None => false,
-            SessionChecks::Node => !is_up(places.host(client)),
-            SessionChecks::Service => fits(config.check_interval * 2),
-        };
-        let is_stuck =
-            if runs(client) { one.progress.is_denied() } else { !expires && !fails_check };
-        is_stuck && (one.progress.holds || one.progress.may_hold || acquires)
-            || one.progress.has_orphan && !expires
+    // `lock-progress`: in each data center where a worker wants the lock and none blocks it, a worker must use it.
+    let uses_or_blocks = |(client, record): (NodeId, &Record)| {
+        record.progress.uses > 0
+            || may_block(record, config, runs(client), is_up(places.host(client)))
     };
-    let wants = |(client, one): &(NodeId, &Record)| {
-        let calls = one.open.values().any(Open::is_for_lock);
-        let can =
-            runs(*client) && !one.progress.is_denied() && one.progress.lost_sessions < HOPELESS;
-        can && (calls || one.duties.has(Duty::Call))
+    let wants = |(client, record): &(NodeId, &Record)| {
+        let progress = &record.progress;
+        let can = runs(*client) && !progress.is_denied() && progress.lost_sessions < HOPELESS;
+        can && (record.open.values().any(Open::is_for_lock) || record.duties.has(Duty::Call))
     };
-    for dc in (0..config.datacenters).map(Dc).filter(|_| fits(Span::ZERO)) {
+    for dc in (0..config.datacenters).map(Dc).filter(|_| fits_handover(config, Span::ZERO)) {
         let workers = || clients.all().filter(|(client, _)| places.dc(*client) == dc);
-        if !workers().any(|worker| worker.1.progress.uses > 0 || blocks(worker))
+        if !workers().any(uses_or_blocks)
             && let Some((client, _)) = workers().find(wants)
         {
-            all.push((
-                LOCK_PROGRESS.name,
-                format!("{client} wanted the lock of {dc:?}, but no worker used it"),
-            ));
+            let why = format!("{client} wanted the lock of {dc:?}, but no worker used it");
+            all.push((LOCK_PROGRESS.name, why));
         }
     }
     all

@@ -13,10 +13,14 @@ pub struct Answers {
 }
 
 impl Answers {
+    /// Judges that a member sends exactly the message that a ping, a request to relay or an ack requires.
     pub fn check(&mut self, act: &Act<'_>) -> Result<(), Violation> {
         let due = match act.event {
             Event::Message(from, message) => match message.body {
                 Body::Ping(probe) => Some((from, Body::Ack(probe))),
+
+                // A relay pings the target and passes its ack on. With Lifeguard, it owes a nack if the target is
+                // silent.
                 Body::PingReq(probe) => {
                     if act.config.lifeguard {
                         self.owed.insert(probe.origin, probe);
@@ -28,14 +32,18 @@ impl Answers {
                     self.owed.retain(|_, owed| *owed != probe);
                     Some((probe.origin, Body::Ack(probe)))
                 }
+
+                // `lists-exchanged` judges the answer to a whole list.
                 Body::PushPull(_) => return Ok(()),
                 _ => None,
             },
+
             Event::Timer(Timer::Relay(origin)) => {
                 self.owed.remove(&origin).map(|probe| (origin, Body::Nack(probe)))
             }
             _ => return Ok(()),
         };
+
         let due = due.as_ref().map(|(to, body)| (*to, body));
         PROBES_ANSWERED.require(act.bodies().eq(due), || {
             let sent = show(&mut act.bodies());

@@ -61,6 +61,7 @@ impl Changes {
             }
             _ => {}
         }
+
         let phase = act.swim.phase;
         let due = self.phase;
         PLANNED_CHANGES

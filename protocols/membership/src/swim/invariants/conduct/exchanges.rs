@@ -32,8 +32,10 @@ impl Exchanges {
         }
     }
 
+    /// Judges when a member plans its next exchange, and whom it sends its list.
     fn check_round(&mut self, act: &Act<'_>) -> Result<(), Violation> {
         let node = act.node;
+        // With `scale-push-pull`, the interval grows with each doubling of the group above 32 members.
         let set = act.timer(Timer::PushPull);
         let is_enough =
             |steps: &u64| size(act.swim) <= 16 << steps || !act.mechanisms.scale_push_pull;
@@ -43,6 +45,8 @@ impl Exchanges {
         LISTS_EXCHANGED.require(fits, || {
             format!("{node} must exchange lists every {every}, but its timer expires {}", when(set))
         })?;
+
+        // The list goes to one live member, if there is one.
         let lists = act
             .bodies()
             .filter(|(_, body)| matches!(body, Body::PushPull(list) if is_whole(act, list)));
@@ -51,13 +55,16 @@ impl Exchanges {
         LISTS_EXCHANGED.require(live == act.peers().take(1).count(), || {
             format!("{node} sent its list to {live} live members instead of one")
         })?;
+
+        // With `reconnect`, it also goes to the dead members in turn.
         if !act.mechanisms.reconnect {
             return LISTS_EXCHANGED.require(asked.len() == live, || {
                 format!("{node} sent its list to a dead member, although reconnect is off")
             });
         }
-        let mut dead = act.swim.list.keys().filter(|one| act.swim.list[one].status == Status::Dead);
-        let later = dead.clone().find(|one| **one > self.last_dead.unwrap_or(node));
+        let mut dead =
+            act.swim.list.keys().filter(|member| act.swim.list[member].status == Status::Dead);
+        let later = dead.clone().find(|member| **member > self.last_dead.unwrap_or(node));
         let Some(next) = later.or_else(|| dead.next()) else { return Ok(()) };
         self.last_dead = Some(*next);
         LISTS_EXCHANGED.require(asked.contains(next), || {

@@ -161,6 +161,7 @@ impl Invariant<Swim> for Conduct {
             Cause::Timer(timer) => Event::Timer(timer),
             _ => return Ok(()),
         };
+
         let mut act = Act::new(swim, &swim.config, nodes.clock(step.machine, step.at), event);
         act.mechanisms = nodes.added().get();
         for effect in step.effects {
@@ -171,7 +172,10 @@ impl Invariant<Swim> for Conduct {
                 _ => {}
             }
         }
-        if let Some(churn) = nodes.added().find::<Churn>().filter(|one| !one.changes.is_empty()) {
+
+        // The other rules apply only while the node is in the group.
+        if let Some(churn) = nodes.added().find::<Churn>().filter(|churn| !churn.changes.is_empty())
+        {
             let is_member = self.changes.entry(step.machine).or_default().check(&mut act, churn);
             self.announcements += u64::from(act.announces.is_some());
             if !is_member.inspect_err(|_| self.has_failed = true)? {

@@ -39,12 +39,17 @@ impl Pace {
         })
     }
 
+    /// Follows the member's probe through its period, and judges its timers and its choice of relays.
     pub fn check(&mut self, act: &Act<'_>, news: &[Update]) -> Result<(), Violation> {
         let node = act.node;
         let open = self.open_probe();
-        let refutes = |one: &&Update| one.member == node && act.announces.is_none();
+
+        // Having to refute an accusation is a sign that this member is slow.
+        let refutes = |update: &&Update| update.member == node && act.announces.is_none();
         self.doubt(news.iter().filter(refutes).count());
+
         match act.event {
+            // The first period may be shorter, unless all members probe in step.
             Event::Start => {
                 let set = act.timer(Timer::Period);
                 let period = act.config.period;
@@ -57,7 +62,10 @@ impl Pace {
                     )
                 })?;
             }
+
             Event::Timer(Timer::Period) => self.next_period(act)?,
+
+            // The direct ping has timed out. Each relay must be another live member, and not the target.
             Event::Timer(Timer::Ping) => {
                 for (relay, _) in act.bodies() {
                     let is_new = self.silent.get_or_insert_default().insert(relay);
@@ -67,9 +75,12 @@ impl Pace {
                     })?;
                 }
             }
+
+            // An ack ends the probe. A nack shows that a relay is reachable.
             Event::Message(from, message) => match (&message.body, &mut self.silent) {
                 (Body::Ack(probe) | Body::Tcp(Segment::Ack, probe), _) if open == Some(*probe) => {
-                    (self.open, self.doubts) = (None, self.doubts.saturating_sub(1));
+                    self.open = None;
+                    self.doubts = self.doubts.saturating_sub(1);
                     let end = self.early_end.filter(|_| message.body == Body::Ack(*probe));
                     require_timer(act, Timer::Period, end.map(|end| end.since(act.now)))?;
                 }
@@ -93,10 +104,12 @@ impl Pace {
         if self.open.take().is_some() {
             self.doubt(silent.map_or(1, |silent| silent.len()));
         }
+
         let factor = if act.config.lifeguard { self.doubts as u64 + 1 } else { 1 };
         let only_deadline = act.mechanisms.health_stretches == Stretches::Deadline;
         self.early_end = (only_deadline && factor > 1).then_some(act.now + act.config.period);
         require_timer(act, Timer::Period, Some(act.config.period * factor))?;
+
         if let [(target, message)] = act.sent[..]
             && let Body::Ping(probe) = message.body
             && (probe.origin, probe.target) == (node, target)

@@ -40,20 +40,25 @@ impl Verdicts {
         self.list.get(&member).copied().unwrap_or_default()
     }
 
-    /// Returns what the member must pass on.
+    /// Applies an update to the list that the member must have. Returns what the member must pass on.
     fn hear(&mut self, act: &Act<'_>, mut update: Update) -> Option<Update> {
         let Update { member, belief, source } = update;
         let known = self.known(member);
+
+        // An update that overrides nothing can still confirm a suspicion, if it has a new accuser.
         if rank(belief) <= rank(known) {
             let (_, members, accusers) = self.suspects.get_mut(&member)?;
             let confirms = belief == known
                 && accusers.len() < most_accusers(act, *members)
                 && !accusers.contains(&source);
-            return (confirms && act.config.lifeguard).then(|| {
-                accusers.push(source);
-                update
-            });
+            if !confirms || !act.config.lifeguard {
+                return None;
+            }
+            accusers.push(source);
+            return Some(update);
         }
+
+        // A member refutes an update about itself with a higher incarnation, unless it has left.
         self.suspects.remove(&member);
         if member == act.node {
             update.belief = match known.status {
@@ -62,28 +67,19 @@ impl Verdicts {
             };
             update.source = member;
         }
+
         self.list.insert(member, update.belief);
         if update.belief.status == Status::Suspect {
-            let left = self.list.values().filter(|one| one.status == Status::Left).count();
+            let left = self.list.values().filter(|belief| belief.status == Status::Left).count();
             self.suspects.insert(member, (act.now, act.swim.list.len() - left, vec![source]));
         }
         Some(update)
     }
 
-    /// Returns the news of this step. `accusation` is the result of the member's own probe.
-    pub fn check(
-        &mut self,
-        act: &Act<'_>,
-        accusation: Option<Update>,
-    ) -> Result<Vec<Update>, Violation> {
-        let node = act.node;
+    /// The updates that reach the member in this step: from its own probe, a message, or the end of a suspicion.
+    fn updates_heard(&self, act: &Act<'_>, accusation: Option<Update>) -> Vec<Update> {
         let mut heard = Vec::from_iter(accusation);
         match act.event {
-            // `planned-changes` checks the first list.
-            Event::Start if act.swim.agenda.is_some() => {
-                self.list =
-                    act.swim.list.iter().map(|(member, belief)| (*member, *belief)).collect();
-            }
             Event::Message(source, message) => {
                 heard.extend(&message.updates);
                 if let Body::PushPull(list) | Body::PushPullReply(list) = &message.body {
@@ -100,11 +96,46 @@ impl Verdicts {
             }
             Event::Timer(Timer::Suspicion(member)) if self.suspects.contains_key(&member) => {
                 let belief = Belief { status: Status::Dead, ..self.known(member) };
-                heard.push(Update { member, belief, source: node });
+                heard.push(Update { member, belief, source: act.node });
             }
             _ => {}
         }
-        let mut news: Vec<Update> = heard.iter().filter_map(|one| self.hear(act, *one)).collect();
+        heard
+    }
+
+    /// If the member suspects `suspect`, its timer must expire when this suspicion is over.
+    fn check_timer(&self, act: &Act<'_>, suspect: NodeId) -> Result<(), Violation> {
+        let Some((since, members, accusers)) = self.suspects.get(&suspect) else { return Ok(()) };
+        let due = (*since + duration(act, *members, accusers.len())).since(act.now);
+
+        let set = act.timer(Timer::Suspicion(suspect));
+        let is_right = set.is_some_and(|set| set.0.abs_diff(due.0) <= ROUNDING.0);
+        TIMELY_VERDICTS.require(is_right, || {
+            let node = act.node;
+            let set = when(set);
+            let due = when(Some(due));
+            format!("{node} must end its suspicion of {suspect} {due}, but its timer expires {set}")
+        })
+    }
+
+    /// Compares the member's list and its timers with what it has heard, and returns the news of this step.
+    /// `accusation` is the result of the member's own probe.
+    pub fn check(
+        &mut self,
+        act: &Act<'_>,
+        accusation: Option<Update>,
+    ) -> Result<Vec<Update>, Violation> {
+        let node = act.node;
+
+        // `planned-changes` checks the first list.
+        if matches!(act.event, Event::Start) && act.swim.agenda.is_some() {
+            self.list = act.swim.list.iter().map(|(member, belief)| (*member, *belief)).collect();
+        }
+
+        // Predict the list. A member that joins or leaves also has news about itself.
+        let mut heard = self.updates_heard(act, accusation);
+        let mut news: Vec<Update> =
+            heard.iter().filter_map(|update| self.hear(act, *update)).collect();
         if let Some(status) = act.announces {
             let own = Update {
                 member: node,
@@ -115,28 +146,19 @@ impl Verdicts {
             heard.push(own);
             news.push(own);
         }
+
+        // Each entry that an update was about must be as predicted.
         for Update { member, .. } in heard {
-            let kept = act.swim.list[&member];
+            let listed = act.swim.list[&member];
             let due = self.known(member);
-            TIMELY_VERDICTS.require(kept == due, || {
+            TIMELY_VERDICTS.require(listed == due, || {
                 format!(
-                    "{node} lists {member} as {kept:?}, but its probes and messages require {due:?}"
+                    "{node} lists {member} as {listed:?}, but its probes and messages require {due:?}"
                 )
             })?;
         }
-        for Update { member, .. } in &news {
-            let Some((since, members, accusers)) = self.suspects.get(member) else { continue };
-            let due = (*since + duration(act, *members, accusers.len())).since(act.now);
-            let set = act.timer(Timer::Suspicion(*member));
-            let is_right = set.is_some_and(|set| set.0.abs_diff(due.0) <= ROUNDING.0);
-            TIMELY_VERDICTS.require(is_right, || {
-                let set = when(set);
-                let due = when(Some(due));
-                format!(
-                    "{node} must end its suspicion of {member} {due}, but its timer expires {set}"
-                )
-            })?;
-        }
+
+        news.iter().try_for_each(|update| self.check_timer(act, update.member))?;
         Ok(news)
     }
 }
