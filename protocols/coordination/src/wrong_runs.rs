@@ -110,7 +110,12 @@ impl<S: Model> Run<S> {
         self.wait(1);
         self.step(None, &[]);
         self.check.see_order(&self.order.iter().collect::<Vec<_>>());
-        self.check.found().iter().map(|one| one.violation.property).collect::<Vec<_>>().join(" ")
+        self.check
+            .found()
+            .iter()
+            .map(|found| found.violation.property)
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 }
 

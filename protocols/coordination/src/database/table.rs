@@ -200,8 +200,8 @@ mod tests {
     #[test]
     fn modes_are_compatible_as_in_the_textbook() {
         let modes = [IS, IX, S, Six, X];
-        let row = |one: Mode| {
-            modes.map(|other| if one.is_compatible(other) { "+" } else { "-" }).concat()
+        let row = |held: Mode| {
+            modes.map(|wanted| if held.is_compatible(wanted) { "+" } else { "-" }).concat()
         };
         assert_eq!(modes.map(row), ["++++-", "++---", "+-+--", "+----", "-----"]);
         assert_eq!((S.join(IX), IS.join(S), Six.join(X)), (Six, S, X));

@@ -127,10 +127,13 @@ impl Watches {
         self.answers.range((place.0, 0)..).find_map(|(_, answer)| answer.lacks(&place))
     }
 
+    /// Judges an answer to a client's watch of these keys, and returns its first mistake.
     fn answer(&mut self, client: NodeId, keys: Keys, reply: &StoreReply) -> Option<String> {
         let StoreResult::Changes { after, changes } = &reply.result else { return None };
         let after = *after;
         let until = reply.revision;
+
+        // An answer that continues what the client has seen moves it forward.
         if let Some(seen) = self.seen.get_mut(&client).filter(|seen| after <= **seen) {
             *seen = until.max(*seen);
         }

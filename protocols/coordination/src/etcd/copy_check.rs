@@ -169,9 +169,9 @@ impl ClientCheck<EtcdService> for Copies {
             let is_hindered = self.faults.is_paused(**client) || self.faults.disturb_others();
             copy.revision < self.goal && (self.is_endless || !copy.is_compacted) && !is_hindered
         });
-        let what = |(client, _)| {
+        let why = |(client, _)| {
             (PROGRESS.name, format!("the copy of {client} did not reach revision {}", self.goal))
         };
-        Vec::from_iter(late.map(what))
+        Vec::from_iter(late.map(why))
     }
 }

@@ -45,6 +45,7 @@ impl Worker {
         }
     }
 
+    /// Handles an input of the worker: a timer, news from its watch, or the end of a request.
     pub(crate) fn on(&mut self, input: Input<'_, EtcdService>, ctx: &mut Context) {
         match self.session.on(input, ctx) {
             SessionEvent::Start => {
@@ -71,9 +72,11 @@ impl Worker {
                 self.session.caller.call(EtcdOp::Pay(pay), Sends::To(self.database), ctx);
             }
 
+            // The worker keeps its lease alive, and leaves when the lease may have ended.
             SessionEvent::Timer(Timer::Renew) => self.renew(ctx),
             SessionEvent::Timer(Timer::Lapse) if !self.ignores_loss() => self.leave(ctx),
 
+            // Of several listings of the queue, only the one that the worker waits for counts.
             SessionEvent::Replica(_, EtcdReply::Store(reply)) => self.on_news(reply, ctx),
             SessionEvent::Ended(id, EtcdOp::Store(StoreOp::Range { .. }), _)
                 if self.listing != Some(id) => {}

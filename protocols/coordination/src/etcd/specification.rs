@@ -20,7 +20,7 @@ pub struct StoreRules {
 }
 
 fn covers(keys: &Keys, key: &str) -> bool {
-    matches!(keys, Keys::One(one) if one == key)
+    matches!(keys, Keys::One(only) if only == key)
         || matches!(keys, Keys::Prefix(prefix) if key.starts_with(prefix))
 }
 

@@ -91,7 +91,7 @@ impl Keys {
     /// Whether the set has this key.
     pub fn contains(&self, key: &str) -> bool {
         match self {
-            Keys::One(one) => one == key,
+            Keys::One(only) => only == key,
             Keys::Prefix(prefix) => key.starts_with(prefix.as_str()),
         }
     }
@@ -268,6 +268,7 @@ impl Store {
                 Err(error) => StoreResult::Refused(error),
             },
 
+            // Leases.
             StoreOp::Grant { ttl } => {
                 self.granted += 1;
                 self.leases.insert(self.granted, Lease { ttl: *ttl, renewals: 0 });
@@ -279,8 +280,9 @@ impl Store {
             }
             StoreOp::Revoke { lease } => StoreResult::WasAlive(self.end(*lease)),
 
+            // A lease expires only if it was not renewed since the leader proposed this.
             StoreOp::Expire { lease, renewals } => {
-                let is_same = |own: &Lease| own.renewals == *renewals;
+                let is_same = |lease: &Lease| lease.renewals == *renewals;
                 let is_due = self.leases.get(lease).is_some_and(is_same);
                 let ends = is_due || self.bugs.on(Bug::ExpireIgnoresRenewal);
                 StoreResult::WasAlive(ends && self.end(*lease))

@@ -147,7 +147,7 @@ impl Progress {
     }
 
     pub fn unfinished(&self, missing: Option<String>) -> Vec<(&'static str, String)> {
-        Vec::from_iter(missing.filter(|_| !self.is_hindered()).map(|what| (PROGRESS.name, what)))
+        Vec::from_iter(missing.filter(|_| !self.is_hindered()).map(|why| (PROGRESS.name, why)))
     }
 
     pub fn not_judged() -> Evidence {

@@ -115,13 +115,13 @@ impl<S: Service> Replay<S> {
         let why = || {
             let op = S::show_op(op);
             let revision = oracle.revision();
-            let what = if answers.is_empty() {
+            let mistake = if answers.is_empty() {
                 "got no answer"
             } else {
                 "did not get each change exactly once"
             };
             format!(
-                "{replica} reached revision {revision} while \"{op}\" was open there, but {client} {what}"
+                "{replica} reached revision {revision} while \"{op}\" was open there, but {client} {mistake}"
             )
         };
         self.report.judge(WATCHES_FIRE, (!is_served).then(why));

@@ -83,9 +83,9 @@ impl<C: Coordinator> Service for Recipes<C> {
             Op::Watch(watch) => watch.as_ref().map_or_else(String::new, Watch::to_string),
             Op::Pay(pay) => pay.to_string(),
             Op::Task(Task { number, token }) => {
-                let what =
+                let action =
                     number.map_or("get the next task".to_owned(), |n| format!("do task {n}"));
-                what + &token.map_or_else(String::new, |token| format!(" with token {token}"))
+                action + &token.map_or_else(String::new, |token| format!(" with token {token}"))
             }
             Op::Note(note) => note.to_string(),
         }

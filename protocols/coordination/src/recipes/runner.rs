@@ -62,18 +62,12 @@ impl<C: Coordinator> Runner<C> {
         if let Input::Answer(..) = input {
             self.check_time(ctx);
         }
-
-        // After a crash, the program starts from the beginning with a new session.
         if let Input::Restart = input {
-            let load = self.session.load();
-            self.program = Program::new(load, ctx.id().index() as u32, self.workers);
-            self.queue = [Call::Open(load.expiry)].into();
-            self.busy = false;
-            self.outside = None;
-            self.revision = 0;
+            self.restart(ctx.id());
         }
 
         match self.session.on(input, ctx) {
+            // A client that starts late waits before it opens its session.
             SessionEvent::Start if self.session.until_start(ctx.now()) != Span::ZERO => {
                 return self.session.set(Timer::Renew, self.session.until_start(ctx.now()), ctx);
             }
@@ -116,16 +110,30 @@ impl<C: Coordinator> Runner<C> {
             // A holder that went on without its session may have stopped now.
             self.check_time(ctx);
         }
+        self.send_next_call(ctx);
+    }
 
-        // Only one call is open at a time.
-        if !self.busy
-            && let Some(call) = self.queue.pop_front()
-        {
-            self.busy = true;
-            match call {
-                Call::Edit(..) => self.session.edit(Op::Call(call), ctx),
-                _ => self.session.call_renewing(Op::Call(call), ctx),
-            }
+    /// After a crash, the program starts from the beginning with a new session.
+    fn restart(&mut self, me: NodeId) {
+        let load = self.session.load();
+        self.program = Program::new(load, me.index() as u32, self.workers);
+        self.queue = [Call::Open(load.expiry)].into();
+        self.busy = false;
+        self.outside = None;
+        self.revision = 0;
+    }
+
+    /// Sends the first call of the queue, unless another one is still open.
+    fn send_next_call(&mut self, ctx: &mut Context<C>) {
+        if self.busy {
+            return;
+        }
+        let Some(call) = self.queue.pop_front() else { return };
+
+        self.busy = true;
+        match call {
+            Call::Edit(..) => self.session.edit(Op::Call(call), ctx),
+            _ => self.session.call_renewing(Op::Call(call), ctx),
         }
     }
 

@@ -85,6 +85,7 @@ impl CallRules {
         }
     }
 
+    /// Executes the edits of one call as a transaction.
     fn edit(&mut self, session: u64, edits: &[Edit]) -> CallResult {
         for edit in edits {
             if let Edit::Create(key, _) | Edit::Ephemeral(key, _) | Edit::Put(key, _) = edit {
@@ -106,6 +107,7 @@ impl CallRules {
             return CallResult::Conflict;
         }
 
+        // Make the changes. In etcd, there is a new revision only if something has changed.
         for edit in edits {
             match edit {
                 Edit::Create(key, value) | Edit::Put(key, value) => self.put(key, value, 0),

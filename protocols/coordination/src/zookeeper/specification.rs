@@ -144,6 +144,7 @@ impl TreeRules {
                 Ok(path)
             }
 
+            // Only a node without children can be deleted, and never the root.
             Edit::Delete { path, version } => {
                 require(path != "/" && path.contains('/'), Refusal::BadPath)?;
                 self.node(&path, version)?;

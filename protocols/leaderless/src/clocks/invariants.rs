@@ -127,7 +127,7 @@ impl Invariant<Clocks> for HappenedBefore {
             (VECTOR_ORDER, self.ordered + self.concurrent, "pairs of events"),
             (VERSION_ORDER, self.after_update, "pairs of an update and a later event"),
         ];
-        let (_, count, of) = cases.into_iter().find(|(one, ..)| one.name == property)?;
+        let (_, count, of) = cases.into_iter().find(|(own, ..)| own.name == property)?;
         Some(Evidence::new(count, of))
     }
 

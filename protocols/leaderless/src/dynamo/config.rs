@@ -268,6 +268,7 @@ impl Config {
         let mut all: Vec<_> =
             lowered.map(|(key, _)| SettingWarning::changed(key, least, &small)).collect();
 
+        // `rings` leaves out the changes that this cluster cannot make.
         let asked = self.ring_changes.len();
         let possible = self.rings(nodes).len() - 1;
         if possible < asked {

@@ -94,12 +94,7 @@ impl Dynamo {
         let pending = self.pending(key).filter(|_| !is_read);
         replicas.extend(pending);
         let quorum = self.quorum(&phase) + usize::from(pending.is_some());
-
-        // The coordinator comes first and suspected nodes come last. The order of the others is random.
-        let shuffled = ctx.rng().choose(&replicas, replicas.len());
-        let mut seats: Vec<Seat> =
-            shuffled.into_iter().map(|node| Seat { replica: node, node }).collect();
-        seats.sort_by_key(|seat| (seat.node != self.me, self.suspects(seat.node, ctx.now())));
+        let mut seats = self.draw_seats(&replicas, ctx);
 
         // A coordinator that takes part has the first seat, and answers for it at once.
         let mut answers = VecMap::new();
@@ -115,6 +110,7 @@ impl Dynamo {
             }
         }
 
+        // `fan-out` decides whether the round asks all seats, or only as many as its quorum needs.
         let asked = match self.config.fan_out {
             FanOut::Quorum => quorum,
             FanOut::QuorumReads if is_read => quorum,
@@ -142,6 +138,15 @@ impl Dynamo {
         let id = ctx.rng().bits();
         self.attempt(id, &mut round, ctx);
         self.advance(id, round, ctx);
+    }
+
+    /// One seat for each replica. The coordinator comes first, suspected nodes come last, and chance decides the rest.
+    fn draw_seats(&self, replicas: &[NodeId], ctx: &mut Ctx) -> Vec<Seat> {
+        let shuffled = ctx.rng().choose(replicas, replicas.len());
+        let mut seats: Vec<Seat> =
+            shuffled.into_iter().map(|node| Seat { replica: node, node }).collect();
+        seats.sort_by_key(|seat| (seat.node != self.me, self.suspects(seat.node, ctx.now())));
+        seats
     }
 
     fn quorum(&self, phase: &Phase) -> usize {

@@ -59,7 +59,11 @@ impl Catalog {
     /// The instances whose check passes and whose node has not failed.
     pub fn healthy(&self) -> Vec<NodeId> {
         let counts = |node| !self.failed.contains(node) || self.bugs.on(Bug::LookupIgnoresNode);
-        let all = self.registries.iter().filter(|(node, _)| counts(*node)).flat_map(|(_, its)| its);
+        let all = self
+            .registries
+            .iter()
+            .filter(|(node, _)| counts(*node))
+            .flat_map(|(_, registry)| registry);
         all.filter(|(_, passes)| **passes).map(|(instance, _)| *instance).collect()
     }
 

@@ -66,12 +66,14 @@ impl Store {
         all.filter(|(_, (of, _))| *of == service).map(|(instance, _)| *instance).collect()
     }
 
+    /// Executes a write to a key, if its condition holds.
     pub fn write(&mut self, key: Key, write: Write, bugs: Bugs) -> Reply {
         let old = self.entries.get(&key).copied();
         let index = self.newest() + 1;
         let Entry { session: holder, locks, modified, .. } = old.unwrap_or_default();
         let is_current = |read| read == modified || bugs.on(Bug::CasIgnoresIndex);
 
+        // Find the new content of the key. A compare-and-set needs the index of the last change.
         let (value, session, locks) = match write {
             Write::Cas(_, read) if !is_current(read) => return Reply::Rejected,
             // A lock is advisory. A plain write keeps its holder, but resets its index.
@@ -81,6 +83,8 @@ impl Store {
                 self.delete(key, index, bugs);
                 return Reply::Done;
             }
+
+            // A session can take a free key or one that it holds, and can release only its own.
             Write::Acquire(value, id) if holder.is_none() => (value, Some(id), locks + 1),
             Write::Acquire(value, id) if holder == Some(id) => (value, holder, locks),
             Write::Release(value, id) if holder == Some(id) => (value, None, locks),

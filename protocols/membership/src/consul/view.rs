@@ -29,7 +29,9 @@ fn health(passes: bool) -> &'static str {
     if passes { "passing" } else { "critical" }
 }
 
+/// Adds rows for the instances, the lock, the keys and the sessions of a catalog.
 fn add_catalog(catalog: &Catalog, status: &mut Status) {
+    // An instance is healthy only if its node is, too.
     for (node, registry) in catalog.registries.iter() {
         let has_failed = catalog.failed.contains(node);
         for (instance, passes) in registry {
@@ -41,6 +43,7 @@ fn add_catalog(catalog: &Catalog, status: &mut Status) {
         }
     }
 
+    // The lock of the recipe is shown as one of the keys.
     match catalog.lock {
         Lock::Free => {}
         Lock::Held(session) => {

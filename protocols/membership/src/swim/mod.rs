@@ -185,6 +185,7 @@ impl Process for Swim {
         Swim::join_with(config, ctx.added().get(), &group, ctx)
     }
 
+    /// Learns the updates on a message, and then handles its body.
     fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
         if self.phase == Phase::Outside {
             return;
@@ -198,11 +199,14 @@ impl Process for Swim {
         }
 
         match &message.body {
+            // Probes, and rounds of gossip, which carry only updates.
             Body::Ping(probe) => self.send(from, Body::Ack(*probe), ctx),
             Body::PingReq(probe) => self.on_ping_req(*probe, ctx),
             Body::Ack(probe) => self.on_ack(*probe, ctx),
             Body::Nack(probe) => self.on_nack(from, *probe),
             Body::Gossip => {}
+
+            // An exchange of whole lists. The reply of the seed completes a join.
             Body::PushPull(list) => {
                 self.merge(from, list, ctx);
                 self.send_list(from, Body::PushPullReply, ctx);
@@ -213,6 +217,7 @@ impl Process for Swim {
                     self.phase = Phase::Member;
                 }
             }
+
             Body::Tcp(segment, probe) => self.on_segment(*segment, *probe, ctx),
         }
     }

@@ -19,6 +19,7 @@ pub struct CompatibleLocks {
 impl Invariant<Database> for CompatibleLocks {
     const PROPERTIES: &'static [&'static str] = &[COMPATIBLE_LOCKS.name];
 
+    /// Looks for two transactions whose locks conflict, at any level of the hierarchy.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(database) = nodes.process(step.machine) else { return Ok(()) };
         if let Cause::Boot = step.cause {
@@ -36,6 +37,7 @@ impl Invariant<Database> for CompatibleLocks {
 
         // No other transaction may lock a row that an exclusive lock covers.
         for &(resource, writer, _) in held.iter().filter(|(.., mode)| *mode == Mode::X) {
+            // The candidates are all larger locks, and the locks of the rows inside this resource.
             let rows = resource.rows();
             let inside =
                 &held[held.partition_point(|(locked, ..)| *locked < Resource::Row(rows.start))..];

@@ -52,6 +52,7 @@ fn overtaker(before: &Lock, lock: &Lock) -> Option<Age> {
 }
 
 impl Queues {
+    /// The first mistake in the holders or the queue of one lock: the transaction, and what is wrong with it.
     fn mistake(
         &self,
         database: &Database,
@@ -78,10 +79,8 @@ impl Queues {
         }
 
         // Compare the queue with its state after the last step.
-        Some((
-            overtaker(self.0.get(&resource).filter(|before| *before != lock)?, lock)?,
-            "overtook another transaction in the queue for",
-        ))
+        let before = self.0.get(&resource).filter(|before| *before != lock)?;
+        Some((overtaker(before, lock)?, "overtook another transaction in the queue for"))
     }
 }
 

@@ -183,7 +183,7 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
     }
     fn unfinished(&self, _: Time) -> Vec<(&'static str, String)> {
         let missing = self.progress.missing(&|client| self.holders.outages().is_stopped(client));
-        Vec::from_iter(missing.map(|what| (LOCK_AGAIN.name, what)))
+        Vec::from_iter(missing.map(|why| (LOCK_AGAIN.name, why)))
     }
     fn extra_time(&self) -> Span {
         self.progress.time

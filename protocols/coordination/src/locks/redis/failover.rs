@@ -253,6 +253,7 @@ impl Failover {
 impl Invariant<Redis> for Failover {
     const PROPERTIES: &'static [&'static str] = &[FAILOVER_RULES.name];
 
+    /// Notes the promotions and the agreement on a primary, and judges a step of the simple failover.
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
         let Some(redis) = nodes.process(step.machine) else { return Ok(()) };
         if matches!(step.cause, Cause::Boot) {
@@ -265,6 +266,7 @@ impl Invariant<Redis> for Failover {
             return Ok(());
         }
 
+        // A primary shows a promotion by a new epoch. At each heartbeat, see whether all live nodes follow it.
         let seen = self.nodes.entry(step.node).or_default();
         if redis.view.primary == step.node {
             if redis.view.epoch > seen.view.epoch && self.promotions.len() < MAX_SHOWN {
@@ -279,6 +281,7 @@ impl Invariant<Redis> for Failover {
             }
         }
 
+        // Judge the node's new state, and then what it sends.
         let judged = seen.step(redis, step, nodes.clock(step.machine, step.at), nodes.len());
         let judged = judged.and(seen.effects(redis, step, nodes.waits_for_disk(step.machine)));
         judged.map_err(|mistake| FAILOVER_RULES.violation(format!("{} {mistake}", step.node)))

@@ -161,8 +161,8 @@ impl Invariant<Redis> for SentinelRules {
     const PROPERTIES: &'static [&'static str] = &[SENTINEL_RULES.name];
 
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
-        self.judge(nodes, step).map_err(|what| {
-            SENTINEL_RULES.violation(format!("the sentinel of {} {what}", step.node))
+        self.judge(nodes, step).map_err(|mistake| {
+            SENTINEL_RULES.violation(format!("the sentinel of {} {mistake}", step.node))
         })
     }
 

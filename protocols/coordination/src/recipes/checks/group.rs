@@ -92,6 +92,7 @@ impl Group {
         }
     }
 
+    /// Compares what a member delivers with the same place of the common sequence.
     fn deliver(&mut self, client: NodeId, text: &String, report: &mut Report) {
         let place = self.delivered.entry(client).or_default();
         let wrong = match self.sequence.get(*place) {

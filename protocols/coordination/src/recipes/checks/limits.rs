@@ -17,6 +17,7 @@ impl Check for Limits {
         match seen {
             Observation::Outside(true) => report.complete(true),
 
+            // A client gets a permit, or the lock as a reader.
             Observation::Note(Note::Shares(_)) => {
                 self.sharers.insert(client);
                 report.peak("most-holders", self.sharers.len());

@@ -253,6 +253,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
             _ => {}
         }
 
+        // Show what the client does in this step.
         for effect in act.effects {
             match effect {
                 ClientEffect::Claim(fact) => self.show(act.client, Observation::Claim(fact)),

@@ -149,6 +149,7 @@ impl Check for Registry {
             }
             Observation::Paused(false) => drop(self.paused.remove(&client)),
 
+            // A list has arrived, or a call has ended.
             Observation::Result(
                 Call::List(_, folder),
                 since,

@@ -11,8 +11,9 @@ impl Coordinator for Store {
     const EDITS_NEED_SESSION: bool = false;
     const IS_SPECIFIED: bool = true;
 
+    /// Executes a call of a recipe on the store.
     fn call(&mut self, call: &Call) -> CallResult {
-        let StoreReply { revision, result } = self.apply(&match *call {
+        let op = match *call {
             Call::Open(ttl) => StoreOp::Grant { ttl },
             Call::Renew(lease) => StoreOp::KeepAlive { lease },
             Call::Close(lease) => StoreOp::Revoke { lease },
@@ -20,12 +21,15 @@ impl Coordinator for Store {
             Call::Get(_, ref key) => StoreOp::Range { keys: Keys::One(key.clone()), at: 0 },
             Call::List(_, ref folder) => StoreOp::Range { keys: all_in(folder), at: 0 },
             Call::Edit(lease, ref edits) => transaction(lease, edits),
-        });
+        };
+        let StoreReply { revision, result } = self.apply(&op);
 
+        // Recipes never compact the store, so old revisions are dropped here at regular intervals.
         if revision.is_multiple_of(RETENTION) {
             self.apply(&StoreOp::Compact { revision: revision - RETENTION });
         }
 
+        // Translate the result back.
         match result {
             StoreResult::Lease(lease) => CallResult::Opened(lease),
             StoreResult::WasAlive(false) => CallResult::Expired,

@@ -73,6 +73,7 @@ impl Consumer {
         }
     }
 
+    /// Decides the consumer's next step from a listing of the items and the claims.
     fn on_queue(&mut self, keys: &[Entry], api: &mut Api<'_>) {
         let claim_key = |item: &Entry| item.key.replacen("item", "claim", 1);
         let claim = |item: &Entry| {

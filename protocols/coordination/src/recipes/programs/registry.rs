@@ -98,7 +98,9 @@ impl Registrar {
         }
     }
 
+    /// Keeps the registry's entries of this session in line with the health of their instances.
     fn on(&mut self, event: Event<'_>, api: &mut Api<'_>) {
+        // Follow which instances are registered. After each edit, only a new listing shows this.
         match event {
             Event::Connected => self.registered = Some(Vec::new()),
             Event::Lost => self.registered = None,
@@ -123,6 +125,7 @@ impl Registrar {
                 _ => None,
             }
         });
+
         let edits: Vec<Edit> = edits.collect();
         if !edits.is_empty() {
             self.registered = None;

@@ -58,6 +58,7 @@ impl Duties {
             open.clear();
         }
 
+        // A message meets the duties that it matches, and a reply meets the duty to handle its request.
         for (node, message) in sent(step) {
             open.retain(|(duty, to)| !(to.contains(node) && duty.is_met_by(message)));
         }

@@ -167,6 +167,7 @@ impl Hints {
                 });
                 self.times.push(step.at);
                 self.story.push(step.at, (me, *key, *to));
+
                 let is_due =
                     ended.iter().any(|write| write.key == *key && write.is_in_window(node, *to));
                 HINTS_KEPT.require(is_due, || {
@@ -185,6 +186,7 @@ format!("{me} keeps a hint for {to}, which missed no write of {key:?} within the
             let has_expired = node.config.tombstones == Tombstones::Expire
                 && times
                     .is_none_or(|(now, written)| now.since(written) >= node.config.tombstone_grace);
+
             self.replayed += u64::from(is_delivered);
             HINTS_KEPT.require(is_delivered || has_expired, || {
                 format!("{me} removed its hint for {key:?} before {to} had the versions")

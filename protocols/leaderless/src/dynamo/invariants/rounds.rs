@@ -188,6 +188,7 @@ impl Rounds {
         }
     }
 
+    /// Judges a round that has just ended, and notes the repairs that it requires.
     fn on_end(&mut self, round: &Watched, node: &Dynamo, step: &Step<'_>) -> Result<(), Violation> {
         let me = step.node;
         let key = round.key;
@@ -206,8 +207,9 @@ impl Rounds {
                 .values()
                 .any(|found| self.lineage.first_lacking(key, copy, found).is_some())
         };
+
         for (replica, answer) in
-            round.answers.iter().filter(|(node, _)| round.replicas.contains(**node))
+            round.answers.iter().filter(|(replica, _)| round.replicas.contains(**replica))
         {
             if *replica == me {
                 READS_REPAIR.require(!is_outdated(&copy(node, key).siblings), || {

@@ -135,7 +135,7 @@ impl Purges {
         }
     }
 
-    /// Checks what a read has found.
+    /// Checks that a read has found no value whose tombstone a replica had removed before the read started.
     pub fn read(
         &mut self,
         known: &Known,
@@ -145,11 +145,9 @@ impl Purges {
         found: &[VersionId],
     ) -> Result<(), Violation> {
         let lineage = &known.lineage;
-        for value in found
-            .iter()
-            .filter_map(|id| lineage.version(*id))
-            .filter(|version| !is_tombstone(version))
-        {
+        let versions = found.iter().filter_map(|id| lineage.version(*id));
+        for value in versions.filter(|version| !is_tombstone(version)) {
+            // Look for a removed tombstone that had deleted this value.
             let mut removed = self.removed.get(&key).into_iter().flat_map(VecMap::values);
             let deletes = |(at, tombstone): &&(Time, Rc<Version>)| {
                 *at < started && lineage.replaces(tombstone, value)

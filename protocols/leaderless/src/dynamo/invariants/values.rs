@@ -105,6 +105,7 @@ impl Values {
 impl Invariant<Dynamo> for Values {
     const PROPERTIES: &'static [&'static str] = &[VALID_VALUES.name];
 
+    /// Judges each version when a node stores it for the first time.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
             self.last_write_wins = node.config.conflicts == Conflicts::LastWriteWins;
@@ -115,14 +116,15 @@ impl Invariant<Dynamo> for Values {
             if self.versions.insert((key, version.id), version.clone()).is_some() {
                 continue;
             }
+
+            // The version must be what its request asks for.
             let me = step.node;
             let id = version.request;
             VALID_VALUES.require(self.is_requested(key, version), || {
                 format!("{me} wrote {key:?} = {version:?}, which does not match the request {id}")
             })?;
 
-            // A timestamp must come from the node's own clock, so its offset from the monotonic clock must stay the
-            // same.
+            // A timestamp must come from the node's own clock, so its offset from the monotonic clock never changes.
             let Stamp::Wall { millis } = version.stamp else { continue };
             if self.jumped == Some(step.at) {
                 continue;

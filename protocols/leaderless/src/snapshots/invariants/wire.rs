@@ -111,27 +111,32 @@ impl Wire {
 impl Invariant<ChandyLamport> for Wire {
     const PROPERTIES: &'static [&'static str] = &[CHANNEL_STATES.name, DEADLOCK_DETECTED.name];
 
+    /// Records what a node sends into its channels, and judges each snapshot that it completes.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         self.has_restarted |= matches!(step.cause, Cause::Boot) && !self.booted.insert(step.node);
 
         for (to, message) in sent(step) {
             let Packet::Data(number, payload) = message else { continue };
             let (next, notes) = self.channels.entry((step.node, to)).or_default();
+
             // A lower number is a retransmission.
-            if number == next {
-                *next += 1;
-                match payload {
-                    Payload::Note(note) => {
-                        notes.push(*note);
-                        match note {
-                            Note::Request => _ = self.blockers.insert(step.node, to),
-                            Note::Grant => _ = self.blockers.remove(&to),
-                            Note::Transfer(_) => {}
-                        }
+            if number != next {
+                continue;
+            }
+            *next += 1;
+
+            match payload {
+                // Requests and grants also show which node waits for which.
+                Payload::Note(note) => {
+                    notes.push(*note);
+                    match note {
+                        Note::Request => _ = self.blockers.insert(step.node, to),
+                        Note::Grant => _ = self.blockers.remove(&to),
+                        Note::Transfer(_) => {}
                     }
-                    Payload::Marker(id) => self.note_marker(*id, step.at),
-                    Payload::Part(..) => {}
                 }
+                Payload::Marker(id) => self.note_marker(*id, step.at),
+                Payload::Part(..) => {}
             }
         }
 

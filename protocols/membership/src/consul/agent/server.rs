@@ -150,6 +150,7 @@ impl Server {
         disk: &[Record<Catalog>],
         ctx: &mut Context<Agent>,
     ) -> Option<Server> {
+        // Raft knows the servers of a data center only by their places in its group.
         let dc = layout.dc(ctx.id());
         let servers = layout.servers(dc);
         let own_place = place(&servers, ctx.id())?;

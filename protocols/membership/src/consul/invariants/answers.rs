@@ -54,6 +54,7 @@ impl Answers {
         })
     }
 
+    /// Judges the reply to a call: the instances that it lists, and whether the access rules allow it.
     fn check_end(&mut self, id: RequestId, ending: &Ending<Reply>) -> Result<(), Violation> {
         let (Some((dc, call, index, version)), Ending::Ok(reply)) = (self.open.remove(&id), ending)
         else {

@@ -56,9 +56,9 @@ pub fn diverged(nodes: &Nodes<Agent>) -> Vec<(&'static str, String)> {
     };
     let wrong = servers().find_map(|(server, agent, catalog)| {
         let places = Places::new(&agent.config, nodes.len());
-        let what =
+        let change =
             places.agents(places.dc(server)).find_map(|node| missed(catalog, node, nodes))?;
-        Some((CATALOG_CONVERGES.name, format!("the catalog of {server} had not recorded {what}")))
+        Some((CATALOG_CONVERGES.name, format!("the catalog of {server} had not recorded {change}")))
     });
     let newest = servers().map(|(.., catalog)| &catalog.rules).max_by_key(|rules| rules.version);
     let outdated = servers().find(|(.., catalog)| Some(&catalog.rules) != newest);

@@ -145,6 +145,7 @@ impl Invariant<Agent> for Leaders {
             return Ok(());
         };
 
+        // Each server keeps the timer of reconciliation running, whether it leads or not.
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Reconcile)) {
             TIMELY_UPDATES.require(timer(step, Timer::Reconcile) == Some(SOON), || {
                 format!(

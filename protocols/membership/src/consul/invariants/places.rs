@@ -22,8 +22,8 @@ impl Places {
     }
 
     /// The data center of a node or a client.
-    pub fn dc(self, one: NodeId) -> Dc {
-        Dc(self.host(one).0 % self.datacenters)
+    pub fn dc(self, node: NodeId) -> Dc {
+        Dc(self.host(node).0 % self.datacenters)
     }
 
     pub fn is_server(self, node: NodeId) -> bool {

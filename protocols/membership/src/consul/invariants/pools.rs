@@ -49,6 +49,7 @@ impl Pools {
         let lan = agent.config.swim.clone();
         let config = Config { period: lan.period * factor, timeout: lan.timeout * factor, ..lan };
         let config = self.options.wan.clone().filter(|_| pool == Pool::Wan).unwrap_or(config);
+
         let mut act = Act::new(swim, &config, now, event);
         act.mechanisms = self.mechanisms;
         if pool == Pool::Wan {
@@ -74,6 +75,7 @@ impl Pools {
             }
         }
 
+        // Consul reports all rules of SWIM as one property.
         conduct
             .see(step.machine, &act)
             .map_err(|violation| Violation { property: SWIM_RULES.name, ..violation })

@@ -62,15 +62,19 @@ impl Record {
         (self.health.len(), self.health.values().filter(|passes| **passes).count())
     }
 
+    /// Judges the timers that an agent sets in this step. `has_changed` is whether the result of a check has changed.
     fn check_timers(
         &mut self,
         agent: &Agent,
         step: &Step<'_, Agent>,
         has_changed: bool,
     ) -> Result<(), Violation> {
+        // A change starts a report, unless an earlier one is still unconfirmed. The timer always starts one.
         let is_report = has_changed && !self.is_unconfirmed
             || matches!(step.cause, Cause::Timer(Timer::Report));
         self.is_unconfirmed |= is_report;
+
+        // The agent repeats a report soon. After a confirmation, the next one is due only for anti-entropy.
         let report = match step.cause {
             Cause::Message { message: Message::Listed(listed), .. } if *listed == self.health => {
                 self.is_unconfirmed = false;
@@ -80,6 +84,7 @@ impl Record {
             _ => is_report.then_some(SOON),
         };
 
+        // The agent must set exactly these timers, and leave them alone otherwise.
         let check = matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Check))
             .then_some(agent.config.check_interval);
         for (name, due) in [(Timer::Report, report), (Timer::Check, check)] {
@@ -97,17 +102,19 @@ impl Record {
 impl Invariant<Agent> for Reports {
     const PROPERTIES: &'static [&'static str] = &[CHECKS_REPORTED.name];
 
+    /// Compares the checks of an agent with the requests that it has received, and judges what it does next.
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
         let node = step.node;
         let record = self.agents.entry(step.machine).or_default();
+
         let before = record.counts();
         let now = nodes.clock(step.machine, step.at);
-
         let Some(checked) = record.see(step, agent.config.check == Check::Passive, now) else {
             return Ok(());
         };
 
+        // The agent must have the true results.
         let has_changed = record.counts() != before && !matches!(step.cause, Cause::Boot);
         self.changes += u64::from(has_changed);
         CHECKS_REPORTED.require(agent.registry == record.health, || {
@@ -117,6 +124,7 @@ impl Invariant<Agent> for Reports {
             )
         })?;
 
+        // It must start each check that is due, unless the message waits for the disk.
         let check = Answer::Done(Reply::Check(record.since));
         for instance in checked {
             let is_sent =

@@ -59,6 +59,8 @@ impl Hop<'_> {
     fn check_way(&self, rpc: &Rpc, hops: u8) -> Result<(), Violation> {
         let agent = self.agent;
         let own = self.places.dc(self.step.node);
+
+        // A call names its data center, and a report stays in the agent's own. `lookup` is a call that only reads.
         let (dc, lookup) = match rpc {
             Rpc::Call(Request { id, op: Op::Call(dc, _, call), .. }) => {
                 (*dc, only_reads(*call).then_some(*id))

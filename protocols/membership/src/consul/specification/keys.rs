@@ -56,10 +56,12 @@ impl Keys {
         }
     }
 
+    /// Executes a write to a key, and returns the reply. `is_live` says whether a session exists.
     pub fn write(&mut self, key: Key, write: Write, is_live: &dyn Fn(SessionId) -> bool) -> Reply {
         let old = self.entries.get(&key).copied();
         let mut new = old.unwrap_or(Entry { created: self.now, ..Entry::default() });
 
+        // A compare-and-set with index 0 only creates. A lock must be free or already belong to the session.
         let is_allowed = match write {
             Write::Put(_) | Write::Delete => true,
             Write::Cas(_, 0) => old.is_none(),
@@ -74,6 +76,7 @@ impl Keys {
             return Reply::Rejected;
         }
 
+        // A plain write resets the lock index, and each new holder raises it.
         match write {
             Write::Put(value) | Write::Cas(value, _) => (new.value, new.locks) = (value, 0),
             Write::Acquire(value, id) => {

@@ -26,7 +26,7 @@ pub(super) fn permission(
         Call::Create(_) | Call::Renew(_) | Call::Destroy(_) => Resource::Session,
         Call::Open(..) | Call::Close(_) => Resource::Session,
     };
-    let access = *rules.get(&client).and_then(|its| its.get(&resource)).unwrap_or(&Access::Write);
+    let access = *rules.get(&client).and_then(|own| own.get(&resource)).unwrap_or(&Access::Write);
     Some((resource, access, access == Access::Write || access == Access::Read && only_reads(call)))
 }
 

@@ -157,6 +157,7 @@ impl Detection {
 impl<P: Member> Invariant<P> for Detection {
     const PROPERTIES: &'static [&'static str] = &[];
 
+    /// Notes how a step has changed the list of a member.
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         let Some(process) = nodes.process(step.machine) else { return Ok(()) };
         if matches!(step.cause, Cause::Boot) {
@@ -164,6 +165,7 @@ impl<P: Member> Invariant<P> for Detection {
             self.are_all_down = false;
         }
 
+        // A node that is leaving or outside can neither fail nor be accused falsely.
         if matches!(process.swim().phase, Phase::Outside | Phase::Leaving) {
             self.away.insert(step.node);
         } else {
@@ -177,6 +179,7 @@ impl<P: Member> Invariant<P> for Detection {
                 self.note_accusation(nodes, &change, step.at);
             }
 
+            // `unfinished` needs to know since when the member has been listed as suspect or dead.
             if change.new.status == Status::Suspect {
                 self.suspected.insert((step.node, change.member), step.at);
             } else {
@@ -229,20 +232,21 @@ impl<P: Member> Invariant<P> for Detection {
         })
     }
 
+    /// Adds the times of detection, the detections that are still open, and the false accusations.
     fn add_measures(&self, nodes: &Nodes<P>, end: Time, outcome: &mut Outcome) {
         for (stage, times) in STAGES.iter().zip(&self.times) {
             outcome.distribution(stage, times);
         }
 
         for (member, (since, reached)) in &self.down {
-            // The others may have accused it before its crash. Then there was nothing to wait for.
             let views: Vec<Status> =
                 nodes.live().filter_map(|(_, process)| status(process, *member)).collect();
-            // It crashed before a member learned that it had joined.
+            // Skip a node that crashed before a member learned that it had joined.
             if !views.is_empty() && views.iter().all(|status| *status == Status::Left) {
                 continue;
             }
 
+            // The others may have accused the node before its crash. Then there was nothing to wait for.
             let is_open = [
                 views.iter().all(|status| matches!(status, Status::Alive | Status::Left)),
                 !views.contains(&Status::Dead),

@@ -150,6 +150,7 @@ impl Roster {
 impl Invariant<Swim> for Roster {
     const PROPERTIES: &'static [&'static str] = &[TRUTHFUL_LEAVES.name];
 
+    /// Follows who is a member, and judges each entry that says that a node has left.
     fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine).filter(|swim| swim.agenda.is_some()) else {
             return Ok(());
@@ -169,6 +170,7 @@ impl Invariant<Swim> for Roster {
                 self.announced.insert((member, new.incarnation));
             }
 
+            // A node may be listed as left only in an incarnation in which it has announced this.
             let is_true =
                 new.status != Status::Left || self.announced.contains(&(member, new.incarnation));
             result = result.and(TRUTHFUL_LEAVES.require(is_true, || {

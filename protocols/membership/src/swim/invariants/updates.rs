@@ -33,6 +33,8 @@ impl Updates {
     ) -> Result<(), Violation> {
         let node = swim.id;
         let Change { member, old, new } = change;
+
+        // Remember when the entry changed, and the highest incarnation that its member has given itself.
         let (since, members) =
             self.since.insert((node, *member), (now, members)).unwrap_or((now, members));
         let issued = self.issued.entry(*member).or_insert(swim.agenda.is_some().into());
@@ -40,9 +42,9 @@ impl Updates {
             *issued = new.incarnation.max(*issued);
         }
 
+        // An entry only moves forward, and only its own member can raise its incarnation.
         self.changes += 1;
         self.raised += u64::from(new.incarnation > old.incarnation);
-        // An entry only moves forward, and only its own member can raise its incarnation.
         UPDATE_ORDER.require(rank(*new) > rank(*old), || {
             format!("{node} changed {member} from {old:?} back to {new:?}")
         })?;
@@ -76,6 +78,7 @@ impl<P: Member> Invariant<P> for Updates {
     const PROPERTIES: &'static [&'static str] =
         &[UPDATE_ORDER.name, OWN_INCARNATION.name, TIME_TO_REFUTE.name];
 
+    /// Judges the entries that a step has changed, and the updates that it should have applied.
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine).map(P::swim) else { return Ok(()) };
         let received: &[Update] = match step.cause {
@@ -88,8 +91,8 @@ impl<P: Member> Invariant<P> for Updates {
         let now = nodes.clock(step.machine, step.at);
         let mut result = Ok(());
 
+        // Judge each change. Within this step, a suspicion may have started before new nodes were known.
         let changes = self.lists.changes(swim, step);
-        // Within this step, a suspicion may have started before these nodes were known.
         let is_new = |change: &&Change| {
             change.old.status == Status::Left && change.new.status != Status::Left
         };
@@ -99,6 +102,7 @@ impl<P: Member> Invariant<P> for Updates {
             result = result.and(self.check_change(swim, change, received, (now, members)));
         }
 
+        // No update about another member may be newer than the list afterwards.
         for Update { member, belief, .. } in received.iter().filter(|update| update.member != node)
         {
             let listed = swim.list[member];

@@ -21,17 +21,13 @@ struct Term {
 }
 
 impl Term {
-    /// Follows a step of the candidate, and judges its state and its timers afterwards.
-    fn step(
-        &mut self,
-        step: &Step<'_, Node>,
-        now: Time,
-        config: &Config,
-    ) -> Result<(), &'static str> {
-        // The cause of the step decides which grant the candidate has, and which message it must send.
+    /// Follows the cause of a step, which decides the candidate's grant. Returns the message that it must send.
+    fn see_cause(&mut self, step: &Step<'_, Node>, now: Time, config: &Config) -> Option<Message> {
         let mut owed = None;
         match step.cause {
             Cause::Boot => *self = Term { asks_by: now + config.retry, ..Term::default() },
+
+            // A grant counts if it lasts longer than the last one. Its renewal is due after half of the lease.
             Cause::Message { message: &Message::Granted { epoch, asked, .. }, .. } => {
                 let ends = asked + common::lease::length(config.lease, config.drift_ppm);
                 if ends > now && ends > self.ends {
@@ -40,6 +36,7 @@ impl Term {
                     self.asks_by = now.max(asked + Span(config.lease.0 / 2));
                 }
             }
+
             Cause::Timer(timer) => {
                 self.timers.remove(&timer);
                 match timer {
@@ -54,6 +51,17 @@ impl Term {
             }
             _ => {}
         }
+        owed
+    }
+
+    /// Follows a step of the candidate, and judges its state and its timers afterwards.
+    fn step(
+        &mut self,
+        step: &Step<'_, Node>,
+        now: Time,
+        config: &Config,
+    ) -> Result<(), &'static str> {
+        let owed = self.see_cause(step, now, config);
 
         // Note what the candidate does.
         let mut sent = None;
@@ -98,7 +106,7 @@ impl Invariant<Node> for Terms {
         let Some(Node::Candidate(candidate)) = nodes.process(step.machine) else { return Ok(()) };
         let now = nodes.clock(step.machine, step.at);
         let judged = self.0.entry(step.node).or_default().step(step, now, &candidate.config);
-        judged.map_err(|what| VALID_GRANT.violation(format!("{} {what}", step.node)))
+        judged.map_err(|mistake| VALID_GRANT.violation(format!("{} {mistake}", step.node)))
     }
 }
 

@@ -153,6 +153,7 @@ impl Invariant<Swim> for Conduct {
         PLANNED_CHANGES.name,
     ];
 
+    /// Translates a step into an [`Act`], and shows it to the rules.
     fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine) else { return Ok(()) };
         let event = match step.cause {
@@ -162,6 +163,7 @@ impl Invariant<Swim> for Conduct {
             _ => return Ok(()),
         };
 
+        // Collect what the member sends, and the timers that it sets or cancels.
         let mut act = Act::new(swim, &swim.config, nodes.clock(step.machine, step.at), event);
         act.mechanisms = nodes.added().get();
         for effect in step.effects {
