@@ -46,12 +46,16 @@ impl Invariant<General> for Obedience {
 
     fn check(&mut self, nodes: &Nodes<General>, step: &Step<'_, General>) -> Result<(), Violation> {
         let Some(general) = nodes.process(step.machine) else { return Ok(()) };
+
+        // Remember the commander's order for the latest battles.
         if let Some((battle, order)) = general.ordered() {
             self.ordered.entry(battle).or_insert_with(|| stable_hash(&order));
             if self.ordered.len() > BATTLES {
                 self.ordered.pop_first();
             }
         }
+
+        // A lieutenant that decides in such a battle must decide for that order.
         for fact in step.facts() {
             if let Fact::Decides { slot, value, .. } = fact
                 && self.ordered.get(slot).is_some_and(|ordered| ordered != value)
@@ -91,28 +95,34 @@ impl Prescription {
         let config = general.config();
         let commander = general.commander();
         let last = config.traitors + 1;
+
+        // An order goes to all others that are not on its path, with this general added to the path.
         let others = (0..everybody).map(NodeId).filter(|other| *other != me);
-        let on = |order: Order, path: &[NodeId]| {
+        let relay = |order: Order, path: &[NodeId]| {
             let to = others.clone().filter(|to| !path.contains(to)).collect::<Vec<_>>();
             let through = [path, &[me]].concat();
             to.into_iter().map(move |to| (to, order, through.clone())).collect::<Vec<Sent>>()
         };
+
+        // The commander sends his order in the first round, and nothing else.
         if commander == me {
             let order = general.ordered().filter(|_| round == 1).map(|(_, order)| order);
-            return order.map_or_else(Vec::new, |order| on(order, &[]));
+            return order.map_or_else(Vec::new, |order| relay(order, &[]));
         }
+
+        // In each later round, a lieutenant relays what he heard in the round before.
         if round < 2 || round > last {
             return Vec::new();
         }
         match config.algorithm {
             Algorithm::Oral => paths(round as usize - 1, commander, me, everybody)
                 .iter()
-                .flat_map(|path| on(general.heard(path).unwrap_or_default(), path.generals()))
+                .flat_map(|path| relay(general.heard(path).unwrap_or_default(), path.generals()))
                 .collect(),
             Algorithm::Signed => general
                 .new_in(round - 1)
                 .iter()
-                .flat_map(|signed| on(signed.order(), &signed.authors()))
+                .flat_map(|signed| relay(signed.order(), &signed.authors()))
                 .collect(),
         }
     }
@@ -141,10 +151,13 @@ impl Prescription {
 impl Invariant<General> for Prescription {
     const PROPERTIES: &'static [&'static str] = &[PRESCRIBED_PATHS.name];
 
+    /// Compares the messages that a general sends in a step with those that the algorithm prescribes.
     fn check(&mut self, nodes: &Nodes<General>, step: &Step<'_, General>) -> Result<(), Violation> {
         let Some(general) = nodes.process(step.machine) else { return Ok(()) };
         let everybody = nodes.len() as u32;
         let (battle, round) = general.moment();
+
+        // A general sends only when his timer starts a round.
         let mut prescribed = match step.cause {
             Cause::Timer(()) => Self::prescribed(general, step.node, everybody),
             _ => Vec::new(),
@@ -152,20 +165,27 @@ impl Invariant<General> for Prescription {
         let mut sent = Self::sent(step, everybody);
         prescribed.compact_sort_by(Ord::cmp);
         sent.compact_sort_by(Ord::cmp);
+
+        // Report a wrong message first, then a repeated one, then a missing one.
         let show = |(to, order, through): &Sent| format!("{order} with path {through:?} to {to}");
-        let why = |what, word| {
-            format!("in round {round} of battle {battle}, {} {what} {}", step.node, show(word))
+        let why = |problem, message| {
+            format!(
+                "in round {round} of battle {battle}, {} {problem} {}",
+                step.node,
+                show(message)
+            )
         };
-        let wrong = match sent.iter().find(|word| prescribed.binary_search(word).is_err()) {
-            Some(word) => Some(why("sent a message that is not prescribed:", word)),
+
+        let wrong = match sent.iter().find(|message| prescribed.binary_search(message).is_err()) {
+            Some(message) => Some(why("sent a message that is not prescribed:", message)),
             None if sent.len() > prescribed.len() => Some(format!(
                 "{} sent the same message twice in round {round} of battle {battle}",
                 step.node
             )),
             None => prescribed
                 .iter()
-                .find(|word| sent.binary_search(word).is_err())
-                .map(|word| why("did not send a prescribed message:", word)),
+                .find(|message| sent.binary_search(message).is_err())
+                .map(|message| why("did not send a prescribed message:", message)),
         };
         wrong.map_or(Ok(()), |why| Err(PRESCRIBED_PATHS.violation(why)))
     }
@@ -187,8 +207,11 @@ impl Choice {
         if path.len() > general.config().traitors as usize {
             return own;
         }
-        let others = (0..everybody).map(NodeId).filter(|it| *it != me && !path.contains(*it));
+
+        let others =
+            (0..everybody).map(NodeId).filter(|general| *general != me && !path.contains(*general));
         let reported = others.map(|other| Self::oral(general, &path.then(other), me, everybody));
+
         let mut attack = usize::from(own == Order::Attack);
         let mut all = 1;
         for order in reported {
@@ -220,6 +243,7 @@ impl Invariant<General> for Choice {
         let Some((battle, value)) = decided.filter(|_| general.commander() != step.node) else {
             return Ok(());
         };
+
         let everybody = nodes.len() as u32;
         let prescribed = match general.config().algorithm {
             Algorithm::Oral => {
@@ -227,6 +251,7 @@ impl Invariant<General> for Choice {
             }
             Algorithm::Signed => Self::signed(general),
         };
+
         if value == stable_hash(&prescribed) {
             return Ok(());
         }

@@ -196,17 +196,21 @@ const LIES: &[(&str, &str)] = &[
 
 fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<Vec<Message>> {
     match (lie, message) {
+        // A traitor relays the opposite of what he heard.
         ("reversed-order", Message::Oral { battle, path, order }) => {
             let battle = *battle;
             let path = path.clone();
             let order = order.reversed();
             Some(vec![Message::Oral { battle, path, order }])
         }
+
+        // Next to the true message, he sends the opposite order in the name of another general.
         ("forged-path", Message::Oral { battle, path, order }) => {
             let generals = u64::from(liar.nodes());
             let someone = NodeId(liar.rng().below(generals) as u32);
             let known = path.without_last();
             let fits = someone != liar.id() && someone != to && !known.contains(someone);
+
             let forged = Message::Oral {
                 battle: *battle,
                 path: known.then(someone),
@@ -214,9 +218,13 @@ fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<
             };
             fits.then(|| vec![message.clone(), forged])
         }
+
+        // Only a commander can sign the opposite order.
         ("reversed-order", Message::Signed(signed)) => {
             signed.ordered_anew(liar).map(|other| vec![Message::Signed(other)])
         }
+
+        // He repeats, drops or moves generals in the path or in the signatures.
         ("changed-lists", Message::Oral { battle, path, order }) => {
             let generals = Liar::change_list(path.generals(), liar.rng().bits());
             let path = generals.into_iter().fold(Path::default(), |path, next| path.then(next));
@@ -228,6 +236,8 @@ fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<
         ("changed-lists", Message::Signed(signed)) => {
             Some(vec![Message::Signed(signed.rearranged(liar))])
         }
+
+        // He changes a signed order, which the receiver should notice.
         ("forged-order", Message::Signed(signed)) => {
             Some(vec![Message::Signed(signed.altered(liar))])
         }
@@ -315,29 +325,33 @@ impl General {
         if self.commander() == self.id {
             return;
         }
+
         let others = (0..self.generals).map(NodeId).filter(|other| *other != self.id);
         match self.config.algorithm {
+            // OM: he relays an order for every path, and the default order where none has arrived.
             Algorithm::Oral => {
                 let length = self.round as usize - 1;
                 for path in oral::paths(length, self.commander(), self.id, self.generals) {
                     let order = self.tree.heard(&path).unwrap_or_default();
-                    let on = path.then(self.id);
+                    let extended = path.then(self.id);
                     for to in others.clone().filter(|to| !path.contains(*to)) {
                         let battle = self.battle;
-                        let path = on.clone();
+                        let path = extended.clone();
                         ctx.send(to, Message::Oral { battle, path, order });
                     }
                 }
             }
+
+            // SM: he adds his signature to each order that was new to him.
             Algorithm::Signed => {
                 let last = self.round == self.rounds();
                 if last && self.bugs.on(Bug::SmNoRelayLast) {
                     return;
                 }
                 for signed in self.orders.new_in(self.round - 1) {
-                    let on = signed.countersigned(ctx);
+                    let countersigned = signed.countersigned(ctx);
                     for to in others.clone().filter(|to| !signed.passed(*to)) {
-                        ctx.send(to, Message::Signed(on.clone()));
+                        ctx.send(to, Message::Signed(countersigned.clone()));
                     }
                 }
             }

@@ -60,22 +60,22 @@ impl<S: Service> Checkpoints<S> {
     /// Stores a reported checkpoint, and at most `most` for each replica. This limit must not be lower: newer
     /// reports would replace one that a replica needs to catch up.
     pub(super) fn note(&mut self, replica: NodeId, seq: Seq, digest: StateDigest, most: u64) {
-        let said = self.said.entry(replica).or_default();
-        said.entry(seq).or_insert(digest);
-        while said.len() as u64 > most {
-            said.pop_first();
+        let reported = self.said.entry(replica).or_default();
+        reported.entry(seq).or_insert(digest);
+        while reported.len() as u64 > most {
+            reported.pop_first();
         }
     }
     /// Number of replicas that reported a matching digest for this sequence number.
-    fn support(&self, seq: Seq, says: impl Fn(StateDigest) -> bool) -> usize {
-        let said = self.said.values().filter_map(|said| said.get(&seq));
-        said.filter(|digest| says(**digest)).count()
+    fn support(&self, seq: Seq, accepts: impl Fn(StateDigest) -> bool) -> usize {
+        let digests = self.said.values().filter_map(|digests| digests.get(&seq));
+        digests.filter(|digest| accepts(**digest)).count()
     }
     /// The highest checkpoint that at least `needed` replicas have reported.
     fn highest(&self, needed: usize, any: bool) -> Option<(Seq, StateDigest)> {
-        let said = self.said.values().flatten().map(|(seq, digest)| (*seq, *digest));
+        let reported = self.said.values().flatten().map(|(seq, digest)| (*seq, *digest));
         let agree = |(seq, digest)| self.support(seq, |other| other == digest || any);
-        said.filter(|one| agree(*one) >= needed).max()
+        reported.filter(|checkpoint| agree(*checkpoint) >= needed).max()
     }
 }
 
@@ -87,14 +87,19 @@ impl<S: Service> Pbft<S> {
         let sessions = if forgets { Sessions::default() } else { self.sessions.clone() };
         let snapshot = Arc::new(Snapshot { seq, state: self.service.clone(), sessions });
         let digest = if forgets { snapshot.digest() } else { digest };
+
+        // The state is on disk before the others learn its digest.
         ctx.append(Record::Checkpoint(snapshot.clone()));
         ctx.sync();
         self.checkpoints.keep(snapshot);
+
+        // The replica's own report counts towards the quorum.
         self.checkpoints.note(self.id, seq, digest, self.config.checkpoints());
         ctx.broadcast(Message::Checkpoint { seq, digest });
         self.stabilise(seq, ctx);
     }
 
+    /// Counts another replica's report of a checkpoint.
     pub(super) fn on_checkpoint(
         &mut self,
         from: NodeId,
@@ -105,8 +110,10 @@ impl<S: Service> Pbft<S> {
         if seq <= self.low() || !seq.is_multiple_of(self.config.checkpoint_every) {
             return;
         }
+
         self.checkpoints.note(from, seq, digest, self.config.checkpoints());
         self.stabilise(seq, ctx);
+
         // The others are above this replica's high water mark, so it cannot follow them and needs their
         // state.
         if let Some((seq, digest)) = self.reachable_state().filter(|(seq, _)| *seq > self.high()) {
@@ -123,6 +130,7 @@ impl<S: Service> Pbft<S> {
             true => self.quorums.weak,
             false => self.quorums.quorum,
         };
+
         if seq > self.low() && support >= needed {
             self.make_stable(seq, ctx);
             self.propose_waiting(ctx);
@@ -139,20 +147,24 @@ impl<S: Service> Pbft<S> {
         self.accept_choice(ctx);
     }
 
+    /// Discards the checkpoints, log entries and batches that the stable checkpoint replaces.
     pub(super) fn forget_below_stable(&mut self) {
         let stable = self.checkpoints.stable;
         self.checkpoints.own = self.checkpoints.own.split_off(&stable);
-        for said in self.checkpoints.said.values_mut() {
-            *said = said.split_off(&stable);
+        for reported in self.checkpoints.said.values_mut() {
+            *reported = reported.split_off(&stable);
         }
+
         self.log = self.log.split_off(&(stable + 1));
         self.prepared = self.prepared.split_off(&(stable + 1));
         self.pre_prepared.retain(|(seq, _), _| *seq > stable);
-        let kept = &self.pre_prepared;
+
+        // A batch stays while the set Q, a committed entry or the start of the view still names it.
+        let pre_prepared = &self.pre_prepared;
         let log = &self.log;
         let began = self.began.as_ref();
         self.batches.retain(|digest, _| {
-            kept.keys().any(|(_, other)| other == digest)
+            pre_prepared.keys().any(|(_, other)| other == digest)
                 || log.values().any(|slot| slot.committed.is_some_and(|(_, d)| d == *digest))
                 || began.is_some_and(|new| {
                     new.chosen.iter().any(|(seq, other)| *seq > stable && other == digest)
@@ -162,15 +174,20 @@ impl<S: Service> Pbft<S> {
 
     /// The complete content of the disk, without records that are no longer needed.
     fn journal(&self) -> Vec<Record<S>> {
+        // The checkpoints, and how far the replica has executed.
         let mut records = vec![Record::Stable(self.checkpoints.stable)];
         let own = self.checkpoints.own.values().filter(|(_, snapshot)| snapshot.seq > 0);
         records.extend(own.map(|(_, snapshot)| Record::Checkpoint(snapshot.clone())));
         records.extend(
             (self.reading_from > self.low()).then_some(Record::Executed(self.reading_from)),
         );
+
+        // The view.
         let left = self.change.clone().map(Record::ViewChange);
         let began = self.began.clone().filter(|_| self.active).map(Record::NewView);
         records.extend(left.into_iter().chain(began));
+
+        // The set Q, with the batches that the replica has.
         for ((seq, digest), view) in &self.pre_prepared {
             let vote = Vote { view: *view, seq: *seq, digest: *digest };
             records.push(match self.batch(*digest) {
@@ -178,6 +195,8 @@ impl<S: Service> Pbft<S> {
                 None => Record::Vouched(vote),
             });
         }
+
+        // The set P.
         let prepared = self.prepared.iter();
         records.extend(prepared.map(|(seq, (view, digest))| {
             Record::Prepared(Vote { view: *view, seq: *seq, digest: *digest })
@@ -235,17 +254,23 @@ impl<S: Service> Pbft<S> {
         if !is_wanted || seq <= self.executed {
             return;
         }
+
+        // The state replaces the replica's own, including a tentative execution.
         self.transfer = None;
         self.undo = None;
         self.restore(snapshot);
         ctx.append(Record::Checkpoint(snapshot.clone()));
         ctx.sync();
         ctx.claim(Fact::Installs { slot: seq, state: snapshot.digest() });
+
+        // An honest replica has this state, so it counts as stable here.
         self.make_stable(seq, ctx);
         self.next = self.next.max(seq + 1);
-        let waiting = self.waiting.queue.values().map(|one| one.sealed.request.id);
-        let done = waiting.filter(|id| self.sessions.find(*id) != Known::New).collect();
-        self.stop_waiting(done, ctx);
+
+        // Stop waiting for the requests that the state already contains, and continue above it.
+        let waiting = self.waiting.queue.values().map(|awaited| awaited.sealed.request.id);
+        let answered = waiting.filter(|id| self.sessions.find(*id) != Known::New).collect();
+        self.stop_waiting(answered, ctx);
         self.execute_committed(ctx);
     }
 }

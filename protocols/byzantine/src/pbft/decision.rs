@@ -32,17 +32,22 @@ impl Rules {
     /// The decision that follows from these messages; `None` if more messages are needed.
     pub fn decide(&self, changes: &[&ViewChange]) -> Option<Decision> {
         let start = self.start(changes)?;
+
+        // Only the window above the checkpoint counts, up to the last number at which any replica has prepared a batch.
         let end = start.0.saturating_add(self.log_size);
         let entries = changes.iter().flat_map(|change| &change.prepared);
-        let said: VecSet<Seq> =
+        let prepared: VecSet<Seq> =
             entries.map(|entry| entry.seq).filter(|seq| *seq > start.0 && *seq <= end).collect();
+
+        // Choose a batch for each number. The null request fills the gaps.
         let mut chosen = Vec::new();
         let mut last = 0;
-        for seq in start.0 + 1..=said.last().copied().unwrap_or(0) {
+        for seq in start.0 + 1..=prepared.last().copied().unwrap_or(0) {
             let choice = self.choose(seq, changes)?;
             chosen.push((seq, choice.unwrap_or_else(Digest::null)));
             last = if choice.is_some() { chosen.len() } else { last };
         }
+
         // Above the last prepared batch, the primary may propose new batches. A prepared null request counts
         // as a batch here, because it may be committed.
         chosen.truncate(last);
@@ -54,9 +59,12 @@ impl Rules {
     fn start(&self, changes: &[&ViewChange]) -> Option<(Seq, StateDigest)> {
         let mut support: VecMap<(Seq, StateDigest), usize> = VecMap::new();
         for change in changes {
-            let said: VecSet<_> = change.checkpoints.iter().copied().collect();
-            said.into_iter().for_each(|one| *support.entry(one).or_default() += 1);
+            let reported: VecSet<_> = change.checkpoints.iter().copied().collect();
+            for checkpoint in reported {
+                *support.entry(checkpoint).or_default() += 1;
+            }
         }
+
         let supported = support.into_iter().rev().filter(|(_, by)| *by >= self.quorums.weak);
         supported.map(|(checkpoint, _)| checkpoint).find(|(seq, _)| {
             let able = changes.iter().filter(|change| change.stable <= *seq).count();
@@ -67,12 +75,15 @@ impl Rules {
     /// The batch that may have been committed at a sequence number. The inner `None` means that none can have
     /// been, the outer `None` that more messages are needed.
     fn choose(&self, seq: Seq, changes: &[&ViewChange]) -> Option<Option<Digest>> {
+        // The candidates are the batches that any replica has prepared here, those of the latest view first.
         let mut candidates: Vec<Entry> =
             changes.iter().filter_map(|change| prepared_at(change, seq)).copied().collect();
         candidates.compact_sort_by_key(|entry| (std::cmp::Reverse(entry.view), entry.digest));
         if self.bugs.on(Bug::VcAnyPrepared) {
             candidates.compact_sort_by_key(|entry| entry.digest);
         }
+
+        // The first candidate that meets A1 and A2 is chosen. Only without one may condition B leave the number empty.
         let null = || self.nothing_at(seq, changes).then_some(None);
         let proven = |entry: &&Entry| {
             self.is_not_contradicted(entry, changes) && self.is_vouched_for(entry, changes)

@@ -23,14 +23,17 @@ pub(super) fn with_earlier<S: Service>(
     earlier: &Message<S>,
     to: NodeId,
 ) -> Option<Vec<Message<S>>> {
+    // Half of the messages are changed, and each of them only for about half of the receivers.
     let draw = stable_hash(message);
-    let some = draw % 4 < 2;
+    let is_chosen = draw % 4 < 2;
     let which = draw / 4 % 8;
     let is_spared = draw >> (8 + to.index() % 48) & 1 == 1;
-    if !some || is_spared {
+    if !is_chosen || is_spared {
         return None;
     }
+
     let mixed = match (message, earlier) {
+        // The proposal gets the earlier digest, the earlier batch, or both.
         (Message::PrePrepare(now), Message::PrePrepare(old)) => {
             let mut now = now.clone();
             if which != 0 {
@@ -41,6 +44,8 @@ pub(super) fn with_earlier<S: Service>(
             }
             Message::PrePrepare(now)
         }
+
+        // Votes and reports get the digest of the earlier message.
         (Message::Prepare(now), Message::Prepare(old)) => Message::Prepare(vote(*now, *old)),
         (Message::Commit(now), Message::Commit(old)) => Message::Commit(vote(*now, *old)),
         (Message::Committed(now), Message::Committed(old)) => Message::Committed(vote(*now, *old)),
@@ -50,6 +55,8 @@ pub(super) fn with_earlier<S: Service>(
         (Message::ViewChangeAck(now), Message::ViewChangeAck(old)) => {
             Message::ViewChangeAck(Ack { digest: old.digest, ..*now })
         }
+
+        // A request gets the earlier seal. A fetched batch or state gets the earlier contents.
         (Message::Request(now), Message::Request(old)) => {
             let request = now.request.clone();
             let seal = old.seal;
@@ -61,6 +68,7 @@ pub(super) fn with_earlier<S: Service>(
             now.state = old.state.clone();
             Message::State(Arc::new(now))
         }
+
         _ => return None,
     };
     Some(vec![mixed])
@@ -81,21 +89,23 @@ pub(super) fn with_other_sets<S: Service>(
     if stable_hash(change).wrapping_add(to.index() as u64).is_multiple_of(2) {
         return None;
     }
-    let mut other = change.clone();
+
+    // Try one change after the other, until the message differs from the true one.
+    let mut forged = change.clone();
     if stable_hash(&change.prepared).is_multiple_of(2) {
-        std::mem::swap(&mut other.prepared, &mut other.pre_prepared);
-        other.prepared.dedup_by_key(|entry| entry.seq);
+        std::mem::swap(&mut forged.prepared, &mut forged.pre_prepared);
+        forged.prepared.dedup_by_key(|entry| entry.seq);
     }
-    if other == *change {
+    if forged == *change {
         let mut next = change.prepared.last()?.digest;
-        for entry in &mut other.prepared {
+        for entry in &mut forged.prepared {
             entry.digest = std::mem::replace(&mut next, entry.digest);
         }
     }
-    if other == *change {
-        other.prepared.clear();
+    if forged == *change {
+        forged.prepared.clear();
     }
-    Some(leave(other, liar))
+    Some(leave(forged, liar))
 }
 
 /// A NEW-VIEW message in which one replica's VIEW-CHANGE message, the one with the fewest prepared batches, stands
@@ -108,10 +118,11 @@ pub(super) fn under_other_names(new: &NewView, liar: &Liar<'_>) -> Option<NewVie
         Arc::new(SealedViewChange { content, seal: change.seal })
     };
     let changes: Vec<_> = new.changes.iter().map(renamed).collect();
-    let said: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
+
+    let contents: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
     let quorums = Quorums::of(liar.nodes());
     let rules =
         Rules { quorums, log_size: super::lies::guessed_log_size(new), bugs: Bugs::default() };
-    let decision = rules.decide(&said)?;
+    let decision = rules.decide(&contents)?;
     Some(NewView { view: new.view, changes, start: decision.start, chosen: decision.chosen })
 }

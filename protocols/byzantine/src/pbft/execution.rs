@@ -23,9 +23,11 @@ impl<S: Service> Pbft<S> {
     pub(super) fn execute_committed(&mut self, ctx: &mut Context<Self>) {
         let head = self.waiting.first();
         let before = self.executed;
+
         while let Some((view, digest)) =
             self.log.get(&(self.executed + 1)).and_then(|s| s.committed)
         {
+            // A batch of which only the digest is known blocks all later ones.
             let Some(batch) = self.batch(digest) else { break };
             self.executed += 1;
             // When a checkpoint becomes stable, the primary may propose again, but not at a number that is
@@ -33,6 +35,8 @@ impl<S: Service> Pbft<S> {
             self.next = self.next.max(self.executed + 1);
             self.remember_executed(digest, ctx);
             self.execute(&batch, digest, ctx);
+
+            // Report the decision to the observers. At a checkpoint, the report includes the digest of the state.
             let is_due = self.executed.is_multiple_of(self.config.checkpoint_every);
             let state = if is_due { self.state_digest() } else { 0 };
             let slot = self.executed;
@@ -42,6 +46,8 @@ impl<S: Service> Pbft<S> {
                 self.take_checkpoint(state, ctx);
             }
         }
+
+        // Progress restarts the timer, and may let the next batch run tentatively.
         if self.executed > before {
             self.on_progress(head, ctx);
             self.execute_tentatively(ctx);
@@ -73,6 +79,7 @@ impl<S: Service> Pbft<S> {
                 _ => {}
             }
         }
+
         self.serve_reads(ctx);
         self.propose_waiting(ctx);
     }
@@ -91,8 +98,11 @@ impl<S: Service> Pbft<S> {
             }
             return;
         }
+
+        // A tentative execution of any other batch was wrong, and must not leave traces.
         self.undo_tentative(ctx);
         self.repeat_before_null(batch, seq, ctx);
+
         for sealed in batch.iter() {
             if self.apply(&sealed.request, seq, ctx) {
                 claim_executed(seq, sealed.request.id, ctx);
@@ -107,6 +117,7 @@ impl<S: Service> Pbft<S> {
         if self.sessions.find(request.id) != Known::New && !again {
             return false;
         }
+
         let reply = self.service.apply(&request.op);
         ctx.reply(request.id, reply.clone());
         let most = self.config.sessions;
@@ -120,11 +131,14 @@ impl<S: Service> Pbft<S> {
         if !self.config.tentative || !self.active || self.undo.is_some() {
             return;
         }
+
         let Some(digest) = self.log.get(&seq).filter(|slot| slot.prepared).and_then(|s| s.accepted)
         else {
             return;
         };
         let Some(batch) = self.batch(digest) else { return };
+
+        // Keep a copy of the state, because a view change may replace the batch.
         let service = self.service.clone();
         let sessions = self.sessions.clone();
         self.undo = Some(Undo { seq, digest, service, sessions });

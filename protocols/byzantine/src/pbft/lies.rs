@@ -66,6 +66,7 @@ pub(super) fn lie<S: Service>(
     liar: &mut Liar<'_>,
 ) -> Option<Vec<Message<S>>> {
     match (lie, message) {
+        // False proposals and votes.
         ("equivocate-preprepare", Message::PrePrepare(proposal)) => Some(equivocate(proposal, to)),
         ("forged-digest", _) => on_vote(message, |vote| vote.digest.hash ^= 1),
         ("forged-request", Message::PrePrepare(proposal)) => Some(vec![forge(proposal, liar)]),
@@ -80,6 +81,8 @@ pub(super) fn lie<S: Service>(
             let jump = 1 << liar.rng().below(40);
             on_vote(message, |vote| vote.seq += jump)
         }
+
+        // False reports in a view change.
         ("lying-viewchange", Message::ViewChange(change)) => {
             Some(leave(distort(&change.content), liar))
         }
@@ -89,6 +92,8 @@ pub(super) fn lie<S: Service>(
         ("hiding-viewchange", Message::ViewChange(change)) => {
             Some(leave(hide(change.content.clone()), liar))
         }
+
+        // A view change without a reason, next to the true vote.
         ("needless-viewchange", Message::Prepare(vote) | Message::Commit(vote))
             if stable_hash(vote) % 8 == 0 =>
         {
@@ -103,6 +108,8 @@ pub(super) fn lie<S: Service>(
             };
             Some([leave(nothing, liar), vec![message.clone()]].concat())
         }
+
+        // A false start of a view, or a false state.
         ("bad-newview", Message::NewView(new)) => {
             Some(vec![Message::NewView(Arc::new(misread(new, liar)))])
         }
@@ -112,17 +119,20 @@ pub(super) fn lie<S: Service>(
                 Snapshot::<S> { seq: *seq, state: S::default(), sessions: forgotten::<S>() };
             Some(vec![Message::Checkpoint { seq: *seq, digest: state.digest() }])
         }
+
         ("bad-state-transfer", Message::State(snapshot)) => {
-            let mut other = (**snapshot).clone();
-            let what = liar.rng().below(3);
-            if what != 0 {
-                other.state = S::default();
+            let mut forged = (**snapshot).clone();
+            let draw = liar.rng().below(3);
+            if draw != 0 {
+                forged.state = S::default();
             }
-            if what != 1 {
-                other.sessions = forgotten::<S>();
+            if draw != 1 {
+                forged.sessions = forgotten::<S>();
             }
-            Some(vec![Message::State(Arc::new(other))])
+            Some(vec![Message::State(Arc::new(forged))])
         }
+
+        // Messages that test the validation at the receiver.
         ("changed-lists", _) => malformed::with_changed_list(message, liar),
         ("out-of-range", _) => malformed::out_of_range(message, liar),
         (exchange::NAME, Message::ViewChange(change)) => {
@@ -261,20 +271,24 @@ pub(super) fn distort(change: &ViewChange) -> ViewChange {
 fn misread(new: &NewView, liar: &mut Liar<'_>) -> NewView {
     let mut new = new.clone();
     let quorums = Quorums::of(liar.nodes());
+
+    // Replace the chosen batches by empty ones, or drop them.
     let draw = liar.rng().below(4);
     if draw > 1 {
         new.chosen.iter_mut().for_each(|(_, digest)| *digest = Digest::null());
         new.chosen.truncate(if draw == 2 { new.chosen.len() } else { 0 });
         return new;
     }
+
+    // Decide again from the messages with the fewest prepared batches.
     let short = draw == 1;
     let bugs = if short { Bugs::of(&[Bug::VcOneShort]) } else { Bugs::default() };
     let mut changes = new.changes.clone();
     changes.compact_sort_by_key(|change| change.content.prepared.len());
     changes.truncate(quorums.quorum - usize::from(short));
-    let said: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
+    let contents: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
     let rules = Rules { quorums, log_size: guessed_log_size(&new), bugs };
-    if let Some(decision) = rules.decide(&said) {
+    if let Some(decision) = rules.decide(&contents) {
         (new.start, new.chosen, new.changes) = (decision.start, decision.chosen, changes);
     }
     new

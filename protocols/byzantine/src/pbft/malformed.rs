@@ -19,6 +19,7 @@ pub(super) fn with_changed_list<S: Service>(
     liar: &Liar<'_>,
 ) -> Option<Vec<Message<S>>> {
     let draw = stable_hash(message) >> 16;
+
     Some(vec![match message {
         Message::PrePrepare(proposal) if draw.is_multiple_of(4) => {
             let batch = Liar::change_list(&proposal.batch, draw);
@@ -28,7 +29,9 @@ pub(super) fn with_changed_list<S: Service>(
                 ..*proposal
             })
         }
+
         Message::Batch(batch) => Message::Batch(Liar::change_list(batch, draw).into()),
+
         Message::ViewChange(change) => {
             // An invented element does most harm if it counts several times.
             let is_true = (draw / 3).is_multiple_of(3);
@@ -41,6 +44,7 @@ pub(super) fn with_changed_list<S: Service>(
             }
             return Some(leave(change, liar));
         }
+
         Message::NewView(new) => Message::NewView(Arc::new(new_view((**new).clone(), draw, liar))),
         _ => return None,
     }])
@@ -51,10 +55,10 @@ fn new_view(mut new: NewView, draw: u64, liar: &Liar<'_>) -> NewView {
         return NewView { chosen: Liar::change_list(&new.chosen, draw), ..new };
     }
     new.changes = Liar::change_list(&new.changes, draw);
-    let said: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
+    let contents: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
     let rules =
         Rules { quorums: Quorums::of(liar.nodes()), log_size: u64::MAX, bugs: Bugs::default() };
-    if let Some(decision) = rules.decide(&said) {
+    if let Some(decision) = rules.decide(&contents) {
         (new.start, new.chosen) = (decision.start, decision.chosen);
     }
     new
@@ -69,11 +73,15 @@ pub(super) fn out_of_range<S: Service>(
     let null = |view, seq| {
         Message::PrePrepare(PrePrepare { view, seq, digest: Digest::null(), batch: Arc::from([]) })
     };
-    let mut all = match message {
+
+    let mut messages = match message {
+        // A backup proposes an empty batch, or reports one as committed, at the next sequence number.
         Message::Prepare(vote) if draw.is_multiple_of(8) => vec![null(vote.view, vote.seq + 1)],
         Message::Commit(vote) if draw.is_multiple_of(8) => {
             vec![Message::Committed(Vote { seq: vote.seq + 1, digest: Digest::null(), ..*vote })]
         }
+
+        // One part of the message is out of range: an entry of P or Q, a checkpoint, or the author.
         Message::ViewChange(change) => {
             let mut change = change.content.clone();
             let entry = |seq, view| Entry { seq, view, digest: Digest::null() };
@@ -82,16 +90,21 @@ pub(super) fn out_of_range<S: Service>(
             } else {
                 &mut change.pre_prepared
             };
+
             match draw % 5 {
                 0 => list.insert(0, entry(change.stable, 0)),
-                1 => list
-                    .push(entry(list.last().map_or(change.stable, |it| it.seq) + 1, change.view)),
+                1 => list.push(entry(
+                    list.last().map_or(change.stable, |last| last.seq) + 1,
+                    change.view,
+                )),
                 2 => change.checkpoints.insert(0, (change.stable.saturating_sub(1), draw)),
                 3 => change.checkpoints.push((change.stable + (1 << 20), draw)),
                 _ => change.replica = NodeId((change.replica.0 + 1) % liar.nodes()),
             }
             leave(change, liar)
         }
+
+        // The primary starts a later view of its own, and proposes a batch at a number that is already decided.
         Message::NewView(new) => {
             let later = NewView { view: new.view + u64::from(liar.nodes()), ..(**new).clone() };
             let settled = new.start.0 + draw % (new.chosen.len() as u64 + 1);
@@ -99,6 +112,7 @@ pub(super) fn out_of_range<S: Service>(
         }
         _ => return None,
     };
-    all.push(message.clone());
-    Some(all)
+
+    messages.push(message.clone());
+    Some(messages)
 }

@@ -53,8 +53,8 @@ impl Digest {
     pub fn of<S: Service>(batch: &[SealedRequest<S>]) -> Digest {
         let hash = batch
             .iter()
-            .fold(stable_hash(&batch.len()), |hash, one| stable_hash(&(hash, &one.request)));
-        Digest::new(batch.first().map(|one| one.request.id), batch.len(), hash)
+            .fold(stable_hash(&batch.len()), |hash, sealed| stable_hash(&(hash, &sealed.request)));
+        Digest::new(batch.first().map(|sealed| sealed.request.id), batch.len(), hash)
     }
     /// The digest of the null request, which is ordered like any other and does nothing (section 4.4).
     pub fn null() -> Digest {
@@ -259,9 +259,9 @@ impl<S: Service> Message<S> {
     /// What it is for, in the costs of a small run.
     pub(super) fn purpose(&self) -> Purpose {
         match self {
-            Message::Request(one) => Purpose::Requests(vec![one.request.id]),
+            Message::Request(sealed) => Purpose::Requests(vec![sealed.request.id]),
             Message::PrePrepare(PrePrepare { batch, .. }) => {
-                Purpose::Requests(batch.iter().map(|one| one.request.id).collect())
+                Purpose::Requests(batch.iter().map(|sealed| sealed.request.id).collect())
             }
             Message::Prepare(vote) | Message::Commit(vote) => {
                 Purpose::Requests(Vec::from_iter(vote.digest.name))
@@ -303,7 +303,7 @@ impl<S: Service> Message<S> {
             }
             Message::ViewChange(change) => change.content.size(),
             Message::NewView(new) => {
-                let changes: usize = new.changes.iter().map(|one| one.content.size()).sum();
+                let changes: usize = new.changes.iter().map(|change| change.content.size()).sum();
                 changes + new.chosen.len() * ENTRY_SIZE
             }
             Message::State(snapshot) => snapshot.size(),

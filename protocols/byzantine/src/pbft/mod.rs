@@ -6,16 +6,30 @@
 //! ACM TOCS 20(4), 2002 ("TOCS"), for view changes that need no signatures, with the sets P and Q and the
 //! decision procedure.
 //!
+//! **The problem.** A Byzantine replica may send anything, and different things to different replicas. With
+//! `n = 3f + 1` replicas, any `f + 1` include an honest one, and any two *quorums* of `2f + 1` share an honest one.
+//! Every rule of the protocol waits for one of these two numbers.
+//!
 //! **Roles.** In each view, one replica is the *primary* and the others are *backups*. The primary of view
 //! `v` is the replica with the number `v mod n`.
 //!
-//! **Normal case.** The primary assigns sequence numbers to client requests (PRE-PREPARE), and the backups
-//! agree (PREPARE). A replica that knows that a quorum has agreed reports this (COMMIT). When a quorum has
-//! reported it, the batch is committed. Every replica executes committed batches in order and answers the
+//! **Normal case.** The primary assigns a sequence number to a batch of client requests (PRE-PREPARE), and the
+//! backups agree (PREPARE). When a quorum has agreed, the batch is *prepared*: no other batch can be prepared at this
+//! number in this view. A replica that sees this reports it (COMMIT). When a quorum has reported it, the batch is
+//! *committed*: every later view will learn of it. Every replica executes committed batches in order and answers the
 //! client, which accepts an answer that `f + 1` replicas send.
 //!
-//! **View change.** If a request is not executed in time, the backups leave the view (VIEW-CHANGE). The next
-//! primary starts a new view (NEW-VIEW) with all batches that may have been committed.
+//! **Checkpoints.** At regular sequence numbers, each replica reports a digest of its state (CHECKPOINT). When a
+//! quorum reports the same digest, the checkpoint is *stable*, and the log below it is discarded. Replicas accept
+//! only a window of sequence numbers above it, between the low and the high *water mark*.
+//!
+//! **View change.** If a request is not executed in time, the backups leave the view (VIEW-CHANGE). Each reports the
+//! batches that it has prepared (the set P) and pre-prepared (the set Q). From these reports, the next primary starts
+//! a new view (NEW-VIEW) with all batches that may have been committed.
+//!
+//! **Reading order.** This file has the state of a replica and dispatches its events. Then read `message.rs`,
+//! `normal.rs`, `execution.rs`, `checkpoint.rs`, `view_change.rs`, `decision.rs` and `retransmission.rs`. The folder
+//! `invariants` has the checks that run after each step.
 //!
 //! **Promises** are listed in [`promises`]. With at most `f = (n - 1) / 3` Byzantine replicas, the protocol
 //! is safe under every crash, delay, loss and partition. It makes progress when a quorum of honest replicas
@@ -163,8 +177,9 @@ impl<S: Service> Process for Pbft<S> {
         .log("request", show::log_end)
         .label(show::label)
         .purpose(Message::purpose);
-    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
-        .election_timer(|it| it.active.then_some((Timer::Request, it.config.timeout)));
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|replica| {
+        replica.active.then_some((Timer::Request, replica.config.timeout))
+    });
     const BYZANTINE: Byzantine<Self> = Byzantine::<Self>::DEFAULT
         .lies(lies::LIES, lies::lie)
         .mixed_lies(1, |_, message, earlier, to, _| exchange::with_earlier(message, earlier, to))
@@ -175,6 +190,8 @@ impl<S: Service> Process for Pbft<S> {
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut replica = Pbft::new(config, ctx);
         replica.recover(disk);
+
+        // Tell the observers which state and which role the replica has recovered.
         if replica.executed > 0 {
             let state = checkpoint::digest_of(&replica.service, &replica.sessions);
             ctx.claim(Fact::Recovers { slot: replica.executed, state });
@@ -182,6 +199,7 @@ impl<S: Service> Process for Pbft<S> {
         if replica.active {
             replica.claim_role(ctx);
         }
+
         ctx.set_timer(Timer::Status, replica.config.status);
         replica
     }
@@ -237,12 +255,15 @@ impl<S: Service> Process for Pbft<S> {
 }
 
 impl<S: Service> Pbft<S> {
+    /// A replica in view 0 that has executed nothing.
     fn new(config: &Config, ctx: &mut Context<Self>) -> Self {
         Pbft {
             id: ctx.id(),
             config: Arc::new(config.clone()),
             bugs: Bugs::of(&config.bugs),
             quorums: Quorums::of(ctx.nodes()),
+
+            // The state that the journal on disk restores.
             view: 0,
             active: true,
             began: None,
@@ -250,6 +271,8 @@ impl<S: Service> Pbft<S> {
             prepared: VecMap::new(),
             pre_prepared: VecMap::new(),
             checkpoints: Checkpoints::new(),
+
+            // The log, and the service that executes it.
             log: VecMap::new(),
             batches: VecMap::new(),
             executed: 0,
@@ -259,13 +282,19 @@ impl<S: Service> Pbft<S> {
             reads: Vec::new(),
             reading_from: 0,
             read: VecMap::new(),
+
+            // Requests that wait for their execution.
             waiting: Waiting::default(),
             next: 1,
+
+            // View changes.
             changes: VecMap::new(),
             acks: VecMap::new(),
             proposed: None,
             timed: 0,
             attempts: 0,
+
+            // Catching up with the others.
             transfer: None,
             pulse: retransmission::Pulse::default(),
         }
@@ -293,11 +322,17 @@ impl<S: Service> Pbft<S> {
                 Record::Stable(seq) => self.checkpoints.stable = *seq,
             }
         }
+
         self.forget_below_stable();
-        let last = self.log.last_key_value().map_or(0, |(seq, _)| *seq);
+
+        // The replica may have executed every prepared batch before the crash, so reads must wait for them.
         let prepared = self.prepared.last_key_value().map_or(0, |(seq, _)| *seq);
         self.reading_from = self.reading_from.max(prepared);
+
+        // A primary must not assign a sequence number twice.
+        let last = self.log.last_key_value().map_or(0, |(seq, _)| *seq);
         self.next = self.lowest_free().max(last + 1);
+
         // If the replica was changing its view, that view counts as one that may fail.
         self.attempts = u32::from(!self.active);
     }

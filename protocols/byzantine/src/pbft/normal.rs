@@ -87,13 +87,18 @@ impl<S: Service> Pbft<S> {
         if !self.is_authentic(&sealed) {
             return;
         }
+
+        // A read may skip the three phases.
         let id = sealed.request.id;
         if self.is_for_reading(&sealed.request) {
             return self.on_read(sealed.request, ctx);
         }
+
         if !self.is_new(&sealed.request, ctx) {
             return;
         }
+
+        // A backup names the primary to the client, and forwards the request.
         if self.active && !self.leads() {
             let primary = self.primary(self.view);
             ctx.refuse(id, Some(primary));
@@ -102,6 +107,7 @@ impl<S: Service> Pbft<S> {
             }
             ctx.send(primary, Message::Request(sealed.clone()));
         }
+
         self.await_request(&sealed, ctx);
         self.propose_waiting(ctx);
     }
@@ -159,6 +165,7 @@ impl<S: Service> Pbft<S> {
 
     /// The primary proposes the requests that have no sequence number.
     pub(super) fn propose_waiting(&mut self, ctx: &mut Context<Self>) {
+        // The next number must stay below the high water mark, and only a few batches may be in flight.
         while self.leads()
             && self.next <= self.high()
             && self.next <= self.executed + self.config.in_flight
@@ -167,15 +174,22 @@ impl<S: Service> Pbft<S> {
             if requests.is_empty() {
                 return;
             }
-            self.waiting.proposed.extend(requests.iter().map(|one| one.request.id));
+
+            // Put the requests into a batch, and assign the next sequence number to it.
+            self.waiting.proposed.extend(requests.iter().map(|sealed| sealed.request.id));
             let batch: Batch<S> = requests.into();
             let view = self.view;
             let seq = self.next;
             let digest = Digest::of(&batch);
             self.next += 1;
+
+            // The proposal is on disk before it is sent, so that a restarted primary cannot contradict it.
             self.save_pre_prepared(Vote { view, seq, digest }, batch.clone(), ctx);
             ctx.broadcast(Message::PrePrepare(PrePrepare { view, seq, digest, batch }));
+
+            // The PREPARE messages that have already arrived may be enough.
             self.prepare_if_agreed(seq, ctx);
+
             // A later view may have committed the same batch, of which this replica knew only the digest.
             self.execute_committed(ctx);
         }
@@ -201,20 +215,27 @@ impl<S: Service> Pbft<S> {
         ctx: &mut Context<Self>,
     ) {
         let PrePrepare { view, seq, digest, batch } = proposal;
+
+        // Only the primary of the current view may propose, and only between the water marks.
         let in_view = self.active && *view == self.view && from == self.primary(*view);
         let is_of_batch =
             Digest::of(batch) == *digest || self.bugs.on(Bug::PrePrepareDigestUnchecked);
         if !in_view || !self.is_in_window(*seq) || !is_of_batch {
             return;
         }
+
+        // The NEW-VIEW message has fixed the lowest sequence numbers. The primary may only repeat its choice there.
         let is_choice = self.choice_at(*seq) == Some(*digest);
         if !is_choice && (self.choice_at(*seq).is_some() || *seq < self.lowest_of_view()) {
             return;
         }
+
+        // A backup accepts one batch for each sequence number in a view.
         let slot = self.log.entry(*seq).or_default();
         if slot.accepted.is_some() {
             return;
         }
+
         // Honest replicas have already accepted the batches that the view started with.
         let is_proven = is_choice || batch.iter().all(|sealed| self.is_authentic(sealed));
         if is_proven {
@@ -222,6 +243,7 @@ impl<S: Service> Pbft<S> {
             // The commits may have overtaken the batch.
             self.execute_committed(ctx);
         } else {
+            // Keep the proposal, because other backups may be able to authenticate its requests.
             let slot = self.log.entry(*seq).or_default();
             slot.unproven.get_or_insert_with(|| proposal.clone());
             self.accept_if_vouched_for(*seq, ctx);
@@ -243,10 +265,12 @@ impl<S: Service> Pbft<S> {
     /// Accepts a request whose code is wrong for this replica if `f + 1` others accept it, including the
     /// primary. One of them is honest and could check the code (TOCS, section 4.3).
     fn accept_if_vouched_for(&mut self, seq: Seq, ctx: &mut Context<Self>) {
-        let agree = self.unproven_and_agreed(seq);
-        let is_enough = agree.is_some_and(|agree| agree + 1 >= self.quorums.weak);
-        let slot = self.log.get(&seq).filter(|_| is_enough);
-        if let Some(proposal) = slot.and_then(|slot| slot.unproven.as_ref())
+        let Some(agree) = self.unproven_and_agreed(seq) else { return };
+        if agree + 1 < self.quorums.weak {
+            return;
+        }
+
+        if let Some(proposal) = self.log.get(&seq).and_then(|slot| slot.unproven.as_ref())
             && !self.bugs.on(Bug::BigMacNoFallback)
         {
             let PrePrepare { digest, batch, .. } = proposal.clone();
@@ -260,7 +284,7 @@ impl<S: Service> Pbft<S> {
     pub fn unproven_and_agreed(&self, seq: Seq) -> Option<usize> {
         let slot = self.log.get(&seq).filter(|slot| self.active && slot.accepted.is_none())?;
         let digest = slot.unproven.as_ref()?.digest;
-        Some(slot.prepares.values().filter(|said| **said == (self.view, digest)).count())
+        Some(slot.prepares.values().filter(|vote| **vote == (self.view, digest)).count())
     }
 
     /// Pre-prepares a batch. A backup also sends PREPARE.
@@ -273,6 +297,8 @@ impl<S: Service> Pbft<S> {
     ) {
         let vote = Vote { view: self.view, seq, digest };
         self.save_pre_prepared(vote, batch.clone(), ctx);
+
+        // A backup agrees, and from here on expects the execution of the requests in time.
         if !self.leads() {
             ctx.broadcast(Message::Prepare(vote));
             for sealed in batch.iter() {
@@ -281,10 +307,13 @@ impl<S: Service> Pbft<S> {
                 }
             }
         }
+
+        // The votes of the others may have arrived before the batch.
         self.prepare_if_agreed(seq, ctx);
         self.commit_if_agreed(vote, ctx);
     }
 
+    /// Writes a pre-prepared batch to disk, so that the replica remembers its vote after a crash.
     fn save_pre_prepared(&mut self, vote: Vote, batch: Batch<S>, ctx: &mut Context<Self>) {
         ctx.append(Record::PrePrepared { vote, batch: batch.clone() });
         if !self.bugs.on(Bug::PrepareBeforeSync) {
@@ -304,9 +333,12 @@ impl<S: Service> Pbft<S> {
         let Vote { view, seq, digest } = vote;
         self.batches.insert(digest, batch);
         self.vouch(vote);
+
+        // The log holds only what was accepted in the current view.
         if view != self.view || !self.active {
             return;
         }
+
         let is_backup = self.primary(view) != self.id;
         let slot = self.log.entry(seq).or_default();
         (slot.accepted, slot.unproven) = (Some(digest), None);
@@ -328,17 +360,21 @@ impl<S: Service> Pbft<S> {
         }
     }
 
+    /// Counts a backup's agreement to a proposal.
     pub(super) fn on_prepare(&mut self, from: NodeId, vote: Vote, ctx: &mut Context<Self>) {
+        // The primary has already voted with its PRE-PREPARE, and must not count twice.
         let from_primary = from == self.primary(vote.view);
         if from_primary && !self.bugs.on(Bug::PrimaryPrepareCounted) {
             return;
         }
+
         if self.take_vote(from, vote, |slot| &mut slot.prepares) {
             self.accept_if_vouched_for(vote.seq, ctx);
             self.prepare_if_agreed(vote.seq, ctx);
         }
     }
 
+    /// Counts a replica's report that a batch is prepared.
     pub(super) fn on_commit(&mut self, from: NodeId, vote: Vote, ctx: &mut Context<Self>) {
         if self.take_vote(from, vote, |slot| &mut slot.commits) {
             self.commit_if_agreed(vote, ctx);
@@ -351,11 +387,12 @@ impl<S: Service> Pbft<S> {
         if vote.seq <= self.executed || !self.take_vote(from, vote, |slot| &mut slot.vouched) {
             return;
         }
+
         let Some(slot) = self.log.get_mut(&vote.seq) else { return };
-        let said = (vote.view, vote.digest);
-        let agree = slot.vouched.values().filter(|other| **other == said).count();
+        let cast = (vote.view, vote.digest);
+        let agree = slot.vouched.values().filter(|other| **other == cast).count();
         if slot.committed.is_none() && agree >= self.quorums.weak {
-            slot.committed = Some(said);
+            slot.committed = Some(cast);
             self.execute_committed(ctx);
         }
     }
@@ -370,6 +407,7 @@ impl<S: Service> Pbft<S> {
         if !self.is_in_window(vote.seq) {
             return false;
         }
+
         let votes = votes(self.log.entry(vote.seq).or_default());
         let is_news = votes.get(&from).is_none_or(|(view, _)| *view < vote.view);
         if is_news {
@@ -384,17 +422,24 @@ impl<S: Service> Pbft<S> {
         let Some(slot) = self.log.get(&seq).filter(|slot| !slot.prepared) else { return };
         let Some(view) = self.bugs.voting_view(self.view, self.active) else { return };
         let Some(digest) = slot.accepted else { return };
+
+        // The primary sends no PREPARE, so one message fewer than a quorum is enough.
         let vote = Vote { view, seq, digest };
-        let agree = slot.prepares.values().filter(|said| self.bugs.agrees(**said, vote)).count();
+        let agree = slot.prepares.values().filter(|cast| self.bugs.agrees(**cast, vote)).count();
         if agree < self.bugs.prepares(self.quorums.quorum - 1) {
             return;
         }
+
+        // The batch enters the set P on disk before the others learn of it.
         ctx.append(Record::Prepared(vote));
         if !self.bugs.on(Bug::CommitBeforeSync) {
             ctx.sync();
         }
         self.note_prepared(vote);
+
         ctx.broadcast(Message::Commit(vote));
+
+        // The replica's own COMMIT may complete the quorum.
         self.execute_tentatively(ctx);
         self.commit_if_agreed(vote, ctx);
     }
@@ -403,13 +448,14 @@ impl<S: Service> Pbft<S> {
     /// not have prepared the batch or be in the same view.
     fn commit_if_agreed(&mut self, vote: Vote, ctx: &mut Context<Self>) {
         let Some(slot) = self.log.get_mut(&vote.seq) else { return };
-        let said = (vote.view, vote.digest);
+        let cast = (vote.view, vote.digest);
         let agree =
             slot.commits.values().filter(|other| self.bugs.commits_to(**other, vote)).count();
         let needed = self.bugs.commits(self.quorums.quorum, self.quorums.weak);
         if slot.committed.is_none() && agree >= needed {
-            slot.committed = Some(said);
+            slot.committed = Some(cast);
         }
+
         self.execute_committed(ctx);
     }
 
@@ -426,11 +472,13 @@ impl<S: Service> Pbft<S> {
 
     /// Stores a requested batch, which is identified by its digest.
     pub(super) fn on_batch(&mut self, batch: &Batch<S>, ctx: &mut Context<Self>) {
-        let is_it = |missing: &Digest| {
+        let is_this_batch = |missing: &Digest| {
             *missing == Digest::of(batch) || self.bugs.on(Bug::FetchedBatchUnverified)
         };
-        let Some(digest) = self.missing_batches().find(is_it) else { return };
+        let Some(digest) = self.missing_batches().find(is_this_batch) else { return };
         self.batches.insert(digest, batch.clone());
+
+        // A view that has started, a view that is about to start, or the execution may have waited for the batch.
         self.accept_choice(ctx);
         self.try_new_view(ctx);
         self.execute_committed(ctx);

@@ -36,11 +36,14 @@ impl<S: Model> Protocol for Pbft<S> {
          and 2002)"
     }
 
+    /// Describes what PBFT promises, how the simulator checks it, and which clusters it supports.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let under = [CRASH_RECOVERY, BYZANTINE_FAULTS].concat();
+
         Description::<Self>::new()
             .stores_any_key()
+            // The promises hold under crashes, restarts and Byzantine replicas.
             .promise(&under, &[AGREEMENT, PREPARED_UNIQUENESS, VIEW_CHANGE_PRESERVATION])
             .promise(&under, &[EXECUTION_ORDER, STABLE_CHECKPOINTS, EXACTLY_ONCE, VALIDITY])
             .promise(&under, &[WATER_MARKS, ONE_VOTE, CERTIFICATES, LINEARIZABLE, LIVE_AGAIN])
@@ -51,6 +54,7 @@ impl<S: Model> Protocol for Pbft<S> {
                 has(true) && has(false)
             })
             .duties::<super::invariants::duties::Duties>()
+            // A replica that restarts from its disk (`b`) must agree with the live one (`a`) on these parts.
             .durable("its view", |a, b| {
                 (a.view, a.active, &a.change) == (b.view, b.active, &b.change)
                     && (!a.active || a.began == b.began)
@@ -58,7 +62,7 @@ impl<S: Model> Protocol for Pbft<S> {
             .durable("its sets P and Q", |a, b| {
                 a.prepared == b.prepared && a.pre_prepared == b.pre_prepared
             })
-            .shown_as(|it| format!("P {:?}, Q {:?}", it.prepared, it.pre_prepared))
+            .shown_as(|replica| format!("P {:?}, Q {:?}", replica.prepared, replica.pre_prepared))
             .durable("its votes in this view", has_same_votes)
             .durable("its checkpoints", |a, b| {
                 a.stable() == b.stable()
@@ -68,11 +72,13 @@ impl<S: Model> Protocol for Pbft<S> {
             .durable("the earliest state from which it may read", |a, b| {
                 !a.config.read_only || b.reading_from.max(b.executed) >= a.executed
             })
+            // A property is judged only if the run has put it to the test.
             .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
             .evidence_from("commits", &[AGREEMENT, VALIDITY, PREPARED_UNIQUENESS])
             .evidence_from("commits", &[VIEW_CHANGE_PRESERVATION, EXECUTION_ORDER])
             .evidence_from("commits", &[STABLE_CHECKPOINTS, WATER_MARKS, ONE_VOTE, CERTIFICATES])
             .evidence_from("executes", &[EXACTLY_ONCE])
+            // These properties follow from others.
             .implied_by(AGREEMENT, &[PREPARED_UNIQUENESS, VIEW_CHANGE_PRESERVATION, ONE_VOTE])
             .implied_by(VIEW_CHANGE_PRESERVATION, &[PREPARED_UNIQUENESS, ONE_VOTE, WATER_MARKS])
             .implied_by(PREPARED_UNIQUENESS, &[ONE_VOTE])
@@ -91,6 +97,7 @@ impl<S: Model> Protocol for Pbft<S> {
                     VALIDITY,
                 ],
             )
+            // The cluster: its message counts, its size, and the roles that faults can name.
             .closed_forms(CLOSED_FORMS)
             .nodes(1..=64)
             .roles(&[
@@ -101,16 +108,19 @@ impl<S: Model> Protocol for Pbft<S> {
                 ("a-follower", Target::A(Role::Follower)),
                 ("followers", Target::Every(Role::Follower)),
             ])
+            // The numbers of replicas that tolerate faults, make progress and convince a client.
             .nodes_to_tolerate(|faults| faults.saturating_mul(3).saturating_add(1))
             .byzantine_nodes(|nodes| Quorums::of(nodes).liars)
             .can_make_progress(|all| all.live().count() >= Quorums::of(all.len() as u32).quorum)
             .matching(|nodes| matching(config, nodes))
+            // The time limits.
             .recovery_time(|settings| {
                 let delay = settings.network.longest_delay() + settings.costs.message * 256;
                 settle(config, settings.nodes, delay, settings.costs.sync.to).in_tenths()
             })
             .timeouts(&[("timeout", config.timeout)])
             .shortest_timer(config.status.min(config.timeout))
+            // The options and the planted bugs.
             .validate(|options| options.complaint())
             .bugs(|config| &mut config.bugs)
             .unmask(Bug::config)
@@ -119,7 +129,7 @@ impl<S: Model> Protocol for Pbft<S> {
 
 fn has_same_votes<S: Model>(live: &Pbft<S>, restarted: &Pbft<S>) -> bool {
     live.log.iter().filter(|(_, slot)| slot.accepted.is_some()).all(|(seq, slot)| {
-        let again = restarted.log.get(seq).map(|it| (it.accepted, it.prepared));
+        let again = restarted.log.get(seq).map(|restored| (restored.accepted, restored.prepared));
         again == Some((slot.accepted, slot.prepared)) && restarted.next > *seq
     })
 }

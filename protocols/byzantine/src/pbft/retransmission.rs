@@ -45,16 +45,20 @@ impl<S: Service> Pbft<S> {
     /// sends its progress to the others.
     pub(super) fn on_status_due(&mut self, ctx: &mut Context<Self>) {
         ctx.set_timer(super::Timer::Status, self.config.status);
+
+        // The replica is stuck if it waits for something and has not moved since the last check.
         let view = self.view;
         let active = self.active;
         let executed = self.executed;
         let open = self.has_open_work().then_some((view, active, executed));
         let is_stuck = open.is_some() && open == self.pulse.progress;
 
+        // Count the checks for which it has had nothing to do.
         let is_quiet = open.is_none() && executed == self.pulse.executed;
         let quiet = if is_quiet { IDLE.min(self.pulse.quiet + 1) } else { 0 };
         self.pulse = Pulse { progress: open, checks: self.pulse.checks + 1, executed, quiet };
 
+        // It also reports from time to time without being stuck, because it may not know that it is behind.
         if is_stuck || self.pulse.checks.is_multiple_of(IDLE) {
             let stable = self.low();
             let prepared = self.prepared_to();
@@ -65,14 +69,17 @@ impl<S: Service> Pbft<S> {
         }
     }
 
+    /// Repeats the requests of a replica that is stuck: for the view change, for batches and for a state.
     fn ask_again(&mut self, ctx: &mut Context<Self>) {
         if !self.active {
             self.change.iter().for_each(|own| ctx.broadcast(Message::ViewChange(own.clone())));
             self.acknowledge_all(ctx);
         }
+
         self.ask_about_doubted(ctx);
         let missing: VecSet<Digest> = self.missing_batches().collect();
         missing.into_iter().for_each(|digest| self.fetch_batch(digest, ctx));
+
         if let Some(state) = self.reachable_state() {
             self.transfer = Some(state);
             self.ask_for_state(ctx);
@@ -88,6 +95,8 @@ impl<S: Service> Pbft<S> {
         if self.checkpoints.own.last_key_value().is_some_and(|(seq, _)| *seq > status.stable) {
             self.report_checkpoints(from, ctx);
         }
+
+        // A replica that has not entered this view needs the messages that started it.
         let is_behind = status.view < self.view || status.view == self.view && !status.active;
         if is_behind {
             self.change.iter().for_each(|own| ctx.send(from, Message::ViewChange(own.clone())));
@@ -95,22 +104,29 @@ impl<S: Service> Pbft<S> {
                 self.began.iter().for_each(|new| ctx.send(from, Message::NewView(new.clone())));
             }
         }
-        let is_elsewhere = status.view != self.view || !status.active;
+
         if self.active {
-            let done = status.executed.min(status.prepared);
-            for (seq, slot) in self.log.range(done.saturating_add(1)..).take(MOST) {
-                let Some(digest) = slot.accepted else { continue };
-                let vote = Vote { view: self.view, seq: *seq, digest };
-                self.repeat(from, vote, slot.prepared, ctx);
-                // A replica that has left the view alone takes no part in it. A Byzantine replica may
-                // withhold the COMMIT that it needs to learn the result. In the papers, it waits for the next
-                // checkpoint. But there may be no further checkpoint while a client waits for this answer and
-                // sends nothing else. The same goes for a replica that a Byzantine primary leaves out, once
-                // the clients have stopped.
-                let may_wait_for_ever = is_elsewhere || self.pulse.quiet == IDLE;
-                if *seq <= self.executed && *seq > status.executed && may_wait_for_ever {
-                    ctx.send(from, Message::Committed(vote));
-                }
+            self.repeat_votes(from, status, ctx);
+        }
+    }
+
+    /// Repeats this replica's messages about the first sequence numbers that another one has not finished.
+    fn repeat_votes(&self, to: NodeId, status: Status, ctx: &mut Context<Self>) {
+        let is_elsewhere = status.view != self.view || !status.active;
+        let finished = status.executed.min(status.prepared);
+
+        for (seq, slot) in self.log.range(finished.saturating_add(1)..).take(MOST) {
+            let Some(digest) = slot.accepted else { continue };
+            let vote = Vote { view: self.view, seq: *seq, digest };
+            self.repeat(to, vote, slot.prepared, ctx);
+
+            // A replica that has left the view alone takes no part in it. A Byzantine replica may withhold the COMMIT
+            // that it needs to learn the result. In the papers, it waits for the next checkpoint. But there may be no
+            // further checkpoint while a client waits for this answer and sends nothing else. The same goes for a
+            // replica that a Byzantine primary leaves out, once the clients have stopped.
+            let may_wait_for_ever = is_elsewhere || self.pulse.quiet == IDLE;
+            if *seq <= self.executed && *seq > status.executed && may_wait_for_ever {
+                ctx.send(to, Message::Committed(vote));
             }
         }
     }

@@ -223,7 +223,7 @@ pub(super) fn state_summary<S: Service>(replica: &Pbft<S>) -> String {
         (true, true) => "leads",
         (true, false) => "follows in",
     };
-    let joined = replica.changes.values().filter(|it| it.content.view == *view).count();
+    let joined = replica.changes.values().filter(|change| change.content.view == *view).count();
     let joined = if replica.active { String::new() } else { format!(" (view-changes: {joined})") };
     let slots: Vec<String> =
         replica.log.iter().map(|(seq, slot)| slot_in_words(*seq, slot)).collect();

@@ -37,10 +37,14 @@ impl<S: Service> Pbft<S> {
     pub(super) fn start_view_change(&mut self, view: View, ctx: &mut Context<Self>) {
         self.undo_tentative(ctx);
         self.attempts += 1;
+
+        // The message is on disk before it is sent, so that the replica never votes in the old view again.
         let change = Arc::new(self.view_change(view, ctx));
         ctx.append(Record::ViewChange(change.clone()));
         ctx.sync();
         self.note_view_change(change.clone());
+
+        // The timer for the new view starts only when a quorum has left the old one.
         ctx.cancel_timer(Timer::Request);
         ctx.cancel_timer(Timer::ViewChange);
         ctx.claim(Fact::Campaigns { epoch: view });
@@ -48,10 +52,13 @@ impl<S: Service> Pbft<S> {
         if self.bugs.on(Bug::TimerStartsOnVcSent) {
             ctx.set_timer(Timer::ViewChange, self.patience());
         }
+
+        // The messages of the others may have arrived before this replica left.
         self.acknowledge_all(ctx);
         self.on_gathered(ctx);
     }
 
+    /// Builds the replica's VIEW-CHANGE message: its checkpoints and its sets P and Q.
     fn view_change(&self, view: View, ctx: &Context<Self>) -> SealedViewChange {
         let entry = |seq, digest, view| super::message::Entry { seq, digest, view };
         let prepared = self.prepared.iter();
@@ -59,6 +66,7 @@ impl<S: Service> Pbft<S> {
         let pre_prepared = self.pre_prepared.iter();
         let pre_prepared = pre_prepared.map(|((seq, digest), view)| entry(*seq, *digest, *view));
         let own = self.checkpoints.own.iter().map(|(seq, (digest, _))| (*seq, *digest));
+
         let drops_p = Bug::VcDropsPrepared;
         let drops_q = Bug::QSetOmitted;
         let content = ViewChange {
@@ -93,16 +101,21 @@ impl<S: Service> Pbft<S> {
         change: &Arc<SealedViewChange>,
         ctx: &mut Context<Self>,
     ) {
+        // Keep only the newest valid message of each replica, and only if it comes from its author.
         let ViewChange { view, replica, .. } = change.content;
         let known = self.changes.get(&from).is_some_and(|known| known.content.view >= view);
         if replica != from || known || view < self.view || !self.is_valid(change) {
             return;
         }
         self.changes.insert(from, change.clone());
+
+        // The message may make this replica leave its view too. Otherwise, it counts towards the current change.
         if !self.joins(ctx) {
             self.acknowledge(from, ctx);
             self.on_gathered(ctx);
         }
+
+        // A NEW-VIEW message may have waited for this message as proof.
         self.enter_if_convinced(ctx);
     }
 
@@ -112,10 +125,12 @@ impl<S: Service> Pbft<S> {
             &change.content;
         let end = stable.saturating_add(self.config.log_size);
         let entries = prepared.iter().chain(pre_prepared);
+
         // There is no upper limit for the numbers: a replica that is behind can enter a view that starts from a later
         // checkpoint than its own. The decision ignores numbers outside of its window.
         let mut in_window = entries.map(|entry| entry.view < *view && entry.seq > *stable);
         let numbers: VecSet<u64> = prepared.iter().map(|entry| entry.seq).collect();
+
         let by = self.config.authentication;
         in_window.all(|fits| fits)
             && numbers.len() == prepared.len()
@@ -174,8 +189,8 @@ impl<S: Service> Pbft<S> {
         let Ack { view, replica, digest } = ack_of(change);
         let acks = self.acks.range((replica, NodeId(0))..=(replica, NodeId(u32::MAX)));
         let ignores_digest = self.bugs.on(Bug::AckDigestIgnored);
-        let same =
-            acks.filter(|(_, said)| **said == (view, digest) || said.0 == view && ignores_digest);
+        let same = acks
+            .filter(|(_, acked)| **acked == (view, digest) || acked.0 == view && ignores_digest);
         same.filter(|((author, from), _)| author != from).count()
     }
 
@@ -186,7 +201,8 @@ impl<S: Service> Pbft<S> {
         if self.active {
             return;
         }
-        let gathered = self.changes.values().filter(|one| one.content.view >= self.view).count();
+        let gathered =
+            self.changes.values().filter(|change| change.content.view >= self.view).count();
         if gathered >= self.quorums.quorum && self.timed < self.view {
             self.timed = self.view;
             if !self.bugs.on(Bug::TimerStartsOnVcSent) {
@@ -208,21 +224,26 @@ impl<S: Service> Pbft<S> {
         if self.active || self.primary(self.view) != self.id {
             return;
         }
-        let changes = self.changes.values().filter(|one| one.content.view == self.view);
-        let certified = changes.filter(|one| self.is_certified(one));
+
+        // Use only messages that the backups will believe. They may not be enough for a decision yet.
+        let changes = self.changes.values().filter(|change| change.content.view == self.view);
+        let certified = changes.filter(|change| self.is_certified(change));
         let changes: Vec<Arc<SealedViewChange>> = certified.cloned().collect();
-        let said: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
-        let Some(decision) = self.rules().decide(&said) else { return };
+        let contents: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
+        let Some(decision) = self.rules().decide(&contents) else { return };
         let view = self.view;
         let start = decision.start;
         let chosen = decision.chosen;
         let new = Arc::new(NewView { view, changes, start, chosen });
         self.proposed = Some(new.clone());
+
+        // The decision names batches by their digests. Fetch those that this replica has never received.
         let missing: VecSet<Digest> = self.missing_batches().collect();
         if !missing.is_empty() {
             missing.into_iter().for_each(|digest| self.fetch_batch(digest, ctx));
             return;
         }
+
         self.enter(new, ctx);
     }
 
@@ -234,6 +255,7 @@ impl<S: Service> Pbft<S> {
             || self.acknowledged(change) + 2 >= self.quorums.quorum
     }
 
+    /// A backup checks the start of a view that its primary announces, and enters the view if it believes the proof.
     pub(super) fn on_new_view(
         &mut self,
         from: NodeId,
@@ -252,14 +274,14 @@ impl<S: Service> Pbft<S> {
 
     /// Whether a NEW-VIEW message follows from the VIEW-CHANGE messages that it contains.
     fn is_sound(&self, new: &NewView) -> bool {
-        let said: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
-        let authors: VecSet<NodeId> = said.iter().map(|change| change.replica).collect();
+        let contents: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
+        let authors: VecSet<NodeId> = contents.iter().map(|change| change.replica).collect();
         let nodes = self.quorums.replicas;
-        authors.len() == said.len()
+        authors.len() == contents.len()
             && authors.iter().all(|author| author.0 < nodes)
-            && said.iter().all(|change| change.view == new.view)
+            && contents.iter().all(|change| change.view == new.view)
             && new.changes.iter().all(|change| self.is_valid(change))
-            && self.rules().decide(&said).is_some_and(|decision| {
+            && self.rules().decide(&contents).is_some_and(|decision| {
                 (decision.start, &decision.chosen) == (new.start, &new.chosen)
             })
     }
@@ -287,6 +309,7 @@ impl<S: Service> Pbft<S> {
         }
     }
 
+    /// The VIEW-CHANGE messages in a NEW-VIEW message whose authors this replica cannot confirm yet.
     fn doubted<'a>(&'a self, new: &'a NewView) -> impl Iterator<Item = &'a SealedViewChange> {
         let by_codes = self.config.authentication == Authentication::Macs
             && !self.bugs.on(Bug::NvChangesUnproven);
@@ -304,21 +327,30 @@ impl<S: Service> Pbft<S> {
     /// Enters the view.
     fn enter(&mut self, new: Arc<NewView>, ctx: &mut Context<Self>) {
         self.undo_tentative(ctx);
+
+        // The start of the view is on disk before the replica votes in it.
         ctx.append(Record::NewView(new.clone()));
         ctx.sync();
         self.note_new_view(new.clone());
+
         ctx.cancel_timer(Timer::ViewChange);
         self.claim_role(ctx);
         if self.leads() {
             ctx.broadcast(Message::NewView(new.clone()));
         }
+
+        // Run the three phases again for the batches that the view starts with.
         self.next = self.lowest_free();
         self.accept_choice(ctx);
+
+        // Fetch the batches and the state that this replica lacks.
         let missing: VecSet<Digest> = self.missing_batches().collect();
         missing.into_iter().for_each(|digest| self.fetch_batch(digest, ctx));
         if new.start.0 > self.executed {
             self.fetch_state(new.start, ctx);
         }
+
+        // The requests that the old primary did not order go to the new one.
         self.forward_waiting(ctx);
         self.propose_waiting(ctx);
     }
@@ -329,10 +361,14 @@ impl<S: Service> Pbft<S> {
         self.log.values_mut().for_each(super::normal::Slot::leave_view);
         self.acks.retain(|_, (view, _)| *view > new.view);
         self.proposed = None;
+
+        // The requests in the chosen batches already have sequence numbers, and must not be proposed again.
         self.waiting.proposed.clear();
         let ids = new.chosen.iter().filter_map(|(_, digest)| self.batches.get(digest));
-        let ids: Vec<_> = ids.flat_map(|batch| batch.iter().map(|one| one.request.id)).collect();
+        let ids: Vec<_> =
+            ids.flat_map(|batch| batch.iter().map(|sealed| sealed.request.id)).collect();
         self.waiting.proposed.extend(ids);
+
         if self.primary(new.view) == self.id {
             // The primary's NEW-VIEW message replaces its PRE-PREPARE messages, so its batches belong to the
             // set Q as soon as the record is on disk, before the message is sent. A backup may prepare them
@@ -342,6 +378,7 @@ impl<S: Service> Pbft<S> {
                 self.vouch(Vote { view: new.view, seq, digest });
             }
         }
+
         self.began = Some(new);
     }
 
@@ -357,12 +394,14 @@ impl<S: Service> Pbft<S> {
             }
         }
         self.stop_waiting(given_up, ctx);
+
         if !self.leads() {
             let primary = self.primary(self.view);
             for awaited in self.waiting.queue.values() {
                 ctx.send(primary, Message::Request(awaited.sealed.clone()));
             }
         }
+
         if self.waiting.first().is_some() {
             ctx.set_timer(Timer::Request, self.patience());
         }

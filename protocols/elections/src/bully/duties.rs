@@ -34,7 +34,7 @@ fn higher(turn: &Turn<'_>) -> NodeSet {
 }
 
 fn tells(all: NodeSet, message: Message, turn: &Turn<'_>) -> bool {
-    all.iter().all(|node| turn.sends(node, &|it| *it == message))
+    all.iter().all(|node| turn.sends(node, &|sent| *sent == message))
 }
 
 /// A node that was down knows no earlier elections, so the number comes from the clock.
@@ -43,10 +43,12 @@ fn number_by_clock(number: u64, turn: &Turn<'_>) -> Due {
 }
 
 impl Duties {
+    /// Each timer runs exactly in the role that needs it.
     fn timers(&self, turn: &Turn<'_>) -> Due {
         let Bully { config, standing, .. } = turn.node;
         let patience = config.coordinator * if config.variant == Variant::Original { 2 } else { 1 };
         let asks = *standing == Standing::Asks || self.request.is_some();
+
         must(
             "wait for `answer` exactly while it asks",
             turn.keeps(Timer::Answer, asks, config.answer),
@@ -65,85 +67,109 @@ impl Duties {
         )
     }
 
+    /// The textbook variant: checks how a node reacts to a start, a timer or a message.
     fn textbook(&self, turn: &Turn<'_>) -> Due {
-        let Bully { standing, epoch, .. } = *turn.node;
-        let is_highest = higher(turn).is_empty();
-        let wins = || {
-            let announces = tells(NodeSet::first(turn.me.0), Message::Coordinator { epoch }, turn);
-            must(
-                "announce a new epoch to all lower nodes",
-                standing == Standing::Leads && epoch > self.epoch && announces,
-            )?;
-            number_by_clock(epoch, turn)
-        };
-        let elects = || match is_highest {
-            true => wins(),
-            false => must(
-                "ask all higher nodes",
-                standing == Standing::Asks && tells(higher(turn), Message::Election, turn),
+        let epoch = turn.node.epoch;
+        match *turn.cause {
+            Cause::Boot | Cause::Timer(Timer::Silence | Timer::Coordinator) => self.elect(turn),
+            Cause::Timer(Timer::Answer) => self.win(turn),
+            Cause::Timer(Timer::Heartbeat) => must(
+                "send heartbeats",
+                turn.broadcasts(&|sent| *sent == Message::Heartbeat { epoch }),
             ),
-        };
-        let stays = || {
-            must(
-                "keep its role and its timers",
-                Some(standing) == self.standing && !turn.touches_timers(),
-            )
-        };
-        let (from, message) = match *turn.cause {
-            Cause::Boot | Cause::Timer(Timer::Silence | Timer::Coordinator) => return elects(),
-            Cause::Timer(Timer::Answer) => return wins(),
-            Cause::Timer(Timer::Heartbeat) => {
-                return must(
-                    "send heartbeats",
-                    turn.broadcasts(&|it| *it == Message::Heartbeat { epoch }),
-                );
-            }
-            Cause::Message { from, message } => (from, *message),
-            _ => return Ok(()),
-        };
-        match (message, self.standing) {
-            (Message::Ok, Some(Standing::Asks)) => {
-                must("wait for the higher node", standing == Standing::Waits)
-            }
-            (Message::Ok, _) => stays(),
-            (Message::Coordinator { epoch: new } | Message::Heartbeat { epoch: new }, before)
-                if from > turn.me =>
-            {
-                match matches!(before, Some(Standing::Follows(leader)) if leader > from)
-                    && new <= self.epoch
-                {
-                    true => stays(),
-                    false => must(
-                        "follow the leader",
-                        (standing, epoch) == (Standing::Follows(from), new)
-                            && turn.sets(Timer::Silence).is_some(),
-                    ),
-                }
-            }
-            (_, Some(Standing::Asks | Standing::Waits)) => stays(),
-            _ if is_highest => {
-                turn.must_send("announce itself", from, &Message::Coordinator { epoch })
-            }
-            _ => elects(),
+            Cause::Message { from, message } => self.receive(from, *message, turn),
+            _ => Ok(()),
         }
     }
 
+    /// The textbook variant: checks how a node reacts to a message, depending on the role that it had.
+    fn receive(&self, from: NodeId, message: Message, turn: &Turn<'_>) -> Due {
+        let Bully { standing, epoch, .. } = *turn.node;
+        match (message, self.standing) {
+            // The first OK ends the node's own attempt. Further ones change nothing.
+            (Message::Ok, Some(Standing::Asks)) => {
+                must("wait for the higher node", standing == Standing::Waits)
+            }
+            (Message::Ok, _) => self.stay(turn),
+
+            // A higher node leads. Its message is outdated if a still higher one has won since.
+            (Message::Coordinator { epoch: new } | Message::Heartbeat { epoch: new }, before)
+                if from > turn.me =>
+            {
+                let follows_higher =
+                    matches!(before, Some(Standing::Follows(leader)) if leader > from);
+                if follows_higher && new <= self.epoch {
+                    return self.stay(turn);
+                }
+                let follows = (standing, epoch) == (Standing::Follows(from), new);
+                must("follow the leader", follows && turn.sets(Timer::Silence).is_some())
+            }
+
+            // A lower node runs an election or claims to lead. This node takes over, unless it is in an election.
+            (_, Some(Standing::Asks | Standing::Waits)) => self.stay(turn),
+            _ if higher(turn).is_empty() => {
+                turn.must_send("announce itself", from, &Message::Coordinator { epoch })
+            }
+            _ => self.elect(turn),
+        }
+    }
+
+    /// The node must start an election. The highest node wins it at once.
+    fn elect(&self, turn: &Turn<'_>) -> Due {
+        if higher(turn).is_empty() {
+            return self.win(turn);
+        }
+        must(
+            "ask all higher nodes",
+            turn.node.standing == Standing::Asks && tells(higher(turn), Message::Election, turn),
+        )
+    }
+
+    /// The node must become the leader of a new epoch.
+    fn win(&self, turn: &Turn<'_>) -> Due {
+        let Bully { standing, epoch, .. } = *turn.node;
+        let announces = tells(NodeSet::first(turn.me.0), Message::Coordinator { epoch }, turn);
+        must(
+            "announce a new epoch to all lower nodes",
+            standing == Standing::Leads && epoch > self.epoch && announces,
+        )?;
+        number_by_clock(epoch, turn)
+    }
+
+    /// The node must not change.
+    fn stay(&self, turn: &Turn<'_>) -> Due {
+        must(
+            "keep its role and its timers",
+            Some(turn.node.standing) == self.standing && !turn.touches_timers(),
+        )
+    }
+
+    /// The original variant: works out which round of an election the step must start, and checks that it does.
     fn original(&mut self, turn: &Turn<'_>) -> Due {
         let number = turn.node.reorganisation.number;
+
+        // The result is an index into `ROUNDS`. Round 0 starts a new election.
         let next = match (turn.cause, self.request) {
             (Cause::Boot | Cause::Timer(Timer::Silence | Timer::Coordinator), _) => 0,
+
+            // Silent nodes count as down in the first two rounds. Later, silence makes the election fail.
             (Cause::Timer(Timer::Answer), Some((Ask::AreYouThere, _))) => 1,
             (Cause::Timer(Timer::Answer), Some((Ask::Halt, _))) => 2,
             (Cause::Timer(Timer::Answer), _) => 0,
+
+            // The leader's periodic check and the requests of others start no round.
             (Cause::Timer(Timer::Heartbeat), _) => {
                 return must(
                     "check all nodes",
-                    turn.broadcasts(&|it| *it == Message::Ask { what: Ask::AreYouNormal, number }),
+                    turn.broadcasts(&|sent| {
+                        *sent == Message::Ask { what: Ask::AreYouNormal, number }
+                    }),
                 );
             }
             (&Cause::Message { from, message: &Message::Ask { what, number } }, _) => {
                 return self.answer(from, what, number, turn);
             }
+
             (
                 &Cause::Message { from, message: &Message::Answer { what, number, yes } },
                 request,
@@ -151,14 +177,20 @@ impl Duties {
                 let is_awaited = request == Some((what, number));
                 let is_checked = (what, number, self.standing)
                     == (Ask::AreYouNormal, self.epoch, Some(Standing::Leads));
+
+                // A higher node is up, so this node's election ends.
                 if is_awaited && what == Ask::AreYouThere {
                     self.request = None;
                     return must("wait for the higher node", turn.node.standing == Standing::Waits);
                 }
+
                 if is_awaited && yes {
-                    (self.open, self.up) =
-                        (self.open.without(NodeSet::of(from)), self.up.or(NodeSet::of(from)));
+                    self.open = self.open.without(NodeSet::of(from));
+                    self.up = self.up.or(NodeSet::of(from));
                 }
+
+                // A refusal starts a new election, and the last agreement starts the next round. Only the highest node
+                // may end the round of halts before its time is over.
                 let may_end_early = what != Ask::Halt || higher(turn).is_empty();
                 match ROUNDS.iter().position(|round| *round == what) {
                     _ if !yes && (is_awaited || is_checked) => 0,
@@ -168,6 +200,7 @@ impl Duties {
             }
             _ => return Ok(()),
         };
+
         self.ask(next, number, turn)
     }
 
@@ -177,6 +210,8 @@ impl Duties {
             (self.up, self.halted) = (NodeSet::default(), None);
             number_by_clock(number, turn)?;
         }
+
+        // Each round goes to other nodes: the higher ones, the lower ones, and then twice those that have halted.
         self.request = None;
         for what in ROUNDS.into_iter().skip(round) {
             self.open = match what {
@@ -197,6 +232,8 @@ impl Duties {
                 break;
             }
         }
+
+        // The node leads from the last round on.
         let leads = matches!(self.request, None | Some((Ask::Ready, _)));
         must(
             "lead exactly when all have accepted it",
@@ -204,13 +241,18 @@ impl Duties {
         )
     }
 
+    /// The original variant: checks a node's answer to a request.
     fn answer(&mut self, from: NodeId, what: Ask, number: u64, turn: &Turn<'_>) -> Due {
         let election = Some((number, from));
         let standing = turn.node.standing;
+
+        // A higher node halts this one, unless a later election has already done so.
         if what == Ask::Halt && from > turn.me && election > self.halted {
             (self.halted, self.request) = (election, None);
             must("halt", standing == Standing::Waits && turn.sets(Timer::Coordinator).is_some())?;
         }
+
+        // The node agrees only with the election that has halted it, or with the leader that it follows.
         let yes = match what {
             Ask::AreYouThere => true,
             Ask::Halt | Ask::NewCoordinator => self.halted == election,
@@ -219,6 +261,7 @@ impl Duties {
             }
             Ask::AreYouNormal => (standing, self.epoch) == (Standing::Follows(from), number),
         };
+
         must(
             "restart its timer exactly for its own leader",
             what != Ask::AreYouNormal || yes == turn.sets(Timer::Silence).is_some(),

@@ -78,11 +78,15 @@ impl Invariant<Bully> for OneElectionAtATime {
         if let Cause::Boot = step.cause {
             self.holding.remove(&step.machine);
         }
+
+        // Update the set, and learn whether the node ran an election before this step.
         let standing = nodes.process(step.machine).map(Bully::standing);
         let held = match standing {
             Some(Standing::Asks | Standing::Waits) => !self.holding.insert(step.machine),
             _ => self.holding.remove(&step.machine),
         };
+
+        // Only a timeout may make such a node send ELECTION again.
         let asks = step.kinds.any_of(Kinds::SENDS)
             && step
                 .effects
@@ -118,10 +122,12 @@ impl Invariant<Bully> for BoundedWait {
             Some(Standing::Asks) => !self.asking.insert(step.machine),
             _ => self.asking.remove(&step.machine),
         };
+
         let Cause::Message { from, message: Message::Ok } = step.cause else { return Ok(()) };
         let limits = |effect: &Effect<Bully>| {
             matches!(effect, Effect::SetTimer { timer: Timer::Coordinator, .. })
         };
+
         if !asked || self.asking.contains(&step.machine) || step.effects.iter().any(limits) {
             return Ok(());
         }
@@ -163,11 +169,12 @@ impl Invariant<Bully> for SameCoordinator {
             let state = node.reorganisation();
             state.coordinator.filter(|_| state.status != Status::Election)
         };
-        let Some(((one, its), (other, others))) = differ(nodes, step, coordinator) else {
+        let Some(((node, own), (other, different))) = differ(nodes, step, coordinator) else {
             return Ok(());
         };
-        let why =
-            format!("{one} has the coordinator {its}, but {other} has {others} at the same time");
+        let why = format!(
+            "{node} has the coordinator {own}, but {other} has {different} at the same time"
+        );
         Err(SAME_COORDINATOR.violation(why))
     }
 }
@@ -187,10 +194,11 @@ impl Invariant<Bully> for SameTask {
             let is_normal = state.status == Status::Normal && state.coordinator == coordinator;
             state.task.filter(|_| is_normal)
         };
-        let Some(((one, its), (other, others))) = differ(nodes, step, task) else {
+        let Some(((node, own), (other, different))) = differ(nodes, step, task) else {
             return Ok(());
         };
-        let why = format!("{one} has task {its}, but {other} has task {others} at the same time");
+        let why =
+            format!("{node} has task {own}, but {other} has task {different} at the same time");
         Err(SAME_TASK.violation(why))
     }
 }

@@ -2,6 +2,10 @@
 //! Transactions on Computers C-31(1), 1982; Tanenbaum and van Steen, "Distributed Systems", on election
 //! algorithms).
 //!
+//! **The idea.** Every node has a number, and all nodes know all numbers. A node may lead only after it has made sure
+//! that no higher node is alive. It cannot see a crash, so it asks, and treats silence as death. A higher node that
+//! comes back takes over at once, which gives the algorithm its name.
+//!
 //! **The textbook variant** (`textbook`). A node that no longer hears from the leader sends ELECTION to all
 //! higher nodes. A higher node answers OK and runs an election itself. If no OK arrives within *T*, the node
 //! is the highest live one: it becomes the leader and sends COORDINATOR to all lower nodes. If an OK arrives,
@@ -30,6 +34,10 @@
 //!
 //! **Roles.** The coordinator is the leader, a node in an election is a candidate, and all others are
 //! followers.
+//!
+//! **Reading order.** This file has the state of a node, and starts elections. Then read `message.rs` and
+//! `textbook.rs`, which are enough for the usual algorithm, and `original.rs` for that of the paper. `invariants.rs`
+//! and `duties.rs` have the checks that run after each step.
 
 mod bugs;
 mod config;
@@ -102,8 +110,9 @@ impl Process for Bully {
     const KINDS: &'static [&'static str] = Message::KINDS;
     const REPORTING: Reporting<Self> =
         Reporting::<Self>::DEFAULT.election_messages(elects).label(label);
-    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|it| {
-        it.leads_or_follows().map(|_| (Timer::Silence, it.config.answer + it.config.patience()))
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|node| {
+        node.leads_or_follows()
+            .map(|_| (Timer::Silence, node.config.answer + node.config.patience()))
     });
 
     fn boot(config: &Config, _: &[()], ctx: &mut Context<Self>) -> Self {
@@ -116,11 +125,14 @@ impl Process for Bully {
             silent: VecSet::new(),
             reorganisation: Reorganisation::default(),
         };
-        if bully.bugs.on(Bug::BullyRecoverSilently) && ctx.now().0 > 0 {
+
+        // A node that starts runs an election, because it may be higher than the current leader.
+        let stays_silent = bully.bugs.on(Bug::BullyRecoverSilently) && ctx.now().0 > 0;
+        if stays_silent {
             ctx.claim(Fact::Follows { epoch: 0 });
-        } else {
-            bully.hold_election(ctx);
+            return bully;
         }
+        bully.hold_election(ctx);
         bully
     }
 
@@ -224,12 +236,15 @@ impl Bully {
         (self.epoch + 1).max(ctx.now().0 / 1_000_000)
     }
 
+    /// Gives up the current role and starts an election.
     fn hold_election(&mut self, ctx: &mut Context<Self>) {
         for timer in [Timer::Silence, Timer::Answer, Timer::Coordinator, Timer::Heartbeat] {
             ctx.cancel_timer(timer);
         }
+
         self.standing = Standing::Asks;
         ctx.claim(Fact::Campaigns { epoch: self.new_number(ctx) });
+
         match self.config.variant {
             Variant::Textbook => self.ask_higher_nodes(ctx),
             Variant::Original => self.find_higher_nodes(ctx),

@@ -64,13 +64,14 @@ impl Bully {
         }
     }
 
-    fn ask_all(&mut self, what: Ask, whom: Vec<NodeId>, ctx: &mut Context<Self>) {
+    /// Starts a round of the election: sends a request to these nodes, and waits for their answers.
+    fn ask_all(&mut self, what: Ask, nodes: Vec<NodeId>, ctx: &mut Context<Self>) {
         let number = self.reorganisation.number;
         self.reorganisation.asks = Some(what);
-        for node in &whom {
+        for node in &nodes {
             ctx.send(*node, Message::Ask { what, number });
         }
-        self.reorganisation.open = whom.into_iter().collect();
+        self.reorganisation.open = nodes.into_iter().collect();
         ctx.set_timer(Timer::Answer, self.config.answer);
     }
 
@@ -82,6 +83,7 @@ impl Bully {
             self.reorganisation.up = lower.into_iter().collect();
             return self.appoint(ctx);
         }
+
         match lower.is_empty() {
             true => self.appoint(ctx),
             false => self.ask_all(Ask::Halt, lower, ctx),
@@ -106,11 +108,13 @@ impl Bully {
         self.reorganisation.status = Status::Normal;
         self.reorganisation.task = Some(self.epoch);
         ctx.claim(Fact::Leads { epoch: self.epoch });
+
         let up: Vec<NodeId> = self.reorganisation.up.iter().copied().collect();
         self.ask_all(Ask::Ready, up, ctx);
         if self.reorganisation.open.is_empty() {
             ctx.cancel_timer(Timer::Answer);
         }
+
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
     }
 
@@ -139,6 +143,7 @@ impl Bully {
         ctx.send(from, Message::Answer { what, number, yes });
     }
 
+    /// Whether this node works on the task that the sender has defined. If so, the request is also a heartbeat.
     fn is_normal_under(&mut self, from: NodeId, number: u64, ctx: &mut Context<Self>) -> bool {
         let state = &self.reorganisation;
         if state.coordinator != Some(from) || state.task != Some(number) {
@@ -153,12 +158,14 @@ impl Bully {
     /// halted too, or will be before the later election appoints a leader.
     fn halt_for(&mut self, from: NodeId, number: u64, ctx: &mut Context<Self>) -> bool {
         let known = self.reorganisation.halted.map(|(by, number)| (number, by));
+        // A request that arrives twice gets the same answer.
         if known == Some((number, from)) {
             return true;
         }
         if from < self.id || known > Some((number, from)) {
             return false;
         }
+
         self.wait_for_a_coordinator(ctx);
         self.reorganisation = Reorganisation {
             number: self.reorganisation.number.max(number),
@@ -168,6 +175,7 @@ impl Bully {
         true
     }
 
+    /// Gives up the current role, and waits for a limited time until a higher node has won.
     fn wait_for_a_coordinator(&mut self, ctx: &mut Context<Self>) {
         for timer in [Timer::Silence, Timer::Answer, Timer::Heartbeat] {
             ctx.cancel_timer(timer);
@@ -187,10 +195,12 @@ impl Bully {
             // The request arrived twice and was already accepted.
             return true;
         }
+
         let may_be = is_halted && state.status == Status::Election;
         if !may_be && !self.bugs.on(Bug::BullyHaltSkipped) {
             return false;
         }
+
         state.status = Status::Reorganisation;
         state.coordinator = Some(from);
         ctx.set_timer(Timer::Coordinator, self.config.patience());
@@ -201,11 +211,13 @@ impl Bully {
     fn begin_task(&mut self, from: NodeId, number: u64, ctx: &mut Context<Self>) -> bool {
         let is_unhalted = self.bugs.on(Bug::BullyHaltSkipped);
         let state = &mut self.reorganisation;
-        let is_its = state.coordinator == Some(from)
+        let is_own_coordinator = state.coordinator == Some(from)
             && (state.halted == Some((from, number)) || is_unhalted);
-        if !is_its || state.status != Status::Reorganisation {
-            return is_its && state.task == Some(number);
+        if !is_own_coordinator || state.status != Status::Reorganisation {
+            return is_own_coordinator && state.task == Some(number);
         }
+
+        // The election is over for this node, and it follows the coordinator.
         state.status = Status::Normal;
         state.task = Some(number);
         self.epoch = number;
@@ -225,29 +237,37 @@ impl Bully {
         yes: bool,
         ctx: &mut Context<Self>,
     ) {
+        // Ignore the answers of an earlier election.
         if number != self.reorganisation.number {
             return;
         }
+
         match (what, yes) {
             // "If any node is not normal, the coordinator calls an election."
             (Ask::AreYouNormal, false) if self.standing == Standing::Leads => {
                 self.hold_election(ctx);
             }
             (Ask::AreYouNormal, _) => {}
+
+            // A higher node is up, so this node leaves the election to it.
             (Ask::AreYouThere, _) if self.reorganisation.asks == Some(what) => {
                 self.reorganisation.asks = None;
                 self.wait_for_a_coordinator(ctx);
             }
+
+            // In the other rounds, one refusal makes the node start again.
             (_, true) if self.reorganisation.asks == Some(what) => self.count(from, what, ctx),
             (_, false) if self.reorganisation.asks == Some(what) => self.hold_election(ctx),
             _ => {}
         }
     }
 
+    /// Counts a node that has agreed. The round ends early when all have agreed.
     fn count(&mut self, from: NodeId, what: Ask, ctx: &mut Context<Self>) {
         if !self.reorganisation.open.remove(&from) {
             return;
         }
+
         if what == Ask::Halt {
             self.reorganisation.up.insert(from);
             // A node that has just restarted may have missed the halt of a higher node. That halt arrives here before
@@ -256,6 +276,7 @@ impl Bully {
                 return;
             }
         }
+
         if self.reorganisation.open.is_empty() {
             ctx.cancel_timer(Timer::Answer);
             self.continue_election(ctx);
@@ -272,6 +293,7 @@ impl Bully {
         }
     }
 
+    /// Starts the round that follows the one that has just ended.
     fn continue_election(&mut self, ctx: &mut Context<Self>) {
         match self.reorganisation.asks.take() {
             Some(Ask::AreYouThere) => self.halt_lower_nodes(ctx),

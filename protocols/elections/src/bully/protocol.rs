@@ -61,10 +61,13 @@ impl Protocol for Bully {
          variant"
     }
 
+    /// Describes what Bully promises, how the simulator checks it, and which clusters it supports.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let is_textbook = config.variant == Variant::Textbook;
+
         Description::<Self>::new()
+            // Most promises need a network that delivers every message in time.
             .promise(SYNCHRONOUS, &[LEADERS_AGREE, HIGHEST_LEADS, NO_LOWER_LEADER])
             .promise(SYNCHRONOUS, &[TRUTHFUL_ANSWERS, LIVE_AGAIN])
             .promise_if(is_textbook, SYNCHRONOUS, TEXTBOOK)
@@ -78,6 +81,7 @@ impl Protocol for Bully {
             .duties::<super::duties::Duties>()
             // A message and its answer must fit into `answer`.
             .max_delay(Span((config.answer.0 / 2).saturating_sub(1)), "answer")
+            // A property is judged only if it applies to the variant, and if the run has put it to the test.
             .without(&[CATCH_UP])
             .only_if(is_textbook, TEXTBOOK)
             .only_if(!is_textbook, ORIGINAL)
@@ -85,6 +89,7 @@ impl Protocol for Bully {
             .evidence_from("campaigns", &[BULLIES, ONE_ELECTION_AT_A_TIME, BOUNDED_WAIT])
             .evidence_from("leads", &[NO_LOWER_LEADER, TRUTHFUL_ANSWERS, SAME_COORDINATOR])
             .evidence_from("leads", &[SAME_TASK])
+            // The cluster: one live node is enough for an election.
             .closed_forms(CLOSED_FORMS)
             .nodes(1..=100)
             .nodes_to_tolerate(|faults| faults.saturating_add(1))
@@ -100,6 +105,7 @@ impl Protocol for Bully {
                 ("silence", 2..=2),
             ])
             .shortest_timer(config.answer.min(config.heartbeat))
+            // The options and the planted bugs.
             .validate(validate)
             .bugs(|config| &mut config.bugs)
     }

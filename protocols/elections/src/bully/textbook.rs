@@ -7,15 +7,18 @@ impl Bully {
     /// "P sends an ELECTION message to all processes with higher numbers." The highest node has none to ask
     /// and wins at once.
     pub(super) fn ask_higher_nodes(&mut self, ctx: &mut Context<Self>) {
+        // A node that was silent in the last election may have restarted, so it is asked again.
         let forgets = !self.bugs.on(Bug::BullySkipDeadHighestForever);
         if forgets {
             self.silent.clear();
         }
+
         let asked: Vec<NodeId> =
             self.higher(ctx).filter(|node| !self.silent.contains(node)).collect();
         if asked.is_empty() {
             return self.win(ctx);
         }
+
         for node in asked {
             ctx.send(node, Message::Election);
         }
@@ -27,9 +30,11 @@ impl Bully {
         if self.bugs.on(Bug::BullySkipDeadHighestForever) {
             self.silent.extend(self.higher(ctx));
         }
+
         self.standing = Standing::Leads;
         self.epoch = self.new_number(ctx);
         ctx.claim(Fact::Leads { epoch: self.epoch });
+
         for node in self.lower() {
             ctx.send(node, Message::Coordinator { epoch: self.epoch });
         }
@@ -43,6 +48,8 @@ impl Bully {
         if !(holds_one && self.bugs.on(Bug::BullyOkSuppressed)) {
             ctx.send(from, Message::Ok);
         }
+
+        // The highest node has no node to ask, and only repeats its announcement.
         let leads_undisputed = self.leads_undisputed(ctx);
         if self.bugs.on(Bug::BullyRestartStorm) || !holds_one && !leads_undisputed {
             self.hold_election(ctx);
@@ -63,8 +70,10 @@ impl Bully {
         if self.standing != Standing::Asks {
             return;
         }
+
         self.standing = Standing::Waits;
         ctx.cancel_timer(Timer::Answer);
+        // The higher node may crash before it wins, so the wait has a limit.
         if !self.bugs.on(Bug::BullyNoWaitTimer) {
             ctx.set_timer(Timer::Coordinator, self.config.patience());
         }
@@ -75,6 +84,8 @@ impl Bully {
         if self.bugs.on(Bug::BullySkipDeadHighestForever) && self.silent.contains(&from) {
             return;
         }
+
+        // A node never follows a lower one.
         if from < self.id && !self.bugs.on(Bug::BullyAcceptLower) {
             // The sender does not know that this node is up. If this node leads undisputed and its election
             // is at least as new, the sender may only have missed the announcement, so it is sent again.
@@ -87,10 +98,14 @@ impl Bully {
             }
             return;
         }
+
         match self.standing {
             Standing::Follows(leader) if leader == from => {}
+
             // If two announcements cross, the higher node's is valid.
             Standing::Follows(leader) if leader > from && epoch <= self.epoch => return,
+
+            // The sender is the new leader. This ends an election or a leadership of this node.
             _ => {
                 self.standing = Standing::Follows(from);
                 ctx.claim(Fact::Follows { epoch });
@@ -99,6 +114,8 @@ impl Bully {
                 }
             }
         }
+
+        // Each message of the leader restarts the wait for the next one.
         self.epoch = epoch;
         ctx.set_timer(Timer::Silence, self.config.silence);
     }

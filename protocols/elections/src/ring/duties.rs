@@ -31,19 +31,33 @@ impl conduct::Duties<Ring> for Duties {
     }
 }
 
-fn passes(turn: &Turn<'_>, is_it: &dyn Fn(&Token) -> bool) -> bool {
+/// Whether the node sends such a token to its successor. A node that is alone on the ring need not send anything.
+fn passes(turn: &Turn<'_>, is_wanted: &dyn Fn(&Token) -> bool) -> bool {
     turn.nodes.len() == 1
         || turn.sends(
             turn.node.successors[0],
-            &|it| matches!(it, Message::Pass { token, .. } if is_it(token)),
+            &|sent| matches!(sent, Message::Pass { token, .. } if is_wanted(token)),
         )
 }
 
+/// A node must forward a token unchanged, exactly until the token has made `limit` hops.
+fn forward(token: &Token, limit: usize, turn: &Turn<'_>) -> Due {
+    let is_next_hop = |passed: &Token| {
+        (passed.epoch, passed.hops, &passed.says) == (token.epoch, token.hops + 1, &token.says)
+    };
+    must(
+        "forward the message for exactly one round",
+        passes(turn, &is_next_hop) == ((token.hops as usize) < limit),
+    )
+}
+
+/// Each timer runs exactly in the role that needs it.
 fn timers(turn: &Turn<'_>) -> Due {
     let Ring { config, standing, .. } = turn.node;
     let round = config.answer * turn.nodes.len() as u64;
     let has_heard = matches!(turn.cause, Cause::Message { message: Message::Heartbeat { .. }, .. });
     let silence = config.silence + if has_heard { Span::ZERO } else { round };
+
     must(
         "wait for three rounds exactly while it takes part",
         turn.keeps(Timer::Election, *standing == Standing::TakesPart, round * 3),
@@ -59,34 +73,39 @@ fn timers(turn: &Turn<'_>) -> Due {
 }
 
 impl Duties {
+    /// Checks how a node reacts to a start, a timer or a message.
     fn follow_rules(&mut self, turn: &Turn<'_>) -> Due {
         let Ring { standing, epoch, .. } = *turn.node;
         let takes_part = self.standing == Some(Standing::TakesPart);
+
         match *turn.cause {
             Cause::Boot | Cause::Timer(Timer::Silence | Timer::Election) => self.begin(turn),
-            Cause::Timer(Timer::Heartbeat) => {
-                must("send heartbeats", turn.broadcasts(&|it| *it == Message::Heartbeat { epoch }))
-            }
+            Cause::Timer(Timer::Heartbeat) => must(
+                "send heartbeats",
+                turn.broadcasts(&|sent| *sent == Message::Heartbeat { epoch }),
+            ),
+
+            // A lower leader must be replaced. A higher one is followed if it is the node's own, or was elected later.
             Cause::Message { from, message: &Message::Heartbeat { epoch } } if !takes_part => {
-                match from < turn.me {
-                    true => self.begin(turn),
-                    false
-                        if epoch > self.epoch || self.standing == Some(Standing::Follows(from)) =>
-                    {
-                        must(
-                            "follow the leader",
-                            standing == Standing::Follows(from)
-                                && turn.sets(Timer::Silence).is_some(),
-                        )
-                    }
-                    false => Ok(()),
+                if from < turn.me {
+                    return self.begin(turn);
                 }
+                if epoch <= self.epoch && self.standing != Some(Standing::Follows(from)) {
+                    return Ok(());
+                }
+                let follows = standing == Standing::Follows(from);
+                must("follow the leader", follows && turn.sets(Timer::Silence).is_some())
             }
+
+            // Each message on the ring is acknowledged, but handled only once.
             Cause::Message { from, message: &Message::Pass { ref token, number } } => {
                 turn.must_send("acknowledge", from, &Message::Ack { number })?;
                 if self.received.contains(&(from, number)) {
                     return must("ignore a copy", !turn.touches_timers());
                 }
+
+                // An older number may be a copy that this check has forgotten. It counts as new only if the node reacts
+                // to it.
                 let highest = self.highest.entry(from).or_default();
                 let is_surely_new = std::mem::replace(highest, number.max(*highest)) < number;
                 self.received.truncate(RECENT - 1);
@@ -97,13 +116,14 @@ impl Duties {
                     Ok(())
                 }
             }
+
             _ => Ok(()),
         }
     }
 
     fn begin(&self, turn: &Turn<'_>) -> Due {
-        let is_new = |it: &Token| {
-            it.epoch > self.epoch && Time::ZERO + Span::millis(it.epoch + 1) > turn.now()
+        let is_new = |token: &Token| {
+            token.epoch > self.epoch && Time::ZERO + Span::millis(token.epoch + 1) > turn.now()
         };
         must(
             "start an election with a new number",
@@ -111,61 +131,68 @@ impl Duties {
         )
     }
 
+    /// Checks how a node handles a new message that goes around the ring.
     fn receive(&self, token: &Token, turn: &Turn<'_>) -> Due {
         let me = turn.me;
-        let takes_part = self.standing == Some(Standing::TakesPart);
-        let forwards = |limit: usize| {
-            let is_it = |it: &Token| {
-                (it.epoch, it.hops, &it.says) == (token.epoch, token.hops + 1, &token.says)
-            };
-            must(
-                "forward the message for exactly one round",
-                passes(turn, &is_it) == ((token.hops as usize) < limit),
-            )
-        };
-        let learns = |leader: NodeId| match leader < me {
-            true if !takes_part => self.begin(turn),
+        let took_part = self.standing == Some(Standing::TakesPart);
+        let takes_part = turn.node.standing == Standing::TakesPart;
+
+        match &token.says {
+            // With lists, the first round collects the live nodes, and the second announces the highest.
+            Says::Up(before) => {
+                let continues = |passed: &Token| match &passed.says {
+                    Says::Up(list) => list.split_last() == Some((&me, before)) && takes_part,
+                    Says::Leads { leader, list } => {
+                        list == before && list.iter().all(|node| node <= leader)
+                    }
+                    _ => false,
+                };
+                must(
+                    "add itself to the list, or announce its highest node",
+                    passes(turn, &continues),
+                )
+            }
+            Says::Leads { leader, list } => {
+                self.learn(*leader, token, turn).and(forward(token, list.len(), turn))
+            }
+
+            // With names, a higher name travels on, the node's own name wins, and a lower name is replaced.
+            Says::Name(name) if *name > me => {
+                must("take part", takes_part).and(forward(token, turn.nodes.len(), turn))
+            }
+            Says::Name(name) if *name == me => must(
+                "announce itself exactly while it takes part",
+                took_part == passes(turn, &|passed| passed.says == Says::Elected(me)),
+            ),
+            Says::Name(_) if !took_part => self.begin(turn),
+
+            // The announcement goes around until it is back at the leader.
+            Says::Elected(leader) if *leader != me => {
+                self.learn(*leader, token, turn).and(forward(token, turn.nodes.len(), turn))
+            }
+            Says::Name(_) | Says::Elected(_) => Ok(()),
+        }
+    }
+
+    /// A node must accept the leader of a later election. If that leader is lower, it must run an election itself.
+    fn learn(&self, leader: NodeId, token: &Token, turn: &Turn<'_>) -> Due {
+        let took_part = self.standing == Some(Standing::TakesPart);
+        match leader < turn.me {
+            true if !took_part => self.begin(turn),
             false if token.epoch > self.epoch => turn.expects(
                 "accept the leader",
                 turn.node.leads_or_follows() == Some(leader),
                 format_args!("its leader is {leader}"),
             ),
             _ => Ok(()),
-        };
-        match &token.says {
-            Says::Up(before) => must(
-                "add itself to the list, or announce its highest node",
-                passes(turn, &|it| match &it.says {
-                    Says::Up(list) => {
-                        list.split_last() == Some((&me, before))
-                            && turn.node.standing == Standing::TakesPart
-                    }
-                    Says::Leads { leader, list } => {
-                        list == before && list.iter().all(|node| node <= leader)
-                    }
-                    _ => false,
-                }),
-            ),
-            Says::Leads { leader, list } => learns(*leader).and(forwards(list.len())),
-            Says::Name(name) if *name > me => {
-                must("take part", turn.node.standing == Standing::TakesPart)
-                    .and(forwards(turn.nodes.len()))
-            }
-            Says::Name(name) if *name == me => must(
-                "announce itself exactly while it takes part",
-                takes_part == passes(turn, &|it| it.says == Says::Elected(me)),
-            ),
-            Says::Name(_) if !takes_part => self.begin(turn),
-            Says::Elected(leader) if *leader != me => {
-                learns(*leader).and(forwards(turn.nodes.len()))
-            }
-            Says::Name(_) | Says::Elected(_) => Ok(()),
         }
     }
 
     /// Each message goes to one successor after the other, until one acknowledges it.
     fn pass_on(&mut self, turn: &Turn<'_>) -> Due {
         let ring = turn.node;
+
+        // An acknowledgement ends the wait for a message. A timeout sends it to the next successor, if one is left.
         match *turn.cause {
             Cause::Message { message: Message::Ack { number }, .. } => {
                 self.unacknowledged.retain(|_, (own, _)| own != number)
@@ -173,12 +200,12 @@ impl Duties {
             Cause::Timer(Timer::Ack(place)) => match self.unacknowledged.remove(&place) {
                 Some((own, tried)) if tried < ring.successors.len() => {
                     let next = ring.successors[tried];
-                    let is_it =
-                        |it: &_| matches!(it, Message::Pass { number, .. } if *number == own);
+                    let is_same =
+                        |sent: &_| matches!(sent, Message::Pass { number, .. } if *number == own);
                     self.unacknowledged.insert(place, (own, tried + 1));
                     turn.expects(
                         "try the next successor",
-                        next == turn.me || turn.sends(next, &is_it),
+                        next == turn.me || turn.sends(next, &is_same),
                         format_args!("the same message to {next}"),
                     )?;
                 }
@@ -187,6 +214,8 @@ impl Duties {
             },
             _ => {}
         }
+
+        // Each timer that the step sets belongs to a message in the outbox. Record the new ones.
         for (timer, after) in turn.timers() {
             let Timer::Ack(place) = timer else { continue };
             let Some(Some(passed)) = ring.outbox.open.get(place as usize) else { continue };
@@ -198,6 +227,7 @@ impl Duties {
             self.unacknowledged.entry(place).or_insert((passed.number, 1));
             must("wait for `answer` before it skips a neighbour", after == ring.config.answer)?;
         }
+
         must(
             "keep a message until it is acknowledged",
             ring.outbox.open.iter().flatten().count() == self.unacknowledged.len(),

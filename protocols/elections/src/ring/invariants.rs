@@ -80,11 +80,13 @@ impl Invariant<Ring> for ListOnce {
         for token in passed(step) {
             let (Says::Up(list) | Says::Leads { list, .. }) = &token.says else { continue };
             let Some(first) = list.first() else { continue };
+
             let order = ring.config().successors(*first, nodes.len() as u32);
             let place = |node: &NodeId| order.iter().position(|other| other == node);
             // The first node comes last in its own list of successors, so it is checked separately.
             let places: Vec<Option<usize>> = list[1..].iter().map(place).collect();
             let in_order = places.windows(2).all(|pair| pair[0] < pair[1]);
+
             if !in_order || list[1..].contains(first) {
                 let why = format!(
                     "{} forwarded the list {list:?}, which repeats a node or is not in ring order",
@@ -133,6 +135,8 @@ impl Invariant<Ring> for OwnNameOnce {
         if ring.config().algorithm == Algorithm::List {
             return Ok(());
         }
+
+        // Update the set, and learn whether the node took part before this step.
         if let Cause::Boot = step.cause {
             self.taking_part.remove(&step.machine);
         }
@@ -140,6 +144,8 @@ impl Invariant<Ring> for OwnNameOnce {
             Standing::TakesPart => !self.taking_part.insert(step.machine),
             _ => self.taking_part.remove(&step.machine),
         };
+
+        // Only a timeout may make such a node send its name again.
         let is_own = |token: &Token| token.says == Says::Name(step.node);
         if took_part && matches!(step.cause, Cause::Message { .. }) && passed(step).any(is_own) {
             let why = format!("{} sent its own name a second time in the same election", step.node);
@@ -191,18 +197,20 @@ impl Invariant<Ring> for BoundedWait {
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, _: &Nodes<Ring>, step: &Step<'_, Ring>) -> Result<(), Violation> {
+        // The last role that the node claims in this step decides what it waits for. A leader waits for nothing.
         let awaits = |fact: &Fact| match fact {
             Fact::Campaigns { .. } => Some(Some((Timer::Election, "the end of an election"))),
             Fact::Follows { .. } => Some(Some((Timer::Silence, "the leader's first message"))),
             Fact::Leads { .. } => Some(None),
             _ => None,
         };
-        let Some(Some((limit, what))) = step.facts().filter_map(awaits).last() else {
+        let Some(Some((limit, awaited))) = step.facts().filter_map(awaits).last() else {
             return Ok(());
         };
+
         let limits = |effect: &Effect<Ring>| matches!(effect, Effect::SetTimer { timer, .. } if *timer == limit);
         BOUNDED_WAIT.require(step.effects.iter().any(limits), || {
-            format!("{} waits for {what} without a time limit", step.node)
+            format!("{} waits for {awaited} without a time limit", step.node)
         })
     }
 }

@@ -9,6 +9,7 @@ impl Ring {
     pub(super) fn on_list(&mut self, token: &Token, list: &[NodeId], ctx: &mut Context<Self>) {
         let is_on_it = list.contains(&self.id);
         let has_its_place = !is_on_it && self.comes_after(list);
+
         // The message has gone around when it reaches the node that started it. If that node is dead, the
         // round ends at the first node that is already on the list, or that was dead when the message passed
         // its place.
@@ -16,13 +17,17 @@ impl Ring {
             true => list.first() == Some(&self.id),
             false => !has_its_place,
         };
-        let again = self.bugs.on(Bug::RingListDuplicate);
-        let longer = || list.iter().copied().chain([self.id]).collect::<Arc<[NodeId]>>();
+        let with_own_name = || list.iter().copied().chain([self.id]).collect::<Arc<[NodeId]>>();
+        let adds_itself_again = self.bugs.on(Bug::RingListDuplicate);
+
+        // After one round, the list is complete and decides the election.
         if has_been_round {
-            let list = if again { longer() } else { list.into() };
+            let list = if adds_itself_again { with_own_name() } else { list.into() };
             return self.announce(token.epoch, list, ctx);
         }
-        let list = if has_its_place { longer() } else { list.into() };
+
+        // Otherwise, the node joins the election and passes the list on.
+        let list = if has_its_place { with_own_name() } else { list.into() };
         self.take_part(ctx);
         self.pass(Token { says: Says::Up(list), ..token.clone() }, ctx);
     }

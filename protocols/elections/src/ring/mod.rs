@@ -1,6 +1,10 @@
 //! Elections on a ring: a node sends its message to its successor, and the message comes back after it has
 //! passed all live nodes.
 //!
+//! **The idea.** The nodes form a ring, and each has a number. A node that misses the leader starts an election. The
+//! first round around the ring finds the highest live node, and the second round tells all nodes the result. The two
+//! algorithms differ in what the message of the first round carries.
+//!
 //! **With a list** ([`list`]; Tanenbaum and van Steen, "Distributed Systems", on election algorithms). The
 //! ELECTION message goes around the ring and collects the live nodes. When it is back at its start, it
 //! becomes a COORDINATOR message, which names the highest node on the list and goes around once more. This
@@ -31,6 +35,10 @@
 //!
 //! **Roles.** The highest node leads, a node in an election is a candidate, and all others are followers.
 //! Nothing is written to disk.
+//!
+//! **Reading order.** This file has the state of a node, and starts and ends elections. Then read `message.rs`, one
+//! of `list.rs` and `names.rs`, and `passing.rs`. `invariants.rs` and `duties.rs` have the checks that run after each
+//! step.
 
 mod bugs;
 mod config;
@@ -117,8 +125,8 @@ impl Process for Ring {
         .election_messages(|message| matches!(message, Message::Pass { .. }))
         .label(label)
         .successor(|ring| ring.successors.first().copied());
-    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|it| {
-        it.leads_or_follows().map(|_| (Timer::Silence, it.config.circulation(it.nodes)))
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|ring| {
+        ring.leads_or_follows().map(|_| (Timer::Silence, ring.config.circulation(ring.nodes)))
     });
 
     fn boot(config: &Config, _: &[()], ctx: &mut Context<Self>) -> Self {
@@ -134,11 +142,14 @@ impl Process for Ring {
             outbox: Outbox::new(ctx),
             received: VecMap::new(),
         };
-        if ring.bugs.on(Bug::RingRecoverSilently) && ctx.now().0 > 0 {
+
+        // A node that starts runs an election, because it may be higher than the current leader.
+        let stays_silent = ring.bugs.on(Bug::RingRecoverSilently) && ctx.now().0 > 0;
+        if stays_silent {
             ctx.claim(Fact::Follows { epoch: 0 });
-        } else {
-            ring.begin(ctx);
+            return ring;
         }
+        ring.begin(ctx);
         ring
     }
 
@@ -232,6 +243,7 @@ impl Ring {
         // node missed while it was down.
         self.newest = (self.newest + 1).max(ctx.now().0 / 1_000_000);
         self.take_part(ctx);
+
         let says = match self.config.algorithm {
             Algorithm::List => Says::Up([self.id].into()),
             Algorithm::ChangRoberts => Says::Name(self.id),
@@ -247,6 +259,8 @@ impl Ring {
             ctx.cancel_timer(Timer::Silence);
             ctx.cancel_timer(Timer::Heartbeat);
         }
+
+        // The message may die with a node that holds it, so the wait has a limit.
         if !self.bugs.on(Bug::RingLostMessageNotMissed) {
             ctx.set_timer(Timer::Election, self.config.patience(self.nodes));
         }
@@ -272,15 +286,21 @@ impl Ring {
             }
             return;
         }
+
+        // Several elections may run at once. The later one wins, and within one election the higher leader.
         let known = (self.epoch, self.leads_or_follows().unwrap_or_default());
         if (epoch, leader) < known && !self.bugs.on(Bug::RingConcurrentNotDiscarded) {
             return;
         }
+
+        // The election is over for this node.
         let new = if leader == self.id { Standing::Leads } else { Standing::Follows(leader) };
         let is_news = self.standing != new || self.epoch != epoch;
         self.standing = new;
         self.epoch = epoch;
         ctx.cancel_timer(Timer::Election);
+
+        // A leader sends heartbeats.
         if new == Standing::Leads {
             ctx.cancel_timer(Timer::Silence);
             if is_news {
@@ -289,6 +309,8 @@ impl Ring {
             }
             return;
         }
+
+        // A follower expects them. The leader may have died during the election, so even the first wait has a limit.
         ctx.cancel_timer(Timer::Heartbeat);
         if is_news {
             ctx.claim(Fact::Follows { epoch });
@@ -301,11 +323,13 @@ impl Ring {
     /// Handles a heartbeat. If this node follows another leader, it changes to the sender if the sender was
     /// elected later. If the sender is lower, this node starts an election.
     fn on_heartbeat(&mut self, from: NodeId, epoch: u64, ctx: &mut Context<Self>) {
+        // A heartbeat of the node's own leader restarts the wait for the next one.
         if self.leads_or_follows() == Some(from) {
             self.epoch = self.epoch.max(epoch);
             self.newest = self.newest.max(epoch);
             return ctx.set_timer(Timer::Silence, self.config.silence);
         }
+
         let takes_part = self.standing == Standing::TakesPart;
         if from < self.id {
             if !takes_part && self.standing != Standing::Alone {

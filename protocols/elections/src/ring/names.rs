@@ -15,7 +15,8 @@ impl Ring {
             }
             return;
         }
-        let takes_part = self.standing == Standing::TakesPart;
+
+        // A higher name may win, so it travels on.
         if name > self.id {
             self.take_part(ctx);
             // A name that has gone all the way around without reaching its owner belongs to a dead node.
@@ -24,6 +25,9 @@ impl Ring {
             }
             return;
         }
+
+        // A lower name cannot win. The node sends its own instead, unless it already takes part.
+        let takes_part = self.standing == Standing::TakesPart;
         if !takes_part || self.bugs.on(Bug::CrParticipantFlagMissing) {
             self.begin(ctx);
         }
@@ -39,6 +43,7 @@ impl Ring {
         if !is_home {
             self.accept_leader(leader, token.epoch, ctx);
         }
+
         let goes_on = !is_home && token.hops < self.nodes;
         if goes_on || self.bugs.on(Bug::CrElectedNotStopped) {
             self.pass(token.clone(), ctx);

@@ -43,8 +43,9 @@ impl Outbox {
     }
 
     fn acknowledged(&mut self, number: u64) -> Option<u32> {
-        let is_it = |passed: &Option<Passed>| passed.as_ref().is_some_and(|p| p.number == number);
-        let place = self.open.iter().position(is_it)?;
+        let has_number =
+            |passed: &Option<Passed>| passed.as_ref().is_some_and(|p| p.number == number);
+        let place = self.open.iter().position(has_number)?;
         self.open[place] = None;
         Some(place as u32)
     }
@@ -68,12 +69,15 @@ impl Ring {
             *slot = None;
             return;
         }
+
+        // When all successors have been tried, the node receives its own message.
         let token = passed.token.clone();
         let number = passed.number;
         let Some(&to) = self.successors.get(passed.tried) else {
             *slot = None;
             return self.on_token(&token, ctx);
         };
+
         passed.tried += 1;
         if to != self.id {
             ctx.send(to, Message::Pass { token, number });

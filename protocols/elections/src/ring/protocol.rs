@@ -56,10 +56,13 @@ impl Protocol for Ring {
          Roberts (1979)"
     }
 
+    /// Describes what ring elections promise, how the simulator checks it, and which clusters they support.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let algorithm = options.algorithm;
+
         Description::<Self>::new()
+            // The promises need a network that delivers every message in time.
             .promise(SYNCHRONOUS, &[LEADERS_AGREE, HIGHEST_LEADS, NO_LOWER_LEADER, BOUNDED_HOPS])
             .promise(SYNCHRONOUS, &[LIST_ONCE, SMALLER_SWALLOWED, OWN_NAME_ONCE])
             .promise(SYNCHRONOUS, &[LATER_ELECTION_STANDS, BOUNDED_WAIT, LIVE_AGAIN])
@@ -69,12 +72,14 @@ impl Protocol for Ring {
             .duties::<super::duties::Duties>()
             // A message and its acknowledgement must fit into `answer`.
             .max_delay(Span((config.answer.0 / 2).saturating_sub(1)), "answer")
+            // A property is judged only if it applies to the algorithm, and if the run has put it to the test.
             .without(&[CATCH_UP])
             .only_if(algorithm == Algorithm::List, &[LIST_ONCE])
             .only_if(algorithm == Algorithm::ChangRoberts, &[SMALLER_SWALLOWED, OWN_NAME_ONCE])
             .evidence_from("campaigns", &[BOUNDED_HOPS, LIST_ONCE, SMALLER_SWALLOWED])
             .evidence_from("campaigns", &[OWN_NAME_ONCE, BOUNDED_WAIT])
             .evidence_from("leads", &[NO_LOWER_LEADER, LATER_ELECTION_STANDS])
+            // The cluster: one live node is enough for an election.
             .closed_forms(CLOSED_FORMS)
             .nodes(1..=100)
             .nodes_to_tolerate(|faults| faults.saturating_add(1))
@@ -89,6 +94,7 @@ impl Protocol for Ring {
             .timeouts(&[("silence", config.silence), ("answer", config.answer)])
             .timeouts_in_trips(&[("answer", 1..=1), ("heartbeat", 1..=1), ("silence", 2..=2)])
             .shortest_timer(config.answer.min(config.heartbeat))
+            // The options and the planted bugs.
             .validate(validate)
             .warnings(warnings)
             .bugs(|config| &mut config.bugs)

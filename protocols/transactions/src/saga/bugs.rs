@@ -83,6 +83,7 @@ impl Bug {
     pub(super) fn config(self, config: &mut Config) {
         let often = Chance::percent(10);
         match self {
+            // These bugs concern events.
             Bug::DualWrite
             | Bug::SendBeforeCommit
             | Bug::TerminalRedeliveryReruns
@@ -93,6 +94,8 @@ impl Bug {
                 choreograph(config);
                 config.deliveries = 5;
             }
+
+            // These bugs concern the orchestrator's requests.
             Bug::IdemRecordSeparateTxn
             | Bug::IdemKeyPerAttempt
             | Bug::CompensateForwardOrder
@@ -102,6 +105,7 @@ impl Bug {
                 config.style = Style::Orchestrated;
                 config.step_timeout = config.step_timeout.min(Span::millis(200));
             }
+
             // With fail-over, another orchestrator would take over, and the log would be on another node.
             Bug::OrchestratorForgetsInflight => {
                 config.style = Style::Orchestrated;
@@ -111,6 +115,8 @@ impl Bug {
                 config.style = Style::Orchestrated;
                 config.hiccups = often;
             }
+
+            // These bugs concern isolation and fail-over.
             Bug::SemanticLockNotReleased | Bug::MarkForgottenAtBoot => {
                 if config.locks == Locks::None {
                     config.locks = Locks::Refuse;

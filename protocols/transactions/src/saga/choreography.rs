@@ -45,6 +45,7 @@ impl<S: Sagas> Saga<S> {
     /// Starts a saga with its first step when a client requests it. A repeated request is answered from the
     /// table.
     pub(super) fn begin_by_first_step(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
+        // Only the service of the first step starts a saga.
         let saga = request.id;
         let op = request.op.clone();
         let steps = S::steps(&op, self.layout.services);
@@ -52,6 +53,7 @@ impl<S: Sagas> Saga<S> {
         if first != self.id {
             return ctx.refuse(saga, Some(first));
         }
+
         // The first service knows a repeated request only by its step.
         if self.origin.sagas.contains_key(&saga)
             && self.design.step(1).is_some_and(|step| !step.idempotent || step.accepts_late)
@@ -59,6 +61,8 @@ impl<S: Sagas> Saga<S> {
             self.try_step(&Order { saga, op: op.clone(), step: 1, key: 0 }, ctx);
             self.publish(ctx);
         }
+
+        // A saga that has already started is answered if it has ended.
         match self.origin.sagas.get(&saga) {
             Some(Begun { outcome: Some(outcome), .. }) => {
                 return self.answer_again(saga, &op, *outcome, ctx);
@@ -66,6 +70,7 @@ impl<S: Sagas> Saga<S> {
             Some(_) => return,
             None => {}
         }
+
         let order = Order { saga, op, step: 1, key: 0 };
         if self.try_step(&order, ctx) == Verdict::NotNow {
             // The saga has not started, and the client may not try again. Its wait for a lock therefore ends
@@ -73,6 +78,8 @@ impl<S: Sagas> Saga<S> {
             self.stop_waiting(saga, ctx);
             return ctx.refuse(saga, None);
         }
+
+        // The step's event continues the saga, and the watchdog looks after it.
         self.record_start(saga, &order.op, ctx.now());
         self.publish(ctx);
         self.watch(ctx);
@@ -101,15 +108,19 @@ impl<S: Sagas> Saga<S> {
         }
     }
 
+    /// Runs the next step or compensation that follows from an event, or ends the saga.
     fn handle_event(&mut self, event: &Event<S>, ctx: &mut Context<Self>) -> Verdict {
         let last = S::steps(&event.op, self.layout.services).len() as u32;
         let order = |step| Order { saga: event.saga, op: event.op.clone(), step, key: 0 };
         match event.what {
+            // After a step, the saga moves forward.
             What::Done if event.step == last => {
                 self.conclude_here(event.saga, SagaEnding::Completed, ctx);
                 Verdict::Done
             }
             What::Done => self.try_step(&order(event.step + 1), ctx),
+
+            // After a refusal or a compensation, it moves backward.
             What::Failed(cause) | What::Undone(cause) if event.step == 1 => {
                 self.conclude_here(event.saga, SagaEnding::Rejected(cause), ctx);
                 Verdict::Done
@@ -198,11 +209,13 @@ impl<S: Sagas> Saga<S> {
     pub(super) fn on_inquiry(&mut self, order: &Order<S>, ctx: &mut Context<Self>) {
         let steps = S::steps(&order.op, self.layout.services);
         match self.host.fence.get(&(order.saga, order.step, 0)) {
+            // A step after the pivot may not be declined, so it waits for its event.
             None if order.step > point_of_no_return(&steps) => {}
             None => {
                 self.commit(order, Act::Decline(Why::Late), ctx);
                 self.publish(ctx);
             }
+            // The step was handled here, so the saga may hang at this service's event or at a later step.
             Some(row) => {
                 let goes_on = *row == Row::Tried && (order.step as usize) < steps.len();
                 self.resend_dead_letters(order.saga, ctx);

@@ -100,6 +100,7 @@ impl Default for Listed {
 }
 
 impl AddedConfig for Listed {
+    /// The first mistake in the list of steps and how to correct it, if there is one.
     fn complaint(&self) -> Option<String> {
         if !(1..=MOST_STEPS).contains(&self.steps.len()) {
             return Some(format!(
@@ -107,22 +108,25 @@ impl AddedConfig for Listed {
                 self.steps.len()
             ));
         }
+
         let plan = Outline::of(self);
         let mut last = Kind::Compensatable;
-        let is_name = |it: &str| {
-            (1..=LONGEST_NAME).contains(&it.trim().chars().count())
-                && !it.contains(|c: char| c.is_control() || c == '@')
+        let is_name = |name: &str| {
+            (1..=LONGEST_NAME).contains(&name.trim().chars().count())
+                && !name.contains(|c: char| c.is_control() || c == '@')
         };
-        for (place, (one, Step { kind, .. })) in
+
+        // Each step needs a name of its own, and the kinds must be in order: compensatable, the pivot, retriable.
+        for (place, (step, Step { kind, .. })) in
             self.steps.iter().zip(plan.steps.clone()).enumerate()
         {
             let wrong = common::first_complaint(&[
                 (
-                    !is_name(&one.name) || !one.service.as_deref().is_none_or(is_name),
+                    !is_name(&step.name) || !step.service.as_deref().is_none_or(is_name),
                     "has no valid `name` or `service`; write 1 to 60 characters, without `@`",
                 ),
                 (
-                    plan.named(&one.name) != Some(place as u32 + 1),
+                    plan.named(&step.name) != Some(place as u32 + 1),
                     "has the name of an earlier step; rename one of them",
                 ),
                 (
@@ -135,16 +139,16 @@ impl AddedConfig for Listed {
                     "follows a step that cannot be undone; move it up, or write kind = \"retriable\"",
                 ),
                 (
-                    kind == Kind::Retriable && one.refusal > Chance::NEVER,
+                    kind == Kind::Retriable && step.refusal > Chance::NEVER,
                     "is retriable, so it cannot be refused; remove `refusal`, or move it before the pivot",
                 ),
                 (
-                    one.duration.to > LONGEST_STEP,
+                    step.duration.to > LONGEST_STEP,
                     "takes too long; write a `duration` of at most 10m",
                 ),
             ]);
             if let Some(wrong) = wrong {
-                return Some(format!("in `steps`, step {} ({:?}) {wrong}", place + 1, one.name));
+                return Some(format!("in `steps`, step {} ({:?}) {wrong}", place + 1, step.name));
             }
             last = kind;
         }
@@ -164,10 +168,11 @@ impl Outline {
     fn of(Listed { steps: listed }: &Listed) -> Outline {
         let mut steps = Steps::new();
         let mut services = Vec::new();
-        for one in listed {
-            let name = one.service.as_ref().unwrap_or(&one.name);
+        for step in listed {
+            let name = step.service.as_ref().unwrap_or(&step.name);
             services.extend((!services.contains(name)).then(|| name.clone()));
-            let kind = match one.kind {
+
+            let kind = match step.kind {
                 None if steps.last().is_some_and(|last| last.kind >= Kind::Pivot) => {
                     Kind::Retriable
                 }
@@ -175,8 +180,9 @@ impl Outline {
                 Some(StepKind::Pivot) => Kind::Pivot,
                 Some(StepKind::Retriable) => Kind::Retriable,
             };
+
             steps.push(Step {
-                service: services.iter().take_while(|it| *it != name).count() as u32,
+                service: services.iter().take_while(|service| *service != name).count() as u32,
                 kind,
             });
         }
@@ -185,17 +191,18 @@ impl Outline {
 
     /// The number of a step, from 1.
     pub fn named(&self, name: &str) -> Option<u32> {
-        let is_it = |one: &OwnStep| one.name.trim().to_lowercase() == name.trim().to_lowercase();
-        self.listed.iter().position(is_it).map(|place| place as u32 + 1)
+        let has_name =
+            |step: &OwnStep| step.name.trim().to_lowercase() == name.trim().to_lowercase();
+        self.listed.iter().position(has_name).map(|place| place as u32 + 1)
     }
 
     pub fn is_weak(&self) -> bool {
-        self.listed.iter().any(|one| {
-            !one.idempotent
-                || one.compensation.is_weak()
-                || one.retries.is_some()
-                || one.accepts_late
-                || !one.outbox
+        self.listed.iter().any(|step| {
+            !step.idempotent
+                || step.compensation.is_weak()
+                || step.retries.is_some()
+                || step.accepts_late
+                || !step.outbox
         })
     }
 
@@ -203,7 +210,7 @@ impl Outline {
     pub fn names(&self) -> &'static [&'static str] {
         static ALL: Mutex<Vec<&'static [&'static str]>> = Mutex::new(Vec::new());
         let mut all = ALL.lock().unwrap_or_else(PoisonError::into_inner);
-        let names = || self.listed.iter().map(|one| &*one.name);
+        let names = || self.listed.iter().map(|step| &*step.name);
         all.iter().copied().find(|known| known.iter().copied().eq(names())).unwrap_or_else(|| {
             all.push(Vec::from_iter(names().map(|name| &*name.to_owned().leak())).leak());
             all[all.len() - 1]
@@ -237,7 +244,9 @@ impl Design {
 
     /// Whether a request that was sent this often is given up.
     pub fn is_exhausted(&self, step: u32, sent: u64) -> bool {
-        self.step(step).and_then(|one| one.retries).is_some_and(|retries| sent > u64::from(retries))
+        self.step(step)
+            .and_then(|step| step.retries)
+            .is_some_and(|retries| sent > u64::from(retries))
     }
 
     pub fn is_weak(&self) -> bool {

@@ -60,6 +60,7 @@ impl<S: Sagas> Saga<S> {
         if !orchestrator.is_active || orchestrator.epoch != epoch {
             return;
         }
+
         let Some(progress) = orchestrator.sagas.get_mut(&saga) else { return };
         if progress.entries == at
             && let Some(entry) = progress.pending.take()
@@ -77,6 +78,7 @@ impl<S: Sagas> Saga<S> {
         if orchestrator.is_active {
             return;
         }
+
         let epoch = orchestrator.epoch + 1;
         let life = orchestrator.life;
         orchestrator.wanted = Some(epoch);
@@ -98,14 +100,18 @@ impl<S: Sagas> Saga<S> {
         if orchestrator.wanted != Some(epoch) || orchestrator.life != life {
             return;
         }
+
         orchestrator.wanted = None;
         (orchestrator.is_active, orchestrator.epoch) = (true, epoch);
+
+        // The store's log replaces what this orchestrator knew.
         orchestrator.sagas.clear();
         orchestrator.open.clear();
         self.freeing.clear();
         for (saga, entries) in log {
             entries.iter().for_each(|entry| self.take(*saga, entry, ctx.now()));
         }
+
         ctx.cancel_timer(Timer::Takeover);
         ctx.claim(Fact::Leads { epoch });
         self.continue_all(ctx);
@@ -146,8 +152,11 @@ impl<S: Sagas> Saga<S> {
         if !fences {
             return;
         }
+
         orchestrator.epoch = epoch;
         orchestrator.wanted = None;
+
+        // An orchestrator that was active has been replaced, and drops its sagas.
         if std::mem::take(&mut orchestrator.is_active) {
             for saga in &orchestrator.open {
                 ctx.claim(Fact::Ends { transaction: number(*saga) });
@@ -172,6 +181,8 @@ impl<S: Sagas> Saga<S> {
         ctx: &mut Context<Self>,
     ) {
         let Some(store) = &mut self.store else { return };
+
+        // A new epoch is on disk before it is granted. The holder of the current one may ask again.
         if epoch > store.epoch {
             (store.epoch, store.holder) = (epoch, Some((from, life)));
             ctx.append(Record::Epoch { epoch, holder: from, life });
@@ -179,6 +190,7 @@ impl<S: Sagas> Saga<S> {
         } else if epoch < store.epoch || store.holder != Some((from, life)) {
             return ctx.send(from, store.fences());
         }
+
         let log = store.log.iter().map(|(saga, entries)| (*saga, entries.clone())).collect();
         ctx.send(from, Message::Acquired { epoch, life, log });
     }
@@ -196,6 +208,8 @@ impl<S: Sagas> Saga<S> {
         if epoch != store.epoch && !unfenced {
             return ctx.send(from, store.fences());
         }
+
+        // A repeated request finds its entry, and is confirmed again.
         let entries = store.log.entry(saga).or_default();
         match entries.get(at as usize) {
             Some(known) if known == entry => {}

@@ -58,9 +58,10 @@ pub(super) struct Host<S: Sagas> {
 impl<S: Sagas> Saga<S> {
     /// T: runs a step in one local transaction, unless its fence row shows that it was already handled.
     pub(super) fn try_step(&mut self, order: &Order<S>, ctx: &mut Context<Self>) -> Verdict {
-        let own = self.design.step(order.step);
+        // A step that was already handled gets the same answer again. Only a weak design or a planted bug runs it.
+        let design = self.design.step(order.step);
         match self.host.fence.get(&(order.saga, order.step, order.key)) {
-            Some(Row::Tried) if own.is_some_and(|step| !step.idempotent) => {}
+            Some(Row::Tried) if design.is_some_and(|step| !step.idempotent) => {}
             Some(Row::Tried) => {
                 let client = order.saga.client.index() as u32;
                 let number = order.saga.number;
@@ -68,14 +69,23 @@ impl<S: Sagas> Saga<S> {
                 return Verdict::Done;
             }
             Some(Row::Declined(Why::Late)) | Some(Row::Cancelled)
-                if self.bugs.on(Bug::DanglingTry) || own.is_some_and(|step| step.accepts_late) => {}
+                if self.bugs.on(Bug::DanglingTry)
+                    || design.is_some_and(|step| step.accepts_late) => {}
             Some(Row::Declined(why)) => return Verdict::Declined(*why),
             Some(Row::Cancelled) => return Verdict::Declined(Why::Late),
             None => {}
         }
+        self.run_step(order, ctx)
+    }
+
+    /// Runs a step that its fence row allows, or declines it. Steps after the pivot are never declined.
+    fn run_step(&mut self, order: &Order<S>, ctx: &mut Context<Self>) -> Verdict {
+        // A passing failure writes nothing, and the request is repeated.
         if ctx.rng().chance(self.config.hiccups) {
             return Verdict::NotNow;
         }
+
+        // If another saga has locked the data, the step waits or is declined.
         let can_decline = self.kind(order) < Kind::Retriable;
         if self.is_locked(order) {
             if self.config.locks == Locks::Wait || !can_decline {
@@ -87,14 +97,17 @@ impl<S: Sagas> Saga<S> {
             self.commit(order, Act::Decline(Why::Busy), ctx);
             return Verdict::Declined(Why::Busy);
         }
-        let read = match self.bugs.on(Bug::StaleReadCheck) {
+
+        // The step checks the data in its own transaction, because other sagas may have changed it.
+        let rows = match self.bugs.on(Bug::StaleReadCheck) {
             true => self.host.stale.front().unwrap_or(&self.host.rows),
             false => &self.host.rows,
         };
-        if can_decline && !read.allows(&order.op, order.step) {
+        if can_decline && !rows.allows(&order.op, order.step) {
             self.commit(order, Act::Decline(Why::Refused), ctx);
             return Verdict::Declined(Why::Refused);
         }
+
         self.commit(order, Act::Do, ctx);
         Verdict::Done
     }
@@ -110,6 +123,8 @@ impl<S: Sagas> Saga<S> {
         let runs_empty = self.bugs.on(Bug::EmptyCompensationRuns)
             || self.bugs.on(Bug::CompensateIncludesFailedStep);
         let compensation = self.design.step(order.step).map(|step| step.compensation);
+
+        // The fence row may show that nothing is left to undo, or that the saga has passed its pivot.
         match row {
             Some(Row::Cancelled) if compensation == Some(Compensation::NotIdempotent) => {}
             Some(Row::Cancelled) => return Verdict::Undone,
@@ -117,9 +132,13 @@ impl<S: Sagas> Saga<S> {
             Some(Row::Tried) if self.kind(order) >= Kind::Pivot => return Verdict::TooLate,
             _ => {}
         }
+
+        // A passing failure writes nothing, and the request is repeated.
         if ctx.rng().chance(self.config.hiccups) {
             return Verdict::NotNow;
         }
+
+        // A step that has not arrived is declined in advance, so that it does nothing if it arrives late.
         let act = match row {
             None if !runs_empty => Act::Decline(Why::Late),
             _ if compensation == Some(Compensation::Missing) => Act::Skip(cause),
@@ -156,12 +175,15 @@ impl<S: Sagas> Saga<S> {
 
     /// Runs one local transaction. The data, the fence row and the outbox row go to disk as one record.
     pub(super) fn commit(&mut self, order: &Order<S>, act: Act, ctx: &mut Context<Self>) {
+        // Only a weak design or a planted bug leaves a part out of the record.
         let lacks = match act {
             Act::Do if self.bugs.on(Bug::IdemRecordSeparateTxn) => Lacks::Fence,
             _ if self.bugs.on(Bug::DualWrite) => Lacks::Outbox,
             _ if self.design.step(order.step).is_some_and(|step| !step.outbox) => Lacks::Outbox,
             _ => Lacks::Nothing,
         };
+
+        // Change the state in memory. In a choreography, the transaction also adds its event to the outbox.
         let Order { saga, op, step, key } = order.clone();
         let local = Local { number: self.host.last + 1, saga, op, step, key, act, lacks };
         self.apply_local(&local);
@@ -172,12 +194,16 @@ impl<S: Sagas> Saga<S> {
                 self.publish(ctx);
             }
         }
+
+        // The transaction commits when the record is on disk.
         ctx.append(Record::Local(local.clone()));
         ctx.sync();
         self.claim_local(&local, ctx);
         if lacks == Lacks::Fence {
             ctx.append(Record::Fence { saga, step, key });
         }
+
+        // The saga no longer waits for a lock here.
         match act {
             Act::Do if self.host.waiting.remove(&saga) => {
                 ctx.claim(Fact::Acquires { transaction: number(saga) });
@@ -198,12 +224,16 @@ impl<S: Sagas> Saga<S> {
     pub(super) fn apply_local(&mut self, local: &Local<S>) {
         let Local { number, saga, op, step, key, act, lacks } = local;
         let place = self.place(op, *step);
+
+        // The planted bug reads from one of these old copies.
         if self.bugs.on(Bug::StaleReadCheck) {
             self.host.stale.push_back(self.host.rows.clone());
             let excess = self.host.stale.len().saturating_sub(3);
             self.host.stale.drain(..excess);
         }
+
         match act {
+            // A step changes its row, and locks it if semantic locks are on.
             Act::Do => {
                 self.host.rows.execute(op, *step);
                 if let Some(place) = place {
@@ -216,6 +246,8 @@ impl<S: Sagas> Saga<S> {
                     }
                 }
             }
+
+            // A compensation reverses the change, and releases the lock.
             Act::Undo(_) => {
                 self.host.rows.compensate(op, *step);
                 if let Some(place) = place {
@@ -226,8 +258,11 @@ impl<S: Sagas> Saga<S> {
                     }
                 }
             }
+
             Act::Decline(_) | Act::Skip(_) => {}
         }
+
+        // The fence row records what became of the step.
         if *lacks != Lacks::Fence {
             self.host.fence.insert((*saga, *step, *key), row_of(*act));
         }
@@ -240,16 +275,19 @@ impl<S: Sagas> Saga<S> {
         let transaction = number(local.saga);
         let step = local.step;
         let local_number = local.number;
+
         let begins = step == 1 && matches!(local.act, Act::Do | Act::Decline(_));
         if begins && self.config.style == Style::Choreographed {
             ctx.claim(Fact::Begins { transaction });
         }
+
         ctx.claim(match local.act {
             Act::Skip(_) => return,
             Act::Do => Fact::Does { transaction, step, local: local_number },
             Act::Undo(_) => Fact::Undoes { transaction, step, local: local_number },
             Act::Decline(_) => Fact::Declines { transaction, step, local: local_number },
         });
+
         // An undone step has released its semantic lock, so the saga has ended at this service. The node
         // where the saga started reports the end of the whole saga.
         let has_charge = self.origin.sagas.contains_key(&local.saga);

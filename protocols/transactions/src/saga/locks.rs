@@ -19,6 +19,7 @@ impl<S: Sagas> Saga<S> {
         }
         let hosts = self.marked_at(op);
         self.send_releases(saga, &hosts, ctx);
+
         // All sagas share one timer. Setting it again for each saga would delay those that already wait.
         if self.freeing.is_empty() {
             ctx.set_timer(Timer::Free, self.config.redelivery);

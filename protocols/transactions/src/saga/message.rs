@@ -212,6 +212,7 @@ impl<S: Service> fmt::Debug for Message<S> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(Message::<S>::KINDS[self.kind()])?;
         match self {
+            // Steps and semantic locks.
             Message::Command(order) | Message::Compensate(order) | Message::Inquiry(order) => {
                 write!(f, " {order:?}")
             }
@@ -220,6 +221,8 @@ impl<S: Service> fmt::Debug for Message<S> {
                 write!(f, " {saga} step {step}: {verdict}")
             }
             Message::Release { saga } | Message::Released { saga } => write!(f, " {saga}"),
+
+            // Events and questions.
             Message::Event(event) => write!(f, " {event:?}"),
             Message::Ack { number } => write!(f, " {number}"),
             Message::Query { id, op, service } => {
@@ -228,6 +231,8 @@ impl<S: Service> fmt::Debug for Message<S> {
             Message::Part { id, service, reply } => {
                 write!(f, " {id} of service {service}: {}", S::show_reply(reply))
             }
+
+            // Fail-over.
             Message::Heartbeat { epoch } | Message::Fenced { epoch, .. } => write!(f, " {epoch}"),
             Message::Acquire { epoch, life } => write!(f, " {epoch} for start {life}"),
             Message::Acquired { epoch, life, log } => {

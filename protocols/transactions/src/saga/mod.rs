@@ -8,6 +8,10 @@
 //! this problem. A step reads the data that it depends on again, in its own transaction. And data that a saga
 //! has changed can be locked until the saga ends (`locks`).
 //!
+//! **An example.** An order is created, the card is charged, and the goods are reserved. If the goods are sold out,
+//! the charge cannot be rolled back, because it has long been committed. So a refund compensates it, and then the
+//! order is cancelled. In between, another client may have seen the charge.
+//!
 //! **Kinds of steps** ([`steps`]). Steps before the pivot can be undone. The pivot decides: once it is done,
 //! the saga must complete. The steps after it are repeated until they succeed.
 //!
@@ -30,6 +34,10 @@
 //! back. If a service can never undo a step, or can never run a step after the pivot, its saga never ends.
 //!
 //! **Roles.** The active orchestrator is the leader. All nodes with services have the same role.
+//!
+//! **Reading order.** Start with `steps.rs`, and `transfer.rs` as its smallest example. `host.rs` runs and undoes a
+//! single step. `orchestrator.rs` joins the steps in one way, and `choreography.rs` with `outbox.rs` in the other.
+//! `locks.rs` and `fail_over.rs` are optional parts. The folder `invariants` has the checks that run after each step.
 
 mod bugs;
 mod choreography;
@@ -169,6 +177,7 @@ impl<S: Sagas> Process for Saga<S> {
             working: VecMap::new(),
             design: if S::IS_LISTED { Design::of(ctx.added()) } else { Design::default() },
         };
+
         disk.iter().for_each(|record| saga.recall(record, ctx));
         saga.start_work(ctx);
         saga
@@ -260,8 +269,10 @@ impl<S: Sagas> Saga<S> {
         self.host.locks.values().copied()
     }
 
+    /// Dispatches a message.
     fn handle(&mut self, from: NodeId, message: &Message<S>, ctx: &mut Context<Self>) {
         match message {
+            // A service runs or undoes a step for the orchestrator, which then continues the saga.
             Message::Command(order) => {
                 let saga = order.saga;
                 let step = order.step;
@@ -278,11 +289,17 @@ impl<S: Sagas> Saga<S> {
             Message::Compensated { saga, step, verdict } => {
                 self.on_compensated(*saga, *step, *verdict, ctx);
             }
+
+            // Semantic locks.
             Message::Release { saga } => self.on_release(from, *saga, ctx),
             Message::Released { saga } => self.on_released(from, *saga, ctx),
+
+            // Choreography.
             Message::Event(event) => self.on_event(from, event, ctx),
             Message::Ack { number } => self.on_ack(*number, ctx),
             Message::Inquiry(order) => self.on_inquiry(order, ctx),
+
+            // Questions, which each service answers for its part.
             Message::Query { id, op, service } => {
                 let id = *id;
                 let service = *service;
@@ -290,6 +307,8 @@ impl<S: Sagas> Saga<S> {
                 ctx.send(from, Message::Part { id, service, reply });
             }
             Message::Part { id, service, reply } => self.on_part(*id, *service, reply, ctx),
+
+            // Fail-over, between the orchestrators and the store.
             Message::Heartbeat { epoch } => self.on_epoch(*epoch, true, ctx),
             Message::Acquire { epoch, life } => self.on_acquire(*epoch, (from, *life), ctx),
             Message::Acquired { epoch, life, log } => self.on_acquired(*epoch, *life, log, ctx),
@@ -305,6 +324,8 @@ impl<S: Sagas> Saga<S> {
     fn recall(&mut self, record: &Record<S>, ctx: &mut Context<Self>) {
         let now = ctx.now();
         match record {
+            // A service's local transaction. In a choreography, it also holds an event, and its first step starts a
+            // saga.
             Record::Local(local) => {
                 self.apply_local(local);
                 if self.bugs.on(Bug::MarkForgottenAtBoot) {
@@ -322,6 +343,8 @@ impl<S: Sagas> Saga<S> {
                 self.host.fence.insert((*saga, *step, *key), Row::Tried);
             }
             Record::Confirmed { saga } => self.unmark(*saga),
+
+            // A choreographed saga has ended. If it completed, its locks are held until a later record frees them.
             Record::Over { saga, outcome } => {
                 if let Some(op) = self.record_outcome(*saga, *outcome) {
                     self.claim_outcome(*saga, *outcome, ctx);
@@ -330,6 +353,8 @@ impl<S: Sagas> Saga<S> {
                     }
                 }
             }
+
+            // What became of the events and of the locks.
             Record::Published { number } => {
                 self.forget_event(*number);
             }
@@ -337,6 +362,8 @@ impl<S: Sagas> Saga<S> {
             Record::Freed { saga } => {
                 self.freeing.remove(saga);
             }
+
+            // The saga log, at the store or at a single orchestrator, and the state of fail-over.
             Record::Logged { saga, entry } => match &mut self.store {
                 Some(store) => store.log.entry(*saga).or_default().push(entry.clone()),
                 None => self.take(*saga, entry, now),
@@ -358,16 +385,21 @@ impl<S: Sagas> Saga<S> {
     fn start_work(&mut self, ctx: &mut Context<Self>) {
         self.publish(ctx);
         self.watch(ctx);
+
         // The whole disk has been read, so the node knows which locks are still to be released.
         self.release_again(ctx);
+
         let is_first = self.id == NodeId(0);
         match (&mut self.orchestrator, self.layout.store()) {
             (None, _) => {}
+            // A single orchestrator continues its sagas at once.
             (Some(orchestrator), None) => {
                 orchestrator.is_active = true;
                 ctx.claim(Fact::Leads { epoch: 1 });
                 self.continue_all(ctx);
             }
+
+            // With fail-over, the first orchestrator asks the store for an epoch, and the other one stands by.
             (Some(orchestrator), Some(_)) => {
                 // Each start needs its own number, so the number is on disk before any message is sent.
                 orchestrator.life += 1;

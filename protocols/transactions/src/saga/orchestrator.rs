@@ -175,12 +175,16 @@ impl<S: Sagas> Saga<S> {
         if !orchestrator.is_active {
             return ctx.refuse(request.id, (orchestrator.epoch > 0).then_some(other));
         }
+
+        // A repeated request starts nothing. It is answered if its saga has ended.
         if let Some(progress) = orchestrator.sagas.get(&request.id) {
             if let Stage::Over(outcome) = progress.stage {
                 self.answer_again(request.id, &request.op, outcome, ctx);
             }
             return;
         }
+
+        // The first step is requested when the start is in the log.
         let progress = Progress::new(request.op.clone(), ctx.now());
         orchestrator.sagas.insert(request.id, progress);
         orchestrator.open.insert(request.id);
@@ -221,6 +225,7 @@ impl<S: Sagas> Saga<S> {
         if let Entry::Started { op } = entry {
             orchestrator.sagas.entry(saga).or_insert_with(|| Progress::new(op.clone(), now));
         }
+
         // A log starts with the start of its saga.
         let Some(progress) = orchestrator.sagas.get_mut(&saga) else { return };
 
@@ -250,23 +255,31 @@ impl<S: Sagas> Saga<S> {
         let born = orchestrator.born;
         let Some(progress) = orchestrator.sagas.get_mut(&saga) else { return };
         let steps = S::steps(&progress.op, self.layout.services);
+
+        // Every attempt has the same idempotency key, so that the service recognises it. Only planted bugs change it.
         let key = match (per_attempt, per_life) {
             (true, _) => progress.attempts,
             (_, true) => born,
             _ => 0,
         };
+
         progress.asked = ctx.now();
         progress.attempts += 1;
+
         let op = progress.op.clone();
         let order = |step| Order { saga, op: op.clone(), step, key };
         match progress.stage {
             Stage::New => {}
+
+            // Forward: request the next step, or log the end after the last one.
             Stage::Doing(step) if step as usize > steps.len() => {
                 self.log(saga, Entry::Ended { outcome: SagaEnding::Completed }, ctx);
             }
             Stage::Doing(step) => {
                 ctx.send(self.layout.owner(&steps, step), Message::Command(order(step)));
             }
+
+            // Backward: request the next compensation, or log the end after that of the first step.
             Stage::Undoing(0) => {
                 let cause = progress.cause.unwrap_or(Cause { step: 1, why: Why::Late });
                 self.log(saga, Entry::Ended { outcome: SagaEnding::Rejected(cause) }, ctx);
@@ -274,6 +287,8 @@ impl<S: Sagas> Saga<S> {
             Stage::Undoing(step) => {
                 ctx.send(self.layout.owner(&steps, step), Message::Compensate(order(step)));
             }
+
+            // The end is in the log, so the client may learn it.
             Stage::Over(outcome) => {
                 let frees = outcome == SagaEnding::Completed && !progress.freed;
                 ctx.reply(saga, reply_of::<S>(&op, outcome));
@@ -347,6 +362,7 @@ impl<S: Sagas> Saga<S> {
         self.arm(ctx);
     }
 
+    /// Repeats the current request of a saga if it is overdue, or gives the step up.
     fn check_saga(&mut self, saga: SagaId, now: Time, ctx: &mut Context<Self>) {
         let resend = self.config.resend;
         let timeout = self.config.step_timeout;
@@ -355,9 +371,13 @@ impl<S: Sagas> Saga<S> {
         if now.since(progress.asked) < resend {
             return;
         }
+
+        // The store has not confirmed the last entry.
         if let Some(entry) = progress.pending.clone() {
             return self.ask_store(saga, entry, ctx);
         }
+
+        // Only a step up to the pivot may be aborted. It may have been done, so its own compensation comes first.
         let point = point_of_no_return(&S::steps(&progress.op, self.layout.services));
         let is_exhausted = |step| self.design.is_exhausted(step, progress.attempts);
         match progress.stage {
@@ -388,6 +408,8 @@ impl<S: Sagas> Saga<S> {
     /// Continues the sagas in the log, after a restart or a takeover.
     pub(super) fn continue_all(&mut self, ctx: &mut Context<Self>) {
         let Some(orchestrator) = &mut self.orchestrator else { return };
+
+        // Report all sagas to the observers again, and find those that have ended.
         let mut over = Vec::new();
         let mut unfreed = Vec::new();
         for (saga, progress) in &orchestrator.sagas {
@@ -398,6 +420,8 @@ impl<S: Sagas> Saga<S> {
                 unfreed.push((*saga, progress.op.clone()));
             }
         }
+
+        // Finish what the crash interrupted: the release of locks, and the open sagas.
         let open = orchestrator.open.clone();
         over.into_iter().for_each(|(saga, outcome)| self.claim_outcome(saga, outcome, ctx));
         unfreed.into_iter().for_each(|(saga, op)| self.free(saga, &op, ctx));

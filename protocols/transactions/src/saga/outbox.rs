@@ -64,6 +64,7 @@ impl<S: Sagas> Saga<S> {
                 (What::Undone(cause), step.saturating_sub(1).max(1))
             }
         };
+
         let event = Event { number: *number, saga: *saga, op: op.clone(), step: *step, what };
         let to = self.layout.owner(&steps, towards);
         let key = S::aggregate(op, *step);
@@ -82,6 +83,7 @@ impl<S: Sagas> Saga<S> {
                 ctx.send(row.to, Message::Event(row.event.clone()));
             }
         }
+
         if !self.outbox.rows.is_empty() && !self.outbox.is_armed {
             self.outbox.is_armed = true;
             ctx.set_timer(Timer::Relay, self.config.redelivery);
@@ -93,11 +95,14 @@ impl<S: Sagas> Saga<S> {
         self.outbox.is_armed = false;
         let now = ctx.now();
         let most = self.config.deliveries;
+
         for number in self.outbox.heads() {
             let Some(row) = self.outbox.rows.get_mut(&number) else { continue };
             if row.sent == 0 || now.since(row.last) < self.config.redelivery {
                 continue;
             }
+
+            // A listed step may limit its retries. Its event is then dropped.
             let next =
                 if row.event.what == What::Done { row.event.step + 1 } else { row.event.step - 1 };
             if self.design.is_exhausted(next, row.sent.into()) {
@@ -105,10 +110,12 @@ impl<S: Sagas> Saga<S> {
                 ctx.append(Record::Published { number });
                 continue;
             }
+
             if most > 0 && row.sent >= most {
                 self.make_dead_letter(number, ctx);
                 continue;
             }
+
             (row.sent, row.last) = (row.sent + 1, now);
             ctx.send(row.to, Message::Event(row.event.clone()));
         }

@@ -49,7 +49,7 @@ pub(super) fn objection(design: &Design, text: &str) -> Option<String> {
     let names = Vec::from_iter(
         plan.listed[..refusable]
             .iter()
-            .map(|one| format!("`refuse {}`", one.name))
+            .map(|step| format!("`refuse {}`", step.name))
             .chain(["`start`".into()]),
     );
     let is_wrong = plan.named(&name).is_none_or(|step| step as usize > refusable);
@@ -154,7 +154,7 @@ impl Sagas for Effects {
         Reply::Completed
     }
     fn rejected(op: &Start, step: u32, why: Why) -> Reply {
-        Reply::Undone(op.design.step(step).map(|one| one.name.clone()).unwrap_or_default(), why)
+        Reply::Undone(op.design.step(step).map(|step| step.name.clone()).unwrap_or_default(), why)
     }
     fn tells(reply: &Reply) -> Option<bool> {
         Some(*reply == Reply::Completed)
@@ -168,8 +168,8 @@ impl Sagas for Effects {
     /// Each saga has done all steps or none.
     fn imbalance(services: &[&Effects]) -> Option<String> {
         let all = || services.iter().flat_map(|service| service.0.iter());
-        let least = all().min_by_key(|one| one.1)?;
-        let most = all().max_by_key(|one| one.1)?;
+        let least = all().min_by_key(|(_, effects)| *effects)?;
+        let most = all().max_by_key(|(_, effects)| *effects)?;
         (least.1 != most.1).then(|| {
             format!("step {} has {} effects, and step {} has {}", most.0, most.1, least.0, least.1)
         })
@@ -205,9 +205,12 @@ impl Workload for Starter {
     }
     fn next(&mut self, ctx: &mut ClientContext<Effects>) -> Start {
         let design = self.design(ctx);
-        let refused =
-            design.0.iter().flat_map(|plan| &plan.listed).find(|one| ctx.rng().chance(one.refusal));
-        Start { refused: refused.map(|one| one.name.clone()), ..Start::default() }
+        let refused = design
+            .0
+            .iter()
+            .flat_map(|plan| &plan.listed)
+            .find(|step| ctx.rng().chance(step.refusal));
+        Start { refused: refused.map(|step| step.name.clone()), ..Start::default() }
     }
     fn sends(&self, _: &Start) -> Sends {
         Sends::ToLeader
@@ -241,6 +244,7 @@ fn never_in_time(config: &Config, steps: &[OwnStep], has_completed: bool) -> Opt
         ));
     }
 
+    // An orchestrator gives each step the time of `step-timeout`, or of its `retries` if that is shorter.
     for OwnStep { name, duration, retries, .. } in steps {
         let takes = duration.from;
         let mut limit = config.step_timeout;
@@ -277,10 +281,13 @@ impl Invariant<Saga<Effects>> for Advice {
         Ok(())
     }
 
+    /// Adds notes to the outcome about parts of the design that the run did not test, or that cannot work as written.
     fn add_measures(&self, nodes: &Nodes<Saga<Effects>>, _: Time, outcome: &mut Outcome) {
         let Some((_, Saga { config, design: Design(Some(plan)), .. })) = nodes.live().next() else {
             return;
         };
+
+        // If no saga can complete, the promises hold for the wrong reason, and no other note matters.
         let point = super::steps::point_of_no_return(&plan.steps) as usize;
         let has_completed = outcome.counts.get("committed") > Some(&0);
         if let Some(why) = never_in_time(config, &plan.listed[..point], has_completed) {
@@ -288,14 +295,16 @@ impl Invariant<Saga<Effects>> for Advice {
             return;
         }
 
-        let times = || plan.listed[..point].iter().map(|one| one.duration.to.0);
+        let times = || plan.listed[..point].iter().map(|step| step.duration.to.0);
         let is_orchestrated = config.style == Style::Orchestrated;
         let mut never_undone =
-            plan.listed.iter().zip(&plan.steps).filter(|one| one.1.kind >= Kind::Pivot);
-        let mut from_weak = plan.listed.iter().skip_while(|one| !one.compensation.is_weak());
+            plan.listed.iter().zip(&plan.steps).filter(|(_, step)| step.kind >= Kind::Pivot);
+        let mut from_weak = plan.listed.iter().skip_while(|step| !step.compensation.is_weak());
         let is_untested = from_weak.next().is_some()
-            && from_weak.all(|one| one.refusal == sim_core::Chance::NEVER);
+            && from_weak.all(|step| step.refusal == sim_core::Chance::NEVER);
+
         for (applies, note) in [
+            // Weaknesses that the run did not test.
             (
                 is_untested && outcome.counts.get("aborted") == Some(&0),
                 "a run undid no saga, so it did not test `compensation`; give a later step a `refusal`",
@@ -305,8 +314,9 @@ impl Invariant<Saga<Effects>> for Advice {
                     && plan.listed.iter().any(|step| !step.idempotent),
                 "a run repeated no step with `idempotent = false`; to test that, add `network.loss`",
             ),
+            // Options that have no effect, or that undo sagas.
             (
-                never_undone.any(|one| one.0.compensation.is_weak()),
+                never_undone.any(|(listed, _)| listed.compensation.is_weak()),
                 "`compensation` has no effect from the pivot on, because these steps are never undone",
             ),
             (
@@ -322,7 +332,7 @@ impl Invariant<Saga<Effects>> for Advice {
                 "the steps can take longer than `watchdog`, which undoes their saga",
             ),
             (
-                is_orchestrated && plan.listed.iter().any(|one| !one.outbox),
+                is_orchestrated && plan.listed.iter().any(|step| !step.outbox),
                 "`outbox` has no effect, because only choreographed sagas have events",
             ),
         ] {

@@ -31,19 +31,25 @@ impl<S: Sagas> Protocol for Saga<S> {
         "transaction in steps that are undone if a later step fails (Garcia-Molina and Salem, 1987)"
     }
 
+    /// Describes what sagas promise, how the simulator checks it, and which clusters they support.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let shortest_retry = config.resend.min(config.redelivery);
         let has_locks = config.locks != Locks::None;
+
+        // A scenario may list its own steps. A weak design gives up some of the promises.
         let design = if S::IS_LISTED { Design::of(options.added) } else { Design::default() };
         let is_weak = design.is_weak();
-        let timed = design.clone();
-        let hosted = design.clone();
+        let design_for_times = design.clone();
+        let design_for_hosts = design.clone();
+
         // The duties assume that a service answers at once.
         let base = Description::<Self>::new();
         let base = if S::IS_LISTED { base } else { base.duties::<Duties>() };
+
         base.checks_operations(move |text| super::own::objection(&design, text))
             .only_if(!is_weak, &invariants::OF_SOUND_DESIGNS)
+            // The promises hold under crashes and restarts.
             .promise(CRASH_RECOVERY, &[SAGA_ATOMICITY, STEPS_ONCE, UNDO_WHAT_WAS_DONE])
             .promise(CRASH_RECOVERY, &[REVERSE_ORDER, NO_RETURN_PAST_PIVOT, MESSAGE_IFF_STATE])
             .promise(CRASH_RECOVERY, &[ORDER_PER_KEY, TRUTHFUL_OUTCOMES, CONSERVATION])
@@ -51,9 +57,11 @@ impl<S: Sagas> Protocol for Saga<S> {
             .promise_if(has_locks, CRASH_RECOVERY, &[MARKS_EXCLUDE])
             .promise(CRASH_RECOVERY, &[SAGAS_END, OUTBOX_DRAINS, LOCKS_RELEASED, LIVE_AGAIN])
             .deadlines(&[SAGAS_END, OUTBOX_DRAINS, LOCKS_RELEASED], invariants::unfinished)
+            // A node must recover these parts of its state from its disk.
             .durable("its rows and locks", durable::rows)
             .durable("its outbox", durable::outbox)
             .durable("its sagas", durable::sagas)
+            // A property is judged only if it applies to the options, and if the run has put it to the test.
             .without(&[CATCH_UP])
             .only_if(S::can_run_short(), &[NEVER_NEGATIVE])
             .only_if(has_locks, &[MARKS_EXCLUDE, LOCKS_RELEASED])
@@ -62,6 +70,7 @@ impl<S: Sagas> Protocol for Saga<S> {
             .evidence_from("does", &[STEPS_ONCE, UNDO_WHAT_WAS_DONE, REVERSE_ORDER])
             .evidence_from("does", &[NO_RETURN_PAST_PIVOT, ORDER_PER_KEY, NEVER_NEGATIVE])
             .evidence_from("does", &[MARKS_EXCLUDE])
+            // The cluster: its size, and the roles and hosts that faults can name.
             .nodes(2..=100)
             .roles(&[
                 ("orchestrator", Target::The(Role::Leader)),
@@ -70,13 +79,15 @@ impl<S: Sagas> Protocol for Saga<S> {
                 ("followers", Target::Every(Role::Follower)),
             ])
             .hosts(move |nodes| {
-                Layout::of::<S>(config, nodes).named_hosts(&hosted, S::SERVICE_NAMES)
+                Layout::of::<S>(config, nodes).named_hosts(&design_for_hosts, S::SERVICE_NAMES)
             })
             // Each service exists only once, so every node may be needed.
             .can_make_progress(|nodes| nodes.live().count() == nodes.len())
-            .recovery_time(move |settings| recovery_time(config, &timed, settings))
+            // The time limits.
+            .recovery_time(move |settings| recovery_time(config, &design_for_times, settings))
             .timeouts(&[("step-timeout", config.step_timeout)])
             .shortest_timer(shortest_retry.min(config.heartbeat).min(config.watch_every()))
+            // The options and the planted bugs.
             .validate(|options| match S::IS_LISTED && options.locks != Locks::None {
                 true => Some(
                     "`locks` needs shared data, which listed steps do not have; remove it".into(),

@@ -20,6 +20,8 @@ impl<S: Sagas> Saga<S> {
     /// Handles a client's question.
     pub(super) fn on_question(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
         let services = S::asks(&request.op, self.layout.services);
+
+        // A question for one service is answered by its host.
         if let [service] = services[..] {
             let host = self.layout.host(service);
             if host != self.id {
@@ -29,10 +31,12 @@ impl<S: Sagas> Saga<S> {
             let reply = S::gather(&request.op, self.layout.services, vec![reply]);
             return reply.into_iter().for_each(|reply| ctx.reply(request.id, reply));
         }
+
         // A client asks one question at a time, so answers to its older questions are not needed.
         self.questions.retain(|id, _| id.client != request.id.client);
         let parts = services.iter().map(|service| (*service, None)).collect();
         self.questions.insert(request.id, Question { op: request.op.clone(), parts });
+
         for service in services {
             let id = request.id;
             let op = request.op.clone();

@@ -9,8 +9,11 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 impl<S: Sagas> Saga<S> {
+    /// The node's state on one line. It depends on the role: orchestrator, store, or host of services.
     pub(super) fn show(&self) -> String {
         let mut text = String::new();
+
+        // An orchestrator shows its newest sagas, and the store only their number.
         if let Some(orchestrator) = &self.orchestrator {
             let _ = match orchestrator.is_active {
                 true => write!(text, "orchestrates in epoch {}", orchestrator.epoch.max(1)),
@@ -29,6 +32,8 @@ impl<S: Sagas> Saga<S> {
         if let Some(store) = &self.store {
             return format!("keeps the log of {} sagas in epoch {}", store.log.len(), store.epoch);
         }
+
+        // A host shows its newest steps, its data and its locks.
         let _ = write!(
             text,
             "{} local transaction{}",
@@ -45,6 +50,8 @@ impl<S: Sagas> Saga<S> {
         for saga in self.marks() {
             let _ = write!(text, ", locked by {saga}");
         }
+
+        // In a choreography, it also has an outbox and sagas of its own.
         if self.config.style == Style::Choreographed {
             let rows = self.outbox.rows.len();
             let dead = self.outbox.dead.len();

@@ -70,8 +70,8 @@ pub(super) struct Open {
 }
 
 impl Open {
-    pub fn all(&self, is_so: impl Fn(&Site) -> bool) -> bool {
-        self.sites.values().all(is_so)
+    pub fn all(&self, holds: impl Fn(&Site) -> bool) -> bool {
+        self.sites.values().all(holds)
     }
 
     /// The participants that need to know the decision.
@@ -79,8 +79,8 @@ impl Open {
         self.nodes(|site| site.stage != Stage::Voted(Vote::ReadOnly))
     }
 
-    pub fn nodes(&self, is_so: impl Fn(&Site) -> bool) -> Vec<NodeId> {
-        self.sites.iter().filter(|(_, site)| is_so(site)).map(|(node, _)| *node).collect()
+    pub fn nodes(&self, holds: impl Fn(&Site) -> bool) -> Vec<NodeId> {
+        self.sites.iter().filter(|(_, site)| holds(site)).map(|(node, _)| *node).collect()
     }
 }
 
@@ -125,6 +125,8 @@ impl Coordinator {
         self.open.keys().next().copied().unwrap_or(next)
     }
 
+    /// Starts a transaction for a client's request. A repeated request gets the same answer, or joins its open
+    /// transaction.
     pub(super) fn on_request(&mut self, request: &Request<Bank>, ctx: &mut Ctx) {
         match self.sessions.find(request.id) {
             Known::Done(reply) => {
@@ -136,23 +138,28 @@ impl Coordinator {
             Known::Forgotten => {}
             Known::Expired => ctx.expire(request.id),
             Known::New => {
-                let is_its =
+                let serves_request =
                     |open: &Open| open.request.as_ref().is_some_and(|other| other.id == request.id);
-                if !self.open.values().any(is_its) {
+                if !self.open.values().any(serves_request) {
                     self.begin(request, ctx);
                 }
             }
         }
+
         self.arm(ctx);
     }
 
+    /// Splits a request into a part for each participant, and sends out the work.
     fn begin(&mut self, request: &Request<Bank>, ctx: &mut Ctx) {
         self.last += 1;
         let tx = Tx::new(self.life, self.last);
+
+        // The participants are the nodes after the coordinator.
         let parts = request.op.parts(ctx.nodes() - 1);
         let sites = parts.into_iter().map(|(site, steps)| {
             (NodeId(site + 1), Site { steps, stage: Stage::Asked, found: Vec::new() })
         });
+
         let now = ctx.now();
         let config = &self.options.config;
         let open = Open {
@@ -163,6 +170,7 @@ impl Coordinator {
             give_up: now + config.give_up,
             yes_messages: 0,
         };
+
         self.open.insert(tx, open);
         ctx.claim(Fact::Begins { transaction: tx.0 });
         self.ask(tx, ctx);
@@ -177,6 +185,7 @@ impl Coordinator {
             Message::Inquiry { tx } => self.on_inquiry(from, tx, ctx),
             _ => {}
         }
+
         self.checkpoint(ctx);
         self.arm(ctx);
     }
@@ -185,10 +194,13 @@ impl Coordinator {
     pub(super) fn on_retry(&mut self, ctx: &mut Ctx) {
         let now = self.alarm.rung(ctx);
         let due = self.open.iter().filter(|(_, open)| open.due <= now).map(|(tx, _)| *tx);
+
         for tx in due.collect::<Vec<Tx>>() {
             let Some(open) = self.open.get_mut(&tx) else { continue };
             open.due = ctx.now() + self.options.config.retry;
             let is_late = open.give_up <= now;
+
+            // A late transaction may abort only while it is undecided. A decision is repeated until all know it.
             match open.phase {
                 Phase::Working if is_late => self.roll_back(tx, BankReply::Aborted, ctx),
                 Phase::Preparing if is_late => self.abort(tx, BankReply::Aborted, true, ctx),
@@ -196,6 +208,7 @@ impl Coordinator {
                 Phase::Decided { commits } => self.send_decision(tx, commits, |_| true, ctx),
             }
         }
+
         self.checkpoint(ctx);
         self.arm(ctx);
     }
@@ -211,6 +224,7 @@ impl Coordinator {
         let Some(request) = open.request.as_ref().map(|request| request.id) else { return };
         let floor = self.floor();
         let peers = self.voters(open);
+
         for (node, site) in &open.sites {
             match (open.phase, site.stage) {
                 (Phase::Working, Stage::Asked) => {
@@ -231,10 +245,13 @@ impl Coordinator {
         open.nodes(|site| site.writes() || !self.options.config.read_only)
     }
 
+    /// A participant has done its part of the work. When all have, the vote starts.
     fn on_done(&mut self, from: NodeId, tx: Tx, life: u32, found: &[Found], ctx: &mut Ctx) {
+        // The transaction has ended, so the participant must release its locks.
         let Some(open) = self.open.get_mut(&tx) else {
             return ctx.send(from, Message::Rollback { tx });
         };
+
         let Some(site) = open.sites.get_mut(&from) else { return };
         match site.stage {
             Stage::Asked => {
@@ -248,6 +265,7 @@ impl Coordinator {
             }
             _ => return,
         }
+
         if open.phase == Phase::Working && open.all(|site| site.stage != Stage::Asked) {
             self.prepare(tx, ctx);
         }
@@ -259,17 +277,23 @@ impl Coordinator {
         open.phase = Phase::Preparing;
         open.due = ctx.now() + self.options.config.retry;
         open.give_up = ctx.now() + self.options.config.give_up;
+
+        // The planted bug treats the last participant as if it had already voted.
         if self.options.on(Bug::ParticipantLeftOut)
             && open.sites.len() > 1
             && let Some(last) = open.sites.values_mut().next_back()
         {
             last.stage = Stage::Voted(Vote::ReadOnly);
         }
+
+        // Under presumed commit, the log must name the participants first. Otherwise, a crash would make the undecided
+        // transaction look committed.
         let sites = self.open.get(&tx).map(|open| self.voters(open)).unwrap_or_default();
         if self.initiates() && !sites.is_empty() {
             self.log(Record::Initiation { tx, sites }, ctx);
             ctx.sync();
         }
+
         self.ask(tx, ctx);
     }
 
@@ -288,6 +312,7 @@ impl Coordinator {
         }
     }
 
+    /// Records a participant's vote.
     fn on_vote(&mut self, from: NodeId, tx: Tx, vote: Vote, ctx: &mut Ctx) {
         let Some(open) = self.open.get_mut(&tx) else {
             // The transaction has ended. A participant that votes yes now is in doubt, and gets the same
@@ -297,11 +322,14 @@ impl Coordinator {
             }
             return;
         };
+
+        // Only the first vote of a participant sets its stage.
         let Some(site) = open.sites.get_mut(&from) else { return };
         open.yes_messages += u32::from(vote == Vote::Yes);
         if matches!(site.stage, Stage::Worked { .. }) {
             site.stage = Stage::Voted(vote);
         }
+
         match open.phase {
             Phase::Working => {}
             Phase::Preparing => self.count(tx, vote, ctx),
@@ -318,19 +346,22 @@ impl Coordinator {
 
     /// Handles a vote on a transaction that is not decided.
     fn count(&mut self, tx: Tx, vote: Vote, ctx: &mut Ctx) {
+        // One no is enough to abort.
         if let Vote::No { declined } = vote {
             let reply = if declined { BankReply::Declined } else { BankReply::Aborted };
             return self.abort(tx, reply, false, ctx);
         }
+
+        // The transaction commits when all have voted, because no vote was no.
         let Some(open) = self.open.get(&tx) else { return };
-        let counted = self.options.on(Bug::VoteCountNotSet)
+        let miscounts = self.options.on(Bug::VoteCountNotSet)
             && open.yes_messages as usize >= self.voters(open).len();
-        let only_yes = self.options.on(Bug::ReadOnlyVoteNotCounted);
+        let ignores_readers = self.options.on(Bug::ReadOnlyVoteNotCounted);
         let consents = |site: &Site| match site.stage {
-            Stage::Voted(Vote::ReadOnly) => !only_yes,
+            Stage::Voted(Vote::ReadOnly) => !ignores_readers,
             stage => matches!(stage, Stage::Voted(_)),
         };
-        if counted || open.all(consents) {
+        if open.all(consents) || miscounts {
             self.commit(tx, ctx);
         }
     }
@@ -341,6 +372,7 @@ impl Coordinator {
         ctx.claim(Fact::Concludes { transaction: tx.0, commits: false });
         ctx.claim(Fact::Ends { transaction: tx.0 });
         open.sites.keys().for_each(|node| ctx.send(*node, Message::Rollback { tx }));
+
         if let Some(request) = open.request {
             let answer = self.answer(&request, reply);
             self.reply_durably(answer, ctx);

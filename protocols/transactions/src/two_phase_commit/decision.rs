@@ -15,25 +15,35 @@ impl Coordinator {
         let Some(open) = self.open.get_mut(&tx) else { return };
         open.phase = Phase::Decided { commits: true };
         open.due = ctx.now() + self.options.config.retry;
+
+        // Build the client's answer from what the participants have found.
         let Some(request) = open.request.clone() else { return };
         let found: BTreeMap<u32, Vec<Found>> =
             open.sites.iter().map(|(node, site)| (node.0 - 1, site.found.clone())).collect();
         let sites = open.nodes(|site| site.stage == Stage::Voted(Vote::Yes));
         let reply = request.op.reply(ctx.nodes() - 1, &found);
+
+        // These planted bugs reveal the decision before it is on disk.
         if self.options.on(Bug::ReplyBeforeDecision) {
             ctx.reply(request.id, reply.clone());
         }
         if self.options.on(Bug::DecideBeforeForce) {
             self.send_decision(tx, true, |_| true, ctx);
         }
+
+        // This is the commit point. If no participant has voted yes, none is in doubt, and no record is needed.
         let answer = self.answer(&request, reply.clone());
         if !sites.is_empty() {
             self.log(Record::Decision { tx, commits: true, sites, answer }, ctx);
             ctx.sync();
         }
         ctx.claim(Fact::Concludes { transaction: tx.0, commits: true });
+
+        // Only now may the client and the participants learn the decision.
         ctx.reply(request.id, reply);
         self.send_decision(tx, true, |_| true, ctx);
+
+        // Under presumed commit, a forgotten transaction counts as committed, so no acknowledgements are needed.
         match self.variant() {
             Variant::PresumedCommit => self.end(tx, false, ctx),
             _ => self.end_when_all_know(tx, ctx),
@@ -46,11 +56,14 @@ impl Coordinator {
         let Some(open) = self.open.get_mut(&tx) else { return };
         open.phase = Phase::Decided { commits: false };
         open.due = ctx.now() + self.options.config.retry;
+
         let Some(request) = open.request.clone() else { return };
         let sites = open.to_inform();
         let answer = self.answer(&request, reply.clone());
         let in_doubt = |site: &Site| is_late || site.stage == Stage::Voted(Vote::Yes);
+
         match self.variant() {
+            // The abort is on disk first, and is remembered until all have acknowledged it.
             Variant::PresumedNothing => {
                 self.log(Record::Decision { tx, commits: false, sites, answer }, ctx);
                 ctx.sync();
@@ -59,12 +72,16 @@ impl Coordinator {
                 ctx.reply(request.id, reply);
                 self.end_when_all_know(tx, ctx);
             }
+
+            // A forgotten transaction counts as aborted, so the coordinator forgets it at once.
             Variant::PresumedAbort => {
                 ctx.claim(Fact::Concludes { transaction: tx.0, commits: false });
                 self.send_decision(tx, false, in_doubt, ctx);
                 self.end(tx, false, ctx);
                 self.reply_durably(answer, ctx);
             }
+
+            // A forgotten transaction would count as committed, so the coordinator waits until all know.
             Variant::PresumedCommit => {
                 ctx.claim(Fact::Concludes { transaction: tx.0, commits: false });
                 self.send_decision(tx, false, in_doubt, ctx);
@@ -79,7 +96,7 @@ impl Coordinator {
         &self,
         tx: Tx,
         commits: bool,
-        whom: impl Fn(&Site) -> bool,
+        is_selected: impl Fn(&Site) -> bool,
         ctx: &mut Ctx,
     ) {
         let Some(open) = self.open.get(&tx) else { return };
@@ -88,17 +105,19 @@ impl Coordinator {
                 Stage::Voted(Vote::No { .. } | Vote::ReadOnly) | Stage::Acked => false,
                 Stage::Asked | Stage::Worked { .. } | Stage::Voted(Vote::Yes) => true,
             };
-            if is_due && whom(site) {
+            if is_due && is_selected(site) {
                 ctx.send(*node, Message::Decision { tx, commits });
             }
         }
     }
 
+    /// A participant has acknowledged the decision.
     pub(super) fn on_ack(&mut self, from: NodeId, tx: Tx, ctx: &mut Ctx) {
         let Some(open) = self.open.get_mut(&tx) else { return };
         if !matches!(open.phase, Phase::Decided { .. }) {
             return;
         }
+
         let Some(site) = open.sites.get_mut(&from) else { return };
         site.stage = Stage::Acked;
         match self.options.on(Bug::ForgetBeforeAllAcks) {
@@ -114,15 +133,19 @@ impl Coordinator {
             Stage::Asked | Stage::Worked { .. } | Stage::Voted(Vote::Yes) => false,
         };
         let Some(open) = self.open.get(&tx) else { return };
-        if open.all(knows) {
-            let is_logged = open.sites.values().any(|site| site.stage == Stage::Acked)
-                || self.variant() == Variant::PresumedNothing
-                    && open.phase == Phase::Decided { commits: false }
-                || self.variant() == Variant::PresumedCommit && !self.voters(open).is_empty();
-            self.end(tx, is_logged, ctx);
+        if !open.all(knows) {
+            return;
         }
+
+        // An END record is needed only if the log has a record from which a restart would reopen the transaction.
+        let is_logged = open.sites.values().any(|site| site.stage == Stage::Acked)
+            || self.variant() == Variant::PresumedNothing
+                && open.phase == Phase::Decided { commits: false }
+            || self.variant() == Variant::PresumedCommit && !self.voters(open).is_empty();
+        self.end(tx, is_logged, ctx);
     }
 
+    /// Forgets a transaction.
     pub(super) fn end(&mut self, tx: Tx, is_logged: bool, ctx: &mut Ctx) {
         self.open.remove(&tx);
         if is_logged {

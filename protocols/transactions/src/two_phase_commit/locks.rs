@@ -50,12 +50,12 @@ pub struct Locks {
     waiting: BTreeMap<Tx, Wants>,
 }
 
-fn conflict(one: &Wants, other: &Wants) -> bool {
+fn conflict(wants: &Wants, other: &Wants) -> bool {
     let both = |(item, mode): (&Item, &Mode)| {
         let other = other.get(item);
         other.is_some_and(|other| *mode == Mode::Exclusive || *other == Mode::Exclusive)
     };
-    one.iter().any(both)
+    wants.iter().any(both)
 }
 
 impl Locks {
@@ -96,11 +96,13 @@ impl Locks {
         let holders = self.held.iter().filter(|(_, held)| conflict(held, wants));
         let holders: Vec<Tx> = holders.map(|(holder, _)| *holder).collect();
         let older = self.waiting.range(..tx).any(|(_, other)| conflict(other, wants));
+
         if holders.is_empty() && !older {
             let wants = self.waiting.remove(&tx).unwrap_or_default();
             self.held.insert(tx, wants);
             return Verdict::Granted;
         }
+
         match rule {
             Deadlock::WaitDie if older || holders.iter().any(|holder| *holder < tx) => {
                 Verdict::Dies

@@ -4,6 +4,10 @@
 //! VLDB 1993; Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems",
 //! 1987, chapter 7).
 //!
+//! **The problem.** A transfer changes accounts on two nodes, and either node may crash or refuse. Neither may commit
+//! before it knows that the other one will. So each node first promises that it can commit (phase one), and then a
+//! single node decides for all (phase two). Each promise and each commit is on disk before another node hears of it.
+//!
 //! **Roles.** n1 is always the *coordinator* ([`coordinator`]). Every other node is a *participant*
 //! ([`participant`]) and holds a part of the bank's accounts. Clients send their requests to n1.
 //!
@@ -42,6 +46,10 @@
 //! transaction at once. Three-phase commit and Paxos Commit solve that problem. Participants send their votes
 //! only to the coordinator: there is neither linear nor decentralised two-phase commit, and no tree of
 //! subordinates as in R*.
+//!
+//! **Reading order.** Start with `message.rs`. Then follow a transaction through `coordinator.rs` (the work and phase
+//! one), `participant.rs` and `decision.rs` (phase two). `termination.rs` and `recovery.rs` handle failures, and
+//! `locks.rs` isolates transactions. The folder `invariants` has the checks that run after each step.
 
 mod bugs;
 pub mod config;

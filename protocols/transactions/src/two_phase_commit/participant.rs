@@ -108,6 +108,7 @@ impl Participant {
             Message::PeerAnswer { tx, commits } => self.on_peer_answer(from, tx, commits, ctx),
             _ => {}
         }
+
         self.checkpoint(ctx);
         self.arm(ctx);
     }
@@ -118,19 +119,22 @@ impl Participant {
         let is_due = |branch: &Branch| branch.timer() == timer && branch.due <= now;
         let due: Vec<Tx> =
             self.branches.iter().filter(|(_, branch)| is_due(branch)).map(|(tx, _)| *tx).collect();
+
         for tx in due {
             match timer {
+                // A participant in doubt may only ask. Before its yes vote, it may abort.
                 Timer::Doubt => self.inquire(tx, ctx),
                 _ => self.give_up(tx, ctx),
             }
         }
+
         self.arm(ctx);
     }
 
     pub(super) fn arm(&mut self, ctx: &mut Ctx) {
         for (place, timer) in TIMERS.into_iter().enumerate() {
-            let its = self.branches.values().filter(|branch| branch.timer() == timer);
-            let due = its.map(|branch| branch.due).min();
+            let timed = self.branches.values().filter(|branch| branch.timer() == timer);
+            let due = timed.map(|branch| branch.due).min();
             self.alarms[place].set(timer, due, ctx);
         }
     }
@@ -142,25 +146,31 @@ impl Participant {
             return;
         }
         self.floor = floor;
+
         let passed = self.branches.range(..floor);
         let unprepared = passed.filter(|(_, branch)| branch.timer() != Timer::Doubt);
         let unprepared: Vec<Tx> = unprepared.map(|(tx, _)| *tx).collect();
         let frees = !unprepared.is_empty();
         unprepared.into_iter().for_each(|tx| self.refuse(tx, ctx));
+
         while self.over.len() > REMEMBERED
             && self.over.first_key_value().is_some_and(|(tx, _)| *tx < floor)
         {
             self.over.pop_first();
         }
+
         if frees {
             self.grant(ctx);
         }
     }
 
+    /// Starts this participant's part of a transaction, which first needs its locks.
     fn on_work(&mut self, tx: Tx, steps: &[Step], ctx: &mut Ctx) {
         if tx < self.floor {
             return;
         }
+
+        // The coordinator repeats its request until it has an answer, so the work may already be known.
         match (self.branches.get(&tx), self.over.get(&tx)) {
             (Some(_), _) => return self.send_done(tx, ctx),
             (None, Some(Over::Refused)) => {
@@ -169,9 +179,12 @@ impl Participant {
             (None, Some(_)) => return,
             (None, None) => {}
         }
+
         let due = ctx.now() + self.options.config.lock_wait;
         let branch = Branch { steps: steps.to_vec(), stage: Stage::Waiting, due };
         self.branches.insert(tx, branch);
+
+        // The work runs as soon as the transaction has all its locks.
         self.locks.ask(tx, wants(steps));
         self.grant(ctx);
         if self.locks.waiting().contains(&tx) {
@@ -200,6 +213,7 @@ impl Participant {
                     }
                 }
             }
+
             if !changed {
                 return;
             }
@@ -211,6 +225,8 @@ impl Participant {
     fn work(&mut self, tx: Tx, ctx: &mut Ctx) {
         ctx.claim(Fact::Acquires { transaction: tx.0 });
         let Some(branch) = self.branches.get(&tx) else { return };
+
+        // Run the steps on a copy of the items that they touch.
         let before = self.view(branch.steps.iter().map(Step::item), ctx);
         let mut space = before.clone();
         let mut found = Vec::new();
@@ -221,6 +237,9 @@ impl Participant {
                 Err(Declined) => declined = true,
             }
         }
+
+        // Keep the changes until the vote. The locks stay held, so that no other transaction changes what this one
+        // read.
         let changed = branch.steps.iter().filter(|step| step.writes()).map(Step::item);
         let writes = writes(changed.collect(), &before, &space);
         let only_reads = writes.is_empty();
@@ -229,6 +248,7 @@ impl Participant {
             branch.stage = Stage::Worked { found, writes, declined };
             branch.due = due;
         }
+
         self.send_done(tx, ctx);
         if only_reads && self.options.on(Bug::ReadersReleaseEarly) {
             self.locks.release(tx);
@@ -273,20 +293,27 @@ impl Participant {
         self.over.entry(tx).or_insert(Over::Refused);
     }
 
+    /// Phase one: votes on a transaction. A repeated PREPARE gets the same vote.
     fn on_prepare(&mut self, tx: Tx, life: u32, peers: &[NodeId], ctx: &mut Ctx) {
         let vote = match self.branches.get(&tx).map(|branch| &branch.stage) {
             Some(Stage::Prepared { .. }) => Vote::Yes,
+
+            // The coordinator asks about the work that is still here. It decides the vote.
             Some(Stage::Worked { writes, declined, .. }) if life == self.life => {
-                match (declined, writes.is_empty() && self.options.config.read_only) {
-                    (true, _) => Vote::No { declined: true },
-                    (false, true) => return self.vote_read_only(tx, ctx),
-                    (false, false) => {
-                        let writes = writes.clone();
-                        return self.vote_yes(tx, peers, writes, ctx);
-                    }
+                if *declined {
+                    Vote::No { declined: true }
+                } else if writes.is_empty() && self.options.config.read_only {
+                    return self.vote_read_only(tx, ctx);
+                } else {
+                    let writes = writes.clone();
+                    return self.vote_yes(tx, peers, writes, ctx);
                 }
             }
+
+            // The coordinator knows only the work from before a restart, whose locks were lost.
             Some(_) => Vote::No { declined: false },
+
+            // The transaction has ended here, or a crash has lost it. A decided one needs no vote.
             None => match self.over.get(&tx) {
                 Some(Over::ReadOnly) => Vote::ReadOnly,
                 Some(Over::Concluded { .. }) => return,
@@ -295,6 +322,8 @@ impl Participant {
                 None => Vote::No { declined: false },
             },
         };
+
+        // After a no, the transaction cannot commit, so the participant aborts without waiting for the decision.
         if let Vote::No { .. } = vote {
             self.refuse(tx, ctx);
             self.grant(ctx);
@@ -310,12 +339,16 @@ impl Participant {
         branch.due = due;
         branch.stage =
             Stage::Prepared { peers: peers.to_vec(), writes: writes.clone(), in_doubt_too };
+
+        // A yes vote is a promise that must survive a crash.
         self.log(Record::Prepared { tx, peers: peers.to_vec(), writes }, ctx);
         if !self.options.on(Bug::VoteBeforeForce) {
             ctx.sync();
         }
+
         ctx.claim(Fact::Votes { transaction: tx.0, yes: true });
         ctx.send(COORDINATOR, Message::Vote { tx, vote: Vote::Yes });
+
         if self.options.on(Bug::ShownWhenPrepared) {
             self.locks.release(tx);
             self.grant(ctx);
@@ -351,22 +384,26 @@ impl Participant {
 
     /// Handles a decision of the coordinator, which may also be the answer to an inquiry.
     fn on_decision(&mut self, tx: Tx, commits: bool, ctx: &mut Ctx) {
-        let is_prepared =
-            self.branches.get(&tx).is_some_and(|branch| branch.timer() == Timer::Doubt);
-        let acks = match (self.options.config.variant, commits) {
-            (Variant::PresumedNothing, _) => true,
-            (Variant::PresumedAbort, _) => commits,
-            (Variant::PresumedCommit, _) => !commits,
-        };
-        if is_prepared {
+        if self.branches.get(&tx).is_some_and(|branch| branch.timer() == Timer::Doubt) {
             self.conclude(tx, commits, ctx);
         } else if !commits && tx >= self.floor {
             // This participant has not voted yes, and must never do so now.
             self.refuse(tx, ctx);
             self.grant(ctx);
         }
-        if acks {
+
+        // The coordinator waits for an acknowledgement only if it would presume the wrong outcome.
+        if !self.is_presumed(commits) {
             ctx.send(COORDINATOR, Message::Ack { tx });
+        }
+    }
+
+    /// Whether the variant presumes this outcome, which then needs no acknowledgement.
+    fn is_presumed(&self, commits: bool) -> bool {
+        match self.options.config.variant {
+            Variant::PresumedNothing => false,
+            Variant::PresumedAbort => !commits,
+            Variant::PresumedCommit => commits,
         }
     }
 
@@ -378,15 +415,14 @@ impl Participant {
         {
             apply(&mut self.bank, &writes);
         }
+
+        // After an acknowledgement, the coordinator may forget the outcome, so it must be on disk here first.
         self.log(Record::Outcome { tx, commits }, ctx);
-        let is_presumed = match self.options.config.variant {
-            Variant::PresumedNothing => false,
-            Variant::PresumedAbort => !commits,
-            Variant::PresumedCommit => commits,
-        };
-        if !is_presumed && !self.options.on(Bug::AckBeforeForce) {
+        if !self.is_presumed(commits) && !self.options.on(Bug::AckBeforeForce) {
             ctx.sync();
         }
+
+        // The doubt is over, and other transactions may get the locks.
         self.over.insert(tx, Over::Concluded { commits });
         self.locks.release(tx);
         ctx.claim(Fact::Concludes { transaction: tx.0, commits });

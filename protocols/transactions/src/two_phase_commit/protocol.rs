@@ -28,17 +28,21 @@ impl Protocol for TwoPhaseCommit {
         "atomic commit at all sites or at none; blocks while the coordinator is down (Gray, 1978)"
     }
 
+    /// Describes what two-phase commit promises, how the simulator checks it, and which clusters it supports.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let isolation = [OUTCOMES_AGREE, IN_DOUBT_LOCKS, COMMIT_NEEDS_EVERY_YES, RUNS_ONCE];
+
         Description::<Self>::new()
             .stores_any_key()
+            // The promises hold under crashes and restarts.
             .promise(CRASH_RECOVERY, &[OUTCOMES_AGREE, OUTCOME_STANDS, COMMIT_NEEDS_EVERY_YES])
             .promise(CRASH_RECOVERY, &[YES_OF_ALL_COMMITS, IN_DOUBT_LOCKS, WRITE_AHEAD])
             .promise(CRASH_RECOVERY, &[FORGOTTEN_WHEN_ALL_KNOW, PRESUMPTION, TOLD_THE_TRUTH])
             .promise(CRASH_RECOVERY, &[RUNS_ONCE, NEVER_ALONE, AUDITS_ADD_UP, CONSERVES_MONEY])
             .promise(CRASH_RECOVERY, &[SERIALIZABLE, LIVE_AGAIN, ALL_END])
             .duties::<Duties>()
+            // A node must recover these parts of its state from its log.
             .durable("the number of its start", durable::start_number)
             .durable("the decisions that it must send", durable::decisions)
             .durable("its answers to clients", durable::refusals)
@@ -46,6 +50,7 @@ impl Protocol for TwoPhaseCommit {
             .durable("its data and the outcomes that it knows", durable::outcomes)
             .shown_as(durable::show_outcomes)
             .durable("its transactions in doubt", durable::doubts)
+            // A property is judged only if it applies to the workload, and if the run has put it to the test.
             .without(&[CATCH_UP])
             .only_when(|run| run.calls(|op| matches!(op, BankOp::Audit { .. })), &[AUDITS_ADD_UP])
             .only_when(|run| run.calls(|op| matches!(op, BankOp::Lists(_))), &[SERIALIZABLE])
@@ -54,6 +59,7 @@ impl Protocol for TwoPhaseCommit {
             .evidence_from("votes", &[NEVER_ALONE])
             .evidence_from("concludes", &[OUTCOME_STANDS, FORGOTTEN_WHEN_ALL_KNOW, PRESUMPTION])
             .evidence_from("concludes", &[TOLD_THE_TRUTH, CONSERVES_MONEY])
+            // These properties follow from others.
             .implied_by(OUTCOMES_AGREE, &[OUTCOME_STANDS, PRESUMPTION, WRITE_AHEAD])
             .implied_by(SERIALIZABLE, &isolation)
             .implied_by(AUDITS_ADD_UP, &isolation)
@@ -71,9 +77,11 @@ impl Protocol for TwoPhaseCommit {
             // transaction may need every node.
             .nodes_to_tolerate(|_| u32::MAX)
             .can_make_progress(|nodes| nodes.live().count() == nodes.len())
+            // The time limits.
             .recovery_time(|settings| recovery_time(config, settings))
             .timeouts(&[("give-up", config.give_up), ("retry", config.retry)])
             .shortest_timer(config.retry.min(config.inquire).min(config.lock_wait))
+            // The options and the planted bugs.
             .validate(|options| options.complaint())
             .bugs(|config| &mut config.bugs)
             .unmask(Bug::config)

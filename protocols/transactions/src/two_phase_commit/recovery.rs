@@ -8,6 +8,12 @@ use super::participant::{Branch, Over, Participant, Stage, apply, locked_by};
 use super::{Ctx, Options};
 use sim_core::{Fact, NodeId, Time, VecMap};
 
+/// The coordinator's transactions that have not ended, each with its decision, if it has one, and its participants.
+type Unended = VecMap<Tx, (Option<bool>, Vec<NodeId>)>;
+
+/// A participant's transactions in doubt, each with its participants and its changes.
+type InDoubt = VecMap<Tx, (Vec<NodeId>, Vec<Write>)>;
+
 /// The number of the current start, according to the log.
 fn next_life(disk: &[Record]) -> u32 {
     let lives = disk.iter().map(|record| match record {
@@ -28,19 +34,43 @@ impl Coordinator {
             false => next_life(disk),
         };
         let mut node = Coordinator::new(options, life);
-        node.logged = disk.len() as u32;
-        let mut open = VecMap::<Tx, (Option<bool>, Vec<NodeId>)>::new();
+        let (open, committed) = node.replay(disk);
+
+        // The number of this start is part of each new transaction's identifier, so it must be on disk first.
+        node.log(Record::Boot { life }, ctx);
+        ctx.sync();
+        ctx.claim(Fact::Leads { epoch: life.into() });
+
+        // The node may have crashed before it reported these commits.
+        for tx in committed {
+            ctx.claim(Fact::Concludes { transaction: tx.0, commits: true });
+        }
+
+        // Participants may still be in doubt about the open transactions. Those without a decision abort.
+        for (tx, (commits, sites)) in open {
+            node.resend_decision(tx, commits.unwrap_or(false), &sites, ctx);
+        }
+        node.arm(ctx);
+        node
+    }
+
+    /// Restores the answers to clients from the log. Returns the transactions that have not ended, and those that
+    /// ended with their COMMIT record.
+    fn replay(&mut self, disk: &[Record]) -> (Unended, Vec<Tx>) {
+        self.logged = disk.len() as u32;
+        let mut open = Unended::new();
         let mut committed = Vec::new();
+
         for record in disk {
             match record {
                 Record::Initiation { tx, sites } => {
                     open.insert(*tx, (None, sites.clone()));
                 }
+
+                // A decision stays open until its END record. A presumed commit needs none.
                 Record::Decision { tx, commits, sites, answer } => {
-                    node.remember(answer);
-                    let is_over =
-                        node.options.config.variant == Variant::PresumedCommit && *commits;
-                    if is_over {
+                    self.remember(answer);
+                    if self.variant() == Variant::PresumedCommit && *commits {
                         open.remove(tx);
                         committed.push(*tx);
                     } else {
@@ -50,27 +80,18 @@ impl Coordinator {
                 Record::End { tx } => {
                     open.remove(tx);
                 }
-                Record::Answered(answer) => node.remember(answer),
+                Record::Answered(answer) => self.remember(answer),
+
+                // A checkpoint replaces all records before it.
                 Record::Coordinator(checkpoint) => {
-                    node.sessions = checkpoint.sessions.clone();
-                    let its = checkpoint.open.iter().cloned();
-                    open = its.map(|(tx, commits, sites)| (tx, (commits, sites))).collect();
+                    self.sessions = checkpoint.sessions.clone();
+                    let saved = checkpoint.open.iter().cloned();
+                    open = saved.map(|(tx, commits, sites)| (tx, (commits, sites))).collect();
                 }
                 _ => {}
             }
         }
-        node.log(Record::Boot { life }, ctx);
-        ctx.sync();
-        ctx.claim(Fact::Leads { epoch: life.into() });
-        // The node may have crashed before it reported these commits.
-        for tx in committed {
-            ctx.claim(Fact::Concludes { transaction: tx.0, commits: true });
-        }
-        for (tx, (commits, sites)) in open {
-            node.resend_decision(tx, commits.unwrap_or(false), &sites, ctx);
-        }
-        node.arm(ctx);
-        node
+        (open, committed)
     }
 
     fn remember(&mut self, answer: &Answered) {
@@ -83,6 +104,7 @@ impl Coordinator {
         self.sessions.record(answer.id, answer.oldest, reply, self.answered, most);
     }
 
+    /// Reopens a transaction from the log, and sends its decision to the participants.
     fn resend_decision(&mut self, tx: Tx, commits: bool, sites: &[NodeId], ctx: &mut Ctx) {
         let sites = sites.iter().map(|node| (*node, Site::uninformed())).collect();
         let open = Open {
@@ -94,6 +116,7 @@ impl Coordinator {
             yes_messages: 0,
         };
         self.open.insert(tx, open);
+
         ctx.claim(Fact::Begins { transaction: tx.0 });
         ctx.claim(Fact::Concludes { transaction: tx.0, commits });
         self.send_decision(tx, commits, |_| true, ctx);
@@ -106,6 +129,7 @@ impl Coordinator {
             return;
         }
         self.logged = 1;
+
         let initiates = self.initiates();
         let open = self.open.iter().filter_map(|(tx, open)| {
             let (commits, sites) = match open.phase {
@@ -115,6 +139,7 @@ impl Coordinator {
             };
             (!sites.is_empty()).then_some((*tx, commits, sites))
         });
+
         let life = self.life;
         let open = open.collect();
         let sessions = self.sessions.clone();
@@ -128,41 +153,20 @@ impl Participant {
     pub(super) fn recover(options: Options, disk: &[Record], ctx: &mut Ctx) -> Participant {
         let life = next_life(disk);
         let mut node = Participant::new(options, life);
-        node.logged = disk.len() as u32;
-        let mut in_doubt = VecMap::<Tx, (Vec<NodeId>, Vec<Write>)>::new();
-        for record in disk {
-            match record {
-                Record::Prepared { tx, peers, writes } => {
-                    in_doubt.insert(*tx, (peers.clone(), writes.clone()));
-                }
-                Record::Outcome { tx, commits } => {
-                    if let Some((_, writes)) = in_doubt.remove(tx)
-                        && *commits
-                    {
-                        apply(&mut node.bank, &writes);
-                    }
-                    node.over.insert(*tx, Over::Concluded { commits: *commits });
-                }
-                Record::Participant(checkpoint) => {
-                    node.floor = checkpoint.floor;
-                    node.bank = checkpoint.bank.clone();
-                    let its = checkpoint.in_doubt.iter().cloned();
-                    in_doubt = its.map(|(tx, peers, writes)| (tx, (peers, writes))).collect();
-                    let over =
-                        |(tx, commits): &(Tx, bool)| (*tx, Over::Concluded { commits: *commits });
-                    node.over = checkpoint.outcomes.iter().map(over).collect();
-                }
-                _ => {}
-            }
-        }
+        let in_doubt = node.replay(disk);
+
+        // The number of this start tells the coordinator that earlier work without a vote is lost.
         node.log(Record::Boot { life }, ctx);
         ctx.sync();
+
         // The node may have crashed before it reported these outcomes.
         for (tx, over) in &node.over {
             if let Over::Concluded { commits } = *over {
                 ctx.claim(Fact::Concludes { transaction: tx.0, commits });
             }
         }
+
+        // A yes vote still binds the participant, so the transaction gets its locks back before any other one runs.
         for (tx, (peers, writes)) in in_doubt {
             if !node.options.on(Bug::LocksNotRebuilt) {
                 node.locks.seize(tx, locked_by(&writes));
@@ -173,9 +177,47 @@ impl Participant {
             let stage = Stage::Prepared { peers, writes, in_doubt_too };
             node.branches.insert(tx, Branch { steps: Vec::new(), stage, due: Time::ZERO });
         }
+
         node.inquire_about_all(ctx);
         node.arm(ctx);
         node
+    }
+
+    /// Restores the data and the known outcomes from the log. Returns the transactions that are still in doubt.
+    fn replay(&mut self, disk: &[Record]) -> InDoubt {
+        self.logged = disk.len() as u32;
+        let mut in_doubt = InDoubt::new();
+
+        for record in disk {
+            match record {
+                Record::Prepared { tx, peers, writes } => {
+                    in_doubt.insert(*tx, (peers.clone(), writes.clone()));
+                }
+
+                // The changes are in the PREPARED record, and take effect with a commit.
+                Record::Outcome { tx, commits } => {
+                    if let Some((_, writes)) = in_doubt.remove(tx)
+                        && *commits
+                    {
+                        apply(&mut self.bank, &writes);
+                    }
+                    self.over.insert(*tx, Over::Concluded { commits: *commits });
+                }
+
+                // A checkpoint replaces all records before it.
+                Record::Participant(checkpoint) => {
+                    self.floor = checkpoint.floor;
+                    self.bank = checkpoint.bank.clone();
+                    let saved = checkpoint.in_doubt.iter().cloned();
+                    in_doubt = saved.map(|(tx, peers, writes)| (tx, (peers, writes))).collect();
+                    let over =
+                        |(tx, commits): &(Tx, bool)| (*tx, Over::Concluded { commits: *commits });
+                    self.over = checkpoint.outcomes.iter().map(over).collect();
+                }
+                _ => {}
+            }
+        }
+        in_doubt
     }
 
     /// Replaces a long log by a checkpoint.
@@ -184,6 +226,8 @@ impl Participant {
             return;
         }
         self.logged = 1;
+
+        // Keep what the log would restore: the transactions in doubt, and the outcomes.
         let in_doubt = self.branches.iter().filter_map(|(tx, branch)| match &branch.stage {
             Stage::Prepared { peers, writes, .. } => Some((*tx, peers.clone(), writes.clone())),
             _ => None,
@@ -202,6 +246,7 @@ impl Participant {
         if self.options.on(Bug::CheckpointLeavesDoubtOut) {
             checkpoint.in_doubt.clear();
         }
+
         ctx.rewrite(vec![Record::Participant(Box::new(checkpoint))]);
     }
 }

@@ -9,13 +9,16 @@ use super::{COORDINATOR, Ctx};
 use sim_core::{NodeId, Time};
 
 impl Participant {
+    /// Asks for the outcome of a transaction in doubt, and plans the next inquiry.
     pub(super) fn inquire(&mut self, tx: Tx, ctx: &mut Ctx) {
         if self.options.on(Bug::TimeoutAbortWhenPrepared) {
             return self.conclude(tx, false, ctx);
         }
+
         let Some(branch) = self.branches.get_mut(&tx) else { return };
         branch.due = ctx.now() + self.options.config.inquire;
         ctx.send(COORDINATOR, Message::Inquiry { tx });
+
         if let Stage::Prepared { peers, .. } = &branch.stage
             && self.options.config.cooperative
         {
@@ -32,6 +35,7 @@ impl Participant {
             self.branches.get(&tx).map(|branch| &branch.stage),
             Some(Stage::Prepared { .. })
         );
+
         let commits = match self.over.get(&tx) {
             _ if is_prepared => None,
             Some(Over::Concluded { commits }) => Some(*commits),
@@ -50,6 +54,7 @@ impl Participant {
         ctx.send(from, Message::PeerAnswer { tx, commits });
     }
 
+    /// Follows the outcome that another participant knows. If that one is in doubt too, nothing changes.
     pub(super) fn on_peer_answer(
         &mut self,
         from: NodeId,
@@ -60,12 +65,15 @@ impl Participant {
         let confused = self.options.on(Bug::CoopPreparedMeansCommit);
         let Some(branch) = self.branches.get_mut(&tx) else { return };
         let Stage::Prepared { peers, in_doubt_too, .. } = &mut branch.stage else { return };
+
+        // The planted bug commits when all others are in doubt too. But the coordinator may have aborted.
         if commits.is_none() && confused && !in_doubt_too.contains(&from) {
             in_doubt_too.push(from);
             if in_doubt_too.len() + 1 >= peers.len() {
                 return self.conclude(tx, true, ctx);
             }
         }
+
         if let Some(commits) = commits {
             self.conclude(tx, commits, ctx);
         }

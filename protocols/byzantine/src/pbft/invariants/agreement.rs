@@ -121,6 +121,7 @@ impl<S: Service> Invariant<Pbft<S>> for ViewChangePreservation {
                 }
                 _ => continue,
             };
+
             if let Some((seq, committed, accepted)) = contradicted {
                 let why = format!(
                     "the batch that was committed at {seq} in view {committed} was replaced by \

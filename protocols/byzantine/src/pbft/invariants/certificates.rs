@@ -53,12 +53,12 @@ struct Patience {
 impl<K: Ord + Copy> Ghost<K, NodeSet> {
     pub(super) fn note(&mut self, key: K, who: NodeId) {
         self.first(key, NodeSet::default());
-        if let Some(said) = self.0.get_mut(&key) {
-            said.insert(who);
+        if let Some(senders) = self.0.get_mut(&key) {
+            senders.insert(who);
         }
     }
     /// The replicas that have sent this message; `None` if the check may have forgotten it.
-    pub(super) fn said(&self, key: K) -> Option<NodeSet> {
+    pub(super) fn senders(&self, key: K) -> Option<NodeSet> {
         let first = self.0.first_key_value().map(|(first, _)| *first);
         self.get(key).or_else(|| first.is_none_or(|first| first < key).then(NodeSet::default))
     }
@@ -109,12 +109,14 @@ impl Certificates {
         if std::mem::replace(self.wanted.of(nodes, step.machine), wanted) == wanted {
             return None;
         }
+
         let (seq, digest) = wanted?;
-        let said = self.heard.of(nodes, step.machine).said((seq, digest))?;
+        let reporters = self.heard.of(nodes, step.machine).senders((seq, digest))?;
         let began = replica.began.as_ref().is_some_and(|new| new.start == (seq, digest));
-        let is_enough = said.len() >= Quorums::of(nodes.len() as u32).weak || began;
-        (!is_enough)
-            .then(|| format!("fetched the state after {seq}, which only {said} had reported to it"))
+        let is_enough = reporters.len() >= Quorums::of(nodes.len() as u32).weak || began;
+        (!is_enough).then(|| {
+            format!("fetched the state after {seq}, which only {reporters} had reported to it")
+        })
     }
 
     /// Explains why a replica should have accepted a proposal. It could not check a client's code itself, but
@@ -143,10 +145,10 @@ impl Certificates {
     /// `others`. A replica that learns of a commit from others may know a later view than the one in which
     /// the batch was committed.
     fn committers(&self, (seq, view, value): Batch, others: NodeSet) -> Option<NodeSet> {
-        let said = self.commits.0.range((seq, 0, 0)..=(seq, view, u64::MAX));
-        let same = said.filter(|((.., other), _)| *other == value).map(|(_, who)| *who);
+        let commits = self.commits.0.range((seq, 0, 0)..=(seq, view, u64::MAX));
+        let same = commits.filter(|((.., other), _)| *other == value).map(|(_, who)| *who);
         let most = same.max_by_key(|who| who.or(others).len());
-        most.or_else(|| self.commits.said((seq, 0, 0)))
+        most.or_else(|| self.commits.senders((seq, 0, 0)))
     }
 
     /// Explains why an effect depends on too few messages, if it does.
@@ -158,63 +160,83 @@ impl Certificates {
     ) -> Option<String> {
         let me = step.node;
         let quorums = Quorums::of(nodes.len() as u32);
-        let few = |said: Option<NodeSet>, needed: usize| {
-            let said = said?.or(NodeSet::of(me)).or(byzantine(nodes));
-            (said.len() < needed).then_some(said)
+
+        // Returns the voters if they are no quorum, even with this replica and all Byzantine ones.
+        let below_quorum = |voters: NodeSet| {
+            let voters = voters.or(NodeSet::of(me)).or(byzantine(nodes));
+            (voters.len() < quorums.quorum).then_some(voters)
         };
+
         match effect {
+            // A replica sends COMMIT only after a quorum has agreed. The primary agrees with its PRE-PREPARE.
             Effect::Send { message: Message::Commit(vote), .. } => {
                 let primary = NodeId((vote.view % u64::from(quorums.replicas)) as u32);
-                let said =
-                    self.prepares.said(batch(vote)).map(|said| said.or(NodeSet::of(primary)));
-                let said = few(said, quorums.quorum)?;
-                Some(format!("considers {vote:?} prepared, but only {said} can have agreed to it"))
+                let backups = self.prepares.senders(batch(vote))?;
+                let voters = below_quorum(backups.or(NodeSet::of(primary)))?;
+                Some(format!(
+                    "considers {vote:?} prepared, but only {voters} can have agreed to it"
+                ))
             }
+
+            // It executes a batch only after a quorum has sent COMMIT.
             Effect::Claim(claim) => {
                 let Fact::Decides { slot, epoch, value, .. } = claim.fact else { return None };
-                let said =
-                    self.committers((slot, epoch, value), byzantine(nodes).or(NodeSet::of(me)));
-                let said = few(said, quorums.quorum)?;
+                let assumed = byzantine(nodes).or(NodeSet::of(me));
+                let voters = below_quorum(self.committers((slot, epoch, value), assumed)?)?;
                 Some(format!(
-                    "executed a batch as committed at {slot} in view {epoch}, but only {said} can \
+                    "executed a batch as committed at {slot} in view {epoch}, but only {voters} can \
                      have sent COMMIT for it"
                 ))
             }
-            // A fetched state is exempt: `f + 1` replicas have reported it, so it is or will be stable there.
-            Effect::Rewrite { .. } => {
-                let replica = nodes.process(step.machine)?;
-                let seq = replica.stable();
-                let fetched =
-                    matches!(step.cause, Cause::Message { message: Message::State(_), .. });
-                let digest = replica.state_after(seq).filter(|_| seq > 0 && !fetched)?;
-                let heard = self.heard.get(step.machine)?;
-                let said = heard.said((seq, digest))?.or(NodeSet::of(me));
-                (said.len() < quorums.quorum).then(|| {
-                    format!(
-                        "considers its state after {seq} stable, but only {said} have reported it"
-                    )
-                })
-            }
+
+            // It rewrites its journal when a checkpoint becomes stable.
+            Effect::Rewrite { .. } => self.stable_too_early(nodes, step, quorums),
+
+            // It enters a view only if the start follows from authentic VIEW-CHANGE messages.
             Effect::Append { record: Record::NewView(new), .. } => {
                 let unproven = || self.changes.unproven(nodes, step, new);
                 let log_size = nodes.process(step.machine)?.config.log_size;
                 let why = unfounded(new, quorums, log_size).or_else(unproven)?;
                 Some(format!("entered view {}, {why}", new.view))
             }
+
+            // It follows others out of a view only if `f + 1` of them have left.
             Effect::Append { record: Record::ViewChange(change), .. } => {
                 let joins =
                     matches!(step.cause, Cause::Message { message: Message::ViewChange(_), .. });
                 let view = change.content.view;
-                let said = self.leavers(view).or(byzantine(nodes)).without(NodeSet::of(me));
-                (joins && said.len() < quorums.weak).then(|| {
+                let leavers = self.leavers(view).or(byzantine(nodes)).without(NodeSet::of(me));
+                (joins && leavers.len() < quorums.weak).then(|| {
                     format!(
-                        "left its view for view {view} too early: only {said} can have left it \
+                        "left its view for view {view} too early: only {leavers} can have left it \
                          before"
                     )
                 })
             }
+
             _ => None,
         }
+    }
+
+    /// Explains why a replica must not consider its checkpoint stable: fewer than a quorum have reported it.
+    fn stable_too_early<S: Service>(
+        &self,
+        nodes: &Nodes<Pbft<S>>,
+        step: &Step<'_, Pbft<S>>,
+        quorums: Quorums,
+    ) -> Option<String> {
+        let replica = nodes.process(step.machine)?;
+        let seq = replica.stable();
+
+        // A fetched state is exempt: `f + 1` replicas have reported it, so it is or will be stable there.
+        let fetched = matches!(step.cause, Cause::Message { message: Message::State(_), .. });
+        let digest = replica.state_after(seq).filter(|_| seq > 0 && !fetched)?;
+
+        let heard = self.heard.get(step.machine)?;
+        let reporters = heard.senders((seq, digest))?.or(NodeSet::of(step.node));
+        (reporters.len() < quorums.quorum).then(|| {
+            format!("considers its state after {seq} stable, but only {reporters} have reported it")
+        })
     }
 
     /// Explains why a replica's view timeout is too short, if it is. After progress, timeouts start again
@@ -230,6 +252,8 @@ impl Certificates {
             *known = Patience { executed: replica.executed(), last: None };
             return None;
         }
+
+        // Compare the timeout that this step sets with the one for the last view.
         let set = step.effects.iter().find_map(|effect| match effect {
             Effect::SetTimer { timer: Timer::ViewChange, after } => Some(*after),
             _ => None,
@@ -260,58 +284,72 @@ pub(super) fn byzantine<S: Service>(nodes: &Nodes<Pbft<S>>) -> NodeSet {
 
 /// Explains which of its requirements a new view does not meet.
 fn unfounded(new: &NewView, quorums: Quorums, log_size: u64) -> Option<String> {
-    let said: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
-    let count = |says: &dyn Fn(&ViewChange) -> bool| {
-        let authors = said.iter().filter(|change| change.view == new.view && says(change));
-        authors.map(|change| change.replica).collect::<VecSet<NodeId>>().len()
-    };
-    let left = count(&|_| true);
+    // A quorum must have left for this view.
+    let left = count_authors(new, &|_| true);
     if left < quorums.quorum {
         return Some(format!("for which only {left} replicas had left their views"));
     }
+
+    // An honest replica must have the first state, and a quorum must have discarded nothing above it.
     let start = new.start.0;
-    let have = count(&|change| change.checkpoints.contains(&new.start));
-    let able = count(&|change| change.stable <= start);
+    let have = count_authors(new, &|change| change.checkpoints.contains(&new.start));
+    let able = count_authors(new, &|change| change.stable <= start);
     if have < quorums.weak || able < quorums.quorum {
         return Some(format!(
             "which starts from the state after {start}: {have} replicas have it, and {able} can \
              continue from it"
         ));
     }
-    let forgotten = |seq: Seq| {
-        let empty = |change: &ViewChange| change.stable < seq && prepared_at(change, seq).is_none();
-        count(&empty) >= quorums.quorum
-    };
-    let proven = |entry: &Entry| {
-        let agrees = |change: &ViewChange| {
-            let other = prepared_at(change, entry.seq);
-            let before = |other: &Entry| other.view < entry.view || other == entry;
-            change.stable < entry.seq && other.is_none_or(before)
-        };
-        let vouches = |change: &ViewChange| {
-            let same = |other: &&Entry| (other.seq, other.digest) == (entry.seq, entry.digest);
-            change.pre_prepared.iter().filter(same).any(|other| other.view >= entry.view)
-        };
-        count(&agrees) >= quorums.quorum && count(&vouches) >= quorums.weak
-    };
-    let entries = || said.iter().flat_map(|change| &change.prepared);
-    let wrong = new.chosen.iter().find(|(seq, digest)| {
-        let mut candidates = entries().filter(|entry| (entry.seq, entry.digest) == (*seq, *digest));
-        let is_null = *digest == Digest::null();
-        !(candidates.any(proven) || is_null && forgotten(*seq))
-    });
-    if let Some((seq, digest)) = wrong {
-        return Some(format!(
-            "which has {digest:?} at {seq}, although this does not follow from its {left} \
-             VIEW-CHANGE messages"
-        ));
+
+    // Each chosen batch must be proven, or be the empty batch at a number where a quorum has prepared nothing.
+    let entries = || new.changes.iter().flat_map(|change| &change.content.prepared);
+    for &(seq, digest) in &new.chosen {
+        let mut candidates = entries().filter(|entry| (entry.seq, entry.digest) == (seq, digest));
+        let follows = candidates.any(|entry| is_proven(new, entry, quorums))
+            || digest == Digest::null() && is_unprepared(new, seq, quorums);
+        if !follows {
+            return Some(format!(
+                "which has {digest:?} at {seq}, although this does not follow from its {left} \
+                 VIEW-CHANGE messages"
+            ));
+        }
     }
+
+    // The choice must not end before a batch that may be committed. Nothing is committed above the window: the honest
+    // replicas of the quorum that can continue have not got there.
     let last = new.chosen.last().map_or(start, |(seq, _)| *seq);
-    // Nothing is committed above the window: the honest replicas of the quorum that can continue have not got there.
     let omitted = last + 1..=start.saturating_add(log_size);
-    let dropped =
-        entries().map(|entry| entry.seq).find(|seq| omitted.contains(seq) && !forgotten(*seq));
-    dropped.map(|seq| format!("which omits a batch that may be committed at {seq}"))
+    let dropped = entries()
+        .map(|entry| entry.seq)
+        .find(|seq| omitted.contains(seq) && !is_unprepared(new, *seq, quorums))?;
+    Some(format!("which omits a batch that may be committed at {dropped}"))
+}
+
+/// Number of replicas whose VIEW-CHANGE message for this view meets a condition.
+fn count_authors(new: &NewView, meets: &dyn Fn(&ViewChange) -> bool) -> usize {
+    let changes = new.changes.iter().map(|change| &change.content);
+    let matching = changes.filter(|change| change.view == new.view && meets(change));
+    matching.map(|change| change.replica).collect::<VecSet<NodeId>>().len()
+}
+
+/// Whether a quorum reports that it has prepared nothing at this sequence number.
+fn is_unprepared(new: &NewView, seq: Seq, quorums: Quorums) -> bool {
+    let is_empty = |change: &ViewChange| change.stable < seq && prepared_at(change, seq).is_none();
+    count_authors(new, &is_empty) >= quorums.quorum
+}
+
+/// Whether a prepared batch may be chosen: a quorum has prepared nothing that contradicts it, and `f + 1` replicas
+/// have pre-prepared it in its view or a later one.
+fn is_proven(new: &NewView, entry: &Entry, quorums: Quorums) -> bool {
+    let agrees = |change: &ViewChange| {
+        let is_older_or_same = |other: &Entry| other.view < entry.view || other == entry;
+        change.stable < entry.seq && prepared_at(change, entry.seq).is_none_or(is_older_or_same)
+    };
+    let vouches = |change: &ViewChange| {
+        let same = |other: &&Entry| (other.seq, other.digest) == (entry.seq, entry.digest);
+        change.pre_prepared.iter().filter(same).any(|other| other.view >= entry.view)
+    };
+    count_authors(new, &agrees) >= quorums.quorum && count_authors(new, &vouches) >= quorums.weak
 }
 
 /// The prepared batch at a sequence number, from the set P.
@@ -325,15 +363,19 @@ impl<S: Service> Invariant<Pbft<S>> for Certificates {
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
         self.hear_checkpoints(nodes, step);
         self.changes.hear(step);
+
         let mut wrong = self.impatience(nodes, step);
         wrong = wrong.or_else(|| self.unvouched(nodes, step));
         wrong = wrong.or_else(|| Self::unconvinced(nodes, step));
+
+        // Record each sent message before the check, because a replica's own vote counts.
         for effect in step.effects {
             if let Effect::Send { message, .. } = effect {
                 self.hear(message, step.node);
             }
             wrong = wrong.or_else(|| self.wrong(nodes, step, effect));
         }
+
         wrong.map_or(Ok(()), |why| {
             let why = format!("{} {why}", step.node);
             Err(CERTIFICATES.violation(why))

@@ -55,26 +55,32 @@ impl Changes {
         let quorums = Quorums::of(nodes.len() as u32);
         let by_codes = nodes.process(step.machine)?.config.authentication == Authentication::Macs;
         let is_primary = new.view % u64::from(quorums.replicas) == u64::from(me.0);
+
         new.changes.iter().filter(|change| change.content.replica != me).find_map(|change| {
             let author = change.content.replica;
-            let known = self.known.said(key(change))?;
+            let known = self.known.senders(key(change))?;
+
+            // Without signatures, a backup that has not received the message needs `f + 1` acknowledgements.
             if by_codes
                 && !is_primary
                 && !known.contains(me)
                 && let Some(few) =
-                    self.acknowledged.said((key(change), me)).filter(|by| by.len() < quorums.weak)
+                    self.acknowledged.senders((key(change), me)).filter(|by| by.len() < quorums.weak)
             {
                 if few.is_empty() {
                     return Some(format!("whose VIEW-CHANGE of {author} no node has acknowledged"));
                 }
                 return Some(format!("whose VIEW-CHANGE of {author} only {few} have acknowledged"));
             }
-            let all = known.or(byzantine(nodes));
+
+            // An honest author must have sent the message. A Byzantine author's message must have reached enough
+            // replicas, unless it is signed.
+            let witnesses = known.or(byzantine(nodes));
             let is_proven = match (nodes.is_liar(author.0), is_primary) {
                 (false, _) => known.contains(author),
                 (true, _) if !by_codes => true,
-                (true, true) => all.or(NodeSet::of(me)).len() >= quorums.quorum,
-                (true, false) => known.contains(me) || all.len() >= quorums.weak,
+                (true, true) => witnesses.or(NodeSet::of(me)).len() >= quorums.quorum,
+                (true, false) => known.contains(me) || witnesses.len() >= quorums.weak,
             };
             (!is_proven).then(|| {
                 format!("which shows a VIEW-CHANGE message of {author} that only {known} can know")

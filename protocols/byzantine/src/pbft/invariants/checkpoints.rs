@@ -32,12 +32,15 @@ impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
     const PROPERTIES: &'static [&'static str] = &[EXECUTION_ORDER.name];
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
+        // A restarted replica continues from its last checkpoint.
         if let (Cause::Boot, Some(replica)) = (&step.cause, nodes.process(step.machine)) {
             *self.executed.of(nodes, step.machine) = replica.executed();
         }
+
         for fact in step.facts() {
             let executed = self.executed.of(nodes, step.machine);
             let wrong = match *fact {
+                // The state is 0 unless a checkpoint is due.
                 Fact::Decides { slot, state, .. } => {
                     let before = std::mem::replace(executed, slot);
                     let gap = (slot != before + 1)
@@ -48,12 +51,15 @@ impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
                     };
                     gap.or(differs)
                 }
+
+                // A fetched or recovered state may skip sequence numbers.
                 Fact::Installs { slot, state } | Fact::Recovers { slot, state } => {
                     *executed = slot;
                     self.reach(step.node, slot, state)
                 }
                 _ => None,
             };
+
             if let Some(why) = wrong {
                 return Err(EXECUTION_ORDER.violation(why));
             }
@@ -82,6 +88,7 @@ impl<S: Service> Invariant<Pbft<S>> for StableCheckpoints {
                 }
                 _ => continue,
             };
+
             let (first, other) = self.0.first(seq, (step.node, state));
             if other != state {
                 let why = format!(
@@ -117,7 +124,7 @@ impl WaterMarks {
         stable: Seq,
         records: &[Record<S>],
     ) -> Option<Seq> {
-        let kept: VecMap<Seq, View> = records
+        let journalled: VecMap<Seq, View> = records
             .iter()
             .filter_map(|record| match record {
                 Record::Prepared(vote) => Some((vote.seq, vote.view)),
@@ -125,7 +132,9 @@ impl WaterMarks {
             })
             .collect();
         let mut above = prepared.range(stable + 1..);
-        let lost = above.find(|(seq, (view, _))| kept.get(seq).is_none_or(|kept| kept < view));
+        let lost = above.find(|(seq, (view, _))| {
+            journalled.get(seq).is_none_or(|journalled| journalled < view)
+        });
         lost.map(|(seq, _)| *seq)
     }
 }
@@ -133,11 +142,13 @@ impl WaterMarks {
 impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
     const PROPERTIES: &'static [&'static str] = &[WATER_MARKS.name];
 
+    /// Checks the replica's log against its water marks, and each rewritten journal against what it had prepared.
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
         let Some(replica) = nodes.process(step.machine) else { return Ok(()) };
         let low = replica.stable();
         let high = replica.high_water_mark();
-        let prepared = self.0.of(nodes, step.machine);
+
+        // The log must lie between the water marks.
         let outside = replica.logged().filter(|(first, last)| *first <= low || *last > high);
         let mut wrong = outside.map(|(first, last)| {
             format!(
@@ -146,10 +157,14 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
                 step.node
             )
         });
+
+        // Follow what the replica has prepared. After a restart, only its disk counts.
+        let prepared = self.0.of(nodes, step.machine);
         if let Cause::Boot = step.cause {
             *prepared =
                 replica.prepared().map(|vote| (vote.seq, (vote.view, vote.digest))).collect();
         }
+
         let effects = if step.kinds.any_of(Kinds::WRITES) { step.effects } else { &[] };
         for effect in effects {
             match effect {
@@ -157,6 +172,8 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
                     let Vote { view, seq, digest } = *vote;
                     prepared.insert(seq, (view, digest));
                 }
+
+                // A new journal may drop only the batches up to its stable checkpoint.
                 Effect::Rewrite { records, .. } => {
                     let stable = stable(records);
                     let lost = Self::lost(prepared, stable, records);
@@ -168,6 +185,7 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
                 _ => {}
             }
         }
+
         wrong.map_or(Ok(()), |why| Err(WATER_MARKS.violation(why)))
     }
 }

@@ -50,121 +50,107 @@ fn primary<S: Service>(view: View, turn: &Turn<'_, S>) -> NodeId {
 }
 
 impl Duties {
+    /// Checks one step of a replica against the rules of the normal case, and then those of view changes.
     fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let replica = turn.node;
-        let leads = primary(replica.view, turn) == turn.me;
+        let leader = primary(replica.view, turn);
+        let leads = leader == turn.me;
         let installs = matches!(turn.cause, Cause::Message { message: Message::State(_), .. });
+
+        // The replica must react to the event that caused the step.
+        let has_new_request = replica.waiting.queue.len() > self.waiting;
         match *turn.cause {
             Cause::Boot => return must("time its status checks", turn.awaits(Timer::Status)),
             Cause::Message { from, message } => self.receive(from, message, turn)?,
             Cause::Timer(Timer::Status) => self.check_status(turn)?,
-            Cause::Request(_)
-                if replica.active && !leads && replica.waiting.queue.len() > self.waiting =>
-            {
-                must(
-                    "forward the request",
-                    turn.sends(primary(replica.view, turn), &|it| {
-                        matches!(it, Message::Request(_))
-                    }),
-                )?;
+            Cause::Request(_) if replica.active && !leads && has_new_request => {
+                let forwards = turn.sends(leader, &|sent| matches!(sent, Message::Request(_)));
+                must("forward the request", forwards)?;
             }
             _ => {}
         }
+
+        // What it writes must be on disk first, and must then reach the others.
         must("sync before it sent a message", turn.forces(&|_| true))?;
-        for record in turn.records() {
-            match *record {
-                Record::PrePrepared { vote, .. } => {
-                    must(
-                        "send PREPARE",
-                        leads || turn.broadcasts(&|it| *it == Message::Prepare(vote)),
-                    )?;
-                    count_votes(vote, turn)?;
-                }
-                Record::Prepared(vote) => {
-                    must("send COMMIT", turn.broadcasts(&|it| *it == Message::Commit(vote)))?
-                }
-                Record::Checkpoint(ref snapshot) if !installs => {
-                    must(
-                        "send CHECKPOINT",
-                        turn.broadcasts(&|it| matches!(it, Message::Checkpoint { .. })),
-                    )?;
-                    stabilise(snapshot.seq, turn)?;
-                }
-                _ => {}
-            }
+        announce_records(leads, installs, turn)?;
+
+        // A primary whose state has changed may have room for more batches.
+        if leads && replica.active && !installs && self.differs_from(replica) {
+            propose(turn)?;
         }
-        let now = (
-            replica.view,
-            replica.active,
-            replica.executed,
-            replica.stable(),
-            replica.waiting.queue.len(),
-        );
-        if leads
-            && replica.active
-            && !installs
-            && now != (self.view, self.active, self.executed, self.stable, self.waiting)
-        {
-            let has_room = replica.next
-                <= replica.high_water_mark().min(replica.executed + replica.config.in_flight);
-            let mut waiting = replica.waiting.queue.values();
-            must(
-                "propose a request that waits",
-                !has_room
-                    || waiting.all(|it| replica.waiting.proposed.contains(&it.sealed.request.id)),
-            )?;
-        }
+
+        // Execution answers the clients, and goes on as far as it can.
         if replica.executed > self.executed {
             must("answer the clients", replica.config.tentative || turn.replies_to_executed())?;
             execute(turn)?;
         }
+
         views::check(self, turn)
     }
 
+    /// Whether the step has changed the replica's view, its progress or its number of waiting requests.
+    fn differs_from<S: Service>(&self, replica: &Pbft<S>) -> bool {
+        (replica.view, replica.active) != (self.view, self.active)
+            || (replica.executed, replica.stable()) != (self.executed, self.stable)
+            || replica.waiting.queue.len() != self.waiting
+    }
+
+    /// Checks how a replica reacts to a message of the normal case.
     fn receive<S: Service>(&self, from: NodeId, message: &Message<S>, turn: &Turn<'_, S>) -> Due {
         let replica = turn.node;
         let is_in_window =
             |seq: Seq| seq > replica.stable() && seq <= self.stable + replica.config.log_size;
+
         match *message {
             Message::PrePrepare(ref proposal) => {
                 pre_prepare(from, proposal, is_in_window(proposal.seq), turn)
             }
+
             Message::Prepare(vote) | Message::Commit(vote) if is_in_window(vote.seq) => {
                 let is_commit = matches!(message, Message::Commit(_));
-                let votes = replica
-                    .log
-                    .get(&vote.seq)
-                    .map(|it| if is_commit { &it.commits } else { &it.prepares });
-                let is_kept = votes
-                    .and_then(|all| all.get(&from))
-                    .is_some_and(|(view, _)| *view >= vote.view);
+                let slot = replica.log.get(&vote.seq);
+                let votes = slot.map(|slot| if is_commit { &slot.commits } else { &slot.prepares });
+                let stored = votes.and_then(|votes| votes.get(&from));
+                let is_kept = stored.is_some_and(|(view, _)| *view >= vote.view);
+
+                // Only the PREPARE of a primary may be ignored.
                 must("keep the vote", is_kept || !is_commit && from == primary(vote.view, turn))?;
                 count_votes(vote, turn)
             }
+
+            // These messages may complete something for which the replica has waited.
             Message::Committed(vote) => count_votes(vote, turn),
             Message::Batch(_) => execute(turn),
             Message::Checkpoint { seq, .. } => stabilise(seq, turn),
+
+            // A replica gives the others what they ask for, if it has it.
             Message::FetchBatch(digest) if replica.batches.contains_key(&digest) => {
-                must("send the batch", turn.sends(from, &|it| matches!(it, Message::Batch(_))))
+                must("send the batch", turn.sends(from, &|sent| matches!(sent, Message::Batch(_))))
             }
             Message::FetchState(seq) if replica.state_after(seq).is_some() => {
-                must("send the state", turn.sends(from, &|it| matches!(it, Message::State(_))))
+                must("send the state", turn.sends(from, &|sent| matches!(sent, Message::State(_))))
             }
+
+            // A fetched state replaces the execution of the requests in it.
             Message::State(ref state) if replica.executed > self.executed => {
-                let mut waiting = replica.waiting.queue.values().map(|it| it.sealed.request.id);
+                let mut waiting =
+                    replica.waiting.queue.values().map(|awaited| awaited.sealed.request.id);
                 must(
                     "stop waiting for the requests in the state",
                     waiting.all(|id| state.sessions.find(id) == Known::New),
                 )
             }
+
             Message::Status(status) => help(from, status, turn),
             _ => Ok(()),
         }
     }
 
+    /// A replica that waits for something, and has not moved since its last status check, must ask for help.
     fn check_status<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let replica = turn.node;
         must("time its status checks", turn.keeps(Timer::Status, true, replica.config.status))?;
+
         let waits = !self.active
             || self.waiting > 0
             || replica.logged().is_some_and(|(_, last)| last > self.executed);
@@ -172,18 +158,65 @@ impl Duties {
         if std::mem::replace(&mut self.checked, now) != now || !waits {
             return Ok(());
         }
-        must("report that it is stuck", turn.broadcasts(&|it| matches!(it, Message::Status(_))))?;
+
+        must(
+            "report that it is stuck",
+            turn.broadcasts(&|sent| matches!(sent, Message::Status(_))),
+        )?;
+
+        // In a view change, it also repeats its own part.
         if self.active {
             return Ok(());
         }
         must(
             "send VIEW-CHANGE again",
-            turn.broadcasts(&|it| matches!(it, Message::ViewChange(_))),
+            turn.broadcasts(&|sent| matches!(sent, Message::ViewChange(_))),
         )?;
         views::acknowledge(turn)
     }
 }
 
+/// Each vote or checkpoint that a replica writes to disk must be sent to the others, and be counted by itself.
+fn announce_records<S: Service>(leads: bool, installs: bool, turn: &Turn<'_, S>) -> Due {
+    for record in turn.records() {
+        match *record {
+            Record::PrePrepared { vote, .. } => {
+                let is_prepare = |sent: &Message<S>| *sent == Message::Prepare(vote);
+                must("send PREPARE", leads || turn.broadcasts(&is_prepare))?;
+                count_votes(vote, turn)?;
+            }
+
+            Record::Prepared(vote) => {
+                must("send COMMIT", turn.broadcasts(&|sent| *sent == Message::Commit(vote)))?
+            }
+
+            // A fetched state needs no report.
+            Record::Checkpoint(ref snapshot) if !installs => {
+                let reports = turn.broadcasts(&|sent| matches!(sent, Message::Checkpoint { .. }));
+                must("send CHECKPOINT", reports)?;
+                stabilise(snapshot.seq, turn)?;
+            }
+
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// A primary must propose all waiting requests, unless it has no sequence number left that it may use.
+fn propose<S: Service>(turn: &Turn<'_, S>) -> Due {
+    let replica = turn.node;
+    let limit = replica.high_water_mark().min(replica.executed + replica.config.in_flight);
+    let has_room = replica.next <= limit;
+
+    let mut waiting = replica.waiting.queue.values().map(|awaited| awaited.sealed.request.id);
+    must(
+        "propose a request that waits",
+        !has_room || waiting.all(|id| replica.waiting.proposed.contains(&id)),
+    )
+}
+
+/// A backup must keep a valid proposal of its primary, and ignore any other.
 fn pre_prepare<S: Service>(
     from: NodeId,
     proposal: &PrePrepare<S>,
@@ -192,6 +225,7 @@ fn pre_prepare<S: Service>(
 ) -> Due {
     let replica = turn.node;
     let PrePrepare { view, seq, digest, .. } = proposal;
+
     let fits_view = replica.began.as_ref().is_none_or(|new| {
         *seq > new.start.0 + new.chosen.len() as u64 || new.chosen.contains(&(*seq, *digest))
     });
@@ -201,29 +235,37 @@ fn pre_prepare<S: Service>(
             turn.records().next().is_none(),
         );
     }
+
     let is_kept =
         replica.log.get(seq).is_some_and(|slot| slot.accepted.is_some() || slot.unproven.is_some());
     must("accept the proposal", is_kept || !is_in_window || Digest::of(&proposal.batch) != *digest)
 }
 
+/// A replica must prepare and commit a batch exactly when it has enough votes for it.
 fn count_votes<S: Service>(Vote { view, seq, digest }: Vote, turn: &Turn<'_, S>) -> Due {
     let Some(slot) = turn.node.log.get(&seq) else { return Ok(()) };
-    let same = |votes: &Votes| votes.values().filter(|it| **it == (view, digest)).count();
+    let same = |votes: &Votes| votes.values().filter(|vote| **vote == (view, digest)).count();
     // A vote of a later view may have replaced one that was counted.
-    let at_most = |votes: &Votes| same(votes) + votes.values().filter(|it| it.0 > view).count();
+    let at_most = |votes: &Votes| same(votes) + votes.values().filter(|(of, _)| *of > view).count();
+
+    // An accepted batch is prepared when the backups form a quorum with the primary.
     if view == turn.node.view && slot.accepted == Some(digest) {
         let needed = quorum(turn) - 1;
         let has = same(&slot.prepares);
         let is_agreed = has >= needed;
         must("prepare a batch to which a quorum has agreed", slot.prepared || !is_agreed)?;
-        let prepares =
-            turn.records().any(|it| matches!(it, Record::Prepared(vote) if vote.seq == seq));
+
+        let prepares = turn
+            .records()
+            .any(|record| matches!(record, Record::Prepared(vote) if vote.seq == seq));
         turn.expects(
             "wait for the PREPARE messages of a quorum",
             is_agreed || !prepares,
             format_args!("{needed} PREPARE messages for {seq}; it has {has}"),
         )?;
     }
+
+    // A batch is committed with the COMMIT messages of a quorum, or when `f + 1` replicas report it as committed.
     match slot.committed {
         None => must(
             "commit the batch",
@@ -255,38 +297,50 @@ fn stabilise<S: Service>(seq: Seq, turn: &Turn<'_, S>) -> Due {
     let Some(own) = turn.node.state_after(seq).filter(|_| seq > turn.node.stable()) else {
         return Ok(());
     };
-    let same = turn.node.checkpoints.said.values().filter(|it| it.get(&seq) == Some(&own)).count();
+    let same = turn
+        .node
+        .checkpoints
+        .said
+        .values()
+        .filter(|reports| reports.get(&seq) == Some(&own))
+        .count();
     must("make a checkpoint stable that a quorum has reported", same < quorum(turn))
 }
 
-/// TOCS, section 5.2.
+/// A replica must send another one what it lacks according to its status (TOCS, section 5.2).
 fn help<S: Service>(to: NodeId, status: Status, turn: &Turn<'_, S>) -> Due {
     let replica = turn.node;
-    let sends = |is_it: fn(&Message<S>) -> bool| turn.sends(to, &is_it);
+    let sends = |is_wanted: fn(&Message<S>) -> bool| turn.sends(to, &is_wanted);
+
+    // The other replica may lack a checkpoint.
     let has_newer = replica.checkpoints.own.keys().any(|seq| *seq > status.stable);
     must(
         "report its checkpoints",
-        !has_newer || sends(|it| matches!(it, Message::Checkpoint { .. })),
+        !has_newer || sends(|sent| matches!(sent, Message::Checkpoint { .. })),
     )?;
+
+    // It may not have entered this view yet.
     if (status.view, status.active) < (replica.view, true) {
         must(
             "send VIEW-CHANGE again",
-            replica.change.is_none() || sends(|it| matches!(it, Message::ViewChange(_))),
+            replica.change.is_none() || sends(|sent| matches!(sent, Message::ViewChange(_))),
         )?;
         let has_begun =
             replica.active && replica.began.is_some() && primary(replica.view, turn) == turn.me;
-        must("send NEW-VIEW again", !has_begun || sends(|it| matches!(it, Message::NewView(_))))?;
+        must(
+            "send NEW-VIEW again",
+            !has_begun || sends(|sent| matches!(sent, Message::NewView(_))),
+        )?;
     }
-    let Some(slot) = replica
-        .log
-        .get(&(status.executed.min(status.prepared) + 1))
-        .filter(|it| it.accepted.is_some())
-    else {
+
+    // It may lack the votes for the first sequence number that it has not finished.
+    let next = status.executed.min(status.prepared) + 1;
+    let Some(slot) = replica.log.get(&next).filter(|slot| slot.accepted.is_some()) else {
         return Ok(());
     };
     must(
         "repeat its vote",
-        sends(|it| matches!(it, Message::PrePrepare(_) | Message::Prepare(_))),
+        sends(|sent| matches!(sent, Message::PrePrepare(_) | Message::Prepare(_))),
     )?;
-    must("repeat COMMIT", !slot.prepared || sends(|it| matches!(it, Message::Commit(_))))
+    must("repeat COMMIT", !slot.prepared || sends(|sent| matches!(sent, Message::Commit(_))))
 }

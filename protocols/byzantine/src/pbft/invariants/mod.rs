@@ -49,8 +49,8 @@ impl<K, V> Default for Ghost<K, V> {
 
 impl<K: Ord + Copy, V: Copy> Ghost<K, V> {
     /// The first value for a key. If there is none, records this one.
-    fn first(&mut self, key: K, said: V) -> V {
-        let first = *self.0.entry(key).or_insert(said);
+    fn first(&mut self, key: K, value: V) -> V {
+        let first = *self.0.entry(key).or_insert(value);
         if self.0.len() > REMEMBERED {
             self.0.pop_first();
         }

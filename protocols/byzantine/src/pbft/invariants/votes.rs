@@ -10,17 +10,17 @@ use sim_core::{Authentication, Cause, Effect, Invariant, NodeId, Nodes, Service,
 /// S9: an honest replica votes for one batch per sequence number and view, and never in a view that it left.
 /// This also holds after a crash, so a vote must be on disk before it is sent.
 #[derive(Clone, Debug, Default)]
-pub struct OneVote(PerMachine<Said>);
+pub struct OneVote(PerMachine<CastVotes>);
 
 /// The votes of a replica.
 #[derive(Clone, Debug, Default)]
-struct Said {
+struct CastVotes {
     votes: Ghost<(Seq, View), Digest>,
     /// The highest view that it has moved to.
     left_for: View,
 }
 
-impl Said {
+impl CastVotes {
     fn wrong(&mut self, vote: Vote) -> Option<String> {
         let Vote { view, seq, digest } = vote;
         if view < self.left_for {
@@ -43,23 +43,24 @@ impl<S: Service> Invariant<Pbft<S>> for OneVote {
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS);
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
-        let said = self.0.of(nodes, step.machine);
+        let cast = self.0.of(nodes, step.machine);
         for effect in step.effects {
             let Effect::Send { message, .. } = effect else { continue };
             let wrong = unwritten(nodes, step, message).or_else(|| match message {
                 Message::ViewChange(change) => {
-                    said.left_for = said.left_for.max(change.content.view);
+                    cast.left_for = cast.left_for.max(change.content.view);
                     None
                 }
-                Message::Prepare(vote) | Message::Commit(vote) => said.wrong(*vote),
+                Message::Prepare(vote) | Message::Commit(vote) => cast.wrong(*vote),
                 Message::PrePrepare(proposal) => {
                     let view = proposal.view;
                     let seq = proposal.seq;
                     let digest = proposal.digest;
-                    said.wrong(Vote { view, seq, digest })
+                    cast.wrong(Vote { view, seq, digest })
                 }
                 _ => None,
             });
+
             if let Some(wrong) = wrong {
                 let why = format!("{} {wrong}", step.node);
                 return Err(ONE_VOTE.violation(why));
@@ -76,14 +77,16 @@ fn unwritten<S: Service>(
     step: &Step<'_, Pbft<S>>,
     message: &Message<S>,
 ) -> Option<String> {
-    let (vote, what) = match message {
+    let (vote, verb) = match message {
         Message::Prepare(vote) => (vote, "agreed to"),
         Message::Commit(vote) => (vote, "reported as prepared"),
         _ => return None,
     };
+
     if vote.seq <= nodes.process(step.machine)?.stable() {
         return None;
     }
+
     // The journal contains the last view in which each batch was pre-prepared, and the last prepared batch at
     // each sequence number.
     let same = |known: &Vote| {
@@ -97,8 +100,9 @@ fn unwritten<S: Service>(
         }
         _ => false,
     };
+
     let is_known = nodes.durable(step.machine).rev().any(knows);
-    (!is_known).then(|| format!("{what} {vote:?} before this was on its disk"))
+    (!is_known).then(|| format!("{verb} {vote:?} before this was on its disk"))
 }
 
 /// A reader for which every client's code is valid. Codes can be invalid only for the nodes 0 to 63.
@@ -113,16 +117,21 @@ impl<S: Service> Invariant<Pbft<S>> for Validity {
     const PROPERTIES: &'static [&'static str] = &[VALIDITY.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES);
 
+    /// Checks each batch that the replica writes to disk as pre-prepared.
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
+        // Compute a digest again only where the batch may not match it.
         let is_doubtful = match &step.cause {
             Cause::Message { message: Message::Batch(_), .. } => true,
             Cause::Message { from, .. } => nodes.is_liar(from.0),
             _ => false,
         };
+
         for effect in step.effects {
             let Effect::Append { record: Record::PrePrepared { vote, batch }, .. } = effect else {
                 continue;
             };
+
+            // The batch must have the digest for which the replica votes.
             if is_doubtful && Digest::of(batch) != vote.digest {
                 let why = format!(
                     "{} accepted a batch at {} under the digest of another batch, {:?}",
@@ -130,11 +139,13 @@ impl<S: Service> Invariant<Pbft<S>> for Validity {
                 );
                 return Err(VALIDITY.violation(why));
             }
-            let asked = |sealed: &&super::super::message::SealedRequest<S>| {
+
+            // Each request must carry the seal of its client.
+            let is_from_client = |sealed: &&super::super::message::SealedRequest<S>| {
                 let client = sealed.request.id.client;
                 sealed.seal.convinces(ANYBODY, Authentication::Macs, client, &sealed.request)
             };
-            if let Some(invented) = batch.iter().find(|sealed| !asked(sealed)) {
+            if let Some(invented) = batch.iter().find(|sealed| !is_from_client(sealed)) {
                 let why = format!(
                     "{} accepted {invented:?} at {}, which the client had not sent",
                     step.node, vote.seq

@@ -25,7 +25,10 @@ pub fn sagas<S: Sagas>(live: &Saga<S>, restarted: &Saga<S>) -> bool {
         (Some(a), Some(b)) => {
             frees_the_same
                 && a.open == b.open
-                && a.sagas.values().map(|it| it.stage).eq(b.sagas.values().map(|it| it.stage))
+                && a.sagas
+                    .values()
+                    .map(|progress| progress.stage)
+                    .eq(b.sagas.values().map(|progress| progress.stage))
         }
         _ => {
             let a = &live.origin;
@@ -33,7 +36,10 @@ pub fn sagas<S: Sagas>(live: &Saga<S>, restarted: &Saga<S>) -> bool {
             frees_the_same
                 && live.store == restarted.store
                 && a.open == b.open
-                && a.sagas.values().map(|it| it.outcome).eq(b.sagas.values().map(|it| it.outcome))
+                && a.sagas
+                    .values()
+                    .map(|begun| begun.outcome)
+                    .eq(b.sagas.values().map(|begun| begun.outcome))
         }
     }
 }

@@ -168,10 +168,12 @@ impl<S: Sagas> SagaHistories<S> {
         judge: impl FnOnce(&SagaHistory),
     ) -> bool {
         let Some(saga) = saga_of(fact) else { return false };
+
         // A service that sends too early lets a step be done before the beginning is on disk.
         if matches!(fact, Fact::Begins { .. } | Fact::Does { .. }) && !self.by.contains_key(&saga) {
             self.begin(nodes, step, saga);
         }
+
         let Some(history) = self.by.get_mut(&saga) else { return false };
         if let Fact::Begins { .. } = fact {
             if !history.is_coordinated_by(step.node) {
@@ -179,9 +181,11 @@ impl<S: Sagas> SagaHistories<S> {
             }
             return false;
         }
+
         if history.knows(step.node, fact) {
             return false;
         }
+
         judge(history);
         let was_open = history.ended.is_none();
         history.take(step.node, fact, step.at);

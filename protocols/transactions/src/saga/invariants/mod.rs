@@ -54,6 +54,7 @@ pub struct Invariants<S: Sagas, V = <S as Sagas>::Views> {
 }
 
 impl<S: Sagas> Invariants<S> {
+    /// Adds one effect of a step to the histories, and checks it.
     fn see(
         &mut self,
         nodes: &Nodes<Saga<S>>,
@@ -63,16 +64,20 @@ impl<S: Sagas> Invariants<S> {
     ) {
         let histories = &mut self.histories;
         let node = step.node;
+
+        // The rules for a single saga judge a fact before it enters the history. A restart repeats old facts.
         let is_new = match effect {
             Effect::Claim(Claim { fact, .. }) => histories
                 .see(nodes, step, fact, |history| rules::judge(history, node, fact, report)),
             _ => false,
         };
+
         let mut judge = |property: Property, result: Result<(), String>| {
             if let Err(why) = result {
                 report(property.violation(why));
             }
         };
+
         match effect {
             Effect::Claim(Claim { fact, .. }) => {
                 self.messages.claim(nodes, step, fact, is_new);
@@ -81,6 +86,8 @@ impl<S: Sagas> Invariants<S> {
                     judge(MARKS_EXCLUDE, self.marks.see(histories, process, node, fact));
                 }
             }
+
+            // What a client or another node is told must match the history.
             Effect::Reply { id, answer: Answer::Done(reply) } => {
                 if let Some(completed) = S::tells(reply) {
                     judge(
@@ -128,11 +135,13 @@ impl<S: Sagas> Safety<Saga<S>> for Invariants<S> {
         report: &mut impl FnMut(Violation),
     ) {
         let report = &mut |violation: Violation| {
-            if !is_weak(nodes) || OF_SOUND_DESIGNS.iter().all(|one| one.name != violation.property)
+            if !is_weak(nodes)
+                || OF_SOUND_DESIGNS.iter().all(|property| property.name != violation.property)
             {
                 report(violation);
             }
         };
+
         self.histories.hear(step);
         self.messages.hear(step);
         for effect in step.effects {
@@ -177,12 +186,14 @@ pub fn unfinished<S: Sagas>(
 ) -> Vec<(&'static str, String)> {
     let histories = &safety.histories;
     let saga = histories.unended(before).map(|history| {
-        let done = history.each().rev().find(|step| S::IS_LISTED && history.is_effective(*step));
-        let done = done
+        let still_done =
+            history.each().rev().find(|step| S::IS_LISTED && history.is_effective(*step));
+        let still_done = still_done
             .map(|step| format!(", and {} was still done", history.step(step)))
             .unwrap_or_default();
-        format!("saga {} had not ended{done}", history.name())
+        format!("saga {} had not ended{still_done}", history.name())
     });
+
     let event = safety.messages.open(before).filter(|_| !is_weak(nodes));
     let mark = nodes.live().find_map(|(machine, process)| {
         let is_over = |saga: &super::SagaId| {
@@ -195,6 +206,7 @@ pub fn unfinished<S: Sagas>(
             nodes.identity(machine)
         ))
     });
+
     let found = [(SAGAS_END, saga), (OUTBOX_DRAINS, event), (LOCKS_RELEASED, mark)];
-    found.into_iter().filter_map(|(property, what)| Some((property.name, what?))).collect()
+    found.into_iter().filter_map(|(property, why)| Some((property.name, why?))).collect()
 }

@@ -51,6 +51,8 @@ impl Conservation {
                 *claimed = local.max(*claimed);
             }
         }
+
+        // The amounts need to add up only when the last open saga has ended.
         if !ends || !histories.is_at_rest() {
             return Ok(());
         }

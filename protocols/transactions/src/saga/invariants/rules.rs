@@ -40,6 +40,7 @@ impl Rule for Atomicity {
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
         match (*fact, history.ended) {
+            // At its end, a saga has done all its steps, or has undone all that need it.
             (Fact::Concludes { commits: true, .. }, _) => {
                 match history.each().find(|step| !history.is_effective(*step)) {
                     Some(step) => Err(format!(
@@ -58,6 +59,8 @@ impl Rule for Atomicity {
                     None => Ok(()),
                 }
             }
+
+            // After its end, nothing changes.
             (Fact::Does { step, .. }, Some(_)) => Err(format!(
                 "{node} did {} of saga {name}, which had already ended",
                 history.step(step)
@@ -123,6 +126,7 @@ impl Rule for ReverseOrder {
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
         match *fact {
+            // A step needs the one before it to be in effect.
             Fact::Does { step, .. } if step > 1 && !history.is_effective(step - 1) => {
                 let before = step - 1;
                 Err(match history.was_undone(before) {
@@ -134,6 +138,8 @@ impl Rule for ReverseOrder {
                     ),
                 })
             }
+
+            // A compensation needs all later steps to be undone.
             Fact::Undoes { step, .. } => {
                 let later = history
                     .each()

@@ -24,18 +24,22 @@ impl TruthfulOutcomes {
         saga: u64,
         completed: bool,
     ) -> Result<(), String> {
+        // A repeated answer must be the same.
         if *self.reported.entry(saga).or_insert(completed) != completed {
-            let [one, other] = [!completed, completed].map(words);
+            let [first, second] = [!completed, completed].map(words);
             return Err(format!(
-                "a client received two outcomes for its saga: first {one}, then {other}"
+                "a client received two outcomes for its saga: first {first}, then {second}"
             ));
         }
+
         let Some(history) = histories.get(saga) else {
             if histories.is_no_saga(saga) {
                 return Ok(());
             }
             return Err("a client received an outcome for a saga that never started".to_owned());
         };
+
+        // The outcome must match both the saga's end and the state of its steps.
         let as_reported =
             |history: &SagaHistory| history.ended.is_some_and(|(how, _)| how == completed);
         let steps_agree = history.each().all(|step| {

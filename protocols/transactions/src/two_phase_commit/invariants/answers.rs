@@ -40,6 +40,7 @@ impl Invariant<TwoPhaseCommit> for Presumption {
     const PROPERTIES: &'static [&'static str] = &[PRESUMPTION.name];
 
     fn check(&mut self, _: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        // Follow which participants are in doubt.
         for fact in step.facts() {
             match *fact {
                 Fact::Votes { transaction, yes: true } => {
@@ -51,6 +52,8 @@ impl Invariant<TwoPhaseCommit> for Presumption {
                 _ => {}
             }
         }
+
+        // Check each outcome that is sent to one of them.
         for effect in step.effects {
             let Effect::Send { to: Target::One(to), message } = effect else { continue };
             match *message {
@@ -106,10 +109,12 @@ impl ToldTheTruth {
         let Some((id, changes)) = *self.works.of(tx) else { return Ok(()) };
         let fate = self.requests.entry(id).or_default();
         fate.committed = true;
+
         if !changes {
             // Reading again changes nothing.
             return Ok(());
         }
+
         if fate.denied {
             let why = format!(
                 "transaction {tx:?} committed for request {id}, whose client had already received \
@@ -117,6 +122,7 @@ impl ToldTheTruth {
             );
             return Err(TOLD_THE_TRUTH.violation(why));
         }
+
         match fate.done.replace(tx) {
             Some(other) if other != tx => {
                 let why = format!(
@@ -158,7 +164,9 @@ impl ToldTheTruth {
         }
     }
 
+    /// Checks the answer that a client receives against what has happened to its request.
     fn reply(&mut self, id: RequestId, reply: &BankReply) -> Result<(), Violation> {
+        // A COMMIT record from before a restart counts, even if the coordinator crashed before it reported the commit.
         let life = self.life;
         let recovered = self.requests.get(&id).and_then(|fate| fate.written);
         if let Some((tx, written)) = recovered
@@ -167,10 +175,13 @@ impl ToldTheTruth {
         {
             self.commit(tx)?;
         }
+
         let fate = self.requests.entry(id).or_default();
         let denies = denies(reply);
         fate.denied |= denies;
         fate.confirmed |= !denies;
+
+        // A success needs a commit, and a failure must not follow an execution.
         let why = match (denies, fate.done) {
             (false, _) if fate.committed => return Ok(()),
             (true, Some(tx)) => {
@@ -194,7 +205,9 @@ impl ToldTheTruth {
 impl Invariant<TwoPhaseCommit> for ToldTheTruth {
     const PROPERTIES: &'static [&'static str] = &[TOLD_THE_TRUTH.name, RUNS_ONCE.name];
 
+    /// Follows each request from its work to its commit and its answer.
     fn check(&mut self, _: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        // Participants only report how transactions have ended.
         if step.node != COORDINATOR {
             for fact in step.facts() {
                 if let Fact::Concludes { transaction, commits } = *fact {
@@ -203,12 +216,15 @@ impl Invariant<TwoPhaseCommit> for ToldTheTruth {
             }
             return Ok(());
         }
+
         if let Cause::Boot = step.cause {
             self.life += 1;
         }
+
         let mut found = Ok(());
         for effect in step.effects {
             match effect {
+                // A written COMMIT record may survive a crash.
                 Effect::Append {
                     record: Record::Decision { tx, commits: true, answer, .. },
                     ..
@@ -216,7 +232,11 @@ impl Invariant<TwoPhaseCommit> for ToldTheTruth {
                     let fate = self.requests.entry(answer.id).or_default();
                     fate.written = Some((*tx, self.life));
                 }
-                Effect::Rewrite { records, .. } => records.iter().for_each(|it| self.keep(it)),
+                Effect::Rewrite { records, .. } => {
+                    records.iter().for_each(|record| self.keep(record))
+                }
+
+                // The work shows which request a transaction serves, and whether it changes data.
                 Effect::Send { message: Message::Work { tx, request, steps, .. }, .. } => {
                     let changes = steps.iter().any(Work::writes);
                     let known = self.works.of(*tx).get_or_insert((*request, false));
@@ -224,6 +244,8 @@ impl Invariant<TwoPhaseCommit> for ToldTheTruth {
                     let reads = (!known.1).then_some(*tx);
                     self.requests.entry(*request).or_default().reads = reads;
                 }
+
+                // Commits and answers must agree, whichever comes first.
                 Effect::Claim(claim) => {
                     if let Fact::Concludes { transaction, commits: true } = claim.fact {
                         found = found.and(self.commit(Tx(transaction)));
@@ -268,6 +290,7 @@ impl Invariant<TwoPhaseCommit> for NeverAlone {
         if step.node == COORDINATOR {
             return Ok(());
         }
+
         if let Cause::Message {
             message:
                 Message::Decision { tx, commits } | Message::PeerAnswer { tx, commits: Some(commits) },
@@ -276,6 +299,7 @@ impl Invariant<TwoPhaseCommit> for NeverAlone {
         {
             self.receive(step.node, *tx, *commits);
         }
+
         if !step.kinds.any_of(Kinds::CLAIMS) {
             return Ok(());
         }

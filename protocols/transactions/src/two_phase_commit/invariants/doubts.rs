@@ -58,8 +58,10 @@ impl Invariant<TwoPhaseCommit> for InDoubtLocks {
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let machine = step.machine;
         let Some(TwoPhaseCommit::Participant(node)) = nodes.process(machine) else { return Ok(()) };
+
         for fact in step.facts() {
             match *fact {
+                // A yes vote protects the items in the PREPARED record until the outcome is known.
                 Fact::Votes { transaction, yes: true } => {
                     let tx = Tx(transaction);
                     let log = nodes.durable(machine);
@@ -70,6 +72,8 @@ impl Invariant<TwoPhaseCommit> for InDoubtLocks {
                 Fact::Concludes { transaction, .. } => {
                     self.doubts.remove(&(machine, Tx(transaction)));
                 }
+
+                // No other transaction may get a lock on them.
                 Fact::Acquires { transaction } => {
                     let tx = Tx(transaction);
                     let items = node.locked(tx).into_iter().flatten().map(|(item, _)| item);

@@ -78,6 +78,6 @@ pub fn doubts(live: &TwoPhaseCommit, restarted: &TwoPhaseCommit) -> bool {
     let prepared =
         live.branches.iter().filter(|(_, branch)| matches!(branch.stage, Stage::Prepared { .. }));
     prepared
-        .map(|(tx, it)| (tx, &it.stage))
-        .eq(restarted.branches.iter().map(|(tx, it)| (tx, &it.stage)))
+        .map(|(tx, branch)| (tx, &branch.stage))
+        .eq(restarted.branches.iter().map(|(tx, branch)| (tx, &branch.stage)))
 }

@@ -2,7 +2,7 @@
 
 use super::super::coordinator::{self, Coordinator, Open, Phase};
 use super::super::locks::{Mode, wants};
-use super::super::participant::{Over, Participant, Stage};
+use super::super::participant::{Branch, Over, Participant, Stage};
 use super::super::{COORDINATOR, Message, Record, Timer, TwoPhaseCommit, Tx, Variant, Vote};
 use common::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId, Time, VecMap};
@@ -39,37 +39,22 @@ fn is_timed(timer: Timer, due: Option<Time>, turn: &Turn<'_>) -> bool {
 }
 
 impl Duties {
+    /// Checks one step of the coordinator.
     fn coordinate(&mut self, node: &Coordinator, turn: &Turn<'_>) -> Due {
         let config = &node.options.config;
         let now = turn.now();
         let is_retry = matches!(turn.cause, Cause::Timer(_));
-        for record in turn.records() {
-            if let Record::Decision { answer, .. } | Record::Answered(answer) = record {
-                must("answer the client", turn.replies(answer.id))?;
-            }
-            if let Record::Decision { tx, commits, ref sites, .. } = *record {
-                let has_aborted = match turn.cause {
-                    Cause::Message {
-                        from,
-                        message: Message::Vote { vote: Vote::No { .. }, .. },
-                    } if !commits => Some(from.to_owned()),
-                    _ => None,
-                };
-                must(
-                    "send the decision",
-                    sites
-                        .iter()
-                        .filter(|to| Some(**to) != has_aborted)
-                        .all(|to| turn.sends(*to, &|it| *it == Message::Decision { tx, commits })),
-                )?;
-            }
-        }
+
+        announce_records(turn)?;
+
+        // A transaction that enters a phase, or whose retry is due, needs new messages and a new time limit.
         self.open.retain(|tx, _| node.open.contains_key(tx));
         for (tx, open) in &node.open {
             let before = self.open.get(tx).copied().filter(|(phase, ..)| *phase == open.phase);
             if before.is_none_or(|(.., due)| is_retry && (due <= now || due != open.due)) {
                 let since = before.map_or(now, |(_, since, _)| since);
                 self.open.insert(*tx, (open.phase, since, now + config.retry));
+
                 must("wait for `retry`", open.due == now + config.retry)?;
                 let is_decided = matches!(open.phase, Phase::Decided { .. });
                 must(
@@ -79,19 +64,20 @@ impl Duties {
                 ask(*tx, open, turn)?;
             }
         }
+
         must(
             "time its retries",
-            is_timed(Timer::Retry, self.open.values().map(|it| it.2).min(), turn),
+            is_timed(Timer::Retry, self.open.values().map(|(.., due)| *due).min(), turn),
         )?;
+
         match *turn.cause {
             Cause::Message { from, message } => collect(node, from, message, turn),
             _ => Ok(()),
         }
     }
 
+    /// Checks one step of a participant.
     fn take_part(&mut self, node: &Participant, turn: &Turn<'_>) -> Due {
-        let config = &node.options.config;
-        let now = turn.now();
         if let Cause::Message { from, message } = *turn.cause {
             self.answer(node, from, message, turn)?;
         }
@@ -100,136 +86,198 @@ impl Duties {
         {
             must("remember which transactions are over", node.floor >= checkpoint.floor)?;
         }
+
         self.branches.retain(|tx, _| node.branches.contains_key(tx));
         for (&tx, branch) in &node.branches {
-            let (timer, time) = match branch.stage {
-                Stage::Waiting => (Timer::Lock, config.lock_wait),
-                Stage::Worked { .. } => (Timer::Idle, config.idle),
-                Stage::Prepared { .. } => (Timer::Doubt, config.inquire),
-            };
-            let due = self.branches.get(&tx).filter(|(before, _)| *before == timer).map(|it| it.1);
-            let is_over = match *turn.cause {
-                Cause::Timer(rung) => {
-                    rung == timer && due.is_some_and(|due| due <= now || due != branch.due)
-                }
-                _ => matches!(turn.cause, Cause::Boot),
-            };
-            if due.is_none() || is_over {
-                self.branches.insert(tx, (timer, now + time));
-                must("wait for the time in its options", branch.due == now + time)?;
-            }
-            match &branch.stage {
-                Stage::Prepared { peers, .. } if is_over => {
-                    let asks = |peer: &NodeId| {
-                        *peer == turn.me
-                            || turn.sends(*peer, &|it| *it == Message::PeerInquiry { tx })
-                    };
-                    must(
-                        "ask for the outcome",
-                        turn.sends(COORDINATOR, &|it| *it == Message::Inquiry { tx })
-                            && (!config.cooperative || peers.iter().all(asks)),
-                    )?;
-                }
-                Stage::Prepared { .. } => {}
-                _ if is_over || tx < node.floor => {
-                    return Err("abort a transaction whose time is over");
-                }
-                Stage::Worked { .. } if due.is_none() => {
-                    must(
-                        "report its work",
-                        turn.sends(
-                            COORDINATOR,
-                            &|it| matches!(it, Message::Done { tx: done, .. } if *done == tx),
-                        ),
-                    )?;
-                }
-                Stage::Waiting if turn.touches_timers() => {
-                    must("grant locks that are free", has_rival(node, tx))?
-                }
-                _ => {}
-            }
+            self.follow_branch(node, tx, branch, turn)?;
         }
+
+        // Each timer is set for the first transaction that needs it.
         [Timer::Lock, Timer::Idle, Timer::Doubt].into_iter().try_for_each(|timer| {
-            let due = self.branches.values().filter(|it| it.0 == timer).map(|it| it.1).min();
+            let timed = self.branches.values().filter(|(own, _)| *own == timer);
+            let due = timed.map(|(_, due)| *due).min();
             must("time its open transactions", is_timed(timer, due, turn))
         })
     }
 
-    fn answer(&self, node: &Participant, from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
-        let stage = |tx: Tx| node.branches.get(&tx).map(|branch| &branch.stage);
-        let is_in_doubt = |tx: Tx| matches!(stage(tx), Some(Stage::Prepared { .. }));
-        let has_ended = |tx: Tx| stage(tx).is_none() && node.locked(tx).is_none();
-        let is_barred = |tx: Tx| has_ended(tx) && (tx < node.floor || node.over.contains_key(&tx));
-        match *message {
-            Message::Work { tx, .. } if tx >= node.floor => {
-                let is_due = matches!(
-                    (stage(tx), node.over.get(&tx)),
-                    (Some(Stage::Worked { .. }), _) | (None, None | Some(Over::Refused))
-                );
+    /// Checks what a participant does for one open transaction when it enters a stage, or when its time is over.
+    fn follow_branch(
+        &mut self,
+        node: &Participant,
+        tx: Tx,
+        branch: &Branch,
+        turn: &Turn<'_>,
+    ) -> Due {
+        let config = &node.options.config;
+        let now = turn.now();
+
+        // Each stage has its own time limit. `due` is `None` if the stage is new.
+        let (timer, time) = match branch.stage {
+            Stage::Waiting => (Timer::Lock, config.lock_wait),
+            Stage::Worked { .. } => (Timer::Idle, config.idle),
+            Stage::Prepared { .. } => (Timer::Doubt, config.inquire),
+        };
+        let due =
+            self.branches.get(&tx).filter(|(before, _)| *before == timer).map(|(_, due)| *due);
+        let is_over = match *turn.cause {
+            Cause::Timer(rung) => {
+                rung == timer && due.is_some_and(|due| due <= now || due != branch.due)
+            }
+            _ => matches!(turn.cause, Cause::Boot),
+        };
+        if due.is_none() || is_over {
+            self.branches.insert(tx, (timer, now + time));
+            must("wait for the time in its options", branch.due == now + time)?;
+        }
+
+        match &branch.stage {
+            // A participant in doubt may only ask.
+            Stage::Prepared { peers, .. } if is_over => {
+                let asks = |peer: &NodeId| {
+                    *peer == turn.me
+                        || turn.sends(*peer, &|sent| *sent == Message::PeerInquiry { tx })
+                };
                 must(
-                    "answer",
-                    !is_due
-                        || turn.sends(from, &|it| {
-                            matches!(it, Message::Done { .. } | Message::Failed { .. })
-                        }),
+                    "ask for the outcome",
+                    turn.sends(COORDINATOR, &|sent| *sent == Message::Inquiry { tx })
+                        && (!config.cooperative || peers.iter().all(asks)),
                 )
             }
-            Message::Prepare { tx, life, .. } => {
-                let is_late =
-                    tx < node.floor || matches!(node.over.get(&tx), Some(Over::Concluded { .. }));
-                let is_lost = life != node.life
-                    && self.branches.get(&tx).is_some_and(|it| it.0 != Timer::Doubt);
-                let is_right = |it: &_| match it {
-                    Message::Vote { vote: Vote::Yes, .. } => is_in_doubt(tx) && !is_lost,
-                    Message::Vote { vote, .. } => {
-                        is_barred(tx) && (*vote != Vote::ReadOnly || !is_lost)
-                    }
-                    _ => false,
-                };
-                let vote = match (is_lost, is_in_doubt(tx)) {
-                    (true, _) => "no, because it has restarted since it did the work",
-                    (false, true) => "yes, because it has prepared the transaction",
-                    (false, false) => {
-                        "no or read-only, after it has ended the transaction for good"
-                    }
-                };
-                let votes = is_late || turn.sends(from, &is_right);
-                turn.expects("vote as its state says", votes, format_args!("the vote {vote}"))
+            Stage::Prepared { .. } => Ok(()),
+
+            // Before its vote, it must make progress or give up.
+            _ if is_over || tx < node.floor => Err("abort a transaction whose time is over"),
+            Stage::Worked { .. } if due.is_none() => {
+                let is_report =
+                    |sent: &_| matches!(sent, Message::Done { tx: of, .. } if *of == tx);
+                must("report its work", turn.sends(COORDINATOR, &is_report))
             }
-            Message::Rollback { tx } => must("abort for good", is_in_doubt(tx) || is_barred(tx)),
+            Stage::Waiting if turn.touches_timers() => {
+                must("grant locks that are free", has_rival(node, tx))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Checks how a participant reacts to a message.
+    fn answer(&self, node: &Participant, from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
+        match *message {
+            // Work needs an answer if it is done or has failed.
+            Message::Work { tx, .. } if tx >= node.floor => {
+                let is_due = matches!(
+                    (stage(node, tx), node.over.get(&tx)),
+                    (Some(Stage::Worked { .. }), _) | (None, None | Some(Over::Refused))
+                );
+                let is_answer =
+                    |sent: &_| matches!(sent, Message::Done { .. } | Message::Failed { .. });
+                must("answer", !is_due || turn.sends(from, &is_answer))
+            }
+
+            Message::Prepare { tx, life, .. } => self.vote(node, from, tx, life, turn),
+            Message::Rollback { tx } => {
+                must("abort for good", is_in_doubt(node, tx) || is_barred(node, tx))
+            }
+
+            // A decision ends the doubt, and needs an acknowledgement unless it is the presumed one.
             Message::Decision { tx, commits } => {
-                must(
-                    "follow the decision",
-                    if commits { !is_in_doubt(tx) } else { is_barred(tx) },
-                )?;
+                let follows = if commits { !is_in_doubt(node, tx) } else { is_barred(node, tx) };
+                must("follow the decision", follows)?;
+
                 let presumed =
                     if commits { Variant::PresumedCommit } else { Variant::PresumedAbort };
                 must(
                     "acknowledge",
                     node.options.config.variant == presumed
-                        || turn.sends(from, &|it| *it == Message::Ack { tx }),
+                        || turn.sends(from, &|sent| *sent == Message::Ack { tx }),
                 )
             }
-            Message::PeerInquiry { tx } => {
-                let commits = match node.over.get(&tx).filter(|_| !is_in_doubt(tx)) {
-                    Some(Over::Concluded { commits }) => Some(*commits),
-                    Some(Over::Refused) => Some(false),
-                    Some(Over::ReadOnly) | None => None,
-                };
-                let is_bound = is_in_doubt(tx) || is_barred(tx);
-                turn.expects(
-                    "report what it knows",
-                    is_bound,
-                    format_args!("it is in doubt about {tx:?}, or ends it for good"),
-                )?;
-                turn.must_send("report what it knows", from, &Message::PeerAnswer { tx, commits })
-            }
+
+            // Cooperative termination.
+            Message::PeerInquiry { tx } => answer_peer(node, from, tx, turn),
             Message::PeerAnswer { tx, commits: Some(_) } => {
-                must("follow the decision", !is_in_doubt(tx))
+                must("follow the decision", !is_in_doubt(node, tx))
             }
             _ => Ok(()),
         }
     }
+
+    /// Checks a participant's vote. `life` is the start in which it did the work, as far as the coordinator knows.
+    fn vote(&self, node: &Participant, from: NodeId, tx: Tx, life: u32, turn: &Turn<'_>) -> Due {
+        let is_late = tx < node.floor || matches!(node.over.get(&tx), Some(Over::Concluded { .. }));
+        let is_lost = life != node.life
+            && self.branches.get(&tx).is_some_and(|(timer, _)| *timer != Timer::Doubt);
+
+        // A yes leaves the participant in doubt. Any other vote ends the transaction there.
+        let is_right = |sent: &_| match sent {
+            Message::Vote { vote: Vote::Yes, .. } => is_in_doubt(node, tx) && !is_lost,
+            Message::Vote { vote, .. } => {
+                is_barred(node, tx) && (*vote != Vote::ReadOnly || !is_lost)
+            }
+            _ => false,
+        };
+        let votes = is_late || turn.sends(from, &is_right);
+
+        let vote = match (is_lost, is_in_doubt(node, tx)) {
+            (true, _) => "no, because it has restarted since it did the work",
+            (false, true) => "yes, because it has prepared the transaction",
+            (false, false) => "no or read-only, after it has ended the transaction for good",
+        };
+        turn.expects("vote as its state says", votes, format_args!("the vote {vote}"))
+    }
+}
+
+/// The coordinator must send each answer and each decision that it writes to its log.
+fn announce_records(turn: &Turn<'_>) -> Due {
+    for record in turn.records() {
+        if let Record::Decision { answer, .. } | Record::Answered(answer) = record {
+            must("answer the client", turn.replies(answer.id))?;
+        }
+        let Record::Decision { tx, commits, ref sites, .. } = *record else { continue };
+
+        // The participant whose no caused an abort already knows the outcome.
+        let has_aborted = match *turn.cause {
+            Cause::Message { from, message: Message::Vote { vote: Vote::No { .. }, .. } }
+                if !commits =>
+            {
+                Some(from)
+            }
+            _ => None,
+        };
+        let mut uninformed = sites.iter().filter(|to| Some(**to) != has_aborted);
+        let is_decision = |sent: &Message| *sent == Message::Decision { tx, commits };
+        must("send the decision", uninformed.all(|to| turn.sends(*to, &is_decision)))?;
+    }
+    Ok(())
+}
+
+/// A participant must tell another one the outcome that it knows, and must never contradict this answer later.
+fn answer_peer(node: &Participant, from: NodeId, tx: Tx, turn: &Turn<'_>) -> Due {
+    turn.expects(
+        "report what it knows",
+        is_in_doubt(node, tx) || is_barred(node, tx),
+        format_args!("it is in doubt about {tx:?}, or ends it for good"),
+    )?;
+
+    let commits = match node.over.get(&tx).filter(|_| !is_in_doubt(node, tx)) {
+        Some(Over::Concluded { commits }) => Some(*commits),
+        Some(Over::Refused) => Some(false),
+        Some(Over::ReadOnly) | None => None,
+    };
+    turn.must_send("report what it knows", from, &Message::PeerAnswer { tx, commits })
+}
+
+fn stage(node: &Participant, tx: Tx) -> Option<&Stage> {
+    node.branches.get(&tx).map(|branch| &branch.stage)
+}
+
+fn is_in_doubt(node: &Participant, tx: Tx) -> bool {
+    matches!(stage(node, tx), Some(Stage::Prepared { .. }))
+}
+
+/// Whether the transaction has ended at this participant, and no late message can start it again.
+fn is_barred(node: &Participant, tx: Tx) -> bool {
+    let has_ended = stage(node, tx).is_none() && node.locked(tx).is_none();
+    has_ended && (tx < node.floor || node.over.contains_key(&tx))
 }
 
 /// Whether another transaction holds or wants a lock that conflicts with this one.
@@ -238,19 +286,23 @@ fn has_rival(node: &Participant, tx: Tx) -> bool {
     node.branches.iter().filter(|(other, _)| **other != tx).any(|(other, branch)| {
         let theirs = node.locked(*other).cloned().unwrap_or_else(|| wants(&branch.steps));
         own.iter().any(|(item, mode)| {
-            theirs.get(item).is_some_and(|its| [mode, its].contains(&&Mode::Exclusive))
+            theirs
+                .get(item)
+                .is_some_and(|their_mode| [mode, their_mode].contains(&&Mode::Exclusive))
         })
     })
 }
 
+/// The coordinator must send the message of the current phase to each participant that has not answered it.
 fn ask(id: Tx, open: &Open, turn: &Turn<'_>) -> Due {
     use coordinator::Stage::{Asked, Voted, Worked};
-    let is_it = |it: &_| match *it {
+    let is_about_tx = |sent: &_| match *sent {
         Message::Work { tx, .. } | Message::Prepare { tx, .. } | Message::Decision { tx, .. } => {
             tx == id
         }
         _ => false,
     };
+
     let mut due = open.sites.iter().filter(|(_, site)| {
         matches!(
             (open.phase, site.stage),
@@ -261,12 +313,14 @@ fn ask(id: Tx, open: &Open, turn: &Turn<'_>) -> Due {
     });
     must(
         "ask every participant that owes an answer",
-        due.all(|(node, _)| turn.sends(*node, &is_it)),
+        due.all(|(node, _)| turn.sends(*node, &is_about_tx)),
     )
 }
 
+/// Checks how the coordinator reacts to a participant's message.
 fn collect(node: &Coordinator, from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
     use coordinator::Stage::{Acked, Asked, Voted, Worked};
+
     let (Message::Done { tx, .. }
     | Message::Failed { tx }
     | Message::Vote { tx, .. }
@@ -275,8 +329,12 @@ fn collect(node: &Coordinator, from: NodeId, message: &Message, turn: &Turn<'_>)
     else {
         return Ok(());
     };
+
+    // A participant that waits for a transaction that has ended must learn of the end.
     let informs = || {
-        turn.sends(from, &|it| matches!(it, Message::Decision { .. } | Message::Rollback { .. }))
+        turn.sends(from, &|sent| {
+            matches!(sent, Message::Decision { .. } | Message::Rollback { .. })
+        })
     };
     let Some(open) = node.open.get(&tx) else {
         let waits = matches!(
@@ -285,23 +343,26 @@ fn collect(node: &Coordinator, from: NodeId, message: &Message, turn: &Turn<'_>)
         );
         return must("report the end of the transaction", !waits || informs());
     };
+
+    // If the transaction is still in the phase of the message, the coordinator must have recorded the message, and must
+    // be waiting for another participant.
     let Some(stage) = open.sites.get(&from).map(|site| site.stage) else { return Ok(()) };
     let any =
-        |is_so: fn(coordinator::Stage) -> bool| open.sites.values().any(|site| is_so(site.stage));
+        |holds: fn(coordinator::Stage) -> bool| open.sites.values().any(|site| holds(site.stage));
     match (message, open.phase) {
         (Message::Failed { .. }, Phase::Working)
         | (Message::Vote { vote: Vote::No { .. }, .. }, Phase::Preparing) => Err("abort"),
         (&Message::Done { life, .. }, Phase::Working) => must(
             "note the work, and prepare when all is done",
-            stage == Worked { life } && any(|it| it == Asked),
+            stage == Worked { life } && any(|other| other == Asked),
         ),
         (Message::Vote { .. }, Phase::Preparing) => must(
             "count the vote, and decide after the last one",
-            matches!(stage, Voted(_)) && any(|it| matches!(it, Worked { .. })),
+            matches!(stage, Voted(_)) && any(|other| matches!(other, Worked { .. })),
         ),
         (Message::Ack { .. }, Phase::Decided { .. }) => must(
             "end after the last acknowledgement",
-            stage == Acked && any(|it| !matches!(it, Acked | Voted(Vote::ReadOnly))),
+            stage == Acked && any(|other| !matches!(other, Acked | Voted(Vote::ReadOnly))),
         ),
         (Message::Inquiry { .. }, Phase::Decided { .. }) => must("send the decision", informs()),
         _ => Ok(()),

@@ -33,6 +33,7 @@ impl Votes {
         if std::mem::replace(&mut voting.concluded, true) {
             return Ok(());
         }
+
         let silent = voting.works.iter().find(|node| !voting.consents.contains(*node));
         match (commits, silent) {
             (true, Some(node)) => {
@@ -56,8 +57,11 @@ impl Invariant<TwoPhaseCommit> for Votes {
     const PROPERTIES: &'static [&'static str] =
         &[COMMIT_NEEDS_EVERY_YES.name, YES_OF_ALL_COMMITS.name];
 
+    /// Follows the work and the votes of each transaction, and compares the coordinator's decision with them.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let node = step.node;
+
+        // Record the votes that reach the coordinator before it decides.
         match step.cause {
             // A restart deletes the votes that the coordinator had only in memory.
             Cause::Boot if node == COORDINATOR => {
@@ -72,6 +76,8 @@ impl Invariant<TwoPhaseCommit> for Votes {
             }
             _ => {}
         }
+
+        // A node that gets work is a participant. A read-only vote counts as consent.
         for effect in step.effects {
             if let Effect::Send { to: Target::One(to), message } = effect {
                 match message {
@@ -86,9 +92,12 @@ impl Invariant<TwoPhaseCommit> for Votes {
                 }
             }
         }
+
         if let Some(TwoPhaseCommit::Coordinator(coordinator)) = nodes.process(step.machine) {
             self.undecided.retain(|tx| coordinator.is_undecided(*tx));
         }
+
+        // Record the yes votes, and check each decision.
         let mut found = Ok(());
         for fact in step.facts() {
             match *fact {

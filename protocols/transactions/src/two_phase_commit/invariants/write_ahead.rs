@@ -95,6 +95,7 @@ impl WriteAhead {
         is_logged
     }
 
+    /// Checks that the log has the record on which a message depends. The error says what is missing.
     fn rests_on<'l>(
         &mut self,
         log: impl DoubleEndedIterator<Item = &'l Record> + Clone,
@@ -103,24 +104,29 @@ impl WriteAhead {
     ) -> Result<(), String> {
         let presumes_commit = variant == Variant::PresumedCommit;
         match *message {
+            // A participant's vote and acknowledgement must survive its crash.
             Message::Vote { tx, vote: Vote::Yes } if !mentions(log.clone(), tx) => Err(format!(
                 "voted yes on transaction {tx:?} before its PREPARED record was on disk"
             )),
             Message::Ack { tx } if is_in_doubt(log.clone(), tx) => {
                 Err(format!("acknowledged transaction {tx:?} before its outcome was on disk"))
             }
-            // Under presumed commit, a log without any record of the transaction also means that it
-            // committed.
-            Message::Decision { tx, commits: true }
-                if match presumes_commit {
-                    true => !self.ended.contains(&tx) && is_undecided(log.clone(), tx),
-                    false => !self.is_logged(log.clone(), tx, true),
-                } =>
-            {
-                Err(format!(
-                    "sent the commit of transaction {tx:?} before its COMMIT record was on disk"
-                ))
+
+            // Under presumed commit, a log without any record of the transaction also means that it committed.
+            Message::Decision { tx, commits: true } => {
+                let is_early = match presumes_commit {
+                    true => !self.ended.contains(&tx) && is_undecided(log, tx),
+                    false => !self.is_logged(log, tx, true),
+                };
+                if is_early {
+                    return Err(format!(
+                        "sent the commit of transaction {tx:?} before its COMMIT record was on disk"
+                    ));
+                }
+                Ok(())
             }
+
+            // That presumption is safe only if the log knows every transaction on which participants vote.
             Message::Prepare { tx, ref peers, .. }
                 if presumes_commit && !peers.is_empty() && !self.is_logged(log, tx, false) =>
             {
@@ -148,12 +154,14 @@ fn rests(message: &Message) -> bool {
 impl Invariant<TwoPhaseCommit> for WriteAhead {
     const PROPERTIES: &'static [&'static str] = &[WRITE_AHEAD.name];
 
+    /// Checks each message that a step sends against the sender's disk.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let log = nodes.durable(step.machine);
         let coordinator = match nodes.process(step.machine) {
             Some(TwoPhaseCommit::Coordinator(node)) => Some(node),
             _ => None,
         };
+
         let mut found = Ok(());
         for effect in step.effects {
             match effect {
@@ -165,6 +173,7 @@ impl Invariant<TwoPhaseCommit> for WriteAhead {
                     let variant = coordinator.map_or(Variant::default(), Coordinator::variant);
                     found = found.and(self.rests_on(log.clone(), message, variant));
                 }
+
                 Effect::Claim(Claim { fact: Fact::Ends { transaction }, .. })
                     if step.node == COORDINATOR =>
                 {
@@ -173,12 +182,15 @@ impl Invariant<TwoPhaseCommit> for WriteAhead {
                 _ => {}
             }
         }
+
+        // Forget the oldest transactions, so that the memory stays limited.
         if self.logged.len() > 2 * TRANSACTIONS {
             self.logged.pop_first();
         }
         if self.ended.len() > TRANSACTIONS {
             self.ended.pop_first();
         }
+
         found.map_err(|why: String| {
             let why = format!("{} {why}", step.node);
             WRITE_AHEAD.violation(why)
@@ -208,6 +220,7 @@ impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         for fact in step.facts() {
             match *fact {
+                // Follow the decision, and which participants are in doubt.
                 Fact::Votes { transaction, yes: true } => {
                     self.past.of(Tx(transaction)).doubts.entry(step.node).or_insert(false);
                 }
@@ -217,21 +230,24 @@ impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
                 Fact::Concludes { transaction, .. } => {
                     self.past.of(Tx(transaction)).doubts.insert(step.node, true);
                 }
+
+                // When the coordinator forgets a transaction, a participant in doubt would get the presumed outcome.
                 Fact::Ends { transaction } => {
                     let Some(TwoPhaseCommit::Coordinator(node)) = nodes.process(step.machine)
                     else {
                         continue;
                     };
+
                     let presumed = node.variant() == Variant::PresumedCommit;
                     let ends = self.past.of(Tx(transaction));
                     let ignorant = ends.doubts.iter().find(|(_, knows)| !**knows);
-                    if let (Some(outcome), Some((other, _))) = (ends.outcome, ignorant)
+                    if let (Some(outcome), Some((participant, _))) = (ends.outcome, ignorant)
                         && outcome != presumed
                     {
                         let tx = Tx(transaction);
-                        let does = super::super::show::outcome(outcome);
+                        let decision = super::super::show::outcome(outcome);
                         let why = format!(
-                            "{} forgot the {does} of transaction {tx:?} while {other} was still in \
+                            "{} forgot the {decision} of transaction {tx:?} while {participant} was still in \
                              doubt",
                             step.node
                         );
