@@ -209,34 +209,38 @@ impl History {
         }
     }
 
-    pub(crate) fn value<'h>(&self, one: &'h Operation) -> Cow<'h, Value> {
-        one.packed
-            .map_or(Cow::Borrowed(&one.value), |after| Cow::Owned(self.packed.get(after.get() - 1)))
+    pub(crate) fn value<'h>(&self, operation: &'h Operation) -> Cow<'h, Value> {
+        operation.packed.map_or(Cow::Borrowed(&operation.value), |after| {
+            Cow::Owned(self.packed.get(after.get() - 1))
+        })
     }
 
     /// Packs the value of an operation, if it is a transaction.
     pub(crate) fn pack(&mut self, index: usize) {
-        let one = &mut self.operations[index];
-        if one.verb == Verb::Txn {
-            one.packed = (1 + self.packed.push(&std::mem::take(&mut one.value))).try_into().ok();
+        let operation = &mut self.operations[index];
+        if operation.verb == Verb::Txn {
+            operation.packed =
+                (1 + self.packed.push(&std::mem::take(&mut operation.value))).try_into().ok();
         }
     }
 
     /// The operation and its result in words.
-    pub(crate) fn describe(&self, one: &Operation) -> String {
-        let name = self.names.value(one.name).name();
-        let key = self.keys.value(one.key);
+    pub(crate) fn describe(&self, operation: &Operation) -> String {
+        let name = self.names.value(operation.name).name();
+        let key = self.keys.value(operation.key);
         let key = if key.is_nil() { String::new() } else { format!(" on key {}", key.name()) };
-        let value = self.value(one);
+        let value = self.value(operation);
+
         let only_returns =
-            matches!(one.verb, Verb::Read | Verb::Dequeue | Verb::Drain | Verb::Generate);
-        let text = match one.verb {
-            Verb::Etcd => crate::models::etcd::describe(one),
-            _ if only_returns && one.is_ok() => format!("{name}{key} → {value}"),
+            matches!(operation.verb, Verb::Read | Verb::Dequeue | Verb::Drain | Verb::Generate);
+        let text = match operation.verb {
+            Verb::Etcd => crate::models::etcd::describe(operation),
+            _ if only_returns && operation.is_ok() => format!("{name}{key} → {value}"),
             _ if only_returns || value.is_nil() => format!("{name}{key}"),
             _ => format!("{name} {value}{key}"),
         };
-        text + match one.status {
+
+        text + match operation.status {
             Status::Ok => "",
             Status::Fail => " (failed)",
             Status::Mismatch => " (found another value)",
@@ -246,9 +250,14 @@ impl History {
 
     /// How a sentence refers to the operation with this index.
     pub(crate) fn cite(&self, index: usize) -> String {
-        let one = &self.operations[index];
-        let file = self.files.get(one.file as usize).map(|file| format!(" of {file}"));
-        format!("`{}` on line {}{}", self.describe(one), one.line, file.unwrap_or_default())
+        let operation = &self.operations[index];
+        let file = self.files.get(operation.file as usize).map(|file| format!(" of {file}"));
+        format!(
+            "`{}` on line {}{}",
+            self.describe(operation),
+            operation.line,
+            file.unwrap_or_default()
+        )
     }
 
     /// The indices of the operations on each key, without the failed ones.
@@ -259,9 +268,9 @@ impl History {
     /// The indices of the operations on each key, with those failed ones that pass a test.
     pub(crate) fn by_key_with(&self, keeps: fn(&Operation) -> bool) -> Vec<Vec<usize>> {
         let mut keys = vec![Vec::new(); self.keys.values.len()];
-        for (index, one) in self.operations.iter().enumerate() {
-            if one.status != Status::Fail || keeps(one) {
-                keys[one.key as usize].push(index);
+        for (index, operation) in self.operations.iter().enumerate() {
+            if operation.status != Status::Fail || keeps(operation) {
+                keys[operation.key as usize].push(index);
             }
         }
         keys

@@ -24,24 +24,27 @@ pub fn candidates(history: &History, model: Model, options: &Options) -> Vec<Val
 
 /// The first value that was read before any write of it, even a failed one. Then 0, if it was read and nil never was.
 fn of_registers(history: &History) -> Vec<Value> {
+    // Find the first call that writes each value, and the first read of each key that returns a value.
     let mut written = FxHashMap::<(u32, Value, Value), u32>::default();
     let mut first_reads = Vec::new();
     let mut read_keys = FxHashSet::default();
     let mut has_nil = false;
     let mut has_zero = false;
-    for one in &history.operations {
-        for (verb, key, value) in accesses(history, one) {
+
+    for operation in &history.operations {
+        for (verb, key, value) in accesses(history, operation) {
             if verb != Verb::Read {
-                written.entry((one.key, key, value)).or_insert(one.call);
-            } else if one.is_ok() {
+                written.entry((operation.key, key, value)).or_insert(operation.call);
+            } else if operation.is_ok() {
                 has_nil |= value.is_nil();
                 has_zero |= value == Value::Int(0);
-                if !value.is_nil() && read_keys.insert((one.key, key.clone())) {
-                    first_reads.push(((one.key, key, value), one.end));
+                if !value.is_nil() && read_keys.insert((operation.key, key.clone())) {
+                    first_reads.push(((operation.key, key, value), operation.end));
                 }
             }
         }
     }
+
     let mut unwritten = first_reads
         .into_iter()
         .filter(|(read, end)| written.get(read).is_none_or(|call| call > end));
@@ -50,13 +53,13 @@ fn of_registers(history: &History) -> Vec<Value> {
 }
 
 /// The reads and writes of an operation, each with the key inside a transaction and the value.
-fn accesses(history: &History, one: &Operation) -> Vec<(Verb, Value, Value)> {
-    let value = history.value(one);
+fn accesses(history: &History, operation: &Operation) -> Vec<(Verb, Value, Value)> {
+    let value = history.value(operation);
     let step = |step: &Value| match step.items() {
         [name, key, value] => Some((Verb::named(name.text()), key.clone(), value.clone())),
         _ => None,
     };
-    match (one.verb, value.items()) {
+    match (operation.verb, value.items()) {
         (Verb::Txn, steps) => steps.iter().filter_map(step).collect(),
         (Verb::Cas, [old, new]) => {
             vec![(Verb::Read, Value::Nil, old.clone()), (Verb::Write, Value::Nil, new.clone())]
@@ -68,10 +71,15 @@ fn accesses(history: &History, one: &Operation) -> Vec<(Verb, Value, Value)> {
 /// The first read, without the additions that had finished before it.
 fn of_counter(history: &History) -> Option<Value> {
     let all = &history.operations;
-    let read =
-        all.iter().filter(|one| one.verb == Verb::Read && one.is_ok()).min_by_key(|one| one.end)?;
-    let mut adds = all.iter().filter(|one| {
-        one.verb == Verb::Add && one.key == read.key && one.is_ok() && one.end < read.call
+    let read = all
+        .iter()
+        .filter(|operation| operation.verb == Verb::Read && operation.is_ok())
+        .min_by_key(|operation| operation.end)?;
+    let mut adds = all.iter().filter(|operation| {
+        operation.verb == Verb::Add
+            && operation.key == read.key
+            && operation.is_ok()
+            && operation.end < read.call
     });
     let start = adds
         .try_fold(read.value.int()?, |rest, add| rest.checked_sub(add.value.int().unwrap_or(1)))?;

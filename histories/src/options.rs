@@ -168,25 +168,33 @@ impl Model {
         }
     }
 
+    /// Guesses the model from the operations of a history.
     pub(crate) fn guess(history: &History) -> Model {
         let all = &history.operations;
-        let verbs = all.iter().fold(0u32, |verbs, one| verbs | 1 << one.verb as u32);
+        let verbs = all.iter().fold(0u32, |verbs, operation| verbs | 1 << operation.verb as u32);
         let has = |verb: Verb| verbs & 1 << verb as u32 != 0;
         let any = |verb: Verb, test: fn(&Value) -> bool| {
             has(verb)
-                && all.iter().any(|one: &Operation| one.verb == verb && test(&history.value(one)))
+                && all.iter().any(|operation: &Operation| {
+                    operation.verb == verb && test(&history.value(operation))
+                })
         };
+
         let has_lists = |steps: &Value| {
             steps.items().iter().any(|step| match step.items() {
                 [name, _, value] => name.text() == "append" || matches!(value, Value::List(_)),
                 _ => false,
             })
         };
-        let first_step = all.iter().find(|one| one.verb == Verb::Txn).and_then(|one| {
-            Some(Verb::named(history.value(one).items().first()?.items().first()?.text()))
-        });
-        let is_named =
-            |name: &str| all.iter().any(|one| history.names.value(one.name).text() == name);
+        let first_step =
+            all.iter().find(|operation| operation.verb == Verb::Txn).and_then(|operation| {
+                Some(Verb::named(history.value(operation).items().first()?.items().first()?.text()))
+            });
+        let is_named = |name: &str| {
+            all.iter().any(|operation| history.names.value(operation.name).text() == name)
+        };
+
+        // The first rule that fits decides, so the operations that only one model has come first.
         match () {
             () if has(Verb::Etcd) => Model::Etcd,
             () if has(Verb::Send)
@@ -199,14 +207,20 @@ impl Model {
             () if has(Verb::Echo) => Model::Echo,
             () if has(Verb::Add) && is_named("broadcast") => Model::Broadcast,
             () if history.has_versions => Model::VersionedRegister,
+
+            // Transactions, queues and locks.
             () if any(Verb::Txn, has_lists) => Model::ListAppend,
             () if has(Verb::Txn) => Model::RwRegister,
             () if has(Verb::Transfer) => Model::Bank,
             () if has(Verb::Enqueue) || has(Verb::Dequeue) || has(Verb::Drain) => Model::Queue,
             () if has(Verb::Acquire) || has(Verb::Release) => Model::Mutex,
+
+            // Registers, from the one with the most operations to the one with the fewest.
             () if has(Verb::Append) => Model::Kv,
             () if has(Verb::Cas) => Model::CasRegister,
             () if has(Verb::Write) => Model::Register,
+
+            // Without writes, the values of the reads may show the model.
             () if any(Verb::Read, |value| matches!(value, Value::Map(_))) => Model::Bank,
             () if any(Verb::Read, |value| matches!(value, Value::List(_))) => Model::Set,
             () if has(Verb::Remove) => Model::Set,

@@ -93,13 +93,18 @@ impl Value {
 
 /// One form for all ways to write a number, such as 1.5, 1.50 and 15e-1. A float would make long numbers equal.
 fn decimal(word: &str) -> Option<Value> {
+    // Split the word into its sign, its digits and its exponent.
     let word = word.strip_suffix(['N', 'M']).unwrap_or(word);
     let (sign, word) =
         word.strip_prefix('-').map_or(("", word.trim_start_matches('+')), |rest| ("-", rest));
     let (number, exponent) = word.split_once(['e', 'E']).unwrap_or((word, "0"));
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let all = [whole, fraction].concat();
-    (!all.is_empty() && all.bytes().all(|digit| digit.is_ascii_digit())).then_some(())?;
+    if all.is_empty() || !all.bytes().all(|digit| digit.is_ascii_digit()) {
+        return None;
+    }
+
+    // Drop the zeros at both ends, and write the number without an exponent unless it is very large or small.
     let digits = all.trim_matches('0');
     let zeros = all.len() - all.trim_end_matches('0').len();
     let exponent = i64::from(exponent.parse::<i32>().ok()?) + zeros as i64 - fraction.len() as i64;

@@ -30,10 +30,12 @@ pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<C
         let level = options.level.or(model.default_level()).unwrap_or(Level::Linearizable);
         return judge_at(history, options, model, level, watch);
     }
+
     let first = level(model, options)?;
     let mut worst = judge_at(history, options, model, first, watch)?;
+
     // A test can demand levels of which none implies the other, such as serializable and strong snapshot isolation.
-    let others = options.test.isolation.iter().filter(|one| one.level != first);
+    let others = options.test.isolation.iter().filter(|demand| demand.level != first);
     for other in others.filter(|_| options.level.is_none() && is_transactional(model)) {
         if worst.verdict != Verdict::Broken {
             let checked = judge_at(history, options, model, other.level, watch)?;
@@ -43,6 +45,7 @@ pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<C
     Ok(worst)
 }
 
+/// Judges a history at one level, and builds the report.
 fn judge_at(
     history: &History,
     options: &Options,
@@ -57,6 +60,8 @@ fn judge_at(
     let figures = RefCell::default();
     let task =
         Task { history, options, model, level, go_on: &go_on, progress: &progress, notes, figures };
+
+    // A history that was read only in part cannot be judged.
     let mut found = match &history.stopped {
         Some(reason) => Finding::undecided(&format!(
             "{reason}; until then, {} operations were read",
@@ -67,6 +72,8 @@ fn judge_at(
             unless_interrupted(&task, models::judge(&task)?)
         }
     };
+
+    // Explain the verdict further, and note what may make it misleading.
     match (found.verdict, progress.stopped()) {
         (Verdict::Unknown, Some(why)) => found.why = why,
         (Verdict::Broken, None) if !options.no_explain => advise(&task, &mut found),
@@ -75,7 +82,10 @@ fn judge_at(
     note_stored_level(&task);
     note_stored_end(&task);
     note_doubtful_keys(&task);
-    let with = |test: fn(Status) -> bool| all.iter().filter(|one| test(one.status)).count() as u64;
+
+    let count_with = |test: fn(Status) -> bool| {
+        all.iter().filter(|operation| test(operation.status)).count() as u64
+    };
     let cite = |indices: &[usize]| indices.iter().map(|at| cited(history, *at)).collect();
     Ok(Checked {
         schema: "splitbrain.check/1".into(),
@@ -88,8 +98,8 @@ fn judge_at(
         why: found.why,
         recorded_verdict: None,
         operations: all.len() as u64,
-        failed: with(|status| matches!(status, Status::Fail | Status::Mismatch)),
-        unknown: with(|status| status == Status::Unknown),
+        failed: count_with(|status| matches!(status, Status::Fail | Status::Mismatch)),
+        unknown: count_with(|status| status == Status::Unknown),
         clients: history.clients.values.len() as u64,
         keys: history.keys.values.len() as u64,
         anomalies: found.anomalies,
@@ -118,6 +128,7 @@ fn unless_interrupted(task: &Task<'_>, found: Finding) -> Finding {
 
 /// Says so if a broken history holds with an option that is often forgotten.
 fn advise(task: &Task<'_>, found: &mut Finding) {
+    // Judges the history again with another level or initial value.
     let holds = |level, initial| {
         let options = Options { initial, no_explain: true, ..task.options.clone() };
         // The verdict is known, so advice is worth only a short search.
@@ -133,24 +144,26 @@ fn advise(task: &Task<'_>, found: &mut Finding) {
             Task { options: &options, level, go_on: &go_on, progress, notes, figures, ..*task };
         models::judge(&task).is_ok_and(|found| found.verdict == Verdict::Holds)
     };
+
     let mut starts = initial::candidates(task.history, task.model, task.options).into_iter();
     let may_be_stale = task.options.level.is_none()
         && task.level != Level::Eventual
         && task.model.levels().contains(&Level::Eventual);
     if let Some(start) = starts.find(|start| holds(task.level, start.clone())) {
-        // Otherwise a write of this value that comes much later would get the blame.
+        // Blame the read alone. Otherwise a write of this value that comes much later would get the blame.
         let all = &task.history.operations;
-        if let Some(&first) = found.conflict.first().filter(|at| all[**at].observes())
-            && found.conflict.get(1).is_some_and(|next| all[first].end < all[*next].call)
-            && found.conflict.len() == 2
+        if let [first, second] = found.conflict[..]
+            && all[first].observes()
+            && !all[second].observes()
+            && all[first].end < all[second].call
             && !is_transactional(task.model)
-            && !all[found.conflict[1]].observes()
         {
             *found = Finding::broken(
                 vec![first],
                 format!("{} saw a value before any write of it", task.history.cite(first)),
             );
         }
+
         let argument = initial::argument(&start);
         found.why += &format!(
             "\nThe history holds if each key starts as {start}. If it does, write --initial {argument}"
@@ -163,9 +176,10 @@ fn advise(task: &Task<'_>, found: &mut Finding) {
 fn note_stored_level(task: &Task<'_>) {
     let level = task.level.name();
     let test = &task.options.test;
-    let names =
-        Vec::from_iter(test.isolation.iter().map(|one| format!("{:.60}", one.name))).join(" and ");
-    let what = match test.isolation.as_slice() {
+    let names = Vec::from_iter(test.isolation.iter().map(|demand| format!("{:.60}", demand.name)))
+        .join(" and ");
+
+    let note = match test.isolation.as_slice() {
         _ if task.options.level.is_some() => return,
         _ if task.model == Model::Queue && test.forbids_duplicates => {
             "the stored test allows any order, but no duplicates".into()
@@ -174,15 +188,18 @@ fn note_stored_level(task: &Task<'_>) {
             "the stored test allows stale reads".into()
         }
         all if all.is_empty() || !is_transactional(task.model) => return,
-        all if all.iter().all(|one| one.is_exact) => format!("the stored test demands {names}"),
-        all if all.iter().all(|one| one.level == task.level) => {
+        all if all.iter().all(|demand| demand.is_exact) => {
+            format!("the stored test demands {names}")
+        }
+        all if all.iter().all(|demand| demand.level == task.level) => {
             format!("the stored test demands {names}, but only {level} is checked")
         }
         _ => format!(
             "the stored test demands {names}, but only the levels that they imply are checked"
         ),
     };
-    task.notes.borrow_mut().add(&format!("{what}; --level sets another level"), 0);
+
+    task.notes.borrow_mut().add(&format!("{note}; --level sets another level"), 0);
 }
 
 /// Each key is judged alone, so a slip in a key can hide a violation.
@@ -194,6 +211,7 @@ fn note_doubtful_keys(task: &Task<'_>) {
         Value::Int(number) => Some(number.to_string()),
         _ => None,
     };
+
     let mut seen = rustc_hash::FxHashSet::default();
     let doubt = |key: &Value| match plain(key) {
         None if *key == Value::Nil && history.keys.values.len() > 1 => {
@@ -204,12 +222,14 @@ fn note_doubtful_keys(task: &Task<'_>) {
         ),
     };
     let doubts = Vec::from_iter(history.keys.values.iter().map(doubt));
-    for one in history.operations.iter().filter(|one| one.status != Status::Fail) {
+
+    for operation in history.operations.iter().filter(|operation| operation.status != Status::Fail)
+    {
         use Verb::{Add, Append, Cas, Delete, Read, Remove, Write};
         if let (Some(Some(doubt)), Add | Append | Cas | Delete | Read | Remove | Write) =
-            (doubts.get(one.key as usize), one.verb)
+            (doubts.get(operation.key as usize), operation.verb)
         {
-            notes.add(doubt, one.line);
+            notes.add(doubt, operation.line);
         }
     }
 }
@@ -234,10 +254,12 @@ fn is_transactional(model: Model) -> bool {
 
 fn check_verbs(history: &History, model: Model, options: &Options) -> Result<(), Error> {
     let verbs = model.verbs();
-    let Some(one) = history.operations.iter().find(|one| !verbs.contains(&one.verb)) else {
+    let Some(operation) =
+        history.operations.iter().find(|operation| !verbs.contains(&operation.verb))
+    else {
         return Ok(());
     };
-    let name = history.names.value(one.name).name();
+    let name = history.names.value(operation.name).name();
     let verbs: Vec<_> = verbs.iter().map(|verb| format!("{verb:?}").to_lowercase()).collect();
     let message = format!(
         "the {}model {} has no operation `{name:.60}`; expected {}. Choose another --model, or \
@@ -246,19 +268,20 @@ fn check_verbs(history: &History, model: Model, options: &Options) -> Result<(),
         model.name(),
         either(&verbs),
     );
-    Err(Error::new(one.line as usize, message))
+    Err(Error::new(operation.line as usize, message))
 }
 
 fn level(model: Model, options: &Options) -> Result<Level, Error> {
     let levels = model.levels();
-    let refuse = |what: String| Err(Error::new(0, format!("the model {} {what}", model.name())));
+    let refuse =
+        |problem: String| Err(Error::new(0, format!("the model {} {problem}", model.name())));
     match (options.level, levels.first()) {
         (None, _) => {
             let isolation = options.test.isolation.first().filter(|_| is_transactional(model));
             let eventual = levels
                 .last()
                 .filter(|level| options.test.is_eventual && **level == Level::Eventual);
-            let stored = isolation.map(|one| &one.level).or(eventual).copied();
+            let stored = isolation.map(|demand| &demand.level).or(eventual).copied();
             Ok(stored.or(model.default_level()).unwrap_or(Level::Linearizable))
         }
         (Some(_), None) => {
@@ -274,15 +297,15 @@ fn level(model: Model, options: &Options) -> Result<Level, Error> {
 }
 
 fn cited(history: &History, index: usize) -> Cited {
-    let one = &history.operations[index];
-    let text = history.describe(one);
-    let is_transaction = one.verb == Verb::Txn;
+    let operation = &history.operations[index];
+    let text = history.describe(operation);
+    let is_transaction = operation.verb == Verb::Txn;
     Cited {
         index,
-        file: history.files.get(one.file as usize).cloned(),
-        line: one.line,
-        end_line: (one.end_line != one.line).then_some(one.end_line),
-        client: history.clients.value(one.client).name(),
+        file: history.files.get(operation.file as usize).cloned(),
+        line: operation.line,
+        end_line: (operation.end_line != operation.line).then_some(operation.end_line),
+        client: history.clients.value(operation.client).name(),
         // Anomalies name transactions by their numbers.
         text: if is_transaction { format!("T{}: {text}", index + 1) } else { text },
     }
@@ -290,32 +313,41 @@ fn cited(history: &History, index: usize) -> Cited {
 
 /// What a page draws: the conflict, at most 20 000 operations around its end, and the faults among these.
 pub fn bars(history: &History, checked: &Checked) -> Vec<Bar> {
+    // Choose the operations: a window around the end of the conflict, and the conflict's earlier ones.
     let all = &history.operations;
-    let conflict = checked.conflict.iter().map(|one| one.index);
+    let conflict = checked.conflict.iter().map(|cited| cited.index);
     let until = (conflict.clone().max().unwrap_or(0) + DRAWN / 5).max(DRAWN).min(all.len());
     let from = until.saturating_sub(DRAWN);
     let drawn: Vec<usize> = conflict.filter(|at| *at < from).chain(from..until).collect();
     let Some(last) = all[..until].last() else { return Vec::new() };
-    let first_time = all.iter().map(|one| one.times[0]).min().unwrap_or(0);
+
+    // Times count from the first call. An operation without an end reaches to the edge of the drawing.
+    let first_time = all.iter().map(|operation| operation.times[0]).min().unwrap_or(0);
     let ends = drawn.iter().map(|at| all[*at].end).filter(|end| *end != NEVER);
     let last_place = ends.fold(last.call, u32::max) + 1;
     let last_time = drawn.iter().flat_map(|at| all[*at].times).max().unwrap_or(0);
     let since =
         |times: [i64; 2]| history.has_times.then(|| times.map(|at| at.abs_diff(first_time)));
+
     let operations = drawn.iter().map(|at| {
-        let one = &all[*at];
+        let operation = &all[*at];
         Bar {
             operation: cited(history, *at),
-            key: history.keys.value(one.key).name(),
-            status: match one.status {
+            key: history.keys.value(operation.key).name(),
+            status: match operation.status {
                 Status::Ok | Status::Mismatch => "ok",
                 Status::Fail => "fail",
                 Status::Unknown => "unknown",
             },
-            places: [one.call, one.end.min(last_place)],
-            times: since(if one.end == NEVER { [one.times[0], last_time] } else { one.times }),
+            places: [operation.call, operation.end.min(last_place)],
+            times: since(if operation.end == NEVER {
+                [operation.times[0], last_time]
+            } else {
+                operation.times
+            }),
         }
     });
+
     let faults = history.faults.iter().filter(|fault| from == 0 || fault.place >= all[from].call);
     let faults = faults.filter(|fault| fault.place <= last_place).map(|fault| {
         let line = fault.line;

@@ -41,6 +41,8 @@ fn audit(index: usize, read: &Operation) -> Result<Audit, Error> {
     Ok((index, numbers.clone().flatten().map(i128::from).sum(), numbers.min().unwrap_or(Some(0))))
 }
 
+/// The first read with a missing balance, a wrong total or a negative balance.
+///
 /// Without a given total, only a read before all transfers is certainly right. After a lost update, most reads are
 /// wrong.
 fn violation(
@@ -50,31 +52,40 @@ fn violation(
     first_transfer: Option<u32>,
 ) -> Option<Finding> {
     let history = task.history;
+
+    // The total is given, or else that of the first read.
     let &(first, first_total, _) = audits.first()?;
     let expected = given.map_or(first_total, i128::from);
     let reference = &history.operations[first];
     if given.is_none() {
-        let what = format!("assumed the total {expected} of the first read; --initial sets it");
-        task.notes.borrow_mut().add(&what, reference.end_line);
+        let note = format!("assumed the total {expected} of the first read; --initial sets it");
+        task.notes.borrow_mut().add(&note, reference.end_line);
     }
+
     let allows_negative = task.options.allow_negative || task.options.test.allows_negative;
     let is_certain = first_transfer.is_none_or(|transfer| reference.end < transfer);
+
     audits.iter().find_map(|&(index, total, lowest)| {
         let mut conflict = vec![index];
         let (name, why) = match lowest {
             None => ("nil-balance", "an account without a balance".into()),
+
+            // If the total comes from the first read, that read belongs to the conflict.
             _ if total != expected => {
                 conflict.extend(given.is_none().then_some(first));
-                let other = history.cite(first);
+                let first_read = history.cite(first);
                 let how = match (given, is_certain) {
                     (Some(_), _) => format!(" instead of {expected}"),
                     (_, true) => {
-                        format!(" instead of {expected}, which {other} shows before any transfer")
+                        format!(
+                            " instead of {expected}, which {first_read} shows before any transfer"
+                        )
                     }
-                    _ => format!(", but {other} has {expected}; one of them is wrong"),
+                    _ => format!(", but {first_read} has {expected}; one of them is wrong"),
                 };
                 ("wrong-total", format!("the total {total}{how}"))
             }
+
             Some(lowest @ ..0) if !allows_negative => {
                 ("negative-balance", format!("the balance {lowest}; --allow-negative accepts this"))
             }

@@ -4,16 +4,19 @@ use super::{Finding, Task};
 use crate::Error;
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    for (index, one) in task.history.operations.iter().enumerate().filter(|(_, one)| one.is_ok()) {
+    for (index, operation) in
+        task.history.operations.iter().enumerate().filter(|(_, operation)| operation.is_ok())
+    {
         if !task.spend(0) {
             return Ok(Finding::undecided(""));
         }
-        let [sent, received] = one.value.items() else {
-            return Err(one.expected("[sent received]"));
+        let [sent, received] = operation.value.items() else {
+            return Err(operation.expected("[sent received]"));
         };
         // Maelstrom records the whole body of the reply.
         if sent != received && (sent != received.get("echo") || sent.is_nil()) {
-            let why = format!("the echo on line {} sent {sent}, and received {received}", one.line);
+            let why =
+                format!("the echo on line {} sent {sent}, and received {received}", operation.line);
             return Ok(Finding::anomaly("wrong-echo", vec![index], why));
         }
     }

@@ -11,58 +11,73 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::ops::Range;
 use std::rc::Rc;
 
+/// Judges the requests of etcd's robustness tests with the general search.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let all = &task.history.operations;
+
+    // The search works on numbers. The keys are sorted, so that a range of keys is a range of numbers.
     let mut keys = Vec::new();
-    all.iter().for_each(|one| collect_keys(&one.value, &mut keys));
+    all.iter().for_each(|operation| collect_keys(&operation.value, &mut keys));
     keys.sort_unstable();
     keys.dedup();
-    let grants = all.iter().map(|one| number(one.value.get("Input").get("LeaseGrant"), "LeaseID"));
+    let grants = all
+        .iter()
+        .map(|operation| number(operation.value.get("Input").get("LeaseGrant"), "LeaseID"));
     let mut names = Names { keys, values: Numbering::default(), granted: grants.collect() };
+
+    // What the responses show about each revision limits where a request with an unknown result can take effect.
     let mut revisions = Revisions::default();
-    for one in all.iter().filter(|one| one.is_ok()) {
-        revisions.learn(&names.request(one), &names.response(one));
+    for operation in all.iter().filter(|operation| operation.is_ok()) {
+        revisions.learn(&names.request(operation), &names.response(operation));
     }
     let revisions = Rc::new(revisions);
-    let found = search(task, vec![1, 0], &mut |one| {
-        let request = names.request(one);
-        let revisions = revisions.clone();
-        let mut response = one.is_ok().then(|| names.response(one));
-        let wanted = number(one.value.get("Input").get("Range"), "Revision");
-        if let Some(response) = response.as_mut().filter(|_| wanted > 0) {
-            if wanted > response.revision {
-                return Ok(Effect::reads(|_| false));
-            }
-            // The state has no earlier revisions. A read of one still shows the current revision.
-            if wanted < response.revision {
-                response.results.clear();
-            }
-        }
-        let writes =
-            |fails| request.steps(fails).iter().any(|step| !matches!(step, Step::Range { .. }));
-        let writes =
-            response.as_ref().map_or(writes(false) || writes(true), |one| writes(one.fails));
-        let next = move |state: &[i64]| {
-            let mut store = Store::of(state);
-            let actual = store.execute(&request)?;
-            let fits = match &response {
-                Some(response) => response.fits(&actual),
-                None => store.revision == state[0] || revisions.allow(&store),
-            };
-            fits.then(|| store.state())
-        };
-        Ok(if writes {
-            Effect::changes(next)
-        } else {
-            Effect::reads(move |state| next(state).is_some())
-        })
+
+    let found = search(task, vec![1, 0], &mut |operation| {
+        Ok(effect(operation, &mut names, revisions.clone()))
     })?;
     if found.verdict == Verdict::Broken && task.history.files.is_empty() {
-        let what =
+        let note =
             "assumed that this file has the operations of all clients; if not, check their folder";
-        task.notes.borrow_mut().add(what, 1);
+        task.notes.borrow_mut().add(note, 1);
     }
     Ok(found)
+}
+
+/// What a request does to the store, in the states in which its response is possible.
+fn effect(operation: &Operation, names: &mut Names<'_>, revisions: Rc<Revisions>) -> Effect {
+    let request = names.request(operation);
+    let mut response = operation.is_ok().then(|| names.response(operation));
+
+    // A range may name a revision. It cannot succeed for one in the future.
+    let wanted = number(operation.value.get("Input").get("Range"), "Revision");
+    if let Some(response) = response.as_mut().filter(|_| wanted > 0) {
+        if wanted > response.revision {
+            return Effect::reads(|_| false);
+        }
+        // The state has no earlier revisions. A read of one still shows the current revision.
+        if wanted < response.revision {
+            response.results.clear();
+        }
+    }
+
+    // Without a response, either branch of a transaction may have run.
+    let branch_writes =
+        |fails| request.steps(fails).iter().any(|step| !matches!(step, Step::Range { .. }));
+    let writes = match &response {
+        Some(response) => branch_writes(response.fails),
+        None => branch_writes(false) || branch_writes(true),
+    };
+
+    let next = move |state: &[i64]| {
+        let mut store = Store::of(state);
+        let actual = store.execute(&request)?;
+        let fits = match &response {
+            Some(response) => response.fits(&actual),
+            None => store.revision == state[0] || revisions.allow(&store),
+        };
+        fits.then(|| store.state())
+    };
+    if writes { Effect::changes(next) } else { Effect::reads(move |state| next(state).is_some()) }
 }
 
 /// A key and what is stored with it, at the positions below. In a response, 0 means that a part was not recorded.
@@ -170,12 +185,16 @@ impl Store {
         Some(Response { revision: self.revision, fails, results })
     }
 
+    /// Executes one step of a request, whose changes get the revision `next`. Returns the entries that it has read, and
+    /// the number of keys that it has found or deleted.
     fn step(&mut self, step: &Step, next: i64) -> (Vec<Entry>, i64) {
         match *step {
             Step::Range { ref keys, limit } => {
                 let found = self.entries.iter().filter(|entry| keys.contains(&entry[KEY]));
                 (found.clone().take(limit).copied().collect(), found.count() as i64)
             }
+
+            // A put raises the key's version, and keeps the entries sorted by key.
             Step::Put { key, value, lease } => {
                 let entry = [
                     key,
@@ -191,7 +210,10 @@ impl Store {
                 self.revision = next;
                 (Vec::new(), 0)
             }
+
             Step::Delete(key) => (Vec::new(), self.delete(KEY, key, next)),
+
+            // Revoking a lease also deletes its keys.
             Step::Grant(lease) => {
                 self.set_lease(lease, true);
                 (Vec::new(), 0)
@@ -308,14 +330,15 @@ impl Names<'_> {
         steps.items().iter().map(step).collect()
     }
 
-    fn request(&mut self, one: &Operation) -> Request {
-        let input = one.value.get("Input");
+    fn request(&mut self, operation: &Operation) -> Request {
+        let input = operation.value.get("Input");
         let only =
             |step: Option<Step>| Request { on_success: Vec::from_iter(step), ..Request::default() };
         let condition = |of: &Value| match number(of, "ExpectedVersion") {
             0 => (self.key(of, "Key"), MODIFIED, number(of, "ExpectedRevision")),
             version => (self.key(of, "Key"), VERSION, version),
         };
+
         match (input.get("Type").text(), input.get("Txn")) {
             ("range", _) => only(Some(self.range(input.get("Range")))),
             ("leaseGrant", _) => only(self.lease(input.get("LeaseGrant")).map(Step::Grant)),
@@ -328,13 +351,14 @@ impl Names<'_> {
         }
     }
 
-    fn response(&mut self, one: &Operation) -> Response {
-        let output = one.value.get("Output");
-        let has_values = one.value.get("Input").get("Range").get("KeysOnly").text() != "true";
+    fn response(&mut self, operation: &Operation) -> Response {
+        let output = operation.value.get("Output");
+        let has_values = operation.value.get("Input").get("Range").get("KeysOnly").text() != "true";
         let results = match output.get("Range") {
             Value::Nil => output.get("Txn").get("Results").items(),
             range => std::slice::from_ref(range),
         };
+
         let mut entry = |of: &Value| {
             let value = if has_values { self.value(of) } else { 0 };
             [self.key(of, "Key"), value, number(of, "ModRevision"), number(of, "Version"), 0]
@@ -343,6 +367,7 @@ impl Names<'_> {
             let entries = of.get("KVs").items().iter().map(&mut entry).collect();
             (entries, number(of, "Count").max(number(of, "Deleted")))
         });
+
         Response {
             revision: number(output, "Revision"),
             fails: fails(output),
@@ -356,9 +381,11 @@ fn fails(output: &Value) -> bool {
 }
 
 /// A request and its response in a few words.
-pub fn describe(one: &Operation) -> String {
-    let input = one.value.get("Input");
-    let output = one.value.get("Output");
+pub fn describe(operation: &Operation) -> String {
+    let input = operation.value.get("Input");
+    let output = operation.value.get("Output");
+
+    // A request and the steps of a transaction are described alike.
     let step = |step: &Value| match step.get("Type").text() {
         "put-operation" => match number(step.get("Put"), "LeaseID") {
             0 => format!("put {}", step.get("Put").get("Key")),
@@ -372,14 +399,17 @@ pub fn describe(one: &Operation) -> String {
             revision => format!("range {} at revision {revision}", step.get("Range").get("Start")),
         },
     };
+
+    // Of a transaction, show only the steps for the case that its conditions hold.
     let request = match input.get("Txn") {
         Value::Nil => step(input),
         txn => {
             txn.get("OperationsOnSuccess").items().iter().map(step).collect::<Vec<_>>().join(", ")
         }
     };
+
     let result = match output.get("Range").get("Count").int() {
-        _ if !one.is_ok() => return request,
+        _ if !operation.is_ok() => return request,
         Some(count) => format!("{count} found, "),
         None if fails(output) => "condition not met, ".into(),
         None => String::new(),

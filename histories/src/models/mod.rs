@@ -112,12 +112,12 @@ impl Task<'_> {
     pub fn real_time_suffices(&self) -> bool {
         let mut ended = vec![0; self.history.clients.values.len()];
         !matches!(self.level, Level::Sequential | Level::StrongSessionSnapshotIsolation)
-            || self.history.operations.iter().all(|one| {
-                let before = ended[one.client as usize];
-                if one.ret() != NEVER {
-                    ended[one.client as usize] = one.end;
+            || self.history.operations.iter().all(|operation| {
+                let before = ended[operation.client as usize];
+                if operation.ret() != NEVER {
+                    ended[operation.client as usize] = operation.end;
                 }
-                before < one.call
+                before < operation.call
             })
     }
 
@@ -170,16 +170,26 @@ impl Task<'_> {
     }
 }
 
+/// Judges a history with the checker of its model.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    let has_version = |one: &Operation| task.model == Model::VersionedRegister && one.is_ok();
-    if !task.history.operations.iter().any(|one| one.observes() || has_version(one)) {
+    let has_version =
+        |operation: &Operation| task.model == Model::VersionedRegister && operation.is_ok();
+    if !task
+        .history
+        .operations
+        .iter()
+        .any(|operation| operation.observes() || has_version(operation))
+    {
         return Ok(Finding::nothing_to_judge());
     }
+
     let mut found = match task.model {
         Model::Register | Model::CasRegister | Model::Kv => register::judge(task),
         Model::Counter | Model::GCounter | Model::PnCounter => counter::judge(task),
         Model::Bank => bank::judge(task),
         Model::RwRegister => transactions::judge(task),
+
+        // Only the models above can start with a given value.
         model if !task.options.initial.is_nil() => Err(Error::new(
             0,
             format!("the model {} starts empty; leave out --initial", model.name()),
@@ -194,6 +204,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
         Model::Kafka => kafka::judge(task),
         Model::Echo => echo::judge(task),
     }?;
+
     if found.verdict == Verdict::Broken && found.why.is_empty() {
         found.why = "no order of the operations explains their results".into();
     }

@@ -13,8 +13,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     if let Some(found) = task.by_rules(false, &rules) {
         return Ok(found);
     }
-    search(task, vec![0], &mut |one| {
-        let held = i64::from(one.verb == Verb::Acquire);
+    search(task, vec![0], &mut |operation| {
+        let held = i64::from(operation.verb == Verb::Acquire);
         Ok(Effect::changes(move |state| (state[0] != held).then(|| vec![held])))
     })
 }
@@ -25,6 +25,7 @@ fn twice(history: &History, indices: &[usize], verb: Verb) -> Option<Finding> {
     let (mut same, others): (Vec<usize>, Vec<usize>) =
         indices.iter().partition(|at| all[**at].verb == verb);
     same.retain(|at| all[*at].is_ok());
+
     let mut others = others.iter().map(|at| &all[*at]).peekable();
     let pair = same.windows(2).find(|pair| {
         let first = &all[pair[0]];
@@ -32,12 +33,13 @@ fn twice(history: &History, indices: &[usize], verb: Verb) -> Option<Finding> {
         while others.next_if(|other| other.ret() < first.call).is_some() {}
         others.peek().is_none_or(|other| other.call > first.end.max(second.end))
     })?;
-    let (name, other) = match verb {
+
+    let (name, opposite) = match verb {
         Verb::Acquire => ("acquired-twice", "release"),
         _ => ("released-twice", "acquire"),
     };
     let first = history.cite(pair[0]);
     let second = history.cite(pair[1]);
-    let why = format!("{first} and {second} both succeeded, and no {other} can be between them");
+    let why = format!("{first} and {second} both succeeded, and no {opposite} can be between them");
     Some(Finding::anomaly(name, pair.into(), why))
 }

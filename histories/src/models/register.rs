@@ -12,41 +12,53 @@ use sim_core::history::Operation as Typed;
 use std::fmt;
 use std::rc::Rc;
 
+/// Translates the operations for the search, which judges them.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let all = &task.history.operations;
     let initial = &task.options.initial;
     let forms = Form::of_keys(task);
+
     // Jepsen's clients report a read without a result as nil, and Knossos accepts it in any state.
     let skips_nil = !initial.is_nil()
         && task.history.format.starts_with("jepsen")
         && task.model != crate::Model::Kv;
+
+    // This does not hold for a key that an operation can set to nil.
     let mut skips_nil = vec![skips_nil; forms.len()];
-    for one in all
-        .iter()
-        .filter(|one| one.verb == Verb::Delete || (one.verb == Verb::Write && one.value.is_nil()))
-    {
-        skips_nil[one.key as usize] = false;
+    let writes_nil = |operation: &&Operation| {
+        operation.verb == Verb::Delete
+            || (operation.verb == Verb::Write && operation.value.is_nil())
+    };
+    for operation in all.iter().filter(writes_nil) {
+        skips_nil[operation.key as usize] = false;
     }
+
+    // A read that is skipped counts as one with an unknown result.
     let mut operations = Vec::with_capacity(all.len());
     let mut observes = false;
-    for one in all {
+    for operation in all {
         if !task.spend(0) {
             return Ok(Finding::undecided(""));
         }
-        let (action, reply) = act(one, forms[one.key as usize])?;
-        let skips =
-            skips_nil[one.key as usize] && one.is_ok() && reply == Reply::Holds(Content::Empty);
+
+        let (action, reply) = act(operation, forms[operation.key as usize])?;
+        let skips = skips_nil[operation.key as usize]
+            && operation.is_ok()
+            && reply == Reply::Holds(Content::Empty);
         if skips {
-            let what = "ignored a read of nil, as Knossos does, because --initial is set";
-            task.notes.borrow_mut().add(what, one.end_line);
+            let note = "ignored a read of nil, as Knossos does, because --initial is set";
+            task.notes.borrow_mut().add(note, operation.end_line);
         }
-        observes |= one.observes() && !skips;
-        let op = Op { key: one.key, starts_empty: initial.is_nil(), action };
-        operations.push(search::typed(one, op, (!skips).then_some(reply)));
+
+        observes |= operation.observes() && !skips;
+        let op = Op { key: operation.key, starts_empty: initial.is_nil(), action };
+        operations.push(search::typed(operation, op, (!skips).then_some(reply)));
     }
+
     if !observes {
         return Ok(Finding::nothing_to_judge());
     }
+
     let form = if matches!(initial, Value::List(_)) && task.model == crate::Model::Kv {
         Form::Lists
     } else {
@@ -55,18 +67,18 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     Ok(search::order(task, &form.content(initial), &operations))
 }
 
-fn act(one: &Operation, form: Form) -> Result<(Action, Reply), Error> {
-    let content = || form.content(&one.value);
-    Ok(match (one.verb, one.value.items()) {
+fn act(operation: &Operation, form: Form) -> Result<(Action, Reply), Error> {
+    let content = || form.content(&operation.value);
+    Ok(match (operation.verb, operation.value.items()) {
         (Verb::Read, _) => (Action::Read, Reply::Holds(content())),
         (Verb::Write, _) => (Action::Write(content()), Reply::Done),
         (Verb::Delete, _) => (Action::Write(Content::Empty), Reply::Done),
         (Verb::Append, _) => (Action::Append(content(), form == Form::Texts), Reply::Done),
         (_, [old, new]) => {
             let action = Action::Cas(Box::new([form.content(old), form.content(new)]));
-            (action, Reply::Swapped(one.status != Status::Mismatch))
+            (action, Reply::Swapped(operation.status != Status::Mismatch))
         }
-        _ => return Err(one.expected("[expected new] for a cas")),
+        _ => return Err(operation.expected("[expected new] for a cas")),
     })
 }
 
@@ -87,12 +99,14 @@ impl Form {
         let is_kv = task.model == crate::Model::Kv;
         let mut forms =
             vec![if is_kv { Form::Texts } else { Form::Whole }; task.history.keys.values.len()];
-        for one in task.history.operations.iter().filter(|one| is_kv && one.verb != Verb::Cas) {
-            let is_text = matches!(one.value, Value::Nil | Value::Text(_));
-            let is_list = matches!(one.value, Value::List(_))
+        for operation in
+            task.history.operations.iter().filter(|operation| is_kv && operation.verb != Verb::Cas)
+        {
+            let is_text = matches!(operation.value, Value::Nil | Value::Text(_));
+            let is_list = matches!(operation.value, Value::List(_))
                 || matches!(task.options.initial, Value::List(_));
-            if is_list || (one.verb == Verb::Append && !is_text) {
-                forms[one.key as usize] = Form::Lists;
+            if is_list || (operation.verb == Verb::Append && !is_text) {
+                forms[operation.key as usize] = Form::Lists;
             }
         }
         forms
@@ -153,7 +167,12 @@ impl Content {
         match self {
             Content::Values(values) => values.to_vec(),
             Content::Text(text) => vec![text.as_str().into()],
-            _ => self.numbers().into_iter().flatten().map(|one| Value::Int(*one as i64)).collect(),
+            _ => self
+                .numbers()
+                .into_iter()
+                .flatten()
+                .map(|number| Value::Int(*number as i64))
+                .collect(),
         }
     }
 

@@ -11,30 +11,38 @@ use crate::value::{Numbering, Value};
 use crate::{Error, Level};
 use rustc_hash::FxHashMap;
 
+/// Judges a set. The search is needed only with `remove`, or if the rules do not decide.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let all = &task.history.operations;
-    let mut reads = all.iter().filter(|one| one.verb == Verb::Read && one.is_ok());
-    if let Some(read) = reads.find(|one| !matches!(one.value, Value::List(_) | Value::Nil)) {
+    let mut reads =
+        all.iter().filter(|operation| operation.verb == Verb::Read && operation.is_ok());
+    if let Some(read) =
+        reads.find(|operation| !matches!(operation.value, Value::List(_) | Value::Nil))
+    {
         return Err(read.expected("a list of all elements"));
     }
+
     if task.level == Level::Eventual {
         return eventual::set::judge(task);
     }
-    if all.iter().all(|one| one.verb != Verb::Remove)
+    if all.iter().all(|operation| operation.verb != Verb::Remove)
         && let Some(found) = task.by_rules(true, &|indices| grows(task.history, indices))
     {
         return Ok(found);
     }
+
+    // The state is the sorted list of the elements' numbers.
     let mut numbering = Numbering::default();
-    search(task, Vec::new(), &mut |one| {
+    search(task, Vec::new(), &mut |operation| {
         let mut number = |value| i64::from(numbering.number(value));
-        if one.verb == Verb::Read {
-            let mut seen: Vec<i64> = one.value.items().iter().map(number).collect();
+        if operation.verb == Verb::Read {
+            let mut seen: Vec<i64> = operation.value.items().iter().map(number).collect();
             seen.sort_unstable();
             return Ok(Effect::reads(move |state| state == seen));
         }
-        let element = number(&one.value);
-        let adds = one.verb == Verb::Add;
+
+        let element = number(&operation.value);
+        let adds = operation.verb == Verb::Add;
         Ok(Effect::changes(move |state| {
             let mut next = state.to_vec();
             match state.binary_search(&element) {
@@ -62,18 +70,21 @@ fn grows(history: &History, indices: &[usize]) -> Option<Finding> {
     let all = &history.operations;
     let mut elements = Elements::default();
     let mut reads = Vec::new();
+
     for &index in indices {
-        let one = &all[index];
-        if one.verb == Verb::Add {
+        let operation = &all[index];
+        if operation.verb == Verb::Add {
             let new = Element { called: index, ended: index, reads: None };
-            let element = elements.entry(&one.value).or_insert(new);
-            if one.ret() < all[element.ended].ret() {
+            let element = elements.entry(&operation.value).or_insert(new);
+            if operation.ret() < all[element.ended].ret() {
                 element.ended = index;
             }
-        } else if one.is_ok() {
-            reads.push((one.value.items().len() as u32, index));
+        } else if operation.is_ok() {
+            reads.push((operation.value.items().len() as u32, index));
         }
     }
+
+    // Sort the reads by their size.
     reads.sort_unstable();
     let reads: Vec<usize> = reads.into_iter().map(|(_, index)| index).collect();
     chain(history, &reads, &mut elements)
@@ -84,6 +95,7 @@ fn grows(history: &History, indices: &[usize]) -> Option<Finding> {
 fn chain(history: &History, reads: &[usize], elements: &mut Elements<'_>) -> Option<Finding> {
     let items = |position: usize| history.operations[reads[position]].value.items();
     for (position, &read) in reads.iter().enumerate() {
+        // Record the first and the last read of each element.
         for value in items(position) {
             let (name, how) = match elements.get_mut(value).map(|element| &mut element.reads) {
                 None => ("unexpected-element", ", which was not added"),
@@ -96,14 +108,16 @@ fn chain(history: &History, reads: &[usize], elements: &mut Elements<'_>) -> Opt
             let why = format!("{} contains {value}{how}", history.cite(read));
             return Some(Finding::anomaly(name, vec![read], why));
         }
+
+        // The read before this one is no larger, so this one must have all its elements.
         let before = position.saturating_sub(1);
         let is_gone =
             |value: &&Value| elements[*value].reads.is_some_and(|(_, last)| last < position);
         if let Some(gone) = items(before).iter().find(is_gone) {
-            let one = history.cite(reads[before]);
-            let other = history.cite(read);
+            let smaller = history.cite(reads[before]);
+            let larger = history.cite(read);
             let why = format!(
-                "{one} contains {gone}; {other} lacks it, but has an element that the first lacks"
+                "{smaller} contains {gone}; {larger} lacks it, but has an element that the first lacks"
             );
             return Some(Finding::anomaly("incompatible-reads", vec![reads[before], read], why));
         }
@@ -119,6 +133,8 @@ fn against_time(
     elements: &Elements<'_>,
 ) -> Option<Finding> {
     let all = &history.operations;
+
+    // An addition is shown by the smallest read that contains its element, and ranks just below that read.
     let element =
         |index: usize| (all[index].verb == Verb::Add).then(|| &elements[&all[index].value]);
     let shown_by = |index: usize| match element(index) {
@@ -130,14 +146,19 @@ fn against_time(
             |read: usize| 2 * all[read].value.items().len() as u32 + u32::from(read == index);
         shown_by(index).map_or(NEVER, rank)
     };
-    let counts = |at: &&usize| element(**at).map_or(all[**at].is_ok(), |one| one.called == **at);
+
+    // Rank the finished reads, and the first addition of each element.
+    let counts =
+        |at: &&usize| element(**at).map_or(all[**at].is_ok(), |element| element.called == **at);
     let mut ranked: Vec<(u32, usize)> =
         indices.iter().filter(counts).map(|at| (rank(*at), *at)).collect();
     ranked.sort_unstable();
+
     // Of the lower ranks, the operation that started last.
     let mut latest: Option<usize> = None;
-    for group in ranked.chunk_by(|one, other| one.0 == other.0) {
-        let mut ends = group.iter().map(|(_, at)| element(*at).map_or(*at, |one| one.ended));
+    for group in ranked.chunk_by(|left, right| left.0 == right.0) {
+        let mut ends =
+            group.iter().map(|(_, at)| element(*at).map_or(*at, |element| element.ended));
         if let Some(late) = latest
             && let Some(early) = ends.find(|at| all[*at].ret() < all[late].call)
         {

@@ -7,16 +7,20 @@ pub fn judge(task: &Task<'_>) -> Finding {
     let mut firsts = FxHashMap::default();
     let mut conflict = None;
     let mut duplicates = 0;
-    for (index, one) in task.history.operations.iter().enumerate().filter(|(_, one)| one.is_ok()) {
+
+    for (index, operation) in
+        task.history.operations.iter().enumerate().filter(|(_, operation)| operation.is_ok())
+    {
         if !task.spend(1) {
             return Finding::undecided("");
         }
-        let first = *firsts.entry((one.key, &one.value)).or_insert(index);
+        let first = *firsts.entry((operation.key, &operation.value)).or_insert(index);
         if first != index {
             conflict.get_or_insert([first, index]);
             duplicates += 1;
         }
     }
+
     task.count(&[("ids", firsts.len() as u64), ("duplicated", duplicates)]);
     conflict.map_or_else(Finding::default, |pair| {
         let [first, second] = pair.map(|at| task.history.cite(at));

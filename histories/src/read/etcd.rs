@@ -12,9 +12,11 @@ pub(super) fn read<'t>(text: &'t str, file: u32, reader: &mut Reader<'t>) -> Res
     Ok(())
 }
 
+/// Adds one request with its response to the history.
 fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Result<(), Error> {
     let line = map.line() as u32;
     reader.go_on()?;
+
     let field = |name: &str| {
         let expected = "expected ClientId, Input, Call, Output and Return";
         map.get(name)
@@ -22,12 +24,15 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
     };
     let input = field("Input")?;
     let output = field("Output")?;
+
+    // Compactions and defragmentations change no current data.
     let kind = input.get("Type").map_or("", Node::raw);
     let name = reader.name(kind);
     if name.is_ignored || matches!(kind, "compact" | "defragment") {
         reader.note_ignored(name, line);
         return Ok(());
     }
+
     let revision = input.get("Range").and_then(|range| range.get("Revision")?.int());
     let current = output.get("Revision").and_then(Node::int);
     if revision.is_some_and(|revision| revision > 0) && revision < current {
@@ -36,6 +41,8 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
             .notes
             .add("did not check the content of a read of an earlier revision", line);
     }
+
+    // After `Error`, the request may or may not have taken effect. After `ClientError`, it has not.
     let times = [reader.clock.read(field("Call")?)?, reader.clock.read(field("Return")?)?];
     let has = |name| output.get(name).is_some_and(|text| !text.raw().is_empty());
     let status = match (has("Error"), has("ClientError")) {
@@ -46,6 +53,7 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
         }
         _ => Status::Ok,
     };
+
     let history = &mut reader.history;
     history.operations.push(Operation {
         verb: if matches!(kind, "range" | "txn" | "leaseGrant" | "leaseRevoke") {

@@ -18,11 +18,14 @@ pub(super) fn read<'t>(
     reader: &mut Reader<'t>,
 ) -> Result<(), Error> {
     let mut pairing = Pairing::default();
+
     if format == Format::JepsenText {
         reader.history.test = Test::of_log(text);
         lines(text, &mut pairing, reader)?;
         return pairing.finish(reader);
     }
+
+    // The other formats are maps. Their events are paired at once, unless they must be sorted first.
     let mut events = Vec::new();
     let notes = records::each(text, &mut |map| {
         match event(map, reader)? {
@@ -33,6 +36,7 @@ pub(super) fn read<'t>(
         Ok(())
     })?;
     reader.history.notes.merge(notes);
+
     for at in by_index(&events, reader) {
         pairing.take(std::mem::take(&mut events[at]), reader)?;
     }
@@ -54,9 +58,11 @@ fn by_index(events: &[Event<'_>], reader: &mut Reader<'_>) -> impl Iterator<Item
     order.into_iter().map(|(_, at)| at)
 }
 
-/// None if the map is no event, but for example a line of a log in JSON.
+/// Reads an event from a map. Returns `None` if the map is no event, but for example a line of a log in JSON.
 fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<'t>>, Error> {
     reader.go_on()?;
+
+    // The fields may come in any order, so some are interpreted only afterwards.
     let mut event = Event { line: map.line() as u32, ..Event::default() };
     let mut kind = "";
     let mut time = None;
@@ -78,11 +84,14 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
             _ => {}
         }
     }
+
+    // A map without a valid type, an operation and a value is no event.
     event.status = match status(kind, map.line()) {
         Ok(Some(Status::Fail)) if is_mismatch => Some(Status::Mismatch),
         Err(_) if event.f.is_empty() && event.value.is_nil() => return Ok(None),
         status => status?,
     };
+
     event.time = time.map(|time| reader.clock.read(time)).transpose()?;
     if let Some(index) = index {
         let number = Value::of(index).int().or_else(|| index.raw().parse().ok());
@@ -90,6 +99,7 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
             Some(number.ok_or_else(|| Error::new(map.line(), "the index must be a whole number"))?);
         reader.has_indices = true;
     }
+
     if matches!(event.f, "members" | "lead") {
         as_write(&mut event);
     }
@@ -148,6 +158,7 @@ fn lines<'t>(
     Ok(())
 }
 
+/// Reads an event from the columns of a line.
 fn row<'t>(
     [process, kind, f, rest]: [&'t str; 4],
     line: u32,
@@ -155,7 +166,9 @@ fn row<'t>(
 ) -> Result<Event<'t>, Error> {
     let mut status = status(kind, line as usize)?;
     parser.restart(rest, line as usize);
+
     let value = match status {
+        // A call and a success need a value.
         None | Some(Status::Ok) => {
             // `n` and `ni` are the start of a `nil` that was cut off.
             let value = parser.value()?.filter(|_| !"ni".starts_with(rest.trim_ascii_start()));
@@ -163,8 +176,11 @@ fn row<'t>(
                 "the value is missing; expected a process, a type, an operation and a value";
             Value::of(value.ok_or_else(|| Error::new(line as usize, message))?)
         }
+
         // Errors and the reports of the nemesis are free text.
         _ if process.starts_with(':') => Value::from(rest.trim()),
+
+        // After a failure, the value is optional, and the error may follow it.
         _ => {
             let value = parser.value().ok().flatten().map(Value::of).unwrap_or_default();
             let is_mismatch = value.text() == "mismatch"
@@ -175,6 +191,7 @@ fn row<'t>(
             value
         }
     };
+
     let process =
         process.parse().map_or_else(|_| process.trim_start_matches(':').into(), Value::Int);
     Ok(Event { line, process, status, f, value, ..Event::default() })

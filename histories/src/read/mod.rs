@@ -77,6 +77,7 @@ pub fn history_while(text: &str, reading: &Reading, watch: Watch<'_>) -> Result<
     let format = recognise(text)?.ok_or_else(|| without_operations(text))?;
     let mut clock = Clock::new(reading.time_unit);
     let mut sorts = false;
+
     // Most files need one pass. Others turn out to have another unit of time, or events out of order.
     loop {
         let mut reader = Reader::new(reading, clock, watch);
@@ -154,10 +155,13 @@ fn recognise(text: &str) -> Result<Option<Format>, Error> {
     let mut rest = text;
     let mut may_be_edn = false;
     let mut has_ends = false;
+
     for (number, line) in (1..).zip(text.split_inclusive('\n')) {
         let start = line.trim_start_matches([' ', '\t', '[', '(']);
         let here = &rest[line.len() - start.len()..];
         rest = &rest[line.len()..];
+
+        // The first map that is an event or an operation decides.
         if records::starts_map(start) && errors.len() < DAMAGED {
             parser.restart(here, number);
             parser.expect_json(records::is_json(here));
@@ -168,15 +172,18 @@ fn recognise(text: &str) -> Result<Option<Format>, Error> {
                     Some(format) => return Ok(Some(format)),
                     None => {}
                 },
-                other => errors.extend(other.err()),
+                failed => errors.extend(failed.err()),
             }
         } else if let Some([process, kind, ..]) = columns(line) {
+            // In columns, a call decides at once. An end is only a hint.
             if kind == ":invoke" {
                 return Ok(Some(Format::JepsenText));
             }
             has_ends |= matches!(kind, ":ok" | ":fail") && !process.starts_with(':');
         }
     }
+
+    // No line was certain, so the hints decide.
     match () {
         () if has_ends => Ok(Some(Format::JepsenText)),
         () if test::is_log(text) => Ok(None),

@@ -32,10 +32,12 @@ pub(super) fn read<'t>(text: &'t str, reader: &mut Reader<'t>) -> Result<(), Err
     Ok(())
 }
 
+/// Reads the fields of one line, and adds its operation to the history.
 fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
     reader.go_on()?;
+
     let mut fields = Fields::default();
-    let mut others = Vec::new();
+    let mut unknown_fields = Vec::new();
     for (name, value) in map.pairs() {
         match name.raw() {
             "value" => fields.value = Some(value),
@@ -55,32 +57,40 @@ fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
                 let message = format!("the schema is {}; expected \"{VERSION}\"", Value::of(value));
                 return Err(Error::new(map.line(), message));
             }
-            other => others.push(other),
+            unknown => unknown_fields.push(unknown),
         }
     }
+
+    // A line without an operation and a start is no operation, so its fields need no notes.
     let line = map.line() as u32;
     if fields.op.is_none() && fields.start.is_none() {
         reader.history.notes.add(NO_EVENT, line);
         return Ok(());
     }
-    for other in others {
-        reader.history.notes.add(&format!("ignored the field `{other:.40}`"), line);
+    for name in unknown_fields {
+        reader.history.notes.add(&format!("ignored the field `{name:.40}`"), line);
     }
     operation(&fields, line, reader)
 }
 
+/// Checks the fields of an operation, and adds it to the history.
 fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) -> Result<(), Error> {
     let error = |message: &str| Error::new(line as usize, message);
-    let missing = |name: &str, what: &str| error(&format!("`{name}` is missing; expected {what}"));
+    let missing =
+        |name: &str, expected: &str| error(&format!("`{name}` is missing; expected {expected}"));
+
     let op = fields.op.ok_or_else(|| missing("op", "a name such as \"read\""))?;
     let name = reader.name(op.raw());
     if name.is_ignored {
         reader.note_ignored(name, line);
         return Ok(());
     }
+
     let client = fields.client.ok_or_else(|| missing("client", "a number or a name"))?;
     let start = reader.clock.read(fields.start.ok_or_else(|| missing("start", "a time"))?)?;
     let end = fields.end.map(|end| reader.clock.read(end)).transpose()?;
+
+    // Without a status, an operation has succeeded if it has an end. Only a cas can be a mismatch.
     let status = match (fields.status.map(Node::raw), end) {
         (_, Some(end)) if end < start => {
             return Err(error("`end` is before `start`; expected both from one monotonic clock"));
@@ -93,11 +103,14 @@ fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) ->
         (Some("mismatch"), _) if name.verb == Verb::Cas => Status::Mismatch,
         _ => return Err(error("`status` must be ok, fail or unknown, or mismatch for a cas")),
     };
+
     let needs_value = name.verb == Verb::Write || (status == Status::Ok && name.verb.returns());
     if needs_value && fields.value.is_none() {
         return Err(missing("value", "what was written or returned, or null for nothing"));
     }
-    let [key, value] = [fields.key, fields.value].map(|one| one.map(Value::of).unwrap_or_default());
+
+    let [key, value] =
+        [fields.key, fields.value].map(|field| field.map(Value::of).unwrap_or_default());
     let call = Call { client: Value::of(client), key, value, start, is_final: fields.is_final };
     reader.push(name, call, (status, end), line);
     Ok(())

@@ -56,12 +56,15 @@ pub struct Pairing<'t> {
 }
 
 impl<'t> Pairing<'t> {
+    /// Adds the next event of the file to the history.
     pub(super) fn take(&mut self, event: Event<'t>, reader: &mut Reader<'t>) -> Result<(), Error> {
         self.place += 1;
         if matches!(event.process.text(), "nemesis" | ":nemesis") {
             self.fault(&event, &mut reader.history);
             return Ok(());
         }
+
+        // Indices must rise. Times that go backwards are dealt with at the end.
         if let Some(index) = event.index
             && self.last_index.replace(index) >= Some(index)
         {
@@ -72,6 +75,8 @@ impl<'t> Pairing<'t> {
             self.backwards.get_or_insert(event.line);
         }
         reader.history.has_times &= event.time.is_some();
+
+        // An event without a status is a call. An ignored operation is noted only once.
         let name = reader.name(if event.f.is_empty() { guess(&event.value) } else { event.f });
         if event.status.is_none() && !matches!(self.calls, Calls::Some) {
             self.expect_calls(&mut reader.history)?;
@@ -82,15 +87,19 @@ impl<'t> Pairing<'t> {
             }
             return Ok(());
         }
+
         let client = reader.history.clients.number(&event.process) as usize;
         if client == self.open.len() {
             self.open.push(None);
         }
+
         let history = &mut reader.history;
         match (event.status, &self.calls) {
             (None, _) => self.call(event, name, client, history),
             (_, Calls::Some) => self.end(event, name, client, history),
             (_, Calls::None(_)) => self.call_and_end(event, name, client, history),
+
+            // It is not known yet whether the history has calls. The first end with a result shows that it has none.
             (Some(Status::Unknown), Calls::Open) => {
                 self.waiting.push((event, name, client));
                 Ok(())
@@ -132,10 +141,12 @@ impl<'t> Pairing<'t> {
             let message = format!("without a call, this event does not show {missing}");
             return Err(Error::new(event.line as usize, message));
         }
+
         // The result of a read does not show whether it has a key, as its call would.
         self.has_tuples |=
             matches!(name.verb, Verb::Write | Verb::Append | Verb::Add | Verb::Enqueue)
                 && event.value.items().len() == 2;
+
         let process = event.process.clone();
         let key = event.key.clone();
         let value = event.value.clone();
@@ -153,6 +164,7 @@ impl<'t> Pairing<'t> {
         history.notes.add("ignored an event of the nemesis", event.line);
     }
 
+    /// Starts an operation.
     fn call(
         &mut self,
         event: Event<'_>,
@@ -160,6 +172,7 @@ impl<'t> Pairing<'t> {
         client: usize,
         history: &mut History,
     ) -> Result<(), Error> {
+        // A process runs one operation at a time, so the result of its previous one stays unknown.
         if let Some(before) = self.open[client].replace(history.operations.len()) {
             let before = history.operations[before].line;
             if event.process.is_nil() {
@@ -170,26 +183,10 @@ impl<'t> Pairing<'t> {
             }
             history.notes.add("a process went on without the end of this operation", before);
         }
+
         let verb = if is_transaction(&event.value) { Verb::Txn } else { name.verb };
-        let is_unread_pair = |value: &Value| matches!(value.items(), [Value::Nil, Value::Nil]);
-        match (verb, event.value.items()) {
-            (Verb::Read, _) if is_unread_pair(&event.value) => {
-                (history.has_versions, self.has_plain) = (true, true)
-            }
-            _ if !event.key.is_nil() => self.has_plain = true,
-            (Verb::Read, [_, pair]) if is_unread_pair(pair) => {
-                (history.has_versions, self.has_tuples) = (true, true)
-            }
-            (Verb::Cas | Verb::Txn, [Value::List(_), _]) => self.has_plain = true,
-            (Verb::Cas, [_, Value::List(_)]) => self.has_tuples = true,
-            (Verb::Cas, _) => self.has_plain = true,
-            (Verb::Read | Verb::Dequeue | Verb::Drain | Verb::Generate, [_, Value::Nil]) => {
-                self.has_tuples = true
-            }
-            (Verb::Txn | Verb::Acquire | Verb::Release, [_, _]) => self.has_tuples = true,
-            (Verb::Other, _) | (_, [_, _]) => {}
-            _ => self.has_plain |= !event.value.is_nil(),
-        }
+        self.note_shape(verb, &event, history);
+
         history.operations.push(Operation {
             verb,
             name: name.number,
@@ -207,6 +204,38 @@ impl<'t> Pairing<'t> {
         Ok(())
     }
 
+    /// Records what the value of a call shows: whether values are plain or `[key value]`, and whether they have
+    /// versions.
+    fn note_shape(&mut self, verb: Verb, event: &Event<'_>, history: &mut History) {
+        let is_unread_pair = |value: &Value| matches!(value.items(), [Value::Nil, Value::Nil]);
+        match (verb, event.value.items()) {
+            // A read of a versioned register is called with `[nil nil]`, alone or after its key.
+            (Verb::Read, _) if is_unread_pair(&event.value) => {
+                (history.has_versions, self.has_plain) = (true, true)
+            }
+            _ if !event.key.is_nil() => self.has_plain = true,
+            (Verb::Read, [_, pair]) if is_unread_pair(pair) => {
+                (history.has_versions, self.has_tuples) = (true, true)
+            }
+
+            // A cas is a pair anyway. It has a key only in the form `[key [expected new]]`.
+            (Verb::Cas | Verb::Txn, [Value::List(_), _]) => self.has_plain = true,
+            (Verb::Cas, [_, Value::List(_)]) => self.has_tuples = true,
+            (Verb::Cas, _) => self.has_plain = true,
+
+            // These operations have no pair of their own, so its first part is a key.
+            (Verb::Read | Verb::Dequeue | Verb::Drain | Verb::Generate, [_, Value::Nil]) => {
+                self.has_tuples = true
+            }
+            (Verb::Txn | Verb::Acquire | Verb::Release, [_, _]) => self.has_tuples = true,
+
+            // Any other pair may be either.
+            (Verb::Other, _) | (_, [_, _]) => {}
+            _ => self.has_plain |= !event.value.is_nil(),
+        }
+    }
+
+    /// Ends the open operation of a client.
     fn end(
         &mut self,
         event: Event<'_>,
@@ -214,6 +243,7 @@ impl<'t> Pairing<'t> {
         client: usize,
         history: &mut History,
     ) -> Result<(), Error> {
+        // An end without a matching call is an error, unless it has no result.
         let fits =
             |at: &mut usize| event.f.is_empty() || history.operations[*at].name == name.number;
         let Some(index) = self.open[client].take_if(fits) else {
@@ -223,42 +253,50 @@ impl<'t> Pairing<'t> {
             }
             return Err(without_call(&event, name, history));
         };
-        let one = &mut history.operations[index];
-        one.status = match event.status.unwrap_or_default() {
-            Status::Mismatch if one.verb != Verb::Cas => Status::Fail,
+
+        let operation = &mut history.operations[index];
+        operation.status = match event.status.unwrap_or_default() {
+            Status::Mismatch if operation.verb != Verb::Cas => Status::Fail,
             status => status,
         };
-        (one.end, one.end_line) = (self.place, event.line);
-        one.times[1] = event.time.unwrap_or(0);
-        one.is_final |= event.is_final;
-        if complete(one, event.value) {
+        (operation.end, operation.end_line) = (self.place, event.line);
+        operation.times[1] = event.time.unwrap_or(0);
+        operation.is_final |= event.is_final;
+        if complete(operation, event.value) {
             history.notes.add("took the value of an `ok` that differs from its call", event.line);
         }
+
+        // Count the polls whose results are missing in this file.
         let is_bare_poll = |step: &Value| matches!(step.items(), [name] if name.text() == "poll");
         history.unstored += usize::from(
-            matches!(one.verb, Verb::Poll | Verb::Txn)
-                && one.is_ok()
-                && one.value.items().iter().any(is_bare_poll),
+            matches!(operation.verb, Verb::Poll | Verb::Txn)
+                && operation.is_ok()
+                && operation.value.items().iter().any(is_bare_poll),
         );
         history.pack(index);
         Ok(())
     }
 
+    /// Checks the times and splits the keys from the values, when all events have been read.
     pub(super) fn finish(self, reader: &mut Reader<'_>) -> Result<(), Error> {
         let history = &mut reader.history;
         self.waiting.iter().for_each(|(event, ..)| history.notes.add(NO_CALL, event.line));
+
         // Without indices, the file may consist of the logs of several clients, one after another.
         let backwards = self.backwards.filter(|_| history.has_times && !reader.has_indices);
         reader.orders_by_time = backwards.is_some();
         if let Some(line) = backwards {
-            if let Some(one) = history.operations.iter().find(|one| one.times[1] < one.times[0]) {
+            if let Some(operation) =
+                history.operations.iter().find(|operation| operation.times[1] < operation.times[0])
+            {
                 let message = "this end has a time before its call; expected a monotonic clock, or an `index`";
-                return Err(Error::new(one.end_line as usize, message));
+                return Err(Error::new(operation.end_line as usize, message));
             }
             history
                 .notes
                 .add("the events are not in the order of their times, and were sorted", line);
         }
+
         if self.has_tuples && !self.has_plain {
             if matches!(self.calls, Calls::None(_)) {
                 history.notes.add("all values are pairs, and were read as [key value]", 0);
@@ -278,24 +316,26 @@ fn without_call(event: &Event<'_>, name: Name, history: &History) -> Error {
 }
 
 /// Gives an operation the value of its end, as Knossos does. Returns whether that contradicts its call.
-fn complete(one: &mut Operation, value: Value) -> bool {
-    let is_alike = std::mem::discriminant(&one.value) == std::mem::discriminant(&value)
-        && one.value.items().len() == value.items().len();
-    let takes = match one.verb {
-        Verb::Echo if one.is_ok() => {
-            one.value = Value::List([take(&mut one.value), value].into());
+fn complete(operation: &mut Operation, value: Value) -> bool {
+    let is_alike = std::mem::discriminant(&operation.value) == std::mem::discriminant(&value)
+        && operation.value.items().len() == value.items().len();
+    let takes = match operation.verb {
+        Verb::Echo if operation.is_ok() => {
+            operation.value = Value::List([take(&mut operation.value), value].into());
             return false;
         }
-        verb if verb.returns() => one.is_ok(),
+        verb if verb.returns() => operation.is_ok(),
         // Some clients return the new state of a counter or a list.
         Verb::Add => false,
-        _ if one.value.is_nil() => one.is_ok() || !matches!(value, Value::Text(_)),
-        Verb::Write | Verb::Cas => one.is_ok() && is_alike && !matches!(value.text(), "ok" | "OK"),
+        _ if operation.value.is_nil() => operation.is_ok() || !matches!(value, Value::Text(_)),
+        Verb::Write | Verb::Cas => {
+            operation.is_ok() && is_alike && !matches!(value.text(), "ok" | "OK")
+        }
         _ => false,
     };
-    let contradicts = takes && !one.verb.returns() && !fills(&one.value, &value);
+    let contradicts = takes && !operation.verb.returns() && !fills(&operation.value, &value);
     if takes {
-        one.value = value;
+        operation.value = value;
     }
     contradicts
 }
@@ -314,17 +354,19 @@ fn fills(call: &Value, end: &Value) -> bool {
 fn split_keys(history: &mut History) -> Result<(), Error> {
     history.keys = Numbering::default();
     for index in 0..history.operations.len() {
-        let one = &mut history.operations[index];
-        if let Some(after) = one.packed.take() {
-            one.value = history.packed.get(after.get() - 1);
+        let operation = &mut history.operations[index];
+        if let Some(after) = operation.packed.take() {
+            operation.value = history.packed.get(after.get() - 1);
         }
-        let is_needed = one.is_ok() && one.verb != Verb::Other;
-        let (key, value) = match &mut one.value {
+        let is_needed = operation.is_ok() && operation.verb != Verb::Other;
+        let (key, value) = match &mut operation.value {
             Value::List(pair) if pair.len() == 2 => (take(&mut pair[0]), take(&mut pair[1])),
-            _ if is_needed => return Err(one.expected("[key value], as in the other operations")),
+            _ if is_needed => {
+                return Err(operation.expected("[key value], as in the other operations"));
+            }
             _ => (Value::Nil, Value::Nil),
         };
-        (one.key, one.value) = (history.keys.number(&key), value);
+        (operation.key, operation.value) = (history.keys.number(&key), value);
         history.pack(index);
     }
     Ok(())

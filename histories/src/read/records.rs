@@ -30,9 +30,11 @@ pub fn each<'t>(
 ) -> Result<Notes, Error> {
     let mut parser = Parser::new(text);
     let mut notes = Notes::default();
+
     loop {
         let (rest, line) = parser.rest();
         if starts_map(rest) {
+            // A damaged map is an error, unless it is only the end of a file that was cut off.
             parser.expect_json(is_json(rest));
             match parser.value() {
                 Ok(map) => map.map_or(Ok(()), &mut *take)?,
@@ -44,10 +46,12 @@ pub fn each<'t>(
                 }
             }
         } else if let Some(after) = rest.strip_prefix(['[', '(', ']', ')', '\u{feff}']) {
+            // Skip the brackets of a list around the maps.
             parser.restart(after, line);
         } else if rest.is_empty() {
             return Ok(notes);
         } else {
+            // Skip any other line, unless this would lose an event.
             let (other, after) = rest.split_once('\n').unwrap_or((rest, ""));
             if !other.starts_with(['#', '/']) && has_event(other) {
                 let message = "this line has a part of an event; expected `{` at its start";

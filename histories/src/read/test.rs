@@ -52,12 +52,13 @@ impl Test {
             .map(Value::text)
             .filter(|model| !model.is_empty());
         let all: Vec<Isolation> = models.map(Isolation::named).collect();
-        let is_implied = |one: &Isolation| {
-            all.iter().any(|other| other.level != one.level && other.level.implies(one.level))
+        let is_implied = |operation: &Isolation| {
+            all.iter()
+                .any(|other| other.level != operation.level && other.level.implies(operation.level))
         };
         let is_eventual = |name: &str| EVENTUAL.contains(&name);
         Test {
-            isolation: all.iter().filter(|one| !is_implied(one)).cloned().collect(),
+            isolation: all.iter().filter(|operation| !is_implied(operation)).cloned().collect(),
             is_eventual: is_eventual(name)
                 || setting(log, ":workload").is_some_and(|workload| is_eventual(workload.text()))
                 || (EVENTUAL_RESULTS.iter().any(|key| results.contains(key))

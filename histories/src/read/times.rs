@@ -94,10 +94,12 @@ fn date(text: &str) -> Option<i64> {
     let Datetime { date, time, offset } = text.parse().ok()?;
     let date = date?;
     let time = time?;
+
     // In a year that starts in March, the leap day is the last one.
     let year = i64::from(date.year) - i64::from(date.month < 3);
     let day = (153 * ((i64::from(date.month) + 9) % 12) + 2) / 5 + i64::from(date.day);
     let days = year * 365 + year / 4 - year / 100 + year / 400 + day - 719_469;
+
     let east = if let Some(Offset::Custom { minutes }) = offset { minutes.into() } else { 0 };
     let minutes = (days * 24 + i64::from(time.hour)) * 60 + i64::from(time.minute) - east;
     let seconds: i64 = minutes * 60 + i64::from(time.second.unwrap_or(0));
@@ -122,10 +124,13 @@ fn sort_by_time<T>(items: &mut [T], time: impl Fn(&T) -> i64) {
 /// overlapped.
 pub fn order(history: &mut History) {
     let all = &mut history.operations;
-    sort_by_time(all, |one| one.times[0]);
-    let ended = all.iter().zip(0..).filter(|(one, _)| one.end != NEVER);
-    let mut ends: Vec<(i64, usize)> = ended.map(|(one, index)| (one.times[1], index)).collect();
+    sort_by_time(all, |operation| operation.times[0]);
+    let ended = all.iter().zip(0..).filter(|(operation, _)| operation.end != NEVER);
+    let mut ends: Vec<(i64, usize)> =
+        ended.map(|(operation, index)| (operation.times[1], index)).collect();
     sort_by_time(&mut ends, |(time, _)| *time);
+
+    // Merge the calls and the ends. The last round gives places to the calls after all ends.
     let mut called = 0;
     let mut place = 0;
     for end in ends.into_iter().map(Some).chain([None]) {
@@ -135,17 +140,20 @@ pub fn order(history: &mut History) {
             all[called].call = place;
             called += 1;
         }
+
         let Some((_, index)) = end else { break };
         place += 1;
         all[index].end = place;
         if called - 1 != index && all[called - 1].times[0] == time {
-            let what =
+            let note =
                 "an operation ends at the time when another starts; they count as concurrent";
-            history.notes.add(what, all[index].end_line);
+            history.notes.add(note, all[index].end_line);
         }
     }
+
+    // A fault takes the place of the next call.
     for fault in &mut history.faults {
-        let next = all.partition_point(|one| one.times[0] < fault.time);
-        fault.place = all.get(next).map_or(place, |one| one.call);
+        let next = all.partition_point(|operation| operation.times[0] < fault.time);
+        fault.place = all.get(next).map_or(place, |operation| operation.call);
     }
 }

@@ -45,17 +45,26 @@ pub fn search(
     effect: &mut dyn FnMut(&Operation) -> Result<Effect, Error>,
 ) -> Result<Finding, Error> {
     let all = &task.history.operations;
+
+    // Operations with the same verb, status and value form a class.
     let mut classes = FxHashMap::default();
     let mut operations = Vec::with_capacity(all.len());
-    for (index, one) in all.iter().enumerate() {
+    for (index, operation) in all.iter().enumerate() {
         if !task.spend(4) {
             return Ok(Finding::undecided(""));
         }
-        let class =
-            *classes.entry((one.verb, one.status, task.history.value(one))).or_insert(index);
-        let effect = if one.status == Status::Fail { Effect::none() } else { effect(one)? };
-        operations.push(super::typed(one, Step { class, key: one.key, effect }, Some(true)));
+        let class = *classes
+            .entry((operation.verb, operation.status, task.history.value(operation)))
+            .or_insert(index);
+        let effect =
+            if operation.status == Status::Fail { Effect::none() } else { effect(operation)? };
+        operations.push(super::typed(
+            operation,
+            Step { class, key: operation.key, effect },
+            Some(true),
+        ));
     }
+
     let mut found = super::order(task, &Machine(initial), &operations);
     if let Some(last) = found.conflict.iter().max_by_key(|at| (all[**at].observes(), all[**at].end))
         && task.level.is_real_time()

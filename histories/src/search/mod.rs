@@ -12,19 +12,19 @@ use sim_core::history::Operation as Typed;
 use sim_core::{Ending, NodeId, RequestId, Time};
 
 /// An operation for the checkers. Without a reply, its end is unknown. The number of its id is its line.
-pub fn typed<S: Model>(one: &Operation, op: S::Op, reply: Option<S::Reply>) -> Typed<S> {
-    let ending = match (one.status, reply) {
+pub fn typed<S: Model>(operation: &Operation, op: S::Op, reply: Option<S::Reply>) -> Typed<S> {
+    let ending = match (operation.status, reply) {
         (Status::Fail, _) => Ending::Fail,
         (Status::Unknown, _) | (_, None) => Ending::Unknown,
         (_, Some(reply)) => Ending::Ok(reply),
     };
     Typed {
-        id: RequestId { client: NodeId::client(one.client), number: one.line },
+        id: RequestId { client: NodeId::client(operation.client), number: operation.line },
         op,
         invoked: Time::ZERO,
         returned: Some((Time::ZERO, ending)),
-        call: one.call.into(),
-        ret: if one.ret() == NEVER { u64::MAX } else { one.ret().into() },
+        call: operation.call.into(),
+        ret: if operation.ret() == NEVER { u64::MAX } else { operation.ret().into() },
     }
 }
 

@@ -31,7 +31,9 @@ struct Item {
 /// The state after the operation with this index, if its result is possible. States are numbers, and 0 is the first.
 type Step<'a> = &'a mut dyn FnMut(u32, usize) -> Option<u32>;
 
+/// Judges a history at a level that does not demand the order of real time.
 pub fn judge<S: Model>(task: &Task<'_>, initial: &S, operations: &[Operation<S>]) -> Finding {
+    // A failed operation takes no part. One with an unknown result may have any reply.
     let act = |index: usize| match &operations[index] {
         Operation { returned: Some((_, Ending::Fail)), .. } => None,
         Operation { op, returned: Some((_, Ending::Ok(reply))), .. } => {
@@ -39,14 +41,26 @@ pub fn judge<S: Model>(task: &Task<'_>, initial: &S, operations: &[Operation<S>]
         }
         Operation { op, .. } => Some(Act { op, reply: None }),
     };
-    let items = task.history.operations.iter().enumerate().filter_map(|(index, one)| {
+
+    // For serializability, each transaction is its own client. An operation that changes nothing and has no result is
+    // left out.
+    let items = task.history.operations.iter().enumerate().filter_map(|(index, operation)| {
         let is_inert = S::inert(act(index)?);
         let is_open = act(index)?.reply.is_none();
-        let client = if task.level == Level::Sequential { one.client as usize } else { index };
-        let item =
-            Item { index, client, key: one.key as usize, is_inert, is_open, is_required: !is_open };
+        let client =
+            if task.level == Level::Sequential { operation.client as usize } else { index };
+        let item = Item {
+            index,
+            client,
+            key: operation.key as usize,
+            is_inert,
+            is_open,
+            is_required: !is_open,
+        };
         (!is_inert || !is_open).then_some(item)
     });
+
+    // The search sees only the numbers of states, so that it is compiled once.
     let mut states = vec![initial.clone()];
     let mut numbers = FxHashMap::from_iter([(initial.clone(), 0u32)]);
     decide(task, items.collect(), &mut |state, index| {
@@ -62,6 +76,7 @@ pub fn judge<S: Model>(task: &Task<'_>, initial: &S, operations: &[Operation<S>]
     })
 }
 
+/// Searches each key with a small budget, and then all keys together.
 fn decide(task: &Task<'_>, all: Vec<Item>, step: Step<'_>) -> Finding {
     let mut parts = Vec::new();
     if let keys @ 2.. = task.history.keys.values.len() {
@@ -69,6 +84,7 @@ fn decide(task: &Task<'_>, all: Vec<Item>, step: Step<'_>) -> Finding {
         all.iter().for_each(|item| parts[item.key].0.push(Item { key: 0, ..*item }));
     }
     parts.push((all, u64::MAX));
+
     let mut verdict = Verdict::Holds;
     for (items, mut budget) in parts {
         let mut search = Search::new(&items);
@@ -93,6 +109,7 @@ fn decide(task: &Task<'_>, all: Vec<Item>, step: Step<'_>) -> Finding {
 fn shrink(task: &Task<'_>, mut items: Vec<Item>, step: Step<'_>) -> Vec<usize> {
     let mut size = items.len();
     let mut left = 10 * BUDGET;
+
     while size > 1 {
         size = size.div_ceil(2);
         for from in (0..items.len()).step_by(size).rev() {
@@ -160,18 +177,24 @@ impl Search {
         Search { threads, keys, required, visits: vec![Visit::default()], best: 0 }
     }
 
+    /// Searches depth-first for an order with all required operations. The budget counts new configurations.
     fn run(&mut self, task: &Task<'_>, step: Step<'_>, budget: &mut u64) -> Verdict {
+        // A configuration has the position of each thread, and then the state of each key.
         let start: Configuration = vec![0; self.threads.len() + self.keys].into();
         // Large configurations fill the memory sooner, so the caller is asked more often.
         let turn = (4_096 / (start.len() + 1)).max(1);
         let mut path = vec![(self.moves(&start, step), start, 0)];
         let mut seen = FxHashSet::default();
+
         while self.visits[self.best].ordered < self.required {
+            // Take the next move, or go back if none is left.
             let Some((moves, from, parent)) = path.last_mut() else { return Verdict::Broken };
             let Some((thread, state)) = moves.pop() else {
                 path.pop();
                 continue;
             };
+
+            // Make the move. A configuration that was reached before needs no second visit.
             let item = self.threads[thread].items[from[thread] as usize];
             let mut next = from.clone();
             next[thread] += 1;
@@ -181,11 +204,14 @@ impl Search {
             if !seen.insert(next.clone()) {
                 continue;
             }
+
             let most = self.visits[self.best].ordered;
             if *budget == 0 || ((seen.len() - 1) % turn == 0 && !(task.go_on)(most as u64)) {
                 return Verdict::Unknown;
             }
             *budget -= 1;
+
+            // Record the visit. The one with the most required operations explains a failure.
             let ordered = self.visits[*parent].ordered + usize::from(item.is_required);
             self.visits.push(Visit {
                 parent: *parent,

@@ -72,6 +72,8 @@ impl<'s> Sweep<'s> {
         divides: bool,
         width: usize,
     ) -> Self {
+        // Sort the additions with an unknown result into classes by their amount, the largest first. If additions may
+        // be divided, they all become multiples of one unit.
         let unknown =
             indices.iter().filter(|at| !counter.all[**at].is_ok()).map(|at| counter.number(*at));
         let unit = divides.then(|| unknown.clone().fold(0, gcd));
@@ -80,6 +82,7 @@ impl<'s> Sweep<'s> {
             .map(|amount| unit.map_or(amount, |unit| unit * amount.signum()));
         let mut amounts = Vec::from_iter(BTreeSet::from_iter(amounts));
         amounts.sort_by_key(|amount| Reverse(amount.abs()));
+
         let only_grows = indices
             .iter()
             .all(|at| counter.all[*at].verb == Verb::Read || counter.number(*at) >= 0);
@@ -97,21 +100,26 @@ impl<'s> Sweep<'s> {
         }
     }
 
+    /// Follows the calls and returns in their order. The history holds if a configuration is left at the end.
     fn run(mut self, indices: &[usize]) -> Verdict {
         let Counter { all, initial, .. } = self.counter;
         let mut front =
             vec![Configuration { value: initial, used: self.called.clone(), ..Default::default() }];
+
         for (place, index) in self.counter.events(indices) {
             let number = self.counter.number(index);
             if !all[index].is_ok() {
+                // An addition with an unknown result is available from its call on.
                 let amount = self.unit.map_or(number, |unit| unit * number.signum());
                 if let Some(class) = self.amounts.iter().position(|other| *other == amount) {
                     self.called[class] += number / amount;
                 }
             } else if place == all[index].call {
+                // Keep the running operations in the order of their ends.
                 let at = self.running.partition_point(|other| all[*other].end < all[index].end);
                 self.running.insert(at, index);
             } else {
+                // At its return, the operation must have taken effect.
                 front = self.pass(front, index);
                 self.running.remove(0);
                 if front.is_empty() {
@@ -127,9 +135,11 @@ impl<'s> Sweep<'s> {
         let mut passed = Vec::new();
         let mut open = BinaryHeap::from_iter(front.into_iter().map(Reverse));
         let mut visited = Dominance::default();
-        let mut kept = Dominance::default();
+        let mut accepted = Dominance::default();
         let mut visits = 0;
-        while let Some(Reverse(mut now)) = open.pop() {
+
+        while let Some(Reverse(mut current)) = open.pop() {
+            // Stop at a limit. After that, an empty result proves no violation.
             visits += 1;
             if passed.len() >= self.width
                 || visits > 64 * self.width
@@ -138,23 +148,28 @@ impl<'s> Sweep<'s> {
                 self.is_cut = true;
                 break;
             }
-            if !self.finish_reads(&mut now) || !visited.admits(&now) {
+
+            // Skip a configuration that cannot go on, or that an earlier one dominates.
+            if !self.finish_reads(&mut current) || !visited.admits(&current) {
                 continue;
             }
+
             let mut next = Vec::new();
-            match now.early.binary_search(&ending) {
-                Ok(_) => next.push(now),
-                Err(_) => self.successors(&now, ending, &mut next),
+            match current.early.binary_search(&ending) {
+                Ok(_) => next.push(current),
+                Err(_) => self.successors(&current, ending, &mut next),
             }
-            for mut one in next {
-                let Ok(at) = one.early.binary_search(&ending) else {
-                    open.push(Reverse(one));
+
+            // A successor in which the operation has taken effect is a result. The others are explored further.
+            for mut successor in next {
+                let Ok(at) = successor.early.binary_search(&ending) else {
+                    open.push(Reverse(successor));
                     continue;
                 };
-                one.early.remove(at);
-                one.is_open = false;
-                if kept.admits(&one) {
-                    passed.push(one);
+                successor.early.remove(at);
+                successor.is_open = false;
+                if accepted.admits(&successor) {
+                    passed.push(successor);
                 }
             }
         }
@@ -180,8 +195,10 @@ impl<'s> Sweep<'s> {
         true
     }
 
+    /// The configurations in which one more running operation has taken effect.
     fn successors(&mut self, now: &Configuration, ending: usize, next: &mut Vec<Configuration>) {
         let mut reads = self.waiting(now, Verb::Read);
+
         let mut amounts = BTreeSet::new();
         for add in self.waiting(now, Verb::Add) {
             let amount = self.counter.number(add);
@@ -191,6 +208,9 @@ impl<'s> Sweep<'s> {
                 next.push(Configuration { is_open: true, ..now.after(add, now.value + amount) });
             }
         }
+
+        // A read needs additions with an unknown result for its gap. If the counter only grows, the lowest read comes
+        // first.
         if self.only_grows {
             reads.sort_by_key(|read| self.counter.number(*read));
             reads.truncate(1);
@@ -216,30 +236,37 @@ impl<'s> Sweep<'s> {
             return ways.push(chosen);
         }
         let Some(&amount) = self.amounts.get(class) else { return };
+
         // An amount and its opposite would cancel each other.
         let is_cancelled = class > 0
             && self.amounts[class - 1] == -amount
             && chosen.used[class - 1] > before.used[class - 1];
         let left = if is_cancelled { 0 } else { self.called[class] - chosen.used[class] };
+
+        // The later classes can make up between `least` and `most`, counted in the direction of this amount.
         let mut least = 0;
         let mut most = 0;
         for later in (class + 1..self.amounts.len()).filter(|later| self.amounts[*later] != -amount)
         {
-            let all =
+            let total =
                 self.amounts[later] * (self.called[later] - chosen.used[later]) * amount.signum();
-            (least, most) = (least + all.min(0), most + all.max(0));
+            (least, most) = (least + total.min(0), most + total.max(0));
         }
+
+        // This limits how many additions of this class can help. Try first the count that comes closest to the gap.
         let wanted = gap * amount.signum();
         let size = amount.abs();
         let low = (-(most - wanted).div_euclid(size)).max(1);
         let high = (wanted - least).div_euclid(size).min(left);
         let best = wanted.div_euclid(size).min(high);
+
         for count in (low..=best).rev().chain([0]).chain((best + 1).max(low)..=high) {
             if *budget == 0 || !self.task.spend(self.amounts.len()) {
                 self.is_cut = true;
                 return;
             }
             *budget -= 1;
+
             let mut more = Configuration { cost: chosen.cost + count, ..chosen.clone() };
             more.used[class] += count;
             self.fill(more, before, gap - count * amount, class + 1, budget, ways);

@@ -23,6 +23,7 @@ pub fn judge(task: &Task<'_>, counter: Counter<'_>) -> Finding {
     found
 }
 
+/// The first read that is no sum of the additions that had been called before its end.
 fn impossible_read(
     task: &Task<'_>,
     counter: Counter<'_>,
@@ -32,6 +33,7 @@ fn impossible_read(
     let all = counter.all;
     let mut reads = reads.to_vec();
     reads.sort_unstable_by_key(|read| all[*read].end);
+
     let mut sums = Sums::new(counter.initial, adds.iter().map(|add| counter.number(*add)));
     let mut called = 0;
     for read in reads {
@@ -39,6 +41,7 @@ fn impossible_read(
             sums.add(task, counter.number(adds[called]))?;
             called += 1;
         }
+
         if !sums.contains(counter.number(read)) {
             let why = format!(
                 "{} is no sum of additions that had started until then",
@@ -50,7 +53,8 @@ fn impossible_read(
     None
 }
 
-/// Also counts the stale reads after the last addition, and how long they went on.
+/// Checks that the final reads include all finished additions. Also counts the stale reads after the last addition,
+/// and how long they went on.
 fn converges(
     task: &Task<'_>,
     counter: Counter<'_>,
@@ -59,17 +63,23 @@ fn converges(
     (stale, latency): (&mut u64, &mut u64),
 ) -> Option<Finding> {
     let all = counter.all;
+
+    // A final value is the sum of all finished additions and of any with an unknown result.
     let (certain, unknown): (Vec<usize>, Vec<usize>) =
         adds.iter().partition(|add| all[**add].is_ok());
     let sum = counter.initial + certain.iter().map(|add| counter.number(*add)).sum::<i128>();
     let mut sums = Sums::new(sum, unknown.iter().map(|add| counter.number(*add)));
     unknown.iter().try_for_each(|add| sums.add(task, counter.number(*add)))?;
+
+    // After the last addition, a read of any other value is stale.
     let is_wrong =
         |read: &&usize| all[**read].call > phases.quiet.0 && !sums.contains(counter.number(**read));
     for read in phases.reads.iter().filter(is_wrong) {
         *stale += 1;
         *latency = (*latency).max(all[*read].times[0].abs_diff(phases.quiet.1));
     }
+
+    // Only a stale final read is a violation.
     let Some(&read) = phases.finals.iter().find(is_wrong) else {
         return (phases.finals.is_empty() && !adds.is_empty()).then(without_final_read);
     };

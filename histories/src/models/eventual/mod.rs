@@ -24,12 +24,20 @@ impl Phases {
     /// and starts in the second half of the time between the last update and the last read.
     fn of(history: &History, indices: &[usize]) -> Phases {
         let all = &history.operations;
-        let ended = |one: &Operation| {
-            if one.end == NEVER { (one.call, one.times[0]) } else { (one.end, one.times[1]) }
+
+        // Find the end of the last update.
+        let ended = |operation: &Operation| {
+            if operation.end == NEVER {
+                (operation.call, operation.times[0])
+            } else {
+                (operation.end, operation.times[1])
+            }
         };
-        let updates = indices.iter().map(|at| &all[*at]).filter(|one| one.verb != Verb::Read);
+        let updates =
+            indices.iter().map(|at| &all[*at]).filter(|operation| operation.verb != Verb::Read);
         let start = indices.first().map_or(0, |at| all[*at].times[0]);
         let quiet = updates.map(ended).max().unwrap_or((0, start));
+
         let mut reads =
             Vec::from_iter(indices.iter().copied().filter(|at| all[*at].verb == Verb::Read));
         let mut finals = Vec::from_iter(reads.iter().copied().filter(|at| all[*at].call > quiet.0));
@@ -43,6 +51,7 @@ impl Phases {
             let is_late = |at: usize| !history.has_times || all[at].times[0] >= middle;
             finals.retain(|at| *at == last || (lasts[&all[*at].client] == *at && is_late(*at)));
         }
+
         // If the final reads have failed, the earlier ones must not take their place.
         finals.retain(|at| all[*at].is_ok());
         reads.retain(|at| all[*at].is_ok());
@@ -53,7 +62,7 @@ impl Phases {
 /// The worst finding on any key.
 fn worst(task: &Task<'_>, judge: &mut dyn FnMut(&[usize]) -> Finding) -> Finding {
     let mut worst = Finding::default();
-    for indices in task.history.by_key_with(|one| one.verb == Verb::Read) {
+    for indices in task.history.by_key_with(|operation| operation.verb == Verb::Read) {
         let found =
             if task.spend(indices.len()) { judge(&indices) } else { Finding::undecided("") };
         if found.verdict > worst.verdict {

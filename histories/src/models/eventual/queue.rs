@@ -2,7 +2,7 @@
 //! *lost* if its enqueue had finished before the last drain started, and no operation can have received it.
 
 use super::worst;
-use crate::history::Verb;
+use crate::history::{History, Verb};
 use crate::models::{Finding, Task};
 use crate::value::Value;
 use rustc_hash::FxHashMap;
@@ -30,94 +30,135 @@ pub fn judge(task: &Task<'_>) -> Finding {
     found
 }
 
+/// For each value: its enqueues, how often it was received, and the last operation that did.
+type Deliveries<'h> = FxHashMap<&'h Value, (Vec<usize>, usize, usize)>;
+
+/// Judges the operations on one queue.
 fn one_queue(task: &Task<'_>, indices: &[usize], counts: &mut Counts) -> Finding {
     let history = task.history;
-    let all = &task.history.operations;
-    let forbids_duplicates =
-        task.options.forbids_duplicates || task.options.test.forbids_duplicates;
-    let mut duplicate = None;
+    let all = &history.operations;
     let (enqueues, takers): (Vec<usize>, Vec<usize>) =
         indices.iter().partition(|at| all[**at].verb == Verb::Enqueue);
-    // For each value: its enqueues, how often it was received, and the last operation that did.
-    let mut values = FxHashMap::<&Value, (Vec<usize>, usize, usize)>::default();
+
+    // Match each received value with its enqueues.
+    let mut values = Deliveries::default();
     enqueues.iter().for_each(|at| values.entry(&all[*at].value).or_default().0.push(*at));
     counts.elements += enqueues.len() as u64;
-    for &taker in takers.iter().filter(|at| all[**at].is_ok() && !all[**at].value.is_nil()) {
-        let one = &all[taker];
-        for value in if one.verb == Verb::Drain {
-            one.value.items()
-        } else {
-            std::slice::from_ref(&one.value)
-        } {
-            let Some((enqueues, received, last)) =
-                values.get_mut(value).filter(|(at, ..)| all[at[0]].call < one.end)
-            else {
-                let why = format!(
-                    "{} returned {value}, which had not been enqueued",
-                    history.cite(taker)
-                );
-                return Finding::anomaly("unexpected-element", vec![taker], why);
-            };
-            *received += 1;
-            counts.duplicated += u64::from(*received > enqueues.len());
-            let earlier = std::mem::replace(last, taker);
-            if forbids_duplicates && *received > enqueues.len() {
-                duplicate.get_or_insert((earlier, taker));
-            }
+    let duplicate = match receive(task, &takers, &mut values, counts) {
+        Ok(duplicate) => duplicate,
+        Err((taker, value)) => {
+            let why =
+                format!("{} returned {value}, which had not been enqueued", history.cite(taker));
+            return Finding::anomaly("unexpected-element", vec![taker], why);
         }
-    }
-    let missing = |before: u32| {
-        let missing = values.values().flat_map(|(enqueues, received, _)| {
-            enqueues.iter().filter(move |at| all[**at].ret() < before).skip(*received)
-        });
-        let mut missing: Vec<usize> = missing.copied().collect();
-        missing.sort_unstable();
-        missing
     };
+
+    // A dequeue with an unknown result may have taken one value, and such a drain any number.
     let unknown = takers.iter().filter(|at| !all[**at].is_ok());
     let unseen = unknown.fold(0, |sum: usize, at| {
         sum.saturating_add(if all[*at].verb == Verb::Drain { usize::MAX } else { 1 })
     });
+
+    // Values are lost if more of them are missing after the last drain than those operations can have taken.
     let drain = takers.iter().rfind(|at| all[**at].verb == Verb::Drain && all[**at].is_ok());
-    let unreceived = missing(u32::MAX);
-    match (drain.map(|drain| (*drain, missing(all[*drain].call))), duplicate) {
-        (Some((drain, lost)), _) if lost.len() > unseen => {
+    if let Some(&drain) = drain {
+        let lost = missing(history, &values, all[drain].call);
+        if lost.len() > unseen {
             counts.lost += (lost.len() - unseen) as u64;
-            let enqueue = history.cite(lost[0]);
-            let last = history.cite(drain);
-            let why = match unseen {
-                0 => format!(
-                    "{enqueue} had finished before {last} started, but no operation received its value"
-                ),
-                _ => format!(
-                    "{} values had been enqueued before {last} started, and no operation returned them. Dequeues \
-                     with an unknown result can have taken only {unseen}",
-                    lost.len()
-                ),
-            };
-            let unknown = takers.iter().filter(|at| !all[**at].is_ok());
-            Finding::anomaly(
-                "lost-element",
-                lost[..=unseen].iter().chain(unknown).chain([&drain]).copied().collect(),
-                why,
-            )
-        }
-        (_, Some((first, second))) => {
-            let why = format!(
-                "{} returned the same value as {}",
-                history.cite(second),
-                history.cite(first)
-            );
-            Finding::anomaly("duplicate-element", vec![first, second], why)
-        }
-        _ if unreceived.len() > unseen => Finding::undecided(
-            "some values were not received, and no `drain` after them shows whether they are lost",
-        ),
-        _ => {
-            counts.possibly_lost += unreceived.len() as u64;
-            let what = "a value was never received, but an operation with an unknown result can have taken it";
-            unreceived.iter().for_each(|at| task.notes.borrow_mut().add(what, all[*at].line));
-            Finding::default()
+            return explain_loss(history, &lost, unseen, drain, &takers);
         }
     }
+
+    if let Some((first, second)) = duplicate {
+        let why =
+            format!("{} returned the same value as {}", history.cite(second), history.cite(first));
+        return Finding::anomaly("duplicate-element", vec![first, second], why);
+    }
+
+    // Other values that were never received may still be in the queue, or may have been taken unseen.
+    let unreceived = missing(history, &values, u32::MAX);
+    if unreceived.len() > unseen {
+        return Finding::undecided(
+            "some values were not received, and no `drain` after them shows whether they are lost",
+        );
+    }
+    counts.possibly_lost += unreceived.len() as u64;
+    let note =
+        "a value was never received, but an operation with an unknown result can have taken it";
+    unreceived.iter().for_each(|at| task.notes.borrow_mut().add(note, all[*at].line));
+    Finding::default()
+}
+
+/// Counts how often each value was received. Returns the first two operations that received a forbidden duplicate.
+/// The error is an operation with a value that had not been enqueued.
+fn receive<'h>(
+    task: &Task<'h>,
+    takers: &[usize],
+    values: &mut Deliveries<'h>,
+    counts: &mut Counts,
+) -> Result<Option<(usize, usize)>, (usize, &'h Value)> {
+    let all = &task.history.operations;
+    let forbids_duplicates =
+        task.options.forbids_duplicates || task.options.test.forbids_duplicates;
+    let mut duplicate = None;
+
+    for &taker in takers.iter().filter(|at| all[**at].is_ok() && !all[**at].value.is_nil()) {
+        let operation = &all[taker];
+        let taken = match operation.verb {
+            Verb::Drain => operation.value.items(),
+            _ => std::slice::from_ref(&operation.value),
+        };
+
+        for value in taken {
+            // The first enqueue of the value must have started before this operation ended.
+            let known = values.get_mut(value).filter(|(at, ..)| all[at[0]].call < operation.end);
+            let Some((enqueues, received, last)) = known else { return Err((taker, value)) };
+
+            *received += 1;
+            let is_duplicate = *received > enqueues.len();
+            counts.duplicated += u64::from(is_duplicate);
+            let earlier = std::mem::replace(last, taker);
+            if forbids_duplicates && is_duplicate {
+                duplicate.get_or_insert((earlier, taker));
+            }
+        }
+    }
+    Ok(duplicate)
+}
+
+/// The enqueues that had finished before this place, and whose values no operation received.
+fn missing(history: &History, values: &Deliveries<'_>, before: u32) -> Vec<usize> {
+    let all = &history.operations;
+    let missing = values.values().flat_map(|(enqueues, received, _)| {
+        enqueues.iter().filter(move |at| all[**at].ret() < before).skip(*received)
+    });
+    let mut missing: Vec<usize> = missing.copied().collect();
+    missing.sort_unstable();
+    missing
+}
+
+/// Explains that more values are missing after a drain than the `unseen` that can have been taken without a result.
+fn explain_loss(
+    history: &History,
+    lost: &[usize],
+    unseen: usize,
+    drain: usize,
+    takers: &[usize],
+) -> Finding {
+    let enqueue = history.cite(lost[0]);
+    let last = history.cite(drain);
+    let why = match unseen {
+        0 => format!(
+            "{enqueue} had finished before {last} started, but no operation received its value"
+        ),
+        _ => format!(
+            "{} values had been enqueued before {last} started, and no operation returned them. Dequeues \
+             with an unknown result can have taken only {unseen}",
+            lost.len()
+        ),
+    };
+
+    let unknown = takers.iter().filter(|at| !history.operations[**at].is_ok());
+    let conflict = lost[..=unseen].iter().chain(unknown).chain([&drain]).copied().collect();
+    Finding::anomaly("lost-element", conflict, why)
 }

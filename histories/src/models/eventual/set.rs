@@ -36,16 +36,21 @@ struct Counts {
 }
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    if let Some(one) = task.history.operations.iter().find(|one| one.verb == Verb::Remove) {
+    if let Some(operation) =
+        task.history.operations.iter().find(|operation| operation.verb == Verb::Remove)
+    {
         let message =
             "the level eventual is for sets that only grow; use another --level for `remove`";
-        return Err(Error::new(one.line as usize, message));
+        return Err(Error::new(operation.line as usize, message));
     }
+
     let mut counts = Counts::default();
     let found = worst(task, &mut |indices| one_set(task.history, indices, &mut counts));
     if found.verdict == Verdict::Holds && counts.elements == counts.unread {
         return Ok(Finding::nothing_to_judge());
     }
+
+    // Report the counts, and how long the elements took to become stable.
     let Counts { elements, lost, only_read, stale, unread, mut latencies } = counts;
     task.count(&[("elements", elements), ("lost", lost), ("stale", stale), ("never-read", unread)]);
     if only_read > 0 {
@@ -60,9 +65,12 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     Ok(found)
 }
 
+/// Judges the operations on one set.
 fn one_set(history: &History, indices: &[usize], counts: &mut Counts) -> Finding {
     let all = &history.operations;
     let phases = Phases::of(history, indices);
+
+    // Collect the elements. Each is known from the first end of an operation that shows it.
     let mut elements = FxHashMap::<&Value, Element>::default();
     let learn = |element: &mut Element, by: usize| {
         if element.known.is_none_or(|known| all[by].end < all[known].end) {
@@ -84,6 +92,8 @@ fn one_set(history: &History, indices: &[usize], counts: &mut Counts) -> Finding
             learn(element, added);
         }
     }
+
+    // Go through the reads from the last to the first, so that the earliest wrong one is reported.
     let mut wrong = None;
     for (later, &read) in phases.reads.iter().rev().enumerate() {
         for value in all[read].value.items() {
@@ -102,10 +112,14 @@ fn one_set(history: &History, indices: &[usize], counts: &mut Counts) -> Finding
                     element.added,
                 ));
             }
+
+            // The streak counts the last reads that all have the element.
             element.streak += usize::from(element.streak == later);
             learn(element, read);
         }
     }
+
+    // A wrong element in a read is reported before a lost one.
     let lost = lost(history, &phases, &mut elements);
     let is_settled = count(history, &phases, &elements, counts);
     match (wrong, lost) {
@@ -138,6 +152,7 @@ fn lost(
             oldest = oldest.into_iter().chain([(known, read, *value)]).min();
         }
     }
+
     let (known, read, value) = oldest?;
     let why = format!(
         "{} had finished, but {} lacks {value}. It is a final read: no addition follows",
@@ -147,7 +162,7 @@ fn lost(
     Some(Finding::anomaly("lost-element", vec![known, read], why))
 }
 
-/// Returns whether there is a last read, and it has all that was known at its start.
+/// Adds the elements to the counts. Returns whether there is a last read, and it has all that was known at its start.
 fn count(
     history: &History,
     phases: &Phases,
@@ -156,13 +171,18 @@ fn count(
 ) -> bool {
     let all = &history.operations;
     let mut is_settled = !phases.reads.is_empty() || elements.is_empty();
+
     for element in elements.values() {
         counts.elements += 1;
         counts.only_read += u64::from(element.is_lost && !element.is_acknowledged);
+
+        // The element was delayed if the last read that lacks it started after it was known.
         let last_absent = phases.reads.iter().rev().nth(element.streak).map(|read| &all[*read]);
         let delay = last_absent
             .zip(element.known.map(|known| &all[known]))
             .filter(|(read, known)| known.end < read.call);
+
+        // A streak of 0 means that no read has shown the element for good.
         match (element.streak, delay) {
             _ if element.is_lost => counts.lost += 1,
             (0, None) => counts.unread += 1,

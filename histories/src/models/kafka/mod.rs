@@ -35,29 +35,37 @@ struct Logs<'h> {
     found: Vec<Finding>,
 }
 
+/// Judges the logs. All kinds of anomalies are named, and the first one that was found is explained.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
+    // Read the steps of all operations, and remember which ones have sent each message.
     let mut logs = Logs::new(task.history);
-    for (index, one) in task.history.operations.iter().enumerate() {
-        let steps = steps(task.history, one, &mut logs.names)?;
+    for (index, operation) in task.history.operations.iter().enumerate() {
+        let steps = steps(task.history, operation, &mut logs.names)?;
         if !task.spend(steps.len()) {
             return Ok(Finding::undecided(""));
         }
+
         for step in &steps {
             if let Step::Send { key, message, .. } = step {
                 logs.sends.entry((*key, *message)).or_default().push(index);
             }
         }
         if steps.contains(&Step::Unstored) {
-            logs.unstored_until = logs.unstored_until.max(one.end);
-            task.notes.borrow_mut().add("the result of a poll is not stored", one.end_line);
+            logs.unstored_until = logs.unstored_until.max(operation.end);
+            task.notes.borrow_mut().add("the result of a poll is not stored", operation.end_line);
         }
+
         logs.steps.push(steps);
     }
+
+    // Check the contents of the logs, then the missing messages, and then the order at each client.
     logs.fill_slots();
     let (lost, unseen) = logs.unpolled();
     logs.follow_clients();
     let polled = logs.slots.values().filter(|slot| slot.polled_by.is_some()).count();
     task.count(&[("messages", logs.slots.len() as u64), ("lost", lost), ("never-polled", unseen)]);
+
+    // Without an anomaly, the history holds only if the polls show enough.
     let anomalies = logs.found.iter().flat_map(|found| found.anomalies.clone()).collect();
     Ok(match logs.found.into_iter().next() {
         Some(first) => Finding { anomalies, ..first },
@@ -100,11 +108,13 @@ impl<'h> Logs<'h> {
     fn fill_slots(&mut self) {
         let history = self.history;
         let mut offsets = FxHashMap::<(u32, u32), Vec<usize>>::default();
+
         for index in 0..self.steps.len() {
             let records = self.steps[index]
                 .iter()
                 .flat_map(|step| step.records().map(move |record| (record, step.is_poll())));
             for (record @ Record { key, offset, message }, is_poll) in records.collect::<Vec<_>>() {
+                // The first operation that shows an offset fixes its message.
                 let is_new = !self.slots.contains_key(&(key, offset));
                 let slot = self.slots.entry((key, offset)).or_insert(Slot {
                     message,
@@ -112,17 +122,19 @@ impl<'h> Logs<'h> {
                     polled_by: None,
                 });
                 slot.polled_by = slot.polled_by.or(is_poll.then_some(index));
-                let other = slot.message;
+                let first_message = slot.message;
                 let shown_by = slot.shown_by;
-                if other != message {
+                if first_message != message {
                     self.report("inconsistent-offsets", &[shown_by, index], |logs| {
-                        let [one, two] = [shown_by, index].map(|at| history.cite(at));
+                        let [first, second] = [shown_by, index].map(|at| history.cite(at));
                         format!(
-                            "{one} and {two} show different messages at {}",
+                            "{first} and {second} show different messages at {}",
                             logs.place(key, offset)
                         )
                     });
                 }
+
+                // A message may be at as many offsets as it was sent times.
                 let sent = self.check_sent(record, index);
                 let shown = offsets.entry((key, message)).or_default();
                 shown.extend(is_new.then_some(index));
@@ -144,6 +156,7 @@ impl<'h> Logs<'h> {
         let sends = self.sends.get(&(key, message)).map_or(&[][..], Vec::as_slice);
         let possible = || sends.iter().filter(|send| all[**send].status != Status::Fail);
         let count = possible().count();
+
         let (name, send, how) = match (possible().next(), sends.first()) {
             (Some(send), _) if all[*send].call < all[index].end => return count,
             (Some(send), _) => ("future-read", *send, "which was sent only later"),
@@ -168,6 +181,8 @@ impl<'h> Logs<'h> {
         let mut lost = 0;
         let mut unseen = 0;
         let mut first = None;
+
+        // Go through each log from its end. `later` is the nearest poll of a later offset.
         for (&(key, offset), slot) in self.slots.iter().rev() {
             match (slot.polled_by, later) {
                 (Some(poll), _) => later = Some((key, poll)),
@@ -178,6 +193,7 @@ impl<'h> Logs<'h> {
                 _ => unseen += 1,
             }
         }
+
         if let Some((key, offset, send, poll)) = first {
             self.report("lost-write", &[send, poll], |logs| {
                 let place = logs.place(key, offset);
@@ -195,21 +211,32 @@ impl<'h> Logs<'h> {
         let all = &self.history.operations;
         let mut clients: Vec<Client> =
             self.history.clients.values.iter().map(|_| Client::default()).collect();
-        for (index, one) in all.iter().enumerate() {
-            let client = &mut clients[one.client as usize];
+
+        for (index, operation) in all.iter().enumerate() {
+            let client = &mut clients[operation.client as usize];
             let steps = std::mem::take(&mut self.steps[index]);
-            if matches!(one.verb, Verb::Assign | Verb::Subscribe) {
-                client.is_subscribed = one.verb == Verb::Subscribe;
-                client.rereads = (one.is_ok() && one.is_final)
+
+            // An assignment or a subscription starts the consumer afresh. A final one reads its logs again.
+            if matches!(operation.verb, Verb::Assign | Verb::Subscribe) {
+                client.is_subscribed = operation.verb == Verb::Subscribe;
+                client.rereads = (operation.is_ok() && operation.is_final)
                     .then_some(Rereading { assign: index, last_poll: None });
-                client.keys =
-                    one.value.items().iter().map(|key| steps::log(key, &mut self.names)).collect();
+                client.keys = operation
+                    .value
+                    .items()
+                    .iter()
+                    .map(|key| steps::log(key, &mut self.names))
+                    .collect();
             }
+
             // The position of a consumer can move in an operation that fails, and in a rebalance.
-            let moves = !one.is_ok() && (one.verb != Verb::Send || steps.iter().any(Step::is_poll));
-            if moves || client.is_subscribed || one.verb == Verb::Assign {
+            let moves = !operation.is_ok()
+                && (operation.verb != Verb::Send || steps.iter().any(Step::is_poll));
+            if moves || client.is_subscribed || operation.verb == Verb::Assign {
                 client.polled.clear();
             }
+
+            // Compare each offset with the last one that this client has sent or polled in the same log.
             for step in &steps {
                 if *step == Step::Unstored {
                     client.polled.clear();
@@ -220,14 +247,19 @@ impl<'h> Logs<'h> {
                         self.check_order(key, before, (offset, index), step.is_poll());
                     }
                 }
+
+                // A final reading has reached the end when its last poll is empty.
                 if let (Step::Poll(records), Some(rereads)) = (step, &mut client.rereads) {
-                    rereads.last_poll = (one.is_ok() && records.is_empty()).then_some(index);
+                    rereads.last_poll = (operation.is_ok() && records.is_empty()).then_some(index);
                 }
             }
         }
+
         clients.iter().for_each(|client| self.check_reread(client));
     }
 
+    /// Checks an offset against the previous one of the same client and log. Each comes with the index of its
+    /// operation.
     fn check_order(
         &mut self,
         key: u32,
@@ -245,10 +277,14 @@ impl<'h> Logs<'h> {
                 logs.place(key, offset)
             )
         };
+
+        // Offsets must rise.
         if offset <= before {
             let name = format!("{inside}nonmonotonic-{}", if is_poll { "poll" } else { "send" });
             return self.report(&name, &[earlier, index], follows);
         }
+
+        // A poll must not skip an offset that is known to hold a message. A send may.
         let skipped = self.slots.range((key, before + 1)..(key, offset)).next().filter(|_| is_poll);
         if let Some((&(_, skipped), &Slot { shown_by, .. })) = skipped {
             self.report(&format!("{inside}poll-skip"), &[earlier, index, shown_by], |logs| {

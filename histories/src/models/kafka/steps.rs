@@ -46,23 +46,28 @@ impl Step {
 
 pub fn steps(
     history: &History,
-    one: &Operation,
+    operation: &Operation,
     names: &mut Numbering,
 ) -> Result<Vec<Step>, Error> {
-    let key = history.keys.value(one.key);
-    let value = history.value(one);
-    let (steps, form) = match one.verb {
+    let key = history.keys.value(operation.key);
+    let value = history.value(operation);
+
+    // `form` is what the error expects if the value does not fit.
+    let (steps, form) = match operation.verb {
         Verb::Send if !key.is_nil() => {
-            (send(one, key, &value, names).map(|step| vec![step]), "[offset message]")
+            (send(operation, key, &value, names).map(|step| vec![step]), "[offset message]")
         }
         Verb::Poll if !key.is_nil() => {
             let logs = [(key.clone(), value.clone().into_owned())];
-            (poll(one, &logs, names).map(|step| vec![step]), "a list of [offset message]")
+            (poll(operation, &logs, names).map(|step| vec![step]), "a list of [offset message]")
         }
         Verb::Send | Verb::Poll | Verb::Txn => {
-            let is_list = matches!(*value, Value::List(_)) || !one.is_ok();
-            let steps =
-                value.items().iter().map(|item| step(one, item, names)).collect::<Option<_>>();
+            let is_list = matches!(*value, Value::List(_)) || !operation.is_ok();
+            let steps = value
+                .items()
+                .iter()
+                .map(|item| step(operation, item, names))
+                .collect::<Option<_>>();
             (
                 steps.filter(|_| is_list),
                 "steps such as [send key [offset message]] and [poll {key [[offset message]]}]",
@@ -70,16 +75,16 @@ pub fn steps(
         }
         _ => return Ok(Vec::new()),
     };
-    steps.ok_or_else(|| one.expected_of(&value, form))
+    steps.ok_or_else(|| operation.expected_of(&value, form))
 }
 
-fn step(one: &Operation, step: &Value, names: &mut Numbering) -> Option<Step> {
+fn step(operation: &Operation, step: &Value, names: &mut Numbering) -> Option<Step> {
     let (name, rest) = step.items().split_first()?;
     match (Verb::named(name.text()), rest) {
-        (Verb::Send, [key, value]) => send(one, key, value, names),
-        (Verb::Poll, []) if one.is_ok() => Some(Step::Unstored),
+        (Verb::Send, [key, value]) => send(operation, key, value, names),
+        (Verb::Poll, []) if operation.is_ok() => Some(Step::Unstored),
         (Verb::Poll, [] | [Value::Nil]) => Some(Step::Poll(Vec::new())),
-        (Verb::Poll, [Value::Map(logs)]) => poll(one, logs, names),
+        (Verb::Poll, [Value::Map(logs)]) => poll(operation, logs, names),
         _ => None,
     }
 }
@@ -89,19 +94,21 @@ pub fn log(key: &Value, names: &mut Numbering) -> u32 {
     names.number(&key.text().parse().map_or_else(|_| key.clone(), Value::Int))
 }
 
-fn send(one: &Operation, key: &Value, value: &Value, names: &mut Numbering) -> Option<Step> {
+fn send(operation: &Operation, key: &Value, value: &Value, names: &mut Numbering) -> Option<Step> {
     let (offset, message) = match value.items() {
-        _ if !one.is_ok() => (None, value),
+        _ if !operation.is_ok() => (None, value),
         [offset @ (Value::Nil | Value::Int(_)), message] => (offset.int(), message),
         _ => return None,
     };
     Some(Step::Send { key: log(key, names), offset, message: names.number(message) })
 }
 
-fn poll(one: &Operation, logs: &[(Value, Value)], names: &mut Numbering) -> Option<Step> {
+fn poll(operation: &Operation, logs: &[(Value, Value)], names: &mut Numbering) -> Option<Step> {
     let mut records = Vec::new();
-    for (key, pairs) in logs.iter().filter(|_| one.is_ok()) {
-        matches!(pairs, Value::Nil | Value::List(_)).then_some(())?;
+    for (key, pairs) in logs.iter().filter(|_| operation.is_ok()) {
+        if !matches!(pairs, Value::Nil | Value::List(_)) {
+            return None;
+        }
         let key = log(key, names);
         for pair in pairs.items() {
             let [Value::Int(offset), message] = pair.items() else { return None };

@@ -17,9 +17,9 @@ impl History {
     #[doc(hidden)]
     pub fn take_results(&mut self, other: &History, name: &str) {
         for (index, source) in results(self, other).unwrap_or_default() {
-            let one = &mut self.operations[index];
-            (one.value, one.packed) = (other.value(source).into_owned(), None);
-            self.notes.add(&format!("took the result of a poll from {name}"), one.end_line);
+            let operation = &mut self.operations[index];
+            (operation.value, operation.packed) = (other.value(source).into_owned(), None);
+            self.notes.add(&format!("took the result of a poll from {name}"), operation.end_line);
             self.unstored = self.unstored.saturating_sub(1);
             self.pack(index);
         }
@@ -31,25 +31,33 @@ impl History {
 fn results<'o>(history: &History, other: &'o History) -> Option<Vec<(usize, &'o Operation)>> {
     let mut clients = history.clients.clone();
     let mut names = Numbering::default();
+
+    // Stack the other file's operations by client, with the first one on top.
     let mut sources = vec![Vec::new(); clients.values.len()];
     for source in other.operations.iter().rev() {
         let client = clients.number(other.clients.value(source.client));
         sources.get_mut(client as usize)?.push(source);
     }
+
     let mut found = Vec::new();
-    for (index, one) in history.operations.iter().enumerate() {
-        let source = sources[one.client as usize].pop().filter(|source| source.end != NEVER);
+    for (index, operation) in history.operations.iter().enumerate() {
+        let source = sources[operation.client as usize].pop().filter(|source| source.end != NEVER);
         let Some(source) = source else { continue };
-        let ours = steps(history, one, &mut names).ok()?;
+
+        // Both files must show the same operation, apart from the results that one of them lacks.
+        let ours = steps(history, operation, &mut names).ok()?;
         let theirs = steps(other, source, &mut names).ok()?;
         let agree = |(ours, theirs): (&Step, &Step)| match (ours, theirs) {
             (Step::Unstored, poll) | (poll, Step::Unstored) => poll.is_poll(),
             (Step::Poll(ours), Step::Poll(theirs)) => ours.len() == theirs.len(),
             _ => ours == theirs,
         };
-        let is_alike =
-            (one.verb, one.status, ours.len()) == (source.verb, source.status, theirs.len());
-        (is_alike && ours.iter().zip(&theirs).all(agree)).then_some(())?;
+        let is_alike = (operation.verb, operation.status, ours.len())
+            == (source.verb, source.status, theirs.len());
+        if !is_alike || !ours.iter().zip(&theirs).all(agree) {
+            return None;
+        }
+
         if ours.contains(&Step::Unstored) && !theirs.contains(&Step::Unstored) {
             found.push((index, source));
         }

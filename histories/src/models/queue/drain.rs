@@ -8,30 +8,37 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The history with dequeues instead of drains, and for each of its operations the index in the original.
 pub fn expand(history: &History) -> (History, Vec<usize>) {
+    // A drain can take at most as many values as were enqueued.
     let mut enqueued = vec![0; history.keys.values.len()];
-    let enqueues = history.operations.iter().filter(|one| one.verb == Verb::Enqueue);
-    enqueues.for_each(|one| enqueued[one.key as usize] += 1);
+    let enqueues = history.operations.iter().filter(|operation| operation.verb == Verb::Enqueue);
+    enqueues.for_each(|operation| enqueued[operation.key as usize] += 1);
+
     let mut operations = Vec::new();
     let mut origins = Vec::new();
-    for (index, one) in history.operations.iter().enumerate() {
-        let part = |value: &Value| Operation { verb: Verb::Dequeue, value: value.clone(), ..*one };
-        match one.verb {
-            Verb::Drain if one.is_ok() => {
-                operations.extend(one.value.items().iter().chain([&Value::Nil]).map(part))
+    for (index, operation) in history.operations.iter().enumerate() {
+        let part =
+            |value: &Value| Operation { verb: Verb::Dequeue, value: value.clone(), ..*operation };
+        match operation.verb {
+            Verb::Drain if operation.is_ok() => {
+                operations.extend(operation.value.items().iter().chain([&Value::Nil]).map(part))
             }
-            Verb::Drain if one.ret() == NEVER => {
-                operations
-                    .extend(std::iter::repeat_n(part(&Value::Nil), enqueued[one.key as usize]));
+            Verb::Drain if operation.ret() == NEVER => {
+                operations.extend(std::iter::repeat_n(
+                    part(&Value::Nil),
+                    enqueued[operation.key as usize],
+                ));
             }
             Verb::Drain => {}
-            _ => operations.push(one.clone()),
+            _ => operations.push(operation.clone()),
         }
         origins.resize(operations.len(), index);
     }
+
+    // The parts of a drain share its places. Number all calls and ends again, so that each has its own.
     let events = operations
         .iter()
         .enumerate()
-        .flat_map(|(at, one)| [(one.call, at, false), (one.end, at, true)]);
+        .flat_map(|(at, operation)| [(operation.call, at, false), (operation.end, at, true)]);
     let mut events: Vec<_> = events.filter(|(place, ..)| *place != NEVER).collect();
     events.sort_unstable();
     for ((_, at, is_end), place) in events.into_iter().zip(1..) {
@@ -48,6 +55,7 @@ pub fn reordered(history: &History, indices: &[usize]) -> Option<Finding> {
     for &at in indices.iter().filter(|at| all[**at].verb == Verb::Enqueue) {
         repeated.extend(enqueues.insert(&all[at].value, at).map(|_| &all[at].value));
     }
+
     for &drain in indices.iter().filter(|at| all[**at].verb == Verb::Drain && all[**at].is_ok()) {
         let values = all[drain].value.items().iter().filter(|value| !repeated.contains(value));
         let mut newest = 0;

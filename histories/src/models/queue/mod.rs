@@ -13,25 +13,34 @@ use crate::{Error, Level};
 use results::outcome::Verdict;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+/// Judges a queue. A drain is replaced by dequeues first.
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    for one in task.history.operations.iter().filter(|one| one.status != Status::Fail) {
-        match (one.verb, &one.value) {
+    // Reject values that the model cannot interpret.
+    for operation in
+        task.history.operations.iter().filter(|operation| operation.status != Status::Fail)
+    {
+        match (operation.verb, &operation.value) {
             (Verb::Enqueue, Value::Nil) => {
-                return Err(one.expected("another one, because nil means that the queue is empty"));
+                return Err(
+                    operation.expected("another one, because nil means that the queue is empty")
+                );
             }
             (Verb::Drain, Value::Nil | Value::List(_)) => {}
-            (Verb::Drain, _) if one.is_ok() => {
-                return Err(one.expected("a list of all values that it received"));
+            (Verb::Drain, _) if operation.is_ok() => {
+                return Err(operation.expected("a list of all values that it received"));
             }
             _ => {}
         }
     }
+
     if task.level == Level::Eventual {
         return Ok(eventual::queue::judge(task));
     }
-    if task.history.operations.iter().all(|one| one.verb != Verb::Drain) {
+    if task.history.operations.iter().all(|operation| operation.verb != Verb::Drain) {
         return without_drains(task);
     }
+
+    // The dequeues of a drain overlap, so the order within a drain needs a check of its own.
     let (history, origins) = drain::expand(task.history);
     let (notes, figures) = Default::default();
     let mut found = without_drains(&Task { history: &history, notes, figures, ..*task })?;
@@ -41,6 +50,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     {
         return Ok(found);
     }
+
+    // The report names the operations of the original history, each once.
     for indices in [&mut found.conflict, &mut found.order] {
         let mut met = FxHashSet::default();
         *indices =
@@ -51,20 +62,22 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
 
 fn without_drains(task: &Task<'_>) -> Result<Finding, Error> {
     let all = task.history.operations.iter();
-    let mut enqueues = all.filter(|one| one.verb == Verb::Enqueue && one.status != Status::Fail);
+    let mut enqueues =
+        all.filter(|operation| operation.verb == Verb::Enqueue && operation.status != Status::Fail);
     let mut values = FxHashSet::default();
-    if enqueues.all(|one| values.insert((one.key, &one.value)))
+    if enqueues.all(|operation| values.insert((operation.key, &operation.value)))
         && let Some(found) = task.by_rules(true, &|indices| violation(task.history, indices))
     {
         return Ok(found);
     }
+
     let mut numbering = Numbering::default();
-    search(task, Vec::new(), &mut |one| {
-        let value = i64::from(numbering.number(&one.value));
-        Ok(match one.verb {
+    search(task, Vec::new(), &mut |operation| {
+        let value = i64::from(numbering.number(&operation.value));
+        Ok(match operation.verb {
             Verb::Enqueue => Effect::changes(move |state| Some([state, &[value]].concat())),
-            _ if !one.is_ok() => Effect::changes(|state| Some(state.get(1..)?.into())),
-            _ if one.value.is_nil() => Effect::reads(<[i64]>::is_empty),
+            _ if !operation.is_ok() => Effect::changes(|state| Some(state.get(1..)?.into())),
+            _ if operation.value.is_nil() => Effect::reads(<[i64]>::is_empty),
             _ => Effect::changes(move |state| Some(state.strip_prefix(&[value])?.into())),
         })
     })
@@ -84,12 +97,58 @@ impl Stay {
     }
 }
 
+/// Decides a queue in which no value is enqueued twice, and explains a violation.
 fn violation(history: &History, indices: &[usize]) -> Option<Finding> {
     let all = &history.operations;
     let (enqueues, dequeues): (Vec<usize>, Vec<usize>) =
         indices.iter().partition(|at| all[**at].verb == Verb::Enqueue);
-    let mut values: FxHashMap<_, _> =
+
+    let mut values: Passages<'_> =
         enqueues.iter().map(|at| (&all[*at].value, (*at, None))).collect();
+    if let Some(found) = match_dequeues(history, &dequeues, &mut values) {
+        return Some(found);
+    }
+    let stays = stays(history, &enqueues, &dequeues, &values);
+
+    // A stay that ends before an earlier one shows nothing more than that one.
+    let mut longest: Vec<&Stay> = Vec::new();
+    for stay in stays.iter().filter(|stay| stay.from < stay.until) {
+        if longest.last().is_none_or(|last| last.until < stay.until) {
+            longest.push(stay);
+        }
+    }
+
+    // While a value stays, no later value may leave, and no dequeue may find the queue empty.
+    let mut empty = dequeues.iter().filter(|at| all[**at].is_ok() && all[**at].value.is_nil());
+    let overtaken = stays.iter().find_map(|stay| overtakes(history, stay, &longest));
+    let mut found =
+        overtaken.or_else(|| empty.find_map(|at| never_empty(history, *at, &longest)))?;
+
+    // A value that no client received stays only because the dequeues with an unknown result took older ones.
+    let unreceived = || stays.iter().filter(|stay| stay.dequeue.is_none_or(|at| !all[at].is_ok()));
+    if let Some(blamed) = unreceived().rfind(|stay| found.conflict.contains(&stay.enqueue)) {
+        let older = unreceived().filter(|stay| stay.from < blamed.from && stay.dequeue.is_some());
+        let others: Vec<usize> = older.flat_map(Stay::operations).collect();
+        if !others.is_empty() {
+            found.why += ". The dequeues with an unknown result are needed for still older values";
+            found.conflict.extend(others);
+            found.conflict.sort_unstable();
+            found.conflict.dedup();
+        }
+    }
+    Some(found)
+}
+
+/// For each value: its enqueue, and the dequeue that returned it.
+type Passages<'h> = FxHashMap<&'h Value, (usize, Option<usize>)>;
+
+/// Records the dequeue of each value. Explains a value that leaves without having entered, or leaves twice.
+fn match_dequeues(
+    history: &History,
+    dequeues: &[usize],
+    values: &mut Passages<'_>,
+) -> Option<Finding> {
+    let all = &history.operations;
     for &index in dequeues.iter().filter(|at| all[**at].is_ok() && !all[**at].value.is_nil()) {
         let (name, other, why) = match values.get_mut(&all[index].value) {
             None => ("unexpected-element", index, "was not enqueued"),
@@ -104,44 +163,35 @@ fn violation(history: &History, indices: &[usize]) -> Option<Finding> {
                 continue;
             }
         };
+
         let why = format!("{} returned a value that {why}", history.cite(index));
         return Some(Finding::anomaly(name, vec![other, index], why));
     }
-    let entered =
-        |at: usize| all[at].ret().min(values[&all[at].value].1.map_or(NEVER, |out| all[out].end));
-    let mut entered: Vec<(u32, usize)> = enqueues.iter().map(|at| (entered(*at), *at)).collect();
+    None
+}
+
+/// The times during which the values are certainly in the queue, in the order of their starts.
+fn stays(
+    history: &History,
+    enqueues: &[usize],
+    dequeues: &[usize],
+    values: &Passages<'_>,
+) -> Vec<Stay> {
+    let all = &history.operations;
+    let dequeue_of = |enqueue: usize| values[&all[enqueue].value].1;
+
+    // A value has entered when its enqueue or its dequeue has ended.
+    let entry = |at: usize| all[at].ret().min(dequeue_of(at).map_or(NEVER, |out| all[out].end));
+    let mut entered: Vec<(u32, usize)> = enqueues.iter().map(|at| (entry(*at), *at)).collect();
     entered.sort_unstable();
+
     // Dequeues with an unknown result take the values that no client received, the oldest first.
     let mut unknown = dequeues.iter().copied().filter(|at| !all[*at].is_ok());
     let stays = entered.into_iter().filter(|(from, _)| *from != NEVER).map(|(from, enqueue)| {
-        let dequeue = values[&all[enqueue].value].1.or_else(|| unknown.next());
+        let dequeue = dequeue_of(enqueue).or_else(|| unknown.next());
         Stay { enqueue, dequeue, from, until: dequeue.map_or(NEVER, |at| all[at].call) }
     });
-    let stays: Vec<Stay> = stays.collect();
-    // A stay that ends before an earlier one shows nothing more than that one.
-    let mut longest: Vec<&Stay> = Vec::new();
-    for stay in stays.iter().filter(|stay| stay.from < stay.until) {
-        if longest.last().is_none_or(|last| last.until < stay.until) {
-            longest.push(stay);
-        }
-    }
-    let mut empty = dequeues.iter().filter(|at| all[**at].is_ok() && all[**at].value.is_nil());
-    let overtaken = stays.iter().find_map(|stay| overtakes(history, stay, &longest));
-    let mut found =
-        overtaken.or_else(|| empty.find_map(|at| never_empty(history, *at, &longest)))?;
-    // A value that no client received stays only because the dequeues with an unknown result took older ones.
-    let unreceived = || stays.iter().filter(|stay| stay.dequeue.is_none_or(|at| !all[at].is_ok()));
-    if let Some(blamed) = unreceived().rfind(|stay| found.conflict.contains(&stay.enqueue)) {
-        let older = unreceived().filter(|stay| stay.from < blamed.from && stay.dequeue.is_some());
-        let others: Vec<usize> = older.flat_map(Stay::operations).collect();
-        if !others.is_empty() {
-            found.why += ". The dequeues with an unknown result are needed for still older values";
-            found.conflict.extend(others);
-            found.conflict.sort_unstable();
-            found.conflict.dedup();
-        }
-    }
-    Some(found)
+    stays.collect()
 }
 
 /// Of the values that are certainly in the queue at this position, the one that stays longest.
@@ -163,10 +213,10 @@ fn overtakes(history: &History, stay: &Stay, longest: &[&Stay]) -> Option<Findin
 }
 
 fn never_empty(history: &History, dequeue: usize, longest: &[&Stay]) -> Option<Finding> {
-    let one = &history.operations[dequeue];
-    let mut place = one.call;
+    let operation = &history.operations[dequeue];
+    let mut place = operation.call;
     let mut conflict = vec![dequeue];
-    while place < one.end {
+    while place < operation.end {
         let stay = present(longest, place)?;
         conflict.extend(stay.operations());
         place = stay.until;
