@@ -33,7 +33,8 @@ pub fn read(
     without: &[String],
 ) -> Result<Project, String> {
     let mut reader = reader::Reader::default();
-    let model = load::project(&mut reader, files, variables).map_err(|it| reader::one_line(&it))?;
+    let model =
+        load::project(&mut reader, files, variables).map_err(|error| reader::one_line(&error))?;
     let services = project::services(&mut reader, &model, profiles, without);
     reader.finish(model.name, services)
 }

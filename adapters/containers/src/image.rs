@@ -91,7 +91,8 @@ impl Archive {
 
     /// The sorted names of the images, in the short form that `docker images` shows.
     pub fn tags(&self) -> Vec<String> {
-        let mut tags = Vec::from_iter(self.images.iter().filter_map(|it| it.tags.first().cloned()));
+        let mut tags =
+            Vec::from_iter(self.images.iter().filter_map(|image| image.tags.first().cloned()));
         tags.sort();
         tags.dedup();
         tags
@@ -106,12 +107,15 @@ impl Archive {
         progress: &dyn Fn(&str, u64, u64),
     ) -> Result<Option<Image>, String> {
         manifest::find(&self.store, &self.images, reference)
-            .and_then(|found| found.map(|it| self.unpack(&it, reference, progress)).transpose())
+            .and_then(|found| {
+                found.map(|manifest| self.unpack(&manifest, reference, progress)).transpose()
+            })
             .inspect(|_| trim::check(&self.cache, self.limit))
             .inspect_err(|_| self.lease.discard(vec![self.copy.clone()]))
             .map_err(|error| format!("{}: image `{reference}`: {error}", self.path.display()))
     }
 
+    /// Loads an image from the cache, or unpacks it first.
     fn unpack(
         &self,
         manifest: &Manifest,
@@ -119,17 +123,22 @@ impl Archive {
         progress: Progress<'_>,
     ) -> Result<Image, String> {
         let config = Config::read(&manifest.config["config"])?;
+
+        // The image needs a folder for each layer and one of its own. The lease keeps other commands from removing
+        // them.
         let layers = self.cache.join("layers");
         let folders =
-            Vec::from_iter(manifest.layers.iter().map(|it| layers.join(it.content.hex())));
+            Vec::from_iter(manifest.layers.iter().map(|layer| layers.join(layer.content.hex())));
         let own = self.cache.join("images").join(manifest.digest.hex());
         let entries = Vec::from_iter(folders.iter().chain([&own]).cloned());
         let lease = Lease::take(&self.cache, &entries)?;
-        let new = Vec::from_iter(entries.iter().filter(|it| !cache::has_index(it)).cloned());
+
+        // If the unpacking fails, the folders that it has added are discarded.
+        let new = Vec::from_iter(entries.iter().filter(|entry| !cache::has_index(entry)).cloned());
         let index = cache::get(
             &own,
             &|folder| {
-                let has_layers = folders.iter().all(|it| cache::has_index(it));
+                let has_layers = folders.iter().all(|layer| cache::has_index(layer));
                 Index::new(cache::read_index(folder).filter(|_| has_layers)?, &folders)
             },
             &|folder| {
@@ -139,33 +148,36 @@ impl Archive {
             },
         )
         .inspect_err(|_| lease.discard(new))?;
-        entries.iter().for_each(|it| trim::touch(it));
+
+        entries.iter().for_each(|entry| trim::touch(entry));
         Ok(Image { digest: manifest.digest.to_string(), config, index, _lease: lease })
     }
 
+    /// Applies the layers in their order, and unpacks those that the cache lacks.
     fn merge(
         &self,
         manifest: &Manifest,
         folders: &[PathBuf],
-        what: &str,
+        activity: &str,
         progress: Progress<'_>,
     ) -> Result<merge::Tree, String> {
         let mut sizes = Vec::new();
         for layer in &manifest.layers {
             sizes.push(self.store.member(&layer.blob.name)?.limit());
         }
+
         let mut done = 0;
         let total = sizes.iter().sum();
         let mut tree = merge::Tree::new();
-        progress(what, 0, total);
+        progress(activity, 0, total);
         for (at, layer) in manifest.layers.iter().enumerate() {
-            let report = |bytes| progress(what, done + bytes, total);
+            let report = |bytes| progress(activity, done + bytes, total);
             let unpack = |folder: &Path| layer::unpack(&self.store, layer, folder, &report);
             cache::get(&folders[at], &layer::load, &unpack)
                 .and_then(|changes| tree.apply(at, &changes))
                 .map_err(|error| format!("layer {}: {error}", at + 1))?;
             done += sizes[at];
-            progress(what, done, total);
+            progress(activity, done, total);
         }
         Ok(tree)
     }

@@ -42,25 +42,10 @@ pub fn place(users: &[User<'_>], project: &Path) -> Vec<Placed> {
     for user in order_of_start(users) {
         all.extend(mounts_of(user, users, &all));
     }
-    let mut by_origin = BTreeMap::<PathBuf, Vec<usize>>::new();
-    for (at, placed) in all.iter().enumerate() {
-        if let Some(origin) = placed.origin() {
-            by_origin.entry(origin.into()).or_default().push(at);
-        }
-    }
-    // Paths are sorted by their parts, so a folder is followed by all that lies in it.
-    let mut families: Vec<(PathBuf, Vec<usize>)> = Vec::new();
-    for (origin, members) in by_origin {
-        match families.last_mut().filter(|(top, _)| origin.starts_with(top)) {
-            Some(_) if matches!(members[..], [one] if is_database(&all[one], users) || is_setting(&all[one].mount)) =>
-                {}
-            Some((_, family)) => family.extend(members),
-            None => families.push((origin, members)),
-        }
-    }
-    families.sort_by_key(|(_, family)| family[0]);
+
+    // The mounts of a shared family get one name, and the same first content.
     let mut names = Vec::new();
-    for (top, family) in families {
+    for (top, family) in families(&all, users) {
         if !is_shared(&Vec::from_iter(family.iter().map(|at| &all[*at])), users) {
             continue;
         }
@@ -68,6 +53,8 @@ pub fn place(users: &[User<'_>], project: &Path) -> Vec<Placed> {
         let whole =
             family.iter().map(|at| &all[*at]).filter(|placed| placed.origin() == Some(&top));
         let content = first_content(whole.filter(|placed| is_filled(&placed.mount)), users);
+
+        // A mount of an inner folder gets the rest of its path as well.
         for at in family {
             let parts = all[at].origin().into_iter().flatten().skip(top.iter().count());
             let rest = String::from_iter(parts.map(|part| format!("/{}", part.to_string_lossy())));
@@ -77,6 +64,34 @@ pub fn place(users: &[User<'_>], project: &Path) -> Vec<Placed> {
         names.push(name);
     }
     all
+}
+
+/// Groups the mounts whose origins lie in the same folder. Each family has that folder, and the positions of its mounts.
+fn families(all: &[Placed], users: &[User<'_>]) -> Vec<(PathBuf, Vec<usize>)> {
+    let mut by_origin = BTreeMap::<PathBuf, Vec<usize>>::new();
+    for (at, placed) in all.iter().enumerate() {
+        if let Some(origin) = placed.origin() {
+            by_origin.entry(origin.into()).or_default().push(at);
+        }
+    }
+
+    // A database or a setting with a single mount does not join the folder around it.
+    let stays_apart = |members: &[usize]| match *members {
+        [only] => is_database(&all[only], users) || is_setting(&all[only].mount),
+        _ => false,
+    };
+
+    // Paths are sorted by their parts, so a folder is followed by all that lies in it.
+    let mut families: Vec<(PathBuf, Vec<usize>)> = Vec::new();
+    for (origin, members) in by_origin {
+        match families.last_mut().filter(|(top, _)| origin.starts_with(top)) {
+            Some(_) if stays_apart(&members) => {}
+            Some((_, family)) => family.extend(members),
+            None => families.push((origin, members)),
+        }
+    }
+    families.sort_by_key(|(_, family)| family[0]);
+    families
 }
 
 /// One sentence for each shared volume, folder or file.
@@ -111,8 +126,11 @@ fn order_of_start(users: &[User<'_>]) -> Vec<usize> {
     order
 }
 
+/// The mounts of one user, sorted by target. `earlier` has those of the users that start before it.
 fn mounts_of(user: usize, users: &[User<'_>], earlier: &[Placed]) -> Vec<Placed> {
     let (service, _, image) = users[user];
+
+    // Each volume of the image is an anonymous volume.
     let mut mounts = Vec::new();
     for path in image.iter().flat_map(|image| &image.config.volumes) {
         mounts.push(Mount {
@@ -124,16 +142,22 @@ fn mounts_of(user: usize, users: &[User<'_>], earlier: &[Placed]) -> Vec<Placed>
             volume: None,
         });
     }
+
+    // `volumes_from` copies the mounts of another service.
     for (name, is_read_only) in &service.volumes_from {
-        for Placed { mount, .. } in
-            earlier.iter().filter(|it| users[it.user].0.name == *name && it.origin().is_some())
+        for Placed { mount, .. } in earlier
+            .iter()
+            .filter(|placed| users[placed.user].0.name == *name && placed.origin().is_some())
         {
             mounts
                 .push(Mount { is_read_only: mount.is_read_only || *is_read_only, ..mount.clone() });
         }
     }
+
+    // If another service takes this one's volumes, the anonymous ones need names.
     let is_lent =
         users.iter().flat_map(|other| &other.0.volumes_from).any(|(name, _)| *name == service.name);
+
     // Of two mounts at one path, the later one counts.
     let mut by_target = BTreeMap::new();
     for mut mount in mounts.into_iter().chain(service.mounts.clone()) {
@@ -163,7 +187,7 @@ fn is_shared(family: &[&Placed], users: &[User<'_>]) -> bool {
         other.user != first.user || other.origin() == first.origin() || other.mount.volume.is_some()
     };
     (users[first.user].1 > 1 || family[1..].iter().any(meets))
-        && family.iter().any(|it| !it.mount.is_read_only)
+        && family.iter().any(|placed| !placed.mount.is_read_only)
 }
 
 /// No service writes such a file for another one, so it must not take the faults from the folder around it.
@@ -209,7 +233,8 @@ pub fn is_filled(mount: &Mount) -> bool {
     match &mount.source {
         _ if mount.has_nocopy => false,
         Source::Host(path) => {
-            mount.volume.is_some() && path.read_dir().is_ok_and(|mut it| it.next().is_none())
+            mount.volume.is_some()
+                && path.read_dir().is_ok_and(|mut entries| entries.next().is_none())
         }
         source => *source == Source::Volume,
     }
@@ -221,7 +246,10 @@ fn dependencies(user: usize, users: &[User<'_>]) -> Vec<usize> {
     let mut open = vec![user];
     while let Some(next) = open.pop() {
         for (name, _) in &users[next].0.depends_on {
-            let new = users.iter().position(|it| it.0.name == *name).filter(|it| !all.contains(it));
+            let new = users
+                .iter()
+                .position(|(service, ..)| service.name == *name)
+                .filter(|at| !all.contains(at));
             all.extend(new);
             open.extend(new);
         }
@@ -260,7 +288,7 @@ fn without_links(image: &Image, path: &str) -> String {
     for _ in 0..MOST_LINKS {
         let mut ends = path.match_indices('/').skip(1).map(|(end, _)| end).chain([path.len()]);
         let link = ends.find_map(|end| {
-            Some((end, image.entry(&path[..end]).filter(|it| it.mode >> 12 == 0o12)?))
+            Some((end, image.entry(&path[..end]).filter(|entry| entry.mode >> 12 == 0o12)?))
         });
         let Some((end, link)) = link else { break };
         let start = if link.target.starts_with('/') { "" } else { &path[..end] };

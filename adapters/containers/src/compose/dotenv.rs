@@ -17,22 +17,26 @@ pub(super) fn read(
     let text = reader.file(path)?;
     let mut place = Place { file: reader.shown(path), line: 1 };
     let mut rest = text.as_str();
+
     while !rest.is_empty() {
         let start = rest;
         let placed = |error: String| format!("{place}: {error}");
         if let Some((name, template)) = statement(&mut rest, is_raw).map_err(placed)? {
+            // A name without a value takes that of the outer variable, if there is one.
             let value = match template {
                 Some(text) => Some(
                     variables::expand(reader, &place, &[outer, &[found]].concat(), &text)
                         .map_err(placed)?,
                 ),
-                None => outer.iter().find_map(|it| it.get(name)).cloned(),
+                None => outer.iter().find_map(|scope| scope.get(name)).cloned(),
             };
             if name == super::files::LIST {
                 reader.list_place = Some(place.clone());
             }
-            found.extend(value.map(|it| (name.to_owned(), it)));
+            found.extend(value.map(|value| (name.to_owned(), value)));
         }
+
+        // A statement may span several lines.
         place.line += start[..start.len() - rest.len()].matches('\n').count();
     }
     Ok(())
@@ -49,20 +53,31 @@ fn statement<'a>(
     if line.trim().is_empty() || line.starts_with('#') {
         return Ok(None);
     }
+
+    // In the raw format, all that follows `=` is the value.
     if is_raw {
-        let (name, value) = line.split_once('=').map_or((line, None), |it| (it.0, Some(it.1)));
+        let (name, value) =
+            line.split_once('=').map_or((line, None), |(name, value)| (name, Some(value)));
         // Docker refuses other names. Here, they follow the rules of `.env`.
         if !name.is_empty() && !name.contains([' ', '\t']) {
-            return Ok(Some((name, value.map(|it| it.replace('$', "$$")))));
+            return Ok(Some((name, value.map(|value| value.replace('$', "$$")))));
         }
     }
-    let (name, value) = line.split_once(['=', ':']).map_or((line, None), |it| (it.0, Some(it.1)));
+
+    // The name ends at `=` or `:`, and may follow the word `export`.
+    let (name, value) =
+        line.split_once(['=', ':']).map_or((line, None), |(name, value)| (name, Some(value)));
     let name = name.trim();
-    let name =
-        name.strip_prefix("export").filter(|it| it.starts_with([' ', '\t'])).unwrap_or(name).trim();
-    if name.is_empty() || !name.chars().all(|it| it.is_alphanumeric() || "_.-[]".contains(it)) {
+    let name = name
+        .strip_prefix("export")
+        .filter(|rest| rest.starts_with([' ', '\t']))
+        .unwrap_or(name)
+        .trim();
+    if name.is_empty() || !name.chars().all(|c| c.is_alphanumeric() || "_.-[]".contains(c)) {
         return Err("the name of the variable is not valid. Write `NAME=VALUE`, or start a comment with `#`".into());
     }
+
+    // A quoted value may continue on the next lines. Any other ends at a comment.
     let Some(raw) = value else { return Ok(Some((name, None))) };
     let value = raw.trim_start();
     let template = match value.chars().next() {
@@ -85,11 +100,13 @@ fn quoted(rest: &mut &str, quote: char) -> Option<String> {
     loop {
         match chars.next()? {
             next if next == quote => break,
+            // Both kinds of quotes can escape themselves. Only double quotes know `\$`, octal codes and control
+            // characters.
             '\\' => match chars.next()? {
                 next if next == quote => text.push(quote),
                 '$' if quote == '"' => text += "$$",
                 '0' if quote == '"' => {
-                    match chars.as_str().get(..3).map(|it| u8::from_str_radix(it, 8)) {
+                    match chars.as_str().get(..3).map(|digits| u8::from_str_radix(digits, 8)) {
                         Some(Ok(code)) => {
                             text.push(code.into());
                             chars.nth(2);
@@ -105,6 +122,8 @@ fn quoted(rest: &mut &str, quote: char) -> Option<String> {
             next => text.push(next),
         }
     }
+
+    // Single quotes also keep variables from being expanded.
     *rest = chars.as_str();
     Some(if quote == '"' { text } else { text.replace('$', "$$") })
 }

@@ -16,18 +16,23 @@ pub(super) fn select(
     mut named: Vec<PathBuf>,
     variables: &Variables,
 ) -> Result<Vec<PathBuf>, String> {
+    // Docker Compose adds the override file if there is one.
     let first = named[0].clone();
     let is_default = named.len() == 1 && default_names(&first, ".").contains(&first);
     if is_default {
-        named.extend(default_names(&first, ".override.").into_iter().find(|it| it.is_file()));
+        named.extend(default_names(&first, ".override.").into_iter().find(|path| path.is_file()));
     }
-    let value = |name| variables.get(name).map(String::as_str).filter(|it| !it.is_empty());
+
+    // `COMPOSE_FILE` matters only if it lists other files.
+    let value = |name| variables.get(name).map(String::as_str).filter(|value| !value.is_empty());
     let Some(list) = value(LIST) else { return Ok(named) };
     let listed = list.split(value("COMPOSE_PATH_SEPARATOR").unwrap_or(":"));
-    let listed = Vec::from_iter(listed.take(MOST).map(|it| tidy(&reader.folder.join(it))));
+    let listed = Vec::from_iter(listed.take(MOST).map(|file| tidy(&reader.folder.join(file))));
     if named.starts_with(&listed) && !is_default {
         return Ok(named);
     }
+
+    // It applies only without `-f`, and only if its list starts with the named file.
     let place = reader.list_place.clone().unwrap_or(Place { file: reader.shown(&first), line: 1 });
     if !is_default || listed[0] != first {
         let note = format!(
@@ -36,7 +41,8 @@ pub(super) fn select(
         reader.note(&place, note);
         return Ok(named);
     }
-    match listed[1..].iter().find(|it| !it.is_file()) {
+
+    match listed[1..].iter().find(|path| !path.is_file()) {
         Some(path) => Err(format!(
             "{place}: `{LIST}` names `{}`, which is not a file. Create the file, or correct the list",
             reader.shown(path)

@@ -34,11 +34,11 @@ impl Scope<'_> {
 
     fn make_absolute(self, map: &mut Node, key: &str) {
         if let Some(node) = map.find_mut(key)
-            && let Some(text) = node.text().filter(|it| !it.is_empty())
+            && let Some(text) = node.text().filter(|text| !text.is_empty())
         {
             node.value = self
                 .path(text)
-                .map_or_else(Value::Invalid, |it| Value::Text(it.display().to_string()));
+                .map_or_else(Value::Invalid, |path| Value::Text(path.display().to_string()));
         }
     }
 
@@ -59,22 +59,28 @@ impl Scope<'_> {
         }
     }
 
+    /// Writes the keys of a service in their long forms.
     fn service(self, service: &mut Node) {
         for (key, node) in service.entries_mut() {
             match key.as_str() {
+                // A later file replaces these values, and does not merge them.
                 "command" | "entrypoint" => replaces(node),
                 "healthcheck" => node.find_mut("test").into_iter().for_each(replaces),
                 "environment" => {
                     to_map(node, &variable);
-                    node.entries_mut().iter_mut().for_each(|it| replaces(&mut it.1));
+                    node.entries_mut().iter_mut().for_each(|(_, value)| replaces(value));
                 }
-                "depends_on" => to_map(node, &|it| {
+
+                // Lists of names become mappings, so that they merge by name.
+                "depends_on" => to_map(node, &|item| {
                     Ok((
-                        name(it)?,
-                        it.with_fields(&[("condition", "service_started"), ("required", "true")]),
+                        name(item)?,
+                        item.with_fields(&[("condition", "service_started"), ("required", "true")]),
                     ))
                 }),
-                "networks" => to_map(node, &|it| Ok((name(it)?, it.with(Value::Null)))),
+                "networks" => to_map(node, &|item| Ok((name(item)?, item.with(Value::Null)))),
+
+                // Mounts must be lists. They become mappings, so that they merge by target.
                 "volumes" | "configs" | "secrets"
                     if matches!(node.value, Value::Map(_) | Value::Text(_)) =>
                 {
@@ -82,13 +88,15 @@ impl Scope<'_> {
                         "`{key}` must be a list. Start each item with `- `"
                     ));
                 }
-                "volumes" => to_map(node, &|it| self.volume(it)),
-                "configs" => to_map(node, &|it| file_mount(it, "")),
-                "secrets" => to_map(node, &|it| file_mount(it, "/run/secrets")),
+                "volumes" => to_map(node, &|item| self.volume(item)),
+                "configs" => to_map(node, &|item| file_mount(item, "")),
+                "secrets" => to_map(node, &|item| file_mount(item, "/run/secrets")),
+
+                // These keys become lists.
                 "tmpfs" | "profiles" => node.value = Value::List(node.items().to_vec()),
                 "env_file" => {
                     node.value =
-                        Value::List(node.items().iter().map(|it| self.env_file(it)).collect())
+                        Value::List(node.items().iter().map(|item| self.env_file(item)).collect())
                 }
                 "extra_hosts" if matches!(node.value, Value::Map(_)) => node.value = hosts(node),
                 _ => {}
@@ -106,7 +114,8 @@ impl Scope<'_> {
     }
 
     fn volume(self, item: &Node) -> Keyed {
-        let mut long = item.text().map_or_else(|| Ok(item.clone()), |it| short_volume(item, it))?;
+        let mut long =
+            item.text().map_or_else(|| Ok(item.clone()), |text| short_volume(item, text))?;
         if long.text_at("type") == Some("bind") {
             self.make_absolute(&mut long, "source");
         }
@@ -120,8 +129,9 @@ impl Scope<'_> {
 
 /// The items of `env_file`. As in Docker Compose, an item replaces an earlier one whose path has the same spelling.
 pub(super) fn env_files(service: &Node) -> Vec<(String, Node)> {
-    let keyed =
-        |it: &Node| (format!("{:?}", ["path", WRITTEN].map(|key| it.text_at(key))), it.clone());
+    let keyed = |item: &Node| {
+        (format!("{:?}", ["path", WRITTEN].map(|key| item.text_at(key))), item.clone())
+    };
     let items = service.items_at("env_file").iter().map(keyed);
     node::unique(items.collect(), |first, later| *first = later)
 }
@@ -130,7 +140,7 @@ pub(super) fn env_files(service: &Node) -> Vec<(String, Node)> {
 pub(super) fn is_bound(volume: &Node) -> bool {
     volume
         .text_at("driver_opts.o")
-        .is_some_and(|it| it.split(',').any(|it| matches!(it, "bind" | "rbind")))
+        .is_some_and(|options| options.split(',').any(|option| matches!(option, "bind" | "rbind")))
 }
 
 /// The long form of a value whose short form is the text of one key.
@@ -148,7 +158,7 @@ fn replaces(node: &mut Node) {
 fn to_map(node: &mut Node, keyed: &dyn Fn(&Node) -> Keyed) {
     let Value::List(items) = &node.value else { return };
     let mut entries = Vec::new();
-    for item in items.iter().filter(|it| it.tag != Tag::Reset) {
+    for item in items.iter().filter(|item| item.tag != Tag::Reset) {
         let entry =
             if let Value::Invalid(error) = &item.value { Err(error.clone()) } else { keyed(item) };
         entries
@@ -179,17 +189,16 @@ fn hosts(map: &Node) -> Value {
     let mut list = Vec::new();
     for (host, addresses) in map.entries() {
         for item in addresses.items() {
-            list.push(
-                item.text().map_or_else(
-                    || item.clone(),
-                    |it| item.with(Value::Text(format!("{host}={it}"))),
-                ),
-            );
+            list.push(item.text().map_or_else(
+                || item.clone(),
+                |address| item.with(Value::Text(format!("{host}={address}"))),
+            ));
         }
     }
     Value::List(list)
 }
 
+/// The long form of a volume that is written as `TARGET` or `SOURCE:TARGET[:OPTIONS]`.
 fn short_volume(item: &Node, text: &str) -> Result<Node, String> {
     let mut parts = Vec::from_iter(text.split(':'));
     // The first colon of `C:\data:/data` belongs to the drive.
@@ -198,17 +207,22 @@ fn short_volume(item: &Node, text: &str) -> Result<Node, String> {
     if has_drive {
         parts[0] = &text[..2 + parts.remove(1).len()];
     }
+
     if parts.contains(&"") || parts.len() > 3 {
         return Err(format!(
             "the volume `{text}` is not valid. Write `SOURCE:TARGET` or `SOURCE:TARGET:ro`, and set its variables"
         ));
     }
+
+    // A single part is the target of an anonymous volume.
     let [source, target, ref options @ ..] = parts[..] else {
         return Ok(item.with_fields(&[("type", "volume"), ("target", text)]));
     };
+
+    // A source that looks like a path is a folder of the host.
     let kind =
         if has_drive || source.starts_with(['.', '/', '~', '\\']) { "bind" } else { "volume" };
-    let has = |option| options.iter().any(|it| it.split(',').any(|it| it == option));
+    let has = |wanted| options.iter().any(|list| list.split(',').any(|option| option == wanted));
     let mut long = item.with_fields(&[
         ("type", kind),
         ("source", source),

@@ -87,11 +87,13 @@ pub(super) fn check(reader: &mut Reader, map: &Node, path: &str, keys: &Keys) {
             "lines of `KEY: VALUE` below it",
         );
     }
+
+    // The keys that are read come first in this list, and then those that are ignored.
     let known = Vec::from_iter(keys.read.split(' ').chain(keys.ignored.split_terminator(' ')));
     let read = keys.read.split(' ').count();
-    for (key, node) in map.entries().iter().filter(|it| !it.0.starts_with("x-")) {
+    for (key, node) in map.entries().iter().filter(|(key, _)| !key.starts_with("x-")) {
         let full = if path.is_empty() { key.clone() } else { format!("{path}.{key}") };
-        match known.iter().position(|it| it == key) {
+        match known.iter().position(|name| name == key) {
             Some(at) if at < read => {}
             Some(_) => reader.ignored.push(full),
             // Suggestions are slow, so they count towards the limit.
@@ -113,12 +115,16 @@ pub(super) fn entries<'a>(
     map: &'a Node,
     key: &str,
 ) -> Vec<&'a (String, Node)> {
-    if let Some(node) = map.get(key).filter(|it| !matches!(it.value, Value::Map(_))) {
+    if let Some(node) = map.get(key).filter(|node| !matches!(node.value, Value::Map(_))) {
         reader.expected(node, key, "a line with `NAME:` below it for each entry");
     }
-    map.entries_at(key).iter().filter(|it| !matches!(it.1.value, Value::Invalid(_))).collect()
+    map.entries_at(key)
+        .iter()
+        .filter(|(_, node)| !matches!(node.value, Value::Invalid(_)))
+        .collect()
 }
 
+/// Reports the unknown keys of a service, and refuses those that a simulation cannot follow.
 pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
     reader.report_invalid(service);
     check(reader, service, "", &SERVICE);
@@ -127,9 +133,13 @@ pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
             check(reader, node, path, keys);
         }
     }
+
+    // Some keys are refused with any value.
     for (keys, reason) in REFUSED {
         keys.split(' ').for_each(|key| refuse(reader, name, service, key, reason));
     }
+
+    // Others are refused only with certain values.
     for key in ["network_mode", "pid", "ipc"] {
         let Some(mode) = reader.text(service, key) else { continue };
         if mode == "host" || mode.contains(':') || (key, mode.as_str()) == ("network_mode", "none")
@@ -139,12 +149,15 @@ pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
             reader.ignored.push(key.to_owned());
         }
     }
+
     if let Some(platform) = reader.text(service, "platform") {
-        let processor = platform.split('/').find(|it| *it != "linux");
+        let processor = platform.split('/').find(|part| *part != "linux");
         if !matches!(processor, None | Some("amd64" | "x86_64" | "x86-64")) {
             refuse(reader, name, service, "platform", "the simulated machines are linux/amd64");
         }
     }
+
+    // A service may join networks, but may not choose its address.
     for (_, network) in entries(reader, service, "networks") {
         check(reader, network, "networks", &NETWORK);
         for key in ["ipv4_address", "ipv6_address", "link_local_ips"] {
@@ -161,18 +174,19 @@ pub(super) fn check_service(reader: &mut Reader, name: &str, service: &Node) {
 
 /// Refuses a key if it has a value.
 fn refuse(reader: &mut Reader, service: &str, map: &Node, path: &str, reason: &str) {
-    let Some(node) = map.get(path).filter(|it| !it.is_empty() && it.text() != Some("false")) else {
+    let Some(node) = map.get(path).filter(|node| !node.is_empty() && node.text() != Some("false"))
+    else {
         return;
     };
-    let shown = node.text().map_or_else(|| path.to_owned(), |it| format!("{path}: {it}"));
+    let shown = node.text().map_or_else(|| path.to_owned(), |value| format!("{path}: {value}"));
     let fix = format!("Write `{}: !reset null`", path.rsplit('.').next().unwrap_or(path));
     reader.refuse(node, service, &format!("`{shown}` is not supported, because {reason}"), &fix);
 }
 
 fn suggest(word: &str, known: &[&str]) -> Option<String> {
-    let word = Some(word.to_lowercase()).filter(|it| it.len() <= 64)?;
-    let known = known.iter().filter(|it| it.len().abs_diff(word.len()) <= 4);
-    let (distance, best) = known.map(|it| (strsim::osa_distance(&word, it), it)).min()?;
+    let word = Some(word.to_lowercase()).filter(|lower| lower.len() <= 64)?;
+    let known = known.iter().filter(|name| name.len().abs_diff(word.len()) <= 4);
+    let (distance, best) = known.map(|name| (strsim::osa_distance(&word, name), name)).min()?;
     (distance <= word.len().div_ceil(4)).then(|| format!("Did you mean `{best}`?"))
 }
 
@@ -180,7 +194,7 @@ fn suggest(word: &str, known: &[&str]) -> Option<String> {
 pub(super) fn undefined(kind: &str, name: &str, section: &[(String, Node)]) -> String {
     // Comparing each wrong name with each entry of a large section would take quadratic time.
     let section = if section.len() <= 100 { section } else { &[] };
-    let fix = suggest(name, &Vec::from_iter(section.iter().map(|it| it.0.as_str())));
+    let fix = suggest(name, &Vec::from_iter(section.iter().map(|(name, _)| name.as_str())));
     let fix =
         fix.unwrap_or_else(|| format!("Correct the name, or add it to `{kind}s` at the top level"));
     format!("the {kind} `{name}` is not defined. {fix}")

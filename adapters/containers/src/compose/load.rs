@@ -24,19 +24,21 @@ pub(super) struct Model {
 
 impl Model {
     pub(super) fn variables_of(&self, service: &str) -> &Variables {
-        self.included.get(service).map_or(&self.variables, |it| it)
+        self.included.get(service).map_or(&self.variables, |variables| variables)
     }
 }
 
+/// Reads the compose files and `.env`, and merges them. `given` overrides the variables of `.env`.
 pub(super) fn project(
     reader: &mut Reader,
     files: &[PathBuf],
     given: &[(String, String)],
 ) -> Result<Model, String> {
+    // The folder of the first file is the folder of the project.
     let mut paths = Vec::new();
     for file in files {
         let path = std::path::absolute(file)
-            .map_err(|it| format!("cannot read `{}`: {it}", file.display()))?;
+            .map_err(|error| format!("cannot read `{}`: {error}", file.display()))?;
         paths.push(tidy(&path));
     }
     let first = paths
@@ -45,17 +47,22 @@ pub(super) fn project(
     let folder = parent(first).to_owned();
     reader.folder.clone_from(&folder);
     let mut loader = Loader { reader, depth: 0, included: BTreeMap::new(), bases: Vec::new() };
+
     // Files often mount `$PWD/data`. With an empty variable, that would be `/data` of the host.
     let mut outer = Variables::new();
     outer.insert("PWD".to_owned(), folder.display().to_string());
     outer.extend(given.iter().cloned());
     let mut variables =
         loader.variables(Scope { folder: &folder, variables: &outer }, Vec::new())?;
+
+    // The variables can name further files.
     let paths = super::files::select(loader.reader, paths, &variables)?;
     // In the list of files, the compose files come before `.env`.
     let dotenv = std::mem::take(&mut loader.reader.files);
     let documents = loader.parse(&paths)?;
     loader.reader.files.extend(dotenv);
+
+    // The name of the project is a variable too, so it is needed before the files are merged.
     let name = loader.name(&documents, &variables)?;
     variables.insert(NAME.to_owned(), name.clone());
     let root = loader.combine(documents, Scope { folder: &folder, variables: &variables })?;
@@ -107,7 +114,7 @@ impl Loader<'_> {
                 place: Place { file, line: 1 },
                 tag: Tag::Merge,
             });
-            for document in documents.into_iter().filter(|it| !it.is_empty()) {
+            for document in documents.into_iter().filter(|document| !document.is_empty()) {
                 if document.entries().is_empty() {
                     return Err(format!(
                         "{}: this is not a compose file. Start it with `services:`",
@@ -128,7 +135,7 @@ impl Loader<'_> {
         mut files: Vec<PathBuf>,
     ) -> Result<Variables, String> {
         if files.is_empty() {
-            files.extend(Some(scope.folder.join(".env")).filter(|it| it.is_file()));
+            files.extend(Some(scope.folder.join(".env")).filter(|path| path.is_file()));
         }
         let mut found = Variables::new();
         for file in files {
@@ -154,14 +161,17 @@ impl Loader<'_> {
             name =
                 self.reader.folder.file_name().unwrap_or_default().to_string_lossy().into_owned();
         }
-        name.retain(|it| it.is_ascii_alphanumeric() || "_-".contains(it));
+        name.retain(|c| c.is_ascii_alphanumeric() || "_-".contains(c));
         let name = name.trim_start_matches(['_', '-']);
         Ok(if name.is_empty() { "default" } else { name }.to_lowercase())
     }
 
+    /// Fills in the variables of a document, and writes its keys in their long forms.
     fn prepare(&mut self, document: &mut Node, scope: Scope<'_>) {
         // Aliases are copies, so an `x-` key is not needed any more.
-        for (_, section) in document.entries_mut().iter_mut().filter(|it| !it.0.starts_with("x-")) {
+        for (_, section) in
+            document.entries_mut().iter_mut().filter(|(key, _)| !key.starts_with("x-"))
+        {
             section.visit(&mut |node| {
                 if let Some(written) = node.text() {
                     let text =
@@ -180,6 +190,7 @@ impl Loader<'_> {
         scope.document(document);
     }
 
+    /// Merges the documents in their order, each with what it includes and what its services extend.
     fn combine(&mut self, documents: Vec<Node>, scope: Scope<'_>) -> Result<Node, String> {
         let mut root = documents[0].clone();
         for mut document in documents {
@@ -188,12 +199,14 @@ impl Loader<'_> {
             for section in SECTIONS {
                 keys::entries(self.reader, &document, section);
             }
+
             for item in document.items_at("include") {
                 match self.nested(item, &mut |loader| loader.include(item, scope)) {
                     Ok(included) => Self::import(&mut root, included),
                     Err(error) => self.reader.error(item, &error),
                 }
             }
+
             let original = self.extensible(&root, &document);
             self.bases.clear();
             for (_, service) in
@@ -201,6 +214,7 @@ impl Loader<'_> {
             {
                 *service = self.extended(service, &original, scope);
             }
+
             root.merge(document);
             check_count(&root)?;
         }
@@ -210,19 +224,25 @@ impl Loader<'_> {
 
     /// A document with the included services of `root`, because its own services can extend those.
     fn extensible(&mut self, root: &Node, document: &Node) -> Node {
-        let extends =
-            document.entries_at("services").iter().any(|it| it.1.get("extends").is_some());
+        let extends = document
+            .entries_at("services")
+            .iter()
+            .any(|(_, service)| service.get("extends").is_some());
         if !extends || document.get("include").is_none() {
             return document.clone();
         }
+
         let mut services = Vec::new();
         for (name, service) in root.entries_at("services") {
             let Some(variables) = self.included.get(name) else { continue };
             let mut service = service.clone();
-            // It has inherited its keys already.
+
+            // The included service has inherited its keys already.
             if let Some(Node { value: value @ Value::Map(_), .. }) = service.find_mut("extends") {
                 *value = Value::Null;
             }
+
+            // Its variables without a value get those of its own project.
             for (key, node) in
                 service.find_mut("environment").map(Node::entries_mut).unwrap_or_default()
             {
@@ -234,6 +254,7 @@ impl Loader<'_> {
             }
             services.push((name.clone(), service));
         }
+
         let mut all =
             root.with(Value::Map(vec![("services".into(), root.with(Value::Map(services)))]));
         all.merge(document.clone());
@@ -291,7 +312,9 @@ impl Loader<'_> {
     /// A service with all that it inherits. An error is stored in its key `extends`.
     fn extended(&mut self, service: &Node, document: &Node, scope: Scope<'_>) -> Node {
         let mut own = service.clone();
-        let Some(extends) = own.find_mut("extends").filter(|it| !it.is_empty()) else { return own };
+        let Some(extends) = own.find_mut("extends").filter(|node| !node.is_empty()) else {
+            return own;
+        };
         let long = forms::long(extends, "service");
         match self.nested(&long, &mut |loader| loader.base(&long, document, scope)) {
             Ok(mut base) => {
@@ -312,9 +335,9 @@ impl Loader<'_> {
             extends.text_at("service").ok_or("`extends` has no service. Add `service: NAME`")?;
         let path = paths(extends, "file", scope)?.pop();
         let scope = Scope { folder: path.as_deref().map_or(scope.folder, parent), ..scope };
-        let other = path.as_deref().map(|it| self.base_file(it, scope)).transpose()?;
+        let other = path.as_deref().map(|path| self.base_file(path, scope)).transpose()?;
         let document = other.as_deref().unwrap_or(document);
-        let base = document.get("services").and_then(|it| it.find(name));
+        let base = document.get("services").and_then(|services| services.find(name));
         let base =
             base.ok_or_else(|| keys::undefined("service", name, document.entries_at("services")))?;
         self.reader.budget.charge(base.measure().0)?;
@@ -322,7 +345,7 @@ impl Loader<'_> {
     }
 
     fn base_file(&mut self, path: &Path, scope: Scope<'_>) -> Result<Rc<Node>, String> {
-        if let Some((_, known)) = self.bases.iter().find(|it| it.0 == path) {
+        if let Some((_, known)) = self.bases.iter().find(|(known_path, _)| known_path == path) {
             return Ok(known.clone());
         }
         let documents = self.parse(&[path.to_owned()])?;

@@ -20,62 +20,16 @@ impl<'a> Mounts<'a> {
         Mounts { reader, model }
     }
 
+    /// The mounts of a service, sorted by their targets.
     pub(super) fn read(&mut self, service: &Service, node: &'a Node) -> Vec<Mount> {
-        let mut found = Vec::new();
-        for (target, item) in keys::entries(self.reader, node, "volumes") {
-            let is_read_only = self.reader.flag(item, "read_only") == Some(true);
-            if let Some((source, volume)) = self.volume(service, item) {
-                found.push((
-                    item,
-                    Mount {
-                        has_nocopy: self.reader.flag(item, "volume.nocopy") == Some(true),
-                        is_secret: false,
-                        target: target.clone(),
-                        source,
-                        is_read_only,
-                        volume,
-                    },
-                ));
-            }
-        }
-        for (text, item) in self.reader.texts(node, "tmpfs").iter().zip(node.items_at("tmpfs")) {
-            let (target, options) = text.split_once(':').unwrap_or((text, ""));
-            let is_read_only = options.split(',').any(|it| it == "ro");
-            found.push((
-                item,
-                Mount {
-                    has_nocopy: false,
-                    is_secret: false,
-                    target: crate::paths::clean(target),
-                    source: Source::Memory,
-                    is_read_only,
-                    volume: None,
-                },
-            ));
-        }
-        for kind in ["config", "secret"] {
-            for (target, item) in keys::entries(self.reader, node, &format!("{kind}s")) {
-                if let Some(source) = self.file(&service.name, kind, item) {
-                    found.push((
-                        item,
-                        Mount {
-                            has_nocopy: false,
-                            is_secret: kind == "secret",
-                            target: target.clone(),
-                            source,
-                            is_read_only: true,
-                            volume: None,
-                        },
-                    ));
-                }
-            }
-        }
         let mut mounts: Vec<Mount> = Vec::new();
-        for (item, mount) in found {
-            match mounts.binary_search_by(|it| it.target.cmp(&mount.target)) {
+        for (item, mount) in self.declared(service, node) {
+            match mounts.binary_search_by(|known| known.target.cmp(&mount.target)) {
                 _ if mount.target == "/" => {
                     self.reader.error(item, "the target cannot be `/`. Write a path below it")
                 }
+
+                // A target may be named again only for the same source. Then the later mount counts.
                 Ok(at) if mounts[at].source == mount.source => mounts[at] = mount,
                 Ok(_) => self
                     .reader
@@ -84,6 +38,57 @@ impl<'a> Mounts<'a> {
             }
         }
         mounts
+    }
+
+    /// The valid mounts under all keys of a service, each with the item that declares it.
+    fn declared(&mut self, service: &Service, node: &'a Node) -> Vec<(&'a Node, Mount)> {
+        let mut found = Vec::new();
+
+        // The items of `volumes` are in their long form, and keyed by their targets.
+        for (target, item) in keys::entries(self.reader, node, "volumes") {
+            let is_read_only = self.reader.flag(item, "read_only") == Some(true);
+            let Some((source, volume)) = self.volume(service, item) else { continue };
+            let mount = Mount {
+                has_nocopy: self.reader.flag(item, "volume.nocopy") == Some(true),
+                is_secret: false,
+                target: target.clone(),
+                source,
+                is_read_only,
+                volume,
+            };
+            found.push((item, mount));
+        }
+
+        // An item of `tmpfs` is `TARGET[:OPTIONS]`.
+        for (text, item) in self.reader.texts(node, "tmpfs").iter().zip(node.items_at("tmpfs")) {
+            let (target, options) = text.split_once(':').unwrap_or((text, ""));
+            let mount = Mount {
+                has_nocopy: false,
+                is_secret: false,
+                target: crate::paths::clean(target),
+                source: Source::Memory,
+                is_read_only: options.split(',').any(|option| option == "ro"),
+                volume: None,
+            };
+            found.push((item, mount));
+        }
+
+        // Configs and secrets are always read-only.
+        for kind in ["config", "secret"] {
+            for (target, item) in keys::entries(self.reader, node, &format!("{kind}s")) {
+                let Some(source) = self.file(&service.name, kind, item) else { continue };
+                let mount = Mount {
+                    has_nocopy: false,
+                    is_secret: kind == "secret",
+                    target: target.clone(),
+                    source,
+                    is_read_only: true,
+                    volume: None,
+                };
+                found.push((item, mount));
+            }
+        }
+        found
     }
 
     /// The entry at the top level that a mount names.
@@ -96,7 +101,7 @@ impl<'a> Mounts<'a> {
     ) -> Option<&'a Node> {
         let section = format!("{kind}s");
         let entries = self.model.root.entries_at(&section);
-        let Some((_, node)) = entries.iter().find(|it| it.0 == name) else {
+        let Some((_, node)) = entries.iter().find(|(key, _)| key == name) else {
             self.reader.error(item, &keys::undefined(kind, name, entries));
             return None;
         };
@@ -105,15 +110,19 @@ impl<'a> Mounts<'a> {
         Some(node)
     }
 
+    /// The source of an item of `volumes`, and its name if it is a named volume.
     fn volume(&mut self, service: &Service, item: &Node) -> Option<(Source, Option<String>)> {
         keys::check(self.reader, item, "volumes", &keys::MOUNT);
         if let Some(options) = item.get("volume") {
             keys::check(self.reader, options, "volumes.volume", &keys::MOUNT_OPTIONS);
         }
+
         let kind = self.reader.text(item, "type");
         match (kind.as_deref().unwrap_or("volume"), self.reader.text(item, "source")) {
             ("tmpfs", _) => Some((Source::Memory, None)),
             ("volume", None) => Some((Source::Volume, None)),
+
+            // A named volume is defined at the top level. The mount may use only a folder in it.
             ("volume", Some(name)) => {
                 let volume = self.definition("volume", &name, item, &keys::VOLUME)?;
                 let name = self.reader.text(volume, "name").unwrap_or(name);
@@ -121,6 +130,7 @@ impl<'a> Mounts<'a> {
                 let source = self.named(&service.name, &name, volume, &path)?;
                 Some((source, Some(name.replace('/', "-") + path.trim_end_matches('/'))))
             }
+
             ("bind", Some(path)) => Some((self.host(&service.name, item, Path::new(&path))?, None)),
             ("bind", None) => {
                 self.reader.expected(
@@ -130,9 +140,10 @@ impl<'a> Mounts<'a> {
                 );
                 None
             }
-            (other, _) => {
+
+            (unknown, _) => {
                 let cause = format!(
-                    "`type: {other}` is not supported, only `volume`, `bind` and `tmpfs` are"
+                    "`type: {unknown}` is not supported, only `volume`, `bind` and `tmpfs` are"
                 );
                 self.reader.refuse(item, &service.name, &cause, FIX);
                 None
@@ -152,7 +163,9 @@ impl<'a> Mounts<'a> {
         if volume.text_at("driver_opts.type") == Some("tmpfs") {
             return Some(Source::Memory);
         }
-        if device.is_some() || volume.get("external").is_some_and(|it| it.text() != Some("false")) {
+        if device.is_some()
+            || volume.get("external").is_some_and(|flag| flag.text() != Some("false"))
+        {
             self.reader.note(
                 &volume.place,
                 format!("the volume `{name}` starts without its external data"),
@@ -162,12 +175,14 @@ impl<'a> Mounts<'a> {
     }
 
     fn host(&mut self, service: &str, node: &Node, path: &Path) -> Option<Source> {
-        let is_any = |paths: &[&str]| paths.iter().any(|it| path == Path::new(it));
-        let is_kernel = ["/proc", "/sys", "/dev"].iter().any(|it| path.starts_with(it));
+        let is_any = |paths: &[&str]| paths.iter().any(|known| path == Path::new(known));
+        let is_kernel = ["/proc", "/sys", "/dev"].iter().any(|folder| path.starts_with(folder));
         let reason = if is_any(&["/dev/null"]) {
             // This is the usual way to hide a file of the image.
             return Some(Source::Text(String::new()));
-        } else if path.extension().is_some_and(|it| it == "sock") || is_any(&["/run", "/var/run"]) {
+        } else if path.extension().is_some_and(|extension| extension == "sock")
+            || is_any(&["/run", "/var/run"])
+        {
             "a service cannot reach Docker's socket or any other socket of the host"
         } else if is_kernel && !path.starts_with(&self.reader.folder) || is_any(&["/"]) {
             "a service cannot see the processes and devices of the host"
@@ -184,7 +199,8 @@ impl<'a> Mounts<'a> {
         keys::check(self.reader, item, &format!("{kind}s"), &keys::FILE_MOUNT);
         let name = self.reader.text(item, "source").unwrap_or_default();
         let node = self.definition(kind, &name, item, &keys::FILE_SOURCE)?;
-        let text = if node.get("file").is_some_and(|it| !it.is_empty()) {
+
+        let text = if node.get("file").is_some_and(|file| !file.is_empty()) {
             let path = self.reader.text(node, "file")?;
             return self.host(service, node, Path::new(&path));
         } else if node.get("content").is_some() {
@@ -199,6 +215,7 @@ impl<'a> Mounts<'a> {
             self.reader.refuse(node, service, &cause, "Give it `file: PATH`");
             return None;
         };
+
         let text = text.and_then(|text| self.reader.budget.charge(text.len()).map(|()| text));
         text.map(Source::Text).map_err(|error| self.reader.error(node, &error)).ok()
     }

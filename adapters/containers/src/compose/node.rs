@@ -80,16 +80,16 @@ impl Node {
 
     /// The value of a key, even if it is null.
     pub(super) fn find(&self, key: &str) -> Option<&Node> {
-        self.entries().iter().find(|it| it.0 == key).map(|it| &it.1)
+        self.entries().iter().find(|(name, _)| name == key).map(|(_, node)| node)
     }
 
     pub(super) fn find_mut(&mut self, key: &str) -> Option<&mut Node> {
-        self.entries_mut().iter_mut().find(|it| it.0 == key).map(|it| &mut it.1)
+        self.entries_mut().iter_mut().find(|(name, _)| name == key).map(|(_, node)| node)
     }
 
     /// The value at a path of keys such as `deploy.replicas`, unless it is null.
     pub(super) fn get(&self, path: &str) -> Option<&Node> {
-        path.split('.').try_fold(self, Node::find).filter(|it| !matches!(it.value, Value::Null))
+        path.split('.').try_fold(self, Node::find).filter(|node| !matches!(node.value, Value::Null))
     }
 
     pub(super) fn text_at(&self, path: &str) -> Option<&str> {
@@ -114,8 +114,8 @@ impl Node {
     /// Calls a function for each value that is neither a list nor a mapping.
     pub(super) fn visit(&mut self, visit: &mut dyn FnMut(&mut Node)) {
         match &mut self.value {
-            Value::List(items) => items.iter_mut().for_each(|it| it.visit(visit)),
-            Value::Map(entries) => entries.iter_mut().for_each(|it| it.1.visit(visit)),
+            Value::List(items) => items.iter_mut().for_each(|item| item.visit(visit)),
+            Value::Map(entries) => entries.iter_mut().for_each(|(_, node)| node.visit(visit)),
             _ => visit(self),
         }
     }
@@ -130,8 +130,8 @@ impl Node {
             depth = depth.max(inner.1 + 1);
         };
         match &self.value {
-            Value::List(items) => items.iter().for_each(|it| add("", it)),
-            Value::Map(entries) => entries.iter().for_each(|it| add(&it.0, &it.1)),
+            Value::List(items) => items.iter().for_each(|item| add("", item)),
+            Value::Map(entries) => entries.iter().for_each(|(key, node)| add(key, node)),
             Value::Text(text) | Value::Invalid(text) => bytes += text.len(),
             Value::Null => {}
         }
@@ -163,7 +163,7 @@ impl Node {
         };
         match &mut self.value {
             Value::List(items) => items.retain_mut(keep),
-            Value::Map(entries) => entries.retain_mut(|it| keep(&mut it.1)),
+            Value::Map(entries) => entries.retain_mut(|(_, node)| keep(node)),
             _ => {}
         }
     }

@@ -8,6 +8,7 @@ use super::node::Node;
 use super::reader::Reader;
 use super::{Condition, Service, keys, service};
 
+/// Reads the selected services, with their mounts and their dependencies.
 pub(super) fn services(
     reader: &mut Reader,
     model: &Model,
@@ -22,44 +23,67 @@ pub(super) fn services(
     for (service, (_, node)) in services.iter_mut().zip(&selected) {
         service.mounts = mounts.read(service, node);
     }
-    let mut edges = vec![Vec::new(); services.len()];
-    let positions = BTreeMap::from_iter(selected.iter().enumerate().map(|(at, it)| (&it.0, at)));
-    let all = model.root.entries_at("services");
-    let defined = BTreeMap::from_iter(all.iter().map(|it| (&it.0, &it.1)));
-    for (at, (_, node)) in selected.iter().enumerate() {
-        let mut seen = BTreeSet::new();
-        for need in needs(reader, node, &services[at].volumes_from) {
-            let Some(&other) = positions.get(&need.name) else {
-                if need.is_required && !without.contains(&need.name) {
-                    let error = missing(all, &need.name, defined.get(&need.name).copied());
-                    reader.error(need.node, &error);
-                }
-                continue;
-            };
-            services[other].must_complete |=
-                need.is_required && need.condition == Condition::Completed;
-            services[other].aliases.extend(need.alias);
-            if services[other].replicas > 0 && seen.insert(other) {
-                edges[at].push(other);
-                services[at].depends_on.push((need.name, need.condition));
-            }
-        }
-    }
+
+    // Services that wait for each other would never start.
+    let edges = connect(reader, model, &selected, without, &mut services);
     if let Some(cycle) = cycle(&edges) {
-        let names = Vec::from_iter(cycle.iter().map(|it| services[*it].name.as_str())).join(" -> ");
+        let names = Vec::from_iter(cycle.iter().map(|at| services[*at].name.as_str())).join(" -> ");
         let node = &selected[cycle[0]].1;
         let error =
             format!("the services wait for each other in a cycle: {names}. Remove one dependency");
         reader.error(node.get("depends_on").unwrap_or(node), &error);
     }
+
+    // The links of other services may have added an alias twice.
     for service in &mut services {
-        service.aliases.retain(|it| *it != service.name && !it.is_empty());
+        service.aliases.retain(|alias| *alias != service.name && !alias.is_empty());
         service.aliases.sort();
         service.aliases.dedup();
     }
     services
 }
 
+/// Resolves the references between the services. Returns for each service the positions of those that it waits for.
+fn connect(
+    reader: &mut Reader,
+    model: &Model,
+    selected: &[&(String, Node)],
+    without: &[String],
+    services: &mut [Service],
+) -> Vec<Vec<usize>> {
+    let all = model.root.entries_at("services");
+    let defined = BTreeMap::from_iter(all.iter().map(|(name, node)| (name, node)));
+    let positions =
+        BTreeMap::from_iter(selected.iter().enumerate().map(|(at, (name, _))| (name, at)));
+
+    let mut edges = vec![Vec::new(); services.len()];
+    for (at, (_, node)) in selected.iter().enumerate() {
+        let mut seen = BTreeSet::new();
+        for need in needs(reader, node, &services[at].volumes_from) {
+            // A service that is not selected may be missing only if it is optional, or was left out on purpose.
+            let Some(&needed) = positions.get(&need.name) else {
+                if need.is_required && !without.contains(&need.name) {
+                    let error = missing(all, &need.name, defined.get(&need.name).copied());
+                    reader.error(need.node, &error);
+                }
+                continue;
+            };
+
+            services[needed].must_complete |=
+                need.is_required && need.condition == Condition::Completed;
+            services[needed].aliases.extend(need.alias);
+
+            // A service without replicas never starts, so no service waits for it.
+            if services[needed].replicas > 0 && seen.insert(needed) {
+                edges[at].push(needed);
+                services[at].depends_on.push((need.name, need.condition));
+            }
+        }
+    }
+    edges
+}
+
+/// The services that have an active profile or none, except those in `without`.
 fn select<'a>(
     reader: &mut Reader,
     model: &'a Model,
@@ -68,30 +92,36 @@ fn select<'a>(
 ) -> Vec<&'a (String, Node)> {
     let section = model.root.get("services").unwrap_or(&model.root);
     let all = model.root.entries_at("services");
-    for name in without.iter().filter(|it| section.find(it).is_none()) {
+    for name in without.iter().filter(|name| section.find(name).is_none()) {
         reader.error(
             section,
             &format!("`server.without`: {}", keys::undefined("service", name, all)),
         );
     }
+
+    // The given profiles replace those of `COMPOSE_PROFILES`.
     let mut active = profiles.to_vec();
     if profiles.is_empty() {
         // Without the variable, the profile with the empty name is active, as in Docker Compose.
         let list = model.variables.get("COMPOSE_PROFILES").map_or("", String::as_str);
-        active.extend(list.split(',').map(|it| it.trim().to_owned()));
+        active.extend(list.split(',').map(|profile| profile.trim().to_owned()));
     }
+
     let has = |node: &Node, profile: &str| {
-        profile == "*" || node.items_at("profiles").iter().any(|it| it.text() == Some(profile))
+        profile == "*" || node.items_at("profiles").iter().any(|item| item.text() == Some(profile))
     };
-    for profile in profiles.iter().filter(|profile| !all.iter().any(|it| has(&it.1, profile))) {
+    for profile in profiles.iter().filter(|profile| !all.iter().any(|(_, node)| has(node, profile)))
+    {
         reader.note(
             &section.place,
             format!("no service has the profile `{profile}`. Check its spelling"),
         );
     }
+
     let selected = Vec::from_iter(all.iter().filter(|(name, node)| {
         !without.contains(name)
-            && (reader.texts(node, "profiles").is_empty() || active.iter().any(|it| has(node, it)))
+            && (reader.texts(node, "profiles").is_empty()
+                || active.iter().any(|profile| has(node, profile)))
     }));
     if all.is_empty() {
         reader.error(section, "the project has no services. List them under `services:`");
@@ -113,12 +143,15 @@ struct Need<'a> {
     node: &'a Node,
 }
 
+/// The references of a service to other services.
 fn needs<'a>(
     reader: &mut Reader,
     service: &'a Node,
     volumes_from: &[(String, bool)],
 ) -> Vec<Need<'a>> {
     let mut needs = Vec::new();
+
+    // Only `depends_on` can name a condition, or be optional.
     for (name, node) in keys::entries(reader, service, "depends_on") {
         keys::check(reader, node, "depends_on", &keys::DEPENDENCY);
         let form = "`service_started`, `service_healthy` or `service_completed_successfully`";
@@ -132,12 +165,15 @@ fn needs<'a>(
         let is_required = reader.flag(node, "required") != Some(false);
         needs.push(Need { name: name.clone(), alias: None, condition, is_required, node });
     }
+
+    // A link is `SERVICE[:ALIAS]`. It and `volumes_from` need the other service to have started.
     for (link, node) in reader.texts(service, "links").iter().zip(service.items_at("links")) {
         let (name, alias) = link.split_once(':').unwrap_or((link, link));
         let name = name.to_owned();
         let alias = Some(alias.to_owned());
         needs.push(Need { name, alias, condition: Condition::Started, is_required: true, node });
     }
+
     for ((name, _), node) in volumes_from.iter().cloned().zip(service.items_at("volumes_from")) {
         needs.push(Need {
             name,
@@ -152,7 +188,7 @@ fn needs<'a>(
 
 /// The error for a dependency that is not selected.
 fn missing(all: &[(String, Node)], name: &str, service: Option<&Node>) -> String {
-    let profile = service.and_then(|it| it.items_at("profiles").first()?.text());
+    let profile = service.and_then(|node| node.items_at("profiles").first()?.text());
     let Some(profile) = profile else { return keys::undefined("service", name, all) };
     format!(
         "the service `{name}` needs the profile `{profile}`. Enable it, or write `server.without = \"{name}\"`"
@@ -162,7 +198,7 @@ fn missing(all: &[(String, Node)], name: &str, service: Option<&Node>) -> String
 /// A path that ends where it starts.
 fn cycle(edges: &[Vec<usize>]) -> Option<Vec<usize>> {
     // Each edge is followed once.
-    let mut open = Vec::from_iter(edges.iter().map(|it| it.iter()));
+    let mut open = Vec::from_iter(edges.iter().map(|targets| targets.iter()));
     let mut positions = vec![None; edges.len()];
     for start in 0..edges.len() {
         let mut path = vec![start];

@@ -58,7 +58,7 @@ impl Reader {
     }
 
     pub(super) fn note(&mut self, place: &Place, message: String) {
-        if self.notes.len() < 1000 && !self.notes.iter().any(|it| it.1 == message) {
+        if self.notes.len() < 1000 && !self.notes.iter().any(|(_, known)| *known == message) {
             self.notes.push((place.clone(), message));
         }
     }
@@ -76,6 +76,7 @@ impl Reader {
         if path.exists() && !path.is_file() {
             return Err(failed("it is not a regular file. Write the path of a file"));
         }
+
         let mut bytes = Vec::new();
         std::fs::File::open(path)
             .and_then(|file| file.take(FILE_BYTES + 1).read_to_end(&mut bytes))
@@ -83,11 +84,13 @@ impl Reader {
         if bytes.len() as u64 > FILE_BYTES {
             return Err(failed("it exceeds the limit of 1 MiB. Split it into several files"));
         }
-        self.budget.charge(bytes.len().max(4096)).map_err(|it| failed(&it))?;
-        if !self.files.iter().any(|it| it == path) {
+
+        self.budget.charge(bytes.len().max(4096)).map_err(|error| failed(&error))?;
+        if !self.files.iter().any(|known| known == path) {
             self.files.push(path.to_owned());
         }
-        let text = decode(bytes).filter(|it| !it.contains('\0'));
+
+        let text = decode(bytes).filter(|text| !text.contains('\0'));
         let text =
             text.ok_or_else(|| failed("it is neither UTF-8 nor UTF-16 text. Save it as UTF-8"))?;
         Ok(text.trim_start_matches('\u{FEFF}').replace("\r\n", "\n").replace('\r', "\n"))
@@ -97,8 +100,8 @@ impl Reader {
     pub(super) fn report_invalid(&mut self, node: &Node) {
         match &node.value {
             Value::Invalid(error) => self.error(node, error),
-            Value::List(items) => items.iter().for_each(|it| self.report_invalid(it)),
-            _ => node.entries().iter().for_each(|it| self.report_invalid(&it.1)),
+            Value::List(items) => items.iter().for_each(|item| self.report_invalid(item)),
+            _ => node.entries().iter().for_each(|(_, value)| self.report_invalid(value)),
         }
     }
 
@@ -132,8 +135,8 @@ impl Reader {
 
     /// The text at a path, unless it is empty.
     pub(super) fn text(&mut self, map: &Node, path: &str) -> Option<String> {
-        self.parse(map, path, "a single value", |it| Some(it.to_owned()))
-            .filter(|it| !it.is_empty())
+        self.parse(map, path, "a single value", |text| Some(text.to_owned()))
+            .filter(|text| !text.is_empty())
     }
 
     pub(super) fn flag(&mut self, map: &Node, path: &str) -> Option<bool> {
@@ -151,6 +154,7 @@ impl Reader {
         texts
     }
 
+    /// Returns the project, or the errors that were found. Errors and notes are sorted by their places.
     pub(super) fn finish(
         mut self,
         name: String,
@@ -163,6 +167,7 @@ impl Reader {
                 list.iter().map(|(place, message)| one_line(&format!("{place}: {message}"))),
             )
         };
+
         let mut errors = lines(self.errors);
         if errors.len() > SHOWN_ERRORS {
             let more = errors.split_off(SHOWN_ERRORS).len();
@@ -171,6 +176,7 @@ impl Reader {
         if !errors.is_empty() {
             return Err(errors.join("\n"));
         }
+
         self.ignored.sort();
         self.ignored.dedup();
         Ok(Project {

@@ -15,12 +15,14 @@ pub(super) fn duration(mut text: &str) -> Option<Duration> {
     if text == "0" {
         return Some(Duration::ZERO);
     }
-    let is_number = |it: char| it.is_ascii_digit() || it == '.';
+
+    let is_number = |c: char| c.is_ascii_digit() || c == '.';
     let mut total = 0.0;
     loop {
-        let (number, rest) = text.split_at(text.find(|it| !is_number(it))?);
+        let (number, rest) = text.split_at(text.find(|c| !is_number(c))?);
         let unit;
         (unit, text) = rest.split_at(rest.find(is_number).unwrap_or(rest.len()));
+
         let nanoseconds = match unit {
             "ns" => 1.0,
             "us" | "µs" | "μs" => 1e3,
@@ -32,6 +34,7 @@ pub(super) fn duration(mut text: &str) -> Option<Duration> {
             "w" => 604_800e9,
             _ => return None,
         };
+
         total += number.parse::<f64>().ok()? * nanoseconds;
         if text.is_empty() {
             return (total < i64::MAX as f64).then(|| Duration::from_nanos(total.round() as u64));
@@ -63,24 +66,30 @@ pub(super) fn words(line: &str) -> Option<(Vec<String>, Option<char>)> {
     let mut chars = line.chars();
     while let Some(next) = chars.next() {
         match (next, quote) {
+            // A backslash escapes the next character, except in single quotes.
             ('\\', None | Some('"')) => word.get_or_insert_default().push(match chars.next()? {
                 'n' => '\n',
                 't' => '\t',
                 other => other,
             }),
+
+            // Quotes start a word, even an empty one.
             ('"' | '\'', None) => {
                 quote = Some(next);
                 word.get_or_insert_default();
             }
             ('"' | '\'', Some(open)) if open == next => quote = None,
+
             // Nothing runs a substitution, but it stays one word.
             ('`' | '(', None) | ('`', Some('`')) | (')', Some('(')) => {
                 quote = quote.xor(Some(next));
                 word.get_or_insert_default().push(next);
             }
+
+            // A blank ends the word, and an operator the command. A number before `>` belongs to the operator.
             (' ' | '\t' | '\r' | '\n', None) => words.extend(word.take()),
             (';' | '&' | '|' | '<' | '>', None) => {
-                words.extend(word.filter(|it| next != '>' || it.parse::<u32>().is_err()));
+                words.extend(word.filter(|word| next != '>' || word.parse::<u32>().is_err()));
                 return Some((words, Some(next)));
             }
             _ => word.get_or_insert_default().push(next),

@@ -15,41 +15,48 @@ const NUMBER: &str = "a whole number, such as `3`";
 /// A service, still without its dependencies and mounts.
 pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) -> Service {
     keys::check_service(reader, name, node);
-    if name.is_empty() || !name.chars().all(|it| it.is_ascii_alphanumeric() || "._-".contains(it)) {
+    if name.is_empty() || !name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c)) {
         reader.error(
             node,
             &format!("`{name}` cannot name a service. Use letters, digits, `.`, `_` and `-`"),
         );
     }
+
+    // A service needs an image or a build. A service that is already invalid gets no second error.
     let is_built = node.get("build").is_some();
     let is_invalid = |node: &Node| matches!(node.value, Value::Invalid(_));
     let is_reported = is_invalid(node) || node.get("extends").is_some_and(is_invalid);
     if !is_built && !is_reported && node.get("image").is_none_or(Node::is_empty) {
         reader.error(node, &format!("service `{name}` has no image. Add `image: NAME`"));
     }
+
     let (restart, attempts) = restart(reader, node);
     let published = ports(reader, node, "ports");
     let mut ports = [published.clone(), ports(reader, node, "expose")].concat();
     ports.sort_unstable();
     ports.dedup();
+
     Service {
         name: name.to_owned(),
         place: node.place.to_string(),
         image: reader.text(node, "image").unwrap_or_else(|| format!("{}-{name}", model.name)),
         is_built,
+        // How its program starts.
         entrypoint: command(reader, node, "entrypoint"),
         command: command(reader, node, "command"),
         env: env(reader, node, model.variables_of(name)),
         user: reader.text(node, "user"),
         directory: reader.text(node, "working_dir"),
+        // Its place in the network.
         host_name: reader.text(node, "hostname"),
         aliases: aliases(reader, node),
         networks: networks(reader, node),
         volumes_from: volumes_from(reader, node),
         extra_hosts: extra_hosts(reader, node),
+        // How many copies run, and when they restart.
         replicas: replicas(reader, node),
         depends_on: Vec::new(),
-        health: node.get("healthcheck").map(|it| health(reader, it)),
+        health: node.get("healthcheck").map(|check| health(reader, check)),
         restart,
         attempts,
         must_complete: false,
@@ -59,6 +66,7 @@ pub(super) fn read(reader: &mut Reader, model: &Model, name: &str, node: &Node) 
             health: written(reader, node, "healthcheck.test"),
         },
         published,
+        // How it stops, and the settings of its container.
         stop_signal: reader.text(node, "stop_signal"),
         stop_grace: reader.parse(node, "stop_grace_period", TIME, scalars::duration),
         has_init: reader.flag(node, "init") == Some(true),
@@ -100,22 +108,27 @@ fn written(reader: &Reader, service: &Node, key: &str) -> Option<String> {
     Some(words.join(" "))
 }
 
+/// The environment of a service: the variables of its `env_file`, overridden by those of `environment`.
 fn env(reader: &mut Reader, service: &Node, variables: &Variables) -> Vec<(String, String)> {
     let own = keys::entries(reader, service, "environment");
     let mut outer = Variables::new();
     outer.extend(
         own.iter().filter_map(|(name, node)| Some((name.clone(), node.text()?.to_owned()))),
     );
+
+    // The files can use the variables of the project, and then those of `environment`.
     let mut env = Variables::new();
     for (_, item) in &forms::env_files(service) {
         keys::check(reader, item, "env_file", &keys::ENV_FILE);
-        let is_raw =
-            reader.parse(item, "format", "`raw`", |it| (it == "raw").then_some(true)).is_some();
+        let is_raw = reader
+            .parse(item, "format", "`raw`", |format| (format == "raw").then_some(true))
+            .is_some();
         let is_required = reader.flag(item, "required") != Some(false);
         let Some(path) = reader.text(item, "path") else {
             reader.expected(item.get("path").unwrap_or(item), "env_file", "`path: FILE`");
             continue;
         };
+
         let path = Path::new(&path);
         if (is_required || path.exists())
             && let Err(error) = dotenv::read(reader, path, is_raw, &[variables, &outer], &mut env)
@@ -123,7 +136,9 @@ fn env(reader: &mut Reader, service: &Node, variables: &Variables) -> Vec<(Strin
             reader.error(item, &error);
         }
     }
-    for (name, node) in own.into_iter().filter(|it| !it.0.is_empty()) {
+
+    // A variable without a value takes that of the project.
+    for (name, node) in own.into_iter().filter(|(name, _)| !name.is_empty()) {
         match (&node.value, variables.get(name)) {
             (Value::Text(value), _) | (Value::Null, Some(value)) => {
                 _ = env.insert(name.clone(), value.clone())
@@ -184,8 +199,8 @@ fn extra_hosts(reader: &mut Reader, service: &Node) -> Vec<(String, String)> {
     let mut hosts = Vec::new();
     for item in service.items_at("extra_hosts") {
         let (host, addresses) =
-            item.text().and_then(|it| it.split_once(['=', ':'])).unwrap_or_default();
-        for address in addresses.split(',').map(|it| it.trim_matches(['[', ']', ' '])) {
+            item.text().and_then(|text| text.split_once(['=', ':'])).unwrap_or_default();
+        for address in addresses.split(',').map(|address| address.trim_matches(['[', ']', ' '])) {
             let pair = (host.to_owned(), address.to_owned());
             if address == "host-gateway" {
                 reader.note(
@@ -204,14 +219,16 @@ fn extra_hosts(reader: &mut Reader, service: &Node) -> Vec<(String, String)> {
 
 fn replicas(reader: &mut Reader, service: &Node) -> u32 {
     let [scale, replicas] = ["scale", "deploy.replicas"]
-        .map(|key| reader.parse(service, key, NUMBER, |it| it.parse().ok()));
-    if let Some(node) =
-        service.get("scale").filter(|_| scale.zip(replicas).is_some_and(|it| it.0 != it.1))
+        .map(|key| reader.parse(service, key, NUMBER, |text| text.parse().ok()));
+    if let Some(node) = service
+        .get("scale")
+        .filter(|_| scale.zip(replicas).is_some_and(|(scale, replicas)| scale != replicas))
     {
         reader.error(node, "`scale` and `deploy.replicas` differ. Remove one of them");
     }
+
     let count = scale.or(replicas).unwrap_or(1);
-    if let Some(node) = service.get("container_name").filter(|it| count > 1 && !it.is_empty()) {
+    if let Some(node) = service.get("container_name").filter(|node| count > 1 && !node.is_empty()) {
         reader.error(
             node,
             &format!("{count} replicas cannot have the same `container_name`. Remove it"),
@@ -227,19 +244,23 @@ fn health(reader: &mut Reader, check: &Node) -> Health {
     } else if check.text_at("test").is_some() {
         test.insert(0, "CMD-SHELL".to_owned());
     }
+
     let command = crate::health::command(&test, &[]).unwrap_or_else(|error| {
         reader.error(check.get("test").unwrap_or(check), &error);
         None
     });
+
     // For Docker, zero keeps the value of the image.
     let mut time =
-        |key| reader.parse(check, key, TIME, scalars::duration).filter(|it| !it.is_zero());
+        |key| reader.parse(check, key, TIME, scalars::duration).filter(|time| !time.is_zero());
     Health {
         command,
         interval: time("interval"),
         timeout: time("timeout"),
         start_period: time("start_period"),
-        retries: reader.parse(check, "retries", NUMBER, |it| it.parse().ok()).filter(|it| *it > 0),
+        retries: reader
+            .parse(check, "retries", NUMBER, |text| text.parse().ok())
+            .filter(|count| *count > 0),
     }
 }
 
@@ -252,14 +273,16 @@ fn restart(reader: &mut Reader, service: &Node) -> (Restart, Option<u32>) {
         }
         _ => None,
     };
+
+    // `deploy.restart_policy` overrides `restart`.
     let short =
         reader.parse(service, "restart", "`no`, `always`, `unless-stopped` or `on-failure`", parse);
     let (restart, attempts) = match service.get("deploy.restart_policy") {
         Some(policy) => (
             reader
                 .parse(policy, "condition", "`none`, `any` or `on-failure`", parse)
-                .map_or(Restart::Always, |it| it.0),
-            reader.parse(policy, "max_attempts", NUMBER, |it| it.parse().ok()).unwrap_or(0),
+                .map_or(Restart::Always, |(restart, _)| restart),
+            reader.parse(policy, "max_attempts", NUMBER, |text| text.parse().ok()).unwrap_or(0),
         ),
         None => short.unwrap_or((Restart::No, 0)),
     };

@@ -15,28 +15,38 @@ pub(super) fn events(mut text: String, file: &str) -> Result<Vec<(Event, usize)>
             Ok(events) => return Ok(events),
             Err(error) => error,
         };
+
+        // Repair the text and parse it again, unless this takes too long or the last repair did not help.
         repeated += text.len().max(REPEATED_BYTES / 500);
         if repeated > REPEATED_BYTES
             || repaired.as_ref() == Some(&error)
             || repair(&mut text, &error).is_none()
         {
-            let line = error.marker().line();
-            let cause = error.info();
-            let mut near = text.lines().zip(1..).skip(line.saturating_sub(2)).take(2);
-            if let Some((_, line)) = near.find(|it| it.0.contains('\u{A0}')) {
-                return Err(format!(
-                    "{file}:{line}: this line has a no-break space (U+00A0). Write a normal space"
-                ));
-            }
-            // The last repair may have hidden a missing quote or bracket.
-            let earlier = repaired.map(|it| it.marker().line()).filter(|it| *it < line);
-            let also = earlier.map(|it| format!(", also around line {it}")).unwrap_or_default();
-            return Err(format!(
-                "{file}:{line}: this is not valid YAML: {cause}. Check the indentation, quotes and brackets{also}"
-            ));
+            return Err(explain(&text, file, &error, repaired.as_ref()));
         }
         repaired = Some(error);
     }
+}
+
+/// The message for an error that could not be repaired. `repaired` is the last one that could.
+fn explain(text: &str, file: &str, error: &ScanError, repaired: Option<&ScanError>) -> String {
+    let line = error.marker().line();
+    let cause = error.info();
+
+    // A no-break space looks like indentation, so the user would not find it.
+    let mut near = text.lines().zip(1..).skip(line.saturating_sub(2)).take(2);
+    if let Some((_, line)) = near.find(|(content, _)| content.contains('\u{A0}')) {
+        return format!(
+            "{file}:{line}: this line has a no-break space (U+00A0). Write a normal space"
+        );
+    }
+
+    // The last repair may have hidden a missing quote or bracket.
+    let earlier = repaired.map(|error| error.marker().line()).filter(|earlier| *earlier < line);
+    let also = earlier.map(|earlier| format!(", also around line {earlier}")).unwrap_or_default();
+    format!(
+        "{file}:{line}: this is not valid YAML: {cause}. Check the indentation, quotes and brackets{also}"
+    )
 }
 
 fn strict(text: &str) -> Result<Vec<(Event, usize)>, ScanError> {
@@ -57,6 +67,7 @@ fn repair(text: &mut String, error: &ScanError) -> Option<()> {
     let line: usize = lines.map(str::len).sum();
     let at = line + text[line..].char_indices().nth(error.marker().col())?.0;
     let indentation = " ".repeat(error.marker().col().min(64) + 16);
+
     match error.info() {
         "invalid indentation" | "invalid indentation in flow construct" => {
             text.insert_str(line, &indentation)

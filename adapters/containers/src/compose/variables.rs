@@ -30,6 +30,7 @@ impl Expansion<'_> {
         if depth > DEPTH {
             return Err(format!("the variables are nested too deeply. Use at most {DEPTH} levels"));
         }
+
         let mut result = String::new();
         while let Some((before, rest)) = text.split_once('$') {
             result += before;
@@ -58,12 +59,15 @@ impl Expansion<'_> {
                 "`${{{inner}}}` is not valid. Write `${{NAME}}`, `${{NAME:-DEFAULT}}`, or `$$` for a dollar sign"
             )
         };
+
+        // The name may be followed by an operator and a word.
         let (name, rest) = split_name(inner);
         if name.is_empty() {
             return Err(invalid());
         }
-        let value = self.sources.iter().find_map(|it| it.get(name));
+        let value = self.sources.iter().find_map(|source| source.get(name));
         self.reader.budget.charge(value.map_or(0, String::len))?;
+
         if rest.is_empty() {
             if value.is_none() {
                 self.reader.note(
@@ -73,7 +77,9 @@ impl Expansion<'_> {
             }
             return Ok(value.cloned().unwrap_or_default());
         }
-        let value = value.filter(|it| !it.is_empty() || !rest.starts_with(':'));
+
+        // After a colon, an empty value counts as not set. `-` gives a default, `+` a replacement, and `?` an error.
+        let value = value.filter(|value| !value.is_empty() || !rest.starts_with(':'));
         let (operator, word) =
             rest.strip_prefix(':').unwrap_or(rest).split_at_checked(1).ok_or_else(invalid)?;
         match (operator, value) {

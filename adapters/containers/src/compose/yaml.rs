@@ -32,6 +32,8 @@ impl Builder<'_> {
         let Some((event, line)) = self.events.next() else { return Ok(None) };
         let place = Place { file: self.file.clone(), line };
         self.charge(&place, (64, 0), depth)?;
+
+        // Read the value. An alias is a copy of its anchor, which counts towards the limits again.
         let (value, anchor, tag) = match event {
             Event::Alias(anchor) => {
                 let node = self.anchors.get(anchor).cloned().flatten();
@@ -41,12 +43,14 @@ impl Builder<'_> {
                 self.charge(&place, node.measure(), depth)?;
                 return Ok(Some(node));
             }
+
             Event::Scalar(text, style, anchor, tag) => {
                 let is_text = is_key
                     || style != TScalarStyle::Plain
-                    || tag.as_ref().is_some_and(|it| it.suffix == "str");
+                    || tag.as_ref().is_some_and(|tag| tag.suffix == "str");
                 (if is_text { Value::Text(text) } else { plain(text) }, anchor, tag)
             }
+
             Event::SequenceStart(anchor, tag) => {
                 let mut items = Vec::new();
                 while let Some(item) = self.node(depth + 1, false)? {
@@ -57,17 +61,22 @@ impl Builder<'_> {
             Event::MappingStart(anchor, tag) => (self.mapping(depth + 1)?, anchor, tag),
             _ => return Ok(None),
         };
-        let node = match tag.as_ref().filter(|it| it.handle == "!").map(|it| it.suffix.as_str()) {
+
+        // A tag of Compose says how the value is merged with earlier files.
+        let node = match tag.as_ref().filter(|tag| tag.handle == "!").map(|tag| tag.suffix.as_str())
+        {
             None => Node { value, place, tag: Tag::Merge },
             Some("override") => Node { value, place, tag: Tag::Override },
             Some("reset") => Node { value: Value::Null, place, tag: Tag::Reset },
-            Some(other) => {
+            Some(unknown) => {
                 let error = format!(
-                    "unknown tag `!{other}`. Write `!reset` or `!override`, or quote the value"
+                    "unknown tag `!{unknown}`. Write `!reset` or `!override`, or quote the value"
                 );
                 Node { value: Value::Invalid(error), place, tag: Tag::Merge }
             }
         };
+
+        // Keep a copy for later aliases.
         if anchor > 0 {
             self.charge(&node.place, node.measure(), depth)?;
             self.anchors.resize(self.anchors.len().max(anchor + 1), None);
@@ -90,9 +99,11 @@ impl Builder<'_> {
         self.budget.charge(bytes).map_err(|error| format!("{place}: {error}"))
     }
 
+    /// The entries up to the end of a mapping, with those that it inherits through `<<`.
     fn mapping(&mut self, depth: usize) -> Result<Value, String> {
         let mut entries = Vec::new();
         let mut inherited = Vec::new();
+
         while let Some(Node { value: key, place, .. }) = self.node(depth, true)? {
             let (Value::Text(key), Some(node)) = (key, self.node(depth, false)?) else {
                 return Err(format!(
@@ -103,6 +114,7 @@ impl Builder<'_> {
                 entries.push((key, Node { place, ..node }));
                 continue;
             }
+
             for item in node.items() {
                 let Value::Map(more) = &item.value else {
                     return Err(format!(
@@ -112,6 +124,9 @@ impl Builder<'_> {
                 inherited.extend_from_slice(more);
             }
         }
+
+        // A repeated key is an error. But the mapping's own keys win over inherited ones, and earlier of these over
+        // later ones.
         let mut entries = node::unique(entries, |first, later| {
             let error =
                 format!("this key is already in line {}. Remove one of them", first.place.line);
@@ -147,5 +162,8 @@ fn number(text: &str) -> Option<String> {
     if let (Ok(whole), false) = (u64::from_str_radix(digits, radix), digits.starts_with('+')) {
         return Some((i128::from(whole) * if text.starts_with('-') { -1 } else { 1 }).to_string());
     }
-    text.parse::<f64>().ok().filter(|it| it.is_finite() && it.abs() < 1e21).map(|it| it.to_string())
+    text.parse::<f64>()
+        .ok()
+        .filter(|number| number.is_finite() && number.abs() < 1e21)
+        .map(|number| number.to_string())
 }

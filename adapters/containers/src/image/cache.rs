@@ -11,7 +11,8 @@ const VERSION: &str = "v1";
 
 /// Creates the folder for this version of the cache, and returns its absolute path.
 pub(super) fn root(cache: &Path) -> Result<PathBuf, String> {
-    let root = std::path::absolute(cache.join(VERSION)).map_err(|it| unwritable(cache, &it))?;
+    let root =
+        std::path::absolute(cache.join(VERSION)).map_err(|error| unwritable(cache, &error))?;
     if root.to_str().is_none() {
         return Err(format!(
             "{}: the path of the cache is not UTF-8. Use another folder",
@@ -60,7 +61,7 @@ pub(super) fn get<T>(
     if let Some(found) = load(folder) {
         return Ok(found);
     }
-    let _lock = lock(folder).map_err(|it| unwritable(folder, &it))?;
+    let _lock = lock(folder).map_err(|error| unwritable(folder, &error))?;
     // Another command may have made it while this one waited.
     if let Some(found) = load(folder) {
         return Ok(found);
@@ -100,12 +101,12 @@ pub(super) fn lock_file(folder: &Path) -> io::Result<File> {
 fn replace(folder: &Path, make: &dyn Fn(&Path) -> Result<(), String>) -> Result<(), String> {
     let partial = folder.with_extension("partial");
     _ = fs::remove_dir_all(&partial);
-    fs::create_dir(&partial).map_err(|it| unwritable(&partial, &it))?;
+    fs::create_dir(&partial).map_err(|error| unwritable(&partial, &error))?;
     let result = make(&partial).and_then(|()| {
         // The index goes first, so that a half-deleted folder does not look complete.
         _ = fs::remove_file(folder.join("index"));
         _ = fs::remove_dir_all(folder);
-        fs::rename(&partial, folder).map_err(|it| unwritable(folder, &it))
+        fs::rename(&partial, folder).map_err(|error| unwritable(folder, &error))
     });
     _ = fs::remove_dir_all(&partial);
     result
@@ -120,7 +121,7 @@ pub(super) fn checksum(bytes: &[u8]) -> u32 {
 pub(super) fn write_index(folder: &Path, mut bytes: Vec<u8>) -> Result<(), String> {
     // The sum is inverted, so that a file of zeros is not valid.
     bytes.extend_from_slice(&(!checksum(&bytes)).to_le_bytes());
-    fs::write(folder.join("index"), bytes).map_err(|it| unwritable(folder, &it))
+    fs::write(folder.join("index"), bytes).map_err(|error| unwritable(folder, &error))
 }
 
 /// The index of a folder, unless it is missing or damaged.

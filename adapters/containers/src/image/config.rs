@@ -32,29 +32,35 @@ pub struct Config {
 
 impl Config {
     pub(super) fn read(config: &Value) -> Result<Config, String> {
-        let text = |key: &str| config[key].as_str().filter(|it| !it.is_empty()).map(str::to_owned);
-        let port = |it: &String| it.trim_end_matches("/tcp").parse().ok();
+        let text =
+            |key: &str| config[key].as_str().filter(|text| !text.is_empty()).map(str::to_owned);
+        let port = |text: &String| text.trim_end_matches("/tcp").parse().ok();
         let mut ports = Vec::from_iter(texts(&config["ExposedPorts"]).iter().filter_map(port));
         ports.sort_unstable();
         ports.dedup();
         let pair =
-            |it: &String| it.split_once('=').map(|(name, value)| (name.into(), value.into()));
+            |text: &String| text.split_once('=').map(|(name, value)| (name.into(), value.into()));
+
         let check = &config["Healthcheck"];
-        let number = |key: &str| check[key].as_u64().filter(|it| *it > 0);
+        let number = |key: &str| check[key].as_u64().filter(|number| *number > 0);
         let health = Health {
             command: health::command(&texts(&check["Test"]), &texts(&config["Shell"]))?,
             interval: number("Interval").map(Duration::from_nanos),
             timeout: number("Timeout").map(Duration::from_nanos),
             start_period: number("StartPeriod").map(Duration::from_nanos),
-            retries: number("Retries").map(|it| it.try_into().unwrap_or(u32::MAX)),
+            retries: number("Retries").map(|count| count.try_into().unwrap_or(u32::MAX)),
         };
+
         Ok(Config {
             entrypoint: texts(&config["Entrypoint"]),
             command: texts(&config["Cmd"]),
             env: texts(&config["Env"]).iter().filter_map(pair).collect(),
             user: text("User"),
             directory: text("WorkingDir"),
-            volumes: texts(&config["Volumes"]).iter().map(|it| crate::paths::clean(it)).collect(),
+            volumes: texts(&config["Volumes"])
+                .iter()
+                .map(|path| crate::paths::clean(path))
+                .collect(),
             ports,
             health: check.is_object().then_some(health),
             stop_signal: text("StopSignal"),

@@ -17,7 +17,7 @@ impl Digest {
     }
 
     pub(super) fn from_hex(hex: &str) -> Option<Digest> {
-        let is_hex = hex.bytes().all(|it| matches!(it, b'0'..=b'9' | b'a'..=b'f'));
+        let is_hex = hex.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'));
         (is_hex && hex.len() == 64).then(|| Digest(hex.to_owned()))
     }
 

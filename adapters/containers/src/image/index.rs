@@ -33,44 +33,36 @@ fn slots(rows: usize) -> usize {
     2 * rows + 1
 }
 
+/// Writes the index of a tree.
 pub(super) fn encode(tree: &Tree) -> Result<Vec<u8>, String> {
     let mut rows = vec![("/".to_owned(), 0)];
     let mut words = vec![0];
     let mut texts = String::new();
-    let mut done = 0;
+    let mut encoded = 0;
     let mut names = 0;
-    while let Some((path, number)) = rows.get(done).cloned() {
-        let node = &tree.nodes[number];
-        let mut row = [0; ROW];
-        row[PATH] = texts.len() as u64;
-        texts += &path;
-        row[TARGET] = texts.len() as u64;
-        match tree.kind(number) {
-            FILE => texts += &node.content[1].to_string(),
-            LINK => texts += &node.change.link,
-            _ => {}
-        }
-        row[END] = texts.len() as u64;
+
+    // Go through the tree breadth-first, so that the entries of a directory get adjacent rows.
+    while let Some((path, number)) = rows.get(encoded).cloned() {
+        let mut row = row_of(tree, number, &path, &mut texts);
         limits::NAMES.check(row[END])?;
-        row[MODE] = node.change.mode.into();
-        row[OWNER] = u64::from(node.change.owner[0]) << 32 | u64::from(node.change.owner[1]);
-        row[SIZE] = node.change.size;
-        row[MODIFIED] = node.change.modified;
-        row[INODE] = number as u64 + 1;
-        row[LAYER] = node.content[0] as u64;
+
         row[FIRST_CHILD] = rows.len() as u64;
-        for (name, child) in node.children.iter().filter(|it| tree.kind(*it.1) != DEVICE) {
-            let path = format!("{}/{name}", if done == 0 { "" } else { &path });
+        let children = tree.nodes[number].children.iter();
+        for (name, child) in children.filter(|(_, child)| tree.kind(**child) != DEVICE) {
+            let path = format!("{}/{name}", if encoded == 0 { "" } else { &path });
             names += path.len() as u64;
             limits::NAMES.check(names)?;
             rows.push((path, *child));
             row[CHILDREN] += 1;
         }
         limits::ENTRIES.check(rows.len() as u64)?;
+
         words.extend_from_slice(&row);
-        done += 1;
+        encoded += 1;
     }
     words[0] = rows.len() as u64;
+
+    // The table finds a row by its path. A row whose slot is taken gets the next free one.
     let mut table = vec![0; slots(rows.len())];
     for (row, (path, _)) in rows.iter().enumerate() {
         let mut slot = checksum(path.as_bytes()) as usize % table.len();
@@ -79,12 +71,38 @@ pub(super) fn encode(tree: &Tree) -> Result<Vec<u8>, String> {
         }
         table[slot] = start(row) as u64;
     }
+
     let mut bytes = Vec::new();
     for word in words.iter().chain(&table) {
         bytes.extend_from_slice(&word.to_le_bytes());
     }
     bytes.extend_from_slice(texts.as_bytes());
     Ok(bytes)
+}
+
+/// The row of a node, still without its children. Appends its path and its target to `texts`.
+fn row_of(tree: &Tree, number: usize, path: &str, texts: &mut String) -> [u64; ROW] {
+    let node = &tree.nodes[number];
+    let mut row = [0; ROW];
+
+    // The target of a file is the number of its content in its layer.
+    row[PATH] = texts.len() as u64;
+    *texts += path;
+    row[TARGET] = texts.len() as u64;
+    match tree.kind(number) {
+        FILE => *texts += &node.content[1].to_string(),
+        LINK => *texts += &node.change.link,
+        _ => {}
+    }
+    row[END] = texts.len() as u64;
+
+    row[MODE] = node.change.mode.into();
+    row[OWNER] = u64::from(node.change.owner[0]) << 32 | u64::from(node.change.owner[1]);
+    row[SIZE] = node.change.size;
+    row[MODIFIED] = node.change.modified;
+    row[INODE] = number as u64 + 1;
+    row[LAYER] = node.content[0] as u64;
+    row
 }
 
 pub(super) struct Index {
@@ -99,8 +117,10 @@ impl Index {
     pub(super) fn new(bytes: Vec<u8>, layers: &[PathBuf]) -> Option<Index> {
         let rows = u32::from_le_bytes(*bytes.first_chunk()?) as usize;
         let (words, texts) = bytes.split_at_checked(8 * (start(rows) + slots(rows)))?;
-        let layers =
-            layers.iter().map(|it| format!("{}{MAIN_SEPARATOR}", it.display()).into()).collect();
+        let layers = layers
+            .iter()
+            .map(|layer| format!("{}{MAIN_SEPARATOR}", layer.display()).into())
+            .collect();
         Some(Index {
             rows,
             words: words.as_chunks().0.into(),
@@ -159,7 +179,9 @@ impl Index {
         let first = self.word(row + FIRST_CHILD) as usize;
         let count = self.word(row + CHILDREN) as usize;
         let prefix = if directory == "/" { 1 } else { directory.len() + 1 };
-        (first..first + count).map(|it| self.text(start(it) + PATH)[prefix..].to_owned()).collect()
+        (first..first + count)
+            .map(|child| self.text(start(child) + PATH)[prefix..].to_owned())
+            .collect()
     }
 }
 

@@ -101,7 +101,8 @@ pub(super) struct Watched<'a, R>(
 impl<R: Read> Read for Watched<'_, R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let length = self.0.read(buffer)?;
-        self.1(&buffer[..length]).map_err(|it| io::Error::new(io::ErrorKind::QuotaExceeded, it))?;
+        self.1(&buffer[..length])
+            .map_err(|error| io::Error::new(io::ErrorKind::QuotaExceeded, error))?;
         Ok(length)
     }
 }

@@ -55,6 +55,8 @@ pub(super) fn unpack(
     progress: &dyn Fn(u64),
 ) -> Result<(), String> {
     let format = Format::of(&store::head(&mut store.member(&layer.blob.name)?)?)?;
+
+    // Hash and count the bytes while they stream through, so that the layer is read only once.
     let mut packed = Sha256::new();
     let mut plain = Sha256::new();
     let mut done = 0;
@@ -72,12 +74,16 @@ pub(super) fn unpack(
         size += bytes.len() as u64;
         limits::BYTES.check(size)
     };
+
+    // The digests also cover what follows the last entry.
     let mut source = Watched(store.member(&layer.blob.name)?, &mut on_packed);
     let mut stream =
         BufReader::with_capacity(BUFFER, Watched(format.decode(&mut source), &mut on_plain));
     let index = extract(&mut stream, folder)?;
     drain(&mut stream).map_err(unreadable)?;
     drop(stream);
+
+    // The index is written last, because it marks the folder as complete.
     let packed = Digest::finish(packed);
     let plain = Digest::finish(plain);
     if let Some(digest) = &layer.blob.digest {
@@ -95,9 +101,10 @@ fn extract(stream: &mut dyn Read, folder: &Path) -> Result<String, String> {
     // The tar reader keeps headers of any size in memory. This counts them; it is `None` during a content.
     let header = Cell::new(Some(0));
     let mut count = |bytes: &[u8]| {
-        header.set(header.get().map(|it| it + bytes.len() as u64));
+        header.set(header.get().map(|length| length + bytes.len() as u64));
         limits::HEADER.check(header.get().unwrap_or(0))
     };
+
     // Some tools omit the padding after the last file. The digest still detects a cut-off layer.
     let mut stream = Watched(stream.chain(&[0; 1024][..]), &mut count);
     let mut archive = tar::Archive::new(&mut stream as &mut dyn Read);
@@ -105,19 +112,24 @@ fn extract(stream: &mut dyn Read, folder: &Path) -> Result<String, String> {
     let mut number = 0;
     let mut total = 0_u64;
     let mut buffer = vec![0; BUFFER];
+
     for entry in archive.entries().map_err(unreadable)? {
         let mut entry = entry.map_err(unreadable)?;
         if let Some((change, pieces)) = describe(&mut entry)? {
+            // The index has seven fields for each change, and a zero byte ends each field.
             let Change { path, link, mode, owner: [user, group], size, modified } = change;
             if path.contains('\0') || link.contains('\0') {
                 return Err(damaged(&"a name contains a zero byte"));
             }
             index += &format!("{path}\0{link}\0{mode}\0{user}\0{group}\0{size}\0{modified}\0");
+
             total = total.saturating_add(size);
             limits::PATH.check(path.len().max(link.len()) as u64)?;
             limits::NAMES.check(index.len() as u64)?;
             limits::BYTES.check(total)?;
             limits::ENTRIES.check(number + 1)?;
+
+            // The content of a file is stored under the number of its change.
             if mode & KIND == FILE {
                 header.set(None);
                 write(&mut entry, &pieces, size, &folder.join(number.to_string()), &mut buffer)?;
@@ -147,14 +159,17 @@ fn describe(
         EntryType::Char | EntryType::Block => DEVICE,
         _ => return Ok(None),
     };
+
     let mut change = Change {
         path,
         link: text(&entry.link_name_bytes().unwrap_or_default()),
         mode: kind | header.mode().unwrap_or(0) & 0o7777,
         owner: [header.uid().unwrap_or(0) as u32, header.gid().unwrap_or(0) as u32],
         size: entry.size(),
-        modified: header.mtime().ok().filter(|it| i64::try_from(*it).is_ok()).unwrap_or(0),
+        modified: header.mtime().ok().filter(|time| i64::try_from(*time).is_ok()).unwrap_or(0),
     };
+
+    // Extended headers can override the time, and describe a sparse file.
     let mut pieces = Vec::new();
     let mut has_map = false;
     for record in entry.pax_extensions().map_err(unreadable)?.into_iter().flatten().flatten() {
@@ -172,11 +187,14 @@ fn describe(
             _ => {}
         }
     }
+
+    // Without a map, the content is one piece.
     if has_map {
         pieces = sparse_map(entry)?;
     } else if pieces.is_empty() {
         pieces = vec![0, entry.size()];
     }
+
     change.path = crate::paths::clean(&change.path);
     change.size = match kind & KIND {
         FILE => change.size,
@@ -214,6 +232,7 @@ fn sparse_map(source: &mut dyn Read) -> Result<Vec<u64>, String> {
     }
 }
 
+/// Writes the content of a file. `pieces` has the position and the length of each piece, and the rest is holes.
 fn write(
     source: &mut dyn Read,
     pieces: &[u64],
@@ -224,8 +243,9 @@ fn write(
     let unwritable = |error| cache::unwritable(path, &error);
     let mut file = File::create_new(path).map_err(unwritable)?;
     let mut written = 0;
+
     for &[mut at, length] in pieces.as_chunks().0 {
-        let end = at.checked_add(length).filter(|it| *it <= size).ok_or_else(bad_map)?;
+        let end = at.checked_add(length).filter(|end| *end <= size).ok_or_else(bad_map)?;
         while at < end {
             let part = &mut buffer[..(end - at).min(BUFFER as u64) as usize];
             source.read_exact(part).map_err(unreadable)?;
@@ -240,6 +260,8 @@ fn write(
             at += part.len() as u64;
         }
     }
+
+    // The file may end with a hole.
     if written != size {
         file.set_len(size).map_err(unwritable)?;
     }

@@ -51,17 +51,17 @@ impl Drop for Lease {
         if let Some(entries) = self.unwanted.get()
             && let Ok(locked) = Locked::new(&self.root)
         {
-            entries.iter().for_each(|it| _ = locked.remove(it));
+            entries.iter().for_each(|entry| _ = locked.remove(entry));
         }
     }
 }
 
 fn write(root: &Path, entries: &[PathBuf]) -> io::Result<(PathBuf, File)> {
     let _locked = Locked::new(root)?;
-    let mut paths = (0..u32::MAX).map(|it| root.join("leases").join(it.to_string()));
-    let path = paths.find(|it| !it.exists()).ok_or(ErrorKind::AlreadyExists)?;
+    let mut paths = (0..u32::MAX).map(|number| root.join("leases").join(number.to_string()));
+    let path = paths.find(|path| !path.exists()).ok_or(ErrorKind::AlreadyExists)?;
     // Another command can know the cache under another path.
-    let names = entries.iter().filter_map(|it| it.strip_prefix(root).ok()?.to_str());
+    let names = entries.iter().filter_map(|entry| entry.strip_prefix(root).ok()?.to_str());
     fs::write(&path, Vec::from_iter(names).join("\n"))?;
     let file = File::open(&path)?;
     file.lock_shared()?;
@@ -82,12 +82,13 @@ impl Locked {
         fs::create_dir_all(&folder)?;
         let file = cache::lock_file(&folder)?;
         file.lock()?;
+
         for entry in fs::read_dir(folder)? {
             let path = entry?.path();
             match File::options().read(true).write(true).open(&path) {
                 Ok(lease) if lease.try_lock().is_ok() => _ = fs::remove_file(path),
                 Ok(lease) => {
-                    used.extend(io::read_to_string(lease)?.lines().map(|it| root.join(it)))
+                    used.extend(io::read_to_string(lease)?.lines().map(|name| root.join(name)))
                 }
                 Err(error) if error.kind() == ErrorKind::NotFound => {}
                 Err(error) => return Err(error),

@@ -24,15 +24,15 @@ impl Listed {
     fn other_digest(&self, store: &Store, wanted: &str) -> Option<String> {
         let (json, digest) = Blob::described(&self.item).ok()?.json(store).ok()?;
         let platforms = items(&json["manifests"]);
-        if platforms.iter().any(|it| it["digest"] == wanted) {
+        if platforms.iter().any(|platform| platform["digest"] == wanted) {
             return None;
         }
         // A single manifest proves nothing: `docker save` may have written it, or taken it from the wanted list.
         let is_pulled = !platforms.is_empty()
             && texts(&self.item["annotations"])
                 .iter()
-                .any(|it| it.contains("/distribution.source."));
-        self.pin.clone().or(is_pulled.then(|| digest.to_string())).filter(|it| it != wanted)
+                .any(|key| key.contains("/distribution.source."));
+        self.pin.clone().or(is_pulled.then(|| digest.to_string())).filter(|known| known != wanted)
     }
 }
 
@@ -69,7 +69,7 @@ impl Blob {
         let mut member = store.member(&self.name)?;
         limits::JSON.check(member.limit())?;
         let mut bytes = Vec::new();
-        member.read_to_end(&mut bytes).map_err(|it| damaged(&it))?;
+        member.read_to_end(&mut bytes).map_err(|error| damaged(&error))?;
         let found = Digest::of(&bytes);
         if let Some(digest) = &self.digest {
             digest.check(&found, "a manifest or a configuration")?;
@@ -88,7 +88,11 @@ fn items(list: &Value) -> &[Value] {
 /// All images of an archive. `stem` names those that have only a tag.
 pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
     let read = |name| {
-        if store.has(name) { Blob::named(name).json(store).map(|it| it.0) } else { Ok(Value::Null) }
+        if store.has(name) {
+            Blob::named(name).json(store).map(|(json, _)| json)
+        } else {
+            Ok(Value::Null)
+        }
     };
     let index = read("index.json")?;
     let docker = read("manifest.json")?;
@@ -100,6 +104,8 @@ pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
         };
         return Err(format!("this is not an archive of images: {cause}. {SAVE}"));
     }
+
+    // The OCI layout names its images in annotations. A name may be only a tag.
     let mut listed = Vec::new();
     for item in items(&index["manifests"]) {
         let name = |key: &str| item["annotations"][key].as_str();
@@ -111,10 +117,12 @@ pub(super) fn list(store: &Store, stem: &str) -> Result<Vec<Listed>, String> {
                 (Some(name), _) | (_, Some(name)) => vec![name.to_owned()],
                 (None, None) => Vec::new(),
             };
-        let tags = names.iter().filter_map(|it| reference::tag(it)).collect();
-        let pin = names.iter().find_map(|it| Some(it.split_once('@')?.1.to_owned()));
+        let tags = names.iter().filter_map(|name| reference::tag(name)).collect();
+        let pin = names.iter().find_map(|name| Some(name.split_once('@')?.1.to_owned()));
         listed.push(Listed { tags, pin, item: item.clone() });
     }
+
+    // Docker's own list has the tags. Each tag gets a copy of its item, so the copies count towards the limit.
     let mut copied = 0;
     for item in items(&docker) {
         let tags = texts(&item["RepoTags"]);
@@ -138,16 +146,18 @@ pub(super) fn select<'a>(
     name: &str,
 ) -> Result<Vec<&'a Listed>, String> {
     let tag = reference::tag(reference::tag_for(name).as_deref().unwrap_or(name));
-    let tagged = listed.iter().filter(|it| tag.as_ref().is_some_and(|tag| it.tags.contains(tag)));
+    let tagged =
+        listed.iter().filter(|image| tag.as_ref().is_some_and(|tag| image.tags.contains(tag)));
     let Some((_, digest)) = name.split_once('@') else { return Ok(tagged.collect()) };
-    let is_exact = |it: &&Listed| it.item["digest"] == digest || it.pin.as_deref() == Some(digest);
+    let is_exact =
+        |image: &&Listed| image.item["digest"] == digest || image.pin.as_deref() == Some(digest);
     let exact = Vec::from_iter(listed.iter().filter(is_exact));
     if !exact.is_empty() {
         return Ok(exact);
     }
     // `docker save` often writes a new manifest, which loses the digest from the registry.
     let tagged = Vec::from_iter(tagged);
-    tagged.first().and_then(|it| it.other_digest(store, digest)).map_or(Ok(tagged), Err)
+    tagged.first().and_then(|image| image.other_digest(store, digest)).map_or(Ok(tagged), Err)
 }
 
 /// The manifest of an image for `linux/amd64`, in the variant that needs the fewest features of the processor.
@@ -157,78 +167,119 @@ pub(super) fn find(
     name: &str,
 ) -> Result<Option<Manifest>, String> {
     let selected = select(store, listed, name).unwrap_or_default();
-    let mut open = Vec::from_iter(selected.iter().rev().map(|it| it.item.clone()));
+    let open = Vec::from_iter(selected.iter().rev().map(|image| image.item.clone()));
     if open.is_empty() {
         return Ok(None);
     }
-    let mut others = Vec::new();
-    let mut missing = None;
+
+    let mut search = Search { open, other_platforms: Vec::new(), missing: None };
     let mut visited = 0;
     let mut best = None::<(u32, Manifest)>;
-    while let Some(item) = open.pop() {
+    while let Some(item) = search.open.pop() {
         // `manifest.json` comes last. It repeats the images of `index.json`, without their variants.
-        if best.as_ref().is_some_and(|it| it.0 <= 1 || item["Config"].is_string()) {
+        if best.as_ref().is_some_and(|(level, _)| *level <= 1 || item["Config"].is_string()) {
             break;
         }
         visited += 1;
-        limits::MANIFESTS.check(visited + open.len() as u64)?;
-        let (config, layers) = if let Some(config) = item["Config"].as_str() {
-            (Blob::named(config), texts(&item["Layers"]).iter().map(|it| Blob::named(it)).collect())
-        } else {
-            let blob = Blob::described(&item)?;
-            if let Some(platform) = other_platform(&item["platform"]) {
-                others.extend(store.has(&blob.name).then_some(platform));
-                continue;
-            }
-            if let Err(error) = store.member(&blob.name) {
-                missing = Some(error);
-                continue;
-            }
-            let (json, _) = blob.json(store)?;
-            if json["config"].is_null() {
-                open.extend(items(&json["manifests"]).iter().rev().cloned());
-                continue;
-            }
-            let layers: Result<Vec<_>, _> =
-                items(&json["layers"]).iter().map(Blob::described).collect();
-            (Blob::described(&json["config"])?, layers?)
-        };
+        limits::MANIFESTS.check(visited + search.open.len() as u64)?;
+
+        // A lower variant replaces the best one so far only if the archive has all its layers.
+        let Some((level, found)) = search.visit(store, &item)? else { continue };
+        let is_complete = || found.layers.iter().all(|layer| store.has(&layer.blob.name));
+        if best.as_ref().is_none_or(|(best_level, _)| level < *best_level && is_complete()) {
+            best = Some((level, found));
+        }
+    }
+
+    match best {
+        Some((_, found)) => Ok(Some(found)),
+        None => Err(search.failure(name)),
+    }
+}
+
+/// The state of the search for an image's manifest.
+struct Search {
+    /// The items that are still to be visited, the next one last.
+    open: Vec<Value>,
+    /// The other platforms for which the archive has the image.
+    other_platforms: Vec<String>,
+    /// The error for the last blob that the archive lacks.
+    missing: Option<String>,
+}
+
+impl Search {
+    /// The manifest of an item with the level of its variant, if the item is an image for `linux/amd64`.
+    fn visit(&mut self, store: &Store, item: &Value) -> Result<Option<(u32, Manifest)>, String> {
+        let Some((config, layers)) = self.blobs(store, item)? else { return Ok(None) };
         if let Err(error) = store.member(&config.name) {
-            missing = Some(error);
-            continue;
+            self.missing = Some(error);
+            return Ok(None);
         }
+
         let (config, digest) = config.json(store)?;
-        match other_platform(&config) {
-            Some(platform) => others.push(platform),
-            // Signatures and other artifacts have no files.
-            None if config["rootfs"].is_null() => {}
-            None => {
-                let level = variant(&item["platform"]).or(variant(&config)).unwrap_or(1);
-                let found = assemble(store, config, digest, layers)?;
-                let is_complete = || found.layers.iter().all(|it| store.has(&it.blob.name));
-                if best.as_ref().is_none_or(|it| level < it.0 && is_complete()) {
-                    best = Some((level, found));
-                }
-            }
+        if let Some(platform) = other_platform(&config) {
+            self.other_platforms.push(platform);
+            return Ok(None);
         }
+
+        // Signatures and other artifacts have no files.
+        if config["rootfs"].is_null() {
+            return Ok(None);
+        }
+
+        let level = variant(&item["platform"]).or(variant(&config)).unwrap_or(1);
+        Ok(Some((level, assemble(store, config, digest, layers)?)))
     }
-    if let Some((_, found)) = best {
-        return Ok(Some(found));
+
+    /// The configuration and the layers that an item leads to, if it is the manifest of a single image.
+    fn blobs(&mut self, store: &Store, item: &Value) -> Result<Option<(Blob, Vec<Blob>)>, String> {
+        // An item of Docker's `manifest.json` names them itself.
+        if let Some(config) = item["Config"].as_str() {
+            let layers = texts(&item["Layers"]).iter().map(|name| Blob::named(name)).collect();
+            return Ok(Some((Blob::named(config), layers)));
+        }
+
+        // Any other item points to a blob, which may be for another platform, or may not have been saved.
+        let blob = Blob::described(item)?;
+        if let Some(platform) = other_platform(&item["platform"]) {
+            self.other_platforms.extend(store.has(&blob.name).then_some(platform));
+            return Ok(None);
+        }
+        if let Err(error) = store.member(&blob.name) {
+            self.missing = Some(error);
+            return Ok(None);
+        }
+
+        // The blob is a manifest, or a list of further items.
+        let (json, _) = blob.json(store)?;
+        if json["config"].is_null() {
+            self.open.extend(items(&json["manifests"]).iter().rev().cloned());
+            return Ok(None);
+        }
+        let layers: Result<Vec<_>, _> =
+            items(&json["layers"]).iter().map(Blob::described).collect();
+        Ok(Some((Blob::described(&json["config"])?, layers?)))
     }
-    // Attestations have this platform.
-    others.retain(|it| it != "unknown/unknown");
-    others.sort();
-    others.dedup();
-    if others.is_empty() {
-        return Err(
-            missing.unwrap_or_else(|| damaged(&"the image has no manifest for linux/amd64"))
-        );
+
+    /// Explains why the search has found no manifest.
+    fn failure(self, name: &str) -> String {
+        // Attestations have this platform.
+        let mut platforms = self.other_platforms;
+        platforms.retain(|platform| platform != "unknown/unknown");
+        platforms.sort();
+        platforms.dedup();
+
+        if platforms.is_empty() {
+            return self
+                .missing
+                .unwrap_or_else(|| damaged(&"the image has no manifest for linux/amd64"));
+        }
+        format!(
+            "the image is for {}, but the simulated machines are linux/amd64. Run `docker pull --platform linux/amd64 \
+             {name}` or `docker build --platform linux/amd64`, and save the image again",
+            platforms.join(" and ")
+        )
     }
-    Err(format!(
-        "the image is for {}, but the simulated machines are linux/amd64. Run `docker pull --platform linux/amd64 \
-         {name}` or `docker build --platform linux/amd64`, and save the image again",
-        others.join(" and ")
-    ))
 }
 
 /// The number of a variant such as `v3`.
@@ -238,7 +289,7 @@ fn variant(platform: &Value) -> Option<u32> {
 
 fn other_platform(value: &Value) -> Option<String> {
     let text =
-        |key: &str, default| value[key].as_str().filter(|it| !it.is_empty()).unwrap_or(default);
+        |key: &str, default| value[key].as_str().filter(|text| !text.is_empty()).unwrap_or(default);
     match (text("os", "linux"), text("architecture", "amd64")) {
         ("linux", "amd64" | "x86_64") => None,
         (system, processor) => Some(format!("{system}/{processor}")),
@@ -253,11 +304,14 @@ fn assemble(
 ) -> Result<Manifest, String> {
     let contents = texts(&config["rootfs"]["diff_ids"]);
     limits::LAYERS.check(blobs.len().max(contents.len()) as u64)?;
+
     // Docker 25.0.0 lists the layers in a wrong order. They are not compressed, so the configuration names them.
-    let plain = contents.iter().map(|it| Blob::named(&format!("blobs/{}", it.replace(':', "/"))));
-    if !contents.is_empty() && plain.clone().all(|it| store.has(&it.name)) {
+    let plain =
+        contents.iter().map(|content| Blob::named(&format!("blobs/{}", content.replace(':', "/"))));
+    if !contents.is_empty() && plain.clone().all(|blob| store.has(&blob.name)) {
         blobs = plain.collect();
     }
+
     if contents.len() != blobs.len() {
         return Err(damaged(
             &"the manifest and the configuration list different numbers of layers",

@@ -46,6 +46,7 @@ impl Tree {
 
     pub(super) fn apply(&mut self, layer: usize, changes: &[Change]) -> Result<(), String> {
         self.delete(changes);
+
         // Most entries follow another one of the same directory.
         let mut last = ("", 0);
         for (number, change) in changes.iter().enumerate() {
@@ -54,6 +55,7 @@ impl Tree {
             limits::BYTES.check(self.bytes)?;
             limits::NAMES.check(self.names)?;
             limits::ENTRIES.check(self.nodes.len() as u64)?;
+
             let (parent, name) = paths::split(&change.path);
             if name.starts_with(WHITEOUT) {
                 continue;
@@ -73,13 +75,15 @@ impl Tree {
 
     /// Applies the whiteouts. They come first, because they only affect lower layers.
     fn delete(&mut self, changes: &[Change]) {
-        let whiteouts = changes.iter().map(|it| paths::split(&it.path));
-        let whiteouts = Vec::from_iter(whiteouts.filter(|it| it.1.starts_with(WHITEOUT)));
+        let whiteouts = changes.iter().map(|change| paths::split(&change.path));
+        let whiteouts = Vec::from_iter(whiteouts.filter(|(_, name)| name.starts_with(WHITEOUT)));
         if whiteouts.is_empty() {
             return;
         }
+
+        // Find all directories before the first deletion, because it may remove a link on the way to another one.
         let mut listed = BTreeSet::new();
-        listed.extend(changes.iter().map(|it| it.path.as_str()));
+        listed.extend(changes.iter().map(|change| change.path.as_str()));
         let mut found = Vec::new();
         for (parent, name) in whiteouts {
             // If this layer replaces a link, a whiteout must not follow the old link.
@@ -87,13 +91,15 @@ impl Tree {
             let mut is_replaced = false;
             while !path.is_empty() {
                 is_replaced |= listed.contains(path)
-                    && self.find(path).is_some_and(|it| self.kind(it) == LINK);
+                    && self.find(path).is_some_and(|node| self.kind(node) == LINK);
                 path = paths::split(path).0;
             }
             if !is_replaced && let Some(directory) = self.directory(parent, false) {
                 found.push((directory, name));
             }
         }
+
+        // An opaque whiteout empties its directory. Any other names one entry.
         for (directory, name) in found {
             let children = &mut self.nodes[directory].children;
             if name == OPAQUE {
@@ -104,6 +110,7 @@ impl Tree {
         }
     }
 
+    /// Applies a change to an entry of a directory. A directory that exists keeps its entries.
     fn put(
         &mut self,
         parent: usize,
@@ -114,15 +121,16 @@ impl Tree {
         let old = || {
             if name.is_empty() { Some(0) } else { self.nodes[parent].children.get(name).copied() }
         };
+
         if change.mode & KIND == DIRECTORY
-            && let Some(old) = old().filter(|it| self.kind(*it) == DIRECTORY)
+            && let Some(old) = old().filter(|node| self.kind(*node) == DIRECTORY)
         {
             self.nodes[old].change = change.clone();
         } else if name.is_empty() {
             return Err(invalid("/", "is not a directory"));
         } else if change.mode & KIND == HARD_LINK {
             let node =
-                self.find(&paths::clean(&change.link)).filter(|it| self.kind(*it) != DIRECTORY);
+                self.find(&paths::clean(&change.link)).filter(|node| self.kind(*node) != DIRECTORY);
             let node = node.ok_or_else(|| {
                 invalid(&change.path, "is a hard link to a file that the image lacks")
             })?;
@@ -153,6 +161,7 @@ impl Tree {
         let mut rest = Vec::from_iter(path.rsplit('/').map(str::to_owned));
         let mut trail = Vec::new();
         let mut links = 0;
+
         while let Some(name) = rest.pop() {
             let here = trail.last().copied().unwrap_or(0);
             match (name.as_str(), self.nodes[here].children.get(&name).copied()) {

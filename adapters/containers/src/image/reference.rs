@@ -10,7 +10,7 @@ pub(super) fn tag(reference: &str) -> Option<String> {
     {
         name = rest;
     }
-    let name = name.strip_prefix("library/").filter(|it| !it.contains('/')).unwrap_or(name);
+    let name = name.strip_prefix("library/").filter(|short| !short.contains('/')).unwrap_or(name);
     // A colon before the last slash belongs to a port.
     if crate::paths::split(name).1.contains(':') {
         return Some(name.to_owned());
@@ -38,5 +38,8 @@ fn is_implied(host: &str) -> bool {
 pub(super) fn stem(path: &Path) -> String {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let extensions = [".gz", ".zst", ".zstd", ".tgz", ".tzst", ".tar", ".oci"];
-    extensions.iter().fold(&*name, |name, it| name.strip_suffix(it).unwrap_or(name)).to_owned()
+    extensions
+        .iter()
+        .fold(&*name, |name, extension| name.strip_suffix(extension).unwrap_or(name))
+        .to_owned()
 }

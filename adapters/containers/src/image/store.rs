@@ -67,9 +67,9 @@ impl Store {
         match self {
             Store::Folder(root) => {
                 // On Windows, these characters could name a drive or a server.
-                let name = Some(&name[1..]).filter(|it| !it.contains(['\\', ':']))?;
+                let name = Some(&name[1..]).filter(|name| !name.contains(['\\', ':']))?;
                 let path =
-                    fs::canonicalize(root.join(name)).ok().filter(|it| it.starts_with(root))?;
+                    fs::canonicalize(root.join(name)).ok().filter(|path| path.starts_with(root))?;
                 let size = path.metadata().ok().filter(fs::Metadata::is_file)?.len();
                 Some((path, 0, size))
             }
@@ -100,7 +100,7 @@ impl Store {
 
     /// Whether this looks like the files of one container.
     pub(super) fn is_file_system(&self) -> bool {
-        ["/.dockerenv", "/etc/hosts", "/etc/passwd", "/bin/sh"].iter().any(|it| self.has(it))
+        ["/.dockerenv", "/etc/hosts", "/etc/passwd", "/bin/sh"].iter().any(|name| self.has(name))
     }
 }
 
@@ -113,11 +113,14 @@ fn check_start(start: &[u8]) -> Result<(), String> {
     }
 }
 
+/// Lists the files and links of a tar file by their names, without reading their contents.
 fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
     let mut file = File::open(path).map_err(cannot_open)?;
     let length = file.metadata().map_err(cannot_open)?.len();
     check_start(&head(&mut file)?)?;
     file.rewind().map_err(cannot_open)?;
+
+    // The tar reader keeps headers of any size in memory, so count the bytes that it reads for each entry.
     let header = Cell::new(0);
     let mut count = |bytes: &[u8]| {
         header.set(header.get() + bytes.len() as u64);
@@ -126,6 +129,7 @@ fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
     let mut archive = tar::Archive::new(Watched(file, &mut count));
     let mut members = BTreeMap::new();
     let mut names = 0;
+
     for entry in archive.entries_with_seek().map_err(unreadable)? {
         let entry = entry.map_err(unreadable)?;
         header.set(0);
@@ -134,6 +138,8 @@ fn members(path: &Path) -> Result<BTreeMap<String, Member>, String> {
             String::from_utf8_lossy(&entry.link_name_bytes().unwrap_or_default()).into_owned();
         names += name.len() + link.len();
         limits::NAMES.check(names as u64)?;
+
+        // A link is stored with its target as a path from the top of the archive.
         let start = entry.raw_file_position();
         let size = entry.size();
         let member = match entry.header().entry_type() {
@@ -163,31 +169,37 @@ fn decompressed(
     let mut file = &File::open(path).map_err(cannot_open)?;
     let metadata = file.metadata().map_err(cannot_open)?;
     let total = metadata.len();
+
     // Some build tools give all files the same time. But both formats usually end with a checksum.
     file.seek(SeekFrom::Start(total.saturating_sub(4096))).map_err(cannot_open)?;
     let end = Digest::of(&head(&mut file)?);
+    // The stamp shows whether a copy in the cache is complete, and was made from this archive.
     let stamp =
         |size: u64| format!("{total} {:?} {end} {size}", metadata.modified().ok()).into_bytes();
     let load = |folder: &Path| {
         let copy = folder.join("tar");
         (cache::read_index(folder)? == stamp(copy.metadata().ok()?.len())).then_some(copy)
     };
+
     let make = |folder: &Path| {
-        let what = format!("Decompressing {}", path.file_name().unwrap_or_default().display());
+        let activity = format!("Decompressing {}", path.file_name().unwrap_or_default().display());
         let mut done = 0;
         let mut size = 0;
         let mut report = |bytes: &[u8]| {
             done += bytes.len() as u64;
-            progress(&what, done, total);
+            progress(&activity, done, total);
             Ok(())
         };
         let mut source = Watched(file, &mut report);
         source.rewind().map_err(cannot_open)?;
         let mut source = format.decode(&mut source);
+
+        // Check that the content is a tar file before anything is written.
         let mut start = Vec::new();
         source.by_ref().take(512).read_to_end(&mut start).map_err(unreadable)?;
         check_start(&start)?;
         let mut source = start.chain(source);
+
         let unwritable = |error| cache::unwritable(folder, &error);
         let mut copy = File::create(folder.join("tar")).map_err(unwritable)?;
         let mut buffer = vec![0; BUFFER];

@@ -16,7 +16,7 @@ const TRIMMED: &str = "trimmed";
 
 /// The limit in bytes.
 pub(super) fn limit() -> Result<u64, String> {
-    let Some(text) = std::env::var_os(VARIABLE).filter(|it| !it.is_empty()) else {
+    let Some(text) = std::env::var_os(VARIABLE).filter(|text| !text.is_empty()) else {
         return Ok(DEFAULT);
     };
     let text = text.to_string_lossy();
@@ -26,7 +26,7 @@ pub(super) fn limit() -> Result<u64, String> {
 }
 
 fn bytes(text: &str) -> Option<u64> {
-    let unit = text.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.');
+    let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
     let number: f64 = text.strip_suffix(unit)?.parse().ok()?;
     let unit: u64 = match unit.trim().to_lowercase().as_str() {
         "" if number == 0.0 => 1,
@@ -75,11 +75,12 @@ fn shrink(root: &Path, limit: u64, locked: &Locked) {
     let mut entries = BTreeSet::new();
     for kind in ["archives", "images", "layers"] {
         let list = fs::read_dir(root.join(kind)).into_iter().flatten().flatten();
-        entries.extend(list.map(|it| it.path().with_extension("")));
+        entries.extend(list.map(|file| file.path().with_extension("")));
     }
+
     let mut complete = Vec::new();
     for entry in entries {
-        match entry.join("index").metadata().and_then(|it| it.modified()) {
+        match entry.join("index").metadata().and_then(|metadata| metadata.modified()) {
             Ok(used) if !entry.with_extension("partial").exists() => {
                 complete.push((used, size(&entry).unwrap_or(0), entry));
             }
@@ -87,8 +88,10 @@ fn shrink(root: &Path, limit: u64, locked: &Locked) {
             _ => _ = locked.remove(&entry),
         }
     }
+
+    // Remove the entries that were used least recently, until the rest fits.
     complete.sort();
-    let mut total: u128 = complete.iter().map(|it| u128::from(it.1)).sum();
+    let mut total: u128 = complete.iter().map(|(_, size, _)| u128::from(*size)).sum();
     for (_, size, entry) in complete {
         if total > limit.into() && locked.remove(&entry) {
             total -= u128::from(size);
@@ -99,7 +102,7 @@ fn shrink(root: &Path, limit: u64, locked: &Locked) {
 /// The size of an entry, with each file in whole blocks. It is measured once.
 fn size(entry: &Path) -> io::Result<u64> {
     let stored = entry.join("size");
-    if let Some(size) = fs::read_to_string(&stored).ok().and_then(|it| it.parse().ok()) {
+    if let Some(size) = fs::read_to_string(&stored).ok().and_then(|text| text.parse().ok()) {
         return Ok(size);
     }
     let mut size = 0;
