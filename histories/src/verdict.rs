@@ -212,6 +212,7 @@ fn note_doubtful_keys(task: &Task<'_>) {
         _ => None,
     };
 
+    // A key is doubtful if it is missing, or if an earlier key has the same plain text.
     let mut seen = rustc_hash::FxHashSet::default();
     let doubt = |key: &Value| match plain(key) {
         None if *key == Value::Nil && history.keys.values.len() > 1 => {
@@ -223,6 +224,7 @@ fn note_doubtful_keys(task: &Task<'_>) {
     };
     let doubts = Vec::from_iter(history.keys.values.iter().map(doubt));
 
+    // Note the operations that use such a key.
     for operation in history.operations.iter().filter(|operation| operation.status != Status::Fail)
     {
         use Verb::{Add, Append, Cas, Delete, Read, Remove, Write};

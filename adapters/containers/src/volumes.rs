@@ -66,7 +66,8 @@ pub fn place(users: &[User<'_>], project: &Path) -> Vec<Placed> {
     all
 }
 
-/// Groups the mounts whose origins lie in the same folder. Each family has that folder, and the positions of its mounts.
+/// Groups the mounts whose origins lie in the same folder.
+/// Returns each such folder with the positions of its mounts.
 fn families(all: &[Placed], users: &[User<'_>]) -> Vec<(PathBuf, Vec<usize>)> {
     let mut by_origin = BTreeMap::<PathBuf, Vec<usize>>::new();
     for (at, placed) in all.iter().enumerate() {

@@ -200,6 +200,7 @@ impl Loader<'_> {
                 keys::entries(self.reader, &document, section);
             }
 
+            // Included projects come first, because the services of this document may extend theirs.
             for item in document.items_at("include") {
                 match self.nested(item, &mut |loader| loader.include(item, scope)) {
                     Ok(included) => Self::import(&mut root, included),
@@ -207,6 +208,7 @@ impl Loader<'_> {
                 }
             }
 
+            // Each service inherits from its base before it is merged with the earlier documents.
             let original = self.extensible(&root, &document);
             self.bases.clear();
             for (_, service) in

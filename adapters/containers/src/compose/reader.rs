@@ -168,6 +168,7 @@ impl Reader {
             )
         };
 
+        // Any error fails the project. Only the first ones are shown.
         let mut errors = lines(self.errors);
         if errors.len() > SHOWN_ERRORS {
             let more = errors.split_off(SHOWN_ERRORS).len();

@@ -16,6 +16,7 @@ pub(super) fn duration(mut text: &str) -> Option<Duration> {
         return Some(Duration::ZERO);
     }
 
+    // Add up the parts. Each is a number with a unit.
     let is_number = |c: char| c.is_ascii_digit() || c == '.';
     let mut total = 0.0;
     loop {

@@ -31,6 +31,7 @@ pub struct Config {
 }
 
 impl Config {
+    /// Reads the object `config` of an image's configuration. Empty and missing values are the same.
     pub(super) fn read(config: &Value) -> Result<Config, String> {
         let text =
             |key: &str| config[key].as_str().filter(|text| !text.is_empty()).map(str::to_owned);
@@ -41,6 +42,7 @@ impl Config {
         let pair =
             |text: &String| text.split_once('=').map(|(name, value)| (name.into(), value.into()));
 
+        // In a health check, the times are in nanoseconds, and zero means that a value is not set.
         let check = &config["Healthcheck"];
         let number = |key: &str| check[key].as_u64().filter(|number| *number > 0);
         let health = Health {

@@ -24,9 +24,9 @@ impl Lease {
     pub(super) fn take(root: &Path, entries: &[PathBuf]) -> Result<Lease, String> {
         let file = match write(root, entries) {
             Ok(file) => Some(file),
-            Err(it)
+            Err(error)
                 if matches!(
-                    it.kind(),
+                    error.kind(),
                     ErrorKind::ReadOnlyFilesystem | ErrorKind::PermissionDenied
                 ) =>
             {

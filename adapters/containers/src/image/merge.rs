@@ -125,6 +125,7 @@ impl Tree {
         if change.mode & KIND == DIRECTORY
             && let Some(old) = old().filter(|node| self.kind(*node) == DIRECTORY)
         {
+            // Only the attributes of the directory change.
             self.nodes[old].change = change.clone();
         } else if name.is_empty() {
             return Err(invalid("/", "is not a directory"));
@@ -136,6 +137,7 @@ impl Tree {
             })?;
             self.nodes[parent].children.insert(name.to_owned(), node);
         } else {
+            // Any other entry replaces what was there.
             let node = Node { change: change.clone(), content, children: BTreeMap::new() };
             self.add(parent, name.to_owned(), node);
         }

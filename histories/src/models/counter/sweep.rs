@@ -65,6 +65,7 @@ struct Sweep<'s> {
 }
 
 impl<'s> Sweep<'s> {
+    /// Prepares a sweep that keeps at most `width` configurations. With `divides`, it may use parts of additions.
     fn new(
         task: &'s Task<'s>,
         counter: Counter<'s>,

@@ -44,6 +44,7 @@ impl Step {
     }
 }
 
+/// The sends and polls of an operation. Other operations have none.
 pub fn steps(
     history: &History,
     operation: &Operation,

@@ -194,6 +194,7 @@ const LIES: &[(&str, &str)] = &[
     ("changed-lists", "a path or a chain of signatures has repeated, missing or moved generals"),
 ];
 
+/// The messages that a traitor sends instead of a true one; `None` if this behaviour does not change it.
 fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<Vec<Message>> {
     match (lie, message) {
         // A traitor relays the opposite of what he heard.

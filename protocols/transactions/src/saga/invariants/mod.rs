@@ -194,6 +194,7 @@ pub fn unfinished<S: Sagas>(
         format!("saga {} had not ended{still_done}", history.name())
     });
 
+    // A weak design does not promise that all events arrive.
     let event = safety.messages.open(before).filter(|_| !is_weak(nodes));
     let mark = nodes.live().find_map(|(machine, process)| {
         let is_over = |saga: &super::SagaId| {
