@@ -64,8 +64,10 @@ impl Changes {
             if by_codes
                 && !is_primary
                 && !known.contains(me)
-                && let Some(few) =
-                    self.acknowledged.senders((key(change), me)).filter(|by| by.len() < quorums.weak)
+                && let Some(few) = self
+                    .acknowledged
+                    .senders((key(change), me))
+                    .filter(|by| by.len() < quorums.weak)
             {
                 if few.is_empty() {
                     return Some(format!("whose VIEW-CHANGE of {author} no node has acknowledged"));
