@@ -29,7 +29,9 @@ fn health(passes: bool) -> &'static str {
     if passes { "passing" } else { "critical" }
 }
 
+/// Adds rows for the instances, the lock, the keys and the sessions of a catalog.
 fn add_catalog(catalog: &Catalog, status: &mut Status) {
+    // An instance is healthy only if its node is, too.
     for (node, registry) in catalog.registries.iter() {
         let has_failed = catalog.failed.contains(node);
         for (instance, passes) in registry {
@@ -40,6 +42,8 @@ fn add_catalog(catalog: &Catalog, status: &mut Status) {
             }
         }
     }
+
+    // The lock of the recipe is shown as one of the keys.
     match catalog.lock {
         Lock::Free => {}
         Lock::Held(session) => {
@@ -48,10 +52,12 @@ fn add_catalog(catalog: &Catalog, status: &mut Status) {
         }
         Lock::Delayed(..) => status.add_state("keys", &"lock", &"blocked by the lock-delay", true),
     }
+
     for (key, entry) in catalog.store.entries.iter() {
         let held = entry.session.map_or_else(String::new, |id| format!(", held by session {id}"));
         status.add("keys", key, &entry.value, &format_args!("index {}{held}", entry.modified));
     }
+
     for (id, session) in catalog.sessions.iter() {
         let ttl = session.terms.ttl.map_or_else(String::new, |ttl| format!("TTL {ttl}"));
         status.add("sessions", id, &session.terms.owner, &ttl);

@@ -154,7 +154,9 @@ impl Swim {
     fn group_size(&self) -> usize {
         match self.agenda {
             None => self.list.len(),
-            Some(_) => self.list.values().filter(|one| one.status != Status::Left).count().max(1),
+            Some(_) => {
+                self.list.values().filter(|belief| belief.status != Status::Left).count().max(1)
+            }
         }
     }
 
@@ -183,22 +185,28 @@ impl Process for Swim {
         Swim::join_with(config, ctx.added().get(), &group, ctx)
     }
 
+    /// Learns the updates on a message, and then handles its body.
     fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
         if self.phase == Phase::Outside {
             return;
         }
+
         for update in &message.updates {
             self.learn(*update, ctx);
         }
         if self.has(Bug::OthersRaiseIncarnation) && self.list[&from].status == Status::Suspect {
             self.revive(from, self.list[&from].incarnation + 1, ctx);
         }
+
         match &message.body {
+            // Probes, and rounds of gossip, which carry only updates.
             Body::Ping(probe) => self.send(from, Body::Ack(*probe), ctx),
             Body::PingReq(probe) => self.on_ping_req(*probe, ctx),
             Body::Ack(probe) => self.on_ack(*probe, ctx),
             Body::Nack(probe) => self.on_nack(from, *probe),
             Body::Gossip => {}
+
+            // An exchange of whole lists. The reply of the seed completes a join.
             Body::PushPull(list) => {
                 self.merge(from, list, ctx);
                 self.send_list(from, Body::PushPullReply, ctx);
@@ -209,6 +217,7 @@ impl Process for Swim {
                     self.phase = Phase::Member;
                 }
             }
+
             Body::Tcp(segment, probe) => self.on_segment(*segment, *probe, ctx),
         }
     }

@@ -73,12 +73,15 @@ impl Consumer {
         }
     }
 
+    /// Decides the consumer's next step from a listing of the items and the claims.
     fn on_queue(&mut self, keys: &[Entry], api: &mut Api<'_>) {
         let claim_key = |item: &Entry| item.key.replacen("item", "claim", 1);
         let claim = |item: &Entry| {
             let key = claim_key(item);
             keys.iter().find(|entry| entry.key == key)
         };
+
+        // Process an item that this session has claimed.
         let mut claimed = items(keys).filter_map(|item| Some((item, claim(item)?)));
         if let Some((item, own)) = claimed.find(|(_, claim)| claim.number(0) == api.session) {
             let removal = vec![
@@ -88,6 +91,8 @@ impl Consumer {
             ];
             return self.process(item, removal, api);
         }
+
+        // Otherwise claim the oldest free item, or wait for one.
         match items(keys).find(|item| claim(item).is_none()) {
             None => api.watch(Until::Children(FOLDER.to_owned())),
             Some(item) if api.has(Bug::TakesWithoutClaim) => {

@@ -98,7 +98,9 @@ impl Registrar {
         }
     }
 
+    /// Keeps the registry's entries of this session in line with the health of their instances.
     fn on(&mut self, event: Event<'_>, api: &mut Api<'_>) {
+        // Follow which instances are registered. After each edit, only a new listing shows this.
         match event {
             Event::Connected => self.registered = Some(Vec::new()),
             Event::Lost => self.registered = None,
@@ -109,6 +111,8 @@ impl Registrar {
             }
             _ => {}
         }
+
+        // Register the healthy instances that are missing, and remove those that have failed.
         let Some(registered) = &self.registered else { return };
         let create = if api.has(Bug::PersistentEntry) { Edit::Create } else { Edit::Ephemeral };
         let edits = self.unanswered.iter().filter_map(|(index, unanswered)| {
@@ -121,6 +125,7 @@ impl Registrar {
                 _ => None,
             }
         });
+
         let edits: Vec<Edit> = edits.collect();
         if !edits.is_empty() {
             self.registered = None;

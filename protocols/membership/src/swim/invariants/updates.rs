@@ -23,6 +23,7 @@ pub struct Updates {
 }
 
 impl Updates {
+    /// Judges a change of an entry in a member's list. `received` are the updates on the message of this step.
     fn check_change(
         &mut self,
         swim: &Swim,
@@ -32,12 +33,16 @@ impl Updates {
     ) -> Result<(), Violation> {
         let node = swim.id;
         let Change { member, old, new } = change;
+
+        // Remember when the entry changed, and the highest incarnation that its member has given itself.
         let (since, members) =
             self.since.insert((node, *member), (now, members)).unwrap_or((now, members));
         let issued = self.issued.entry(*member).or_insert(swim.agenda.is_some().into());
         if *member == node {
             *issued = new.incarnation.max(*issued);
         }
+
+        // An entry only moves forward, and only its own member can raise its incarnation.
         self.changes += 1;
         self.raised += u64::from(new.incarnation > old.incarnation);
         UPDATE_ORDER.require(rank(*new) > rank(*old), || {
@@ -48,7 +53,10 @@ impl Updates {
                 "{node} lists {member} as {new:?}, but {member} has only reached incarnation {issued}"
             )
         })?;
-        let is_received = received.iter().any(|one| one.member == *member && one.belief == *new);
+
+        // A member that declares another one dead by itself must have suspected it for long enough.
+        let is_received =
+            received.iter().any(|update| update.member == *member && update.belief == *new);
         if new.status != Status::Dead || is_received {
             return Ok(());
         }
@@ -70,30 +78,36 @@ impl<P: Member> Invariant<P> for Updates {
     const PROPERTIES: &'static [&'static str] =
         &[UPDATE_ORDER.name, OWN_INCARNATION.name, TIME_TO_REFUTE.name];
 
+    /// Judges the entries that a step has changed, and the updates that it should have applied.
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine).map(P::swim) else { return Ok(()) };
         let received: &[Update] = match step.cause {
             Cause::Message { message, .. } if swim.phase != Phase::Outside => {
-                P::swim_message(message).map_or(&[], |one| &one.updates)
+                P::swim_message(message).map_or(&[], |message| &message.updates)
             }
             _ => &[],
         };
         let node = step.node;
         let now = nodes.clock(step.machine, step.at);
         let mut result = Ok(());
+
+        // Judge each change. Within this step, a suspicion may have started before new nodes were known.
         let changes = self.lists.changes(swim, step);
-        // Within this step, a suspicion may have started before these nodes were known.
-        let is_new =
-            |one: &&Change| one.old.status == Status::Left && one.new.status != Status::Left;
+        let is_new = |change: &&Change| {
+            change.old.status == Status::Left && change.new.status != Status::Left
+        };
         let new = changes.iter().filter(is_new).count();
         for change in &changes {
             let members = size(swim).saturating_sub(new);
             result = result.and(self.check_change(swim, change, received, (now, members)));
         }
-        for Update { member, belief, .. } in received.iter().filter(|one| one.member != node) {
-            let kept = swim.list[member];
-            result = result.and(UPDATE_ORDER.require(rank(kept) >= rank(*belief), || {
-                format!("{node} received {belief:?} about {member}, but lists it as {kept:?}")
+
+        // No update about another member may be newer than the list afterwards.
+        for Update { member, belief, .. } in received.iter().filter(|update| update.member != node)
+        {
+            let listed = swim.list[member];
+            result = result.and(UPDATE_ORDER.require(rank(listed) >= rank(*belief), || {
+                format!("{node} received {belief:?} about {member}, but lists it as {listed:?}")
             }));
         }
         result

@@ -153,6 +153,7 @@ impl Invariant<Swim> for Conduct {
         PLANNED_CHANGES.name,
     ];
 
+    /// Translates a step into an [`Act`], and shows it to the rules.
     fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine) else { return Ok(()) };
         let event = match step.cause {
@@ -161,6 +162,8 @@ impl Invariant<Swim> for Conduct {
             Cause::Timer(timer) => Event::Timer(timer),
             _ => return Ok(()),
         };
+
+        // Collect what the member sends, and the timers that it sets or cancels.
         let mut act = Act::new(swim, &swim.config, nodes.clock(step.machine, step.at), event);
         act.mechanisms = nodes.added().get();
         for effect in step.effects {
@@ -171,7 +174,10 @@ impl Invariant<Swim> for Conduct {
                 _ => {}
             }
         }
-        if let Some(churn) = nodes.added().find::<Churn>().filter(|one| !one.changes.is_empty()) {
+
+        // The other rules apply only while the node is in the group.
+        if let Some(churn) = nodes.added().find::<Churn>().filter(|churn| !churn.changes.is_empty())
+        {
             let is_member = self.changes.entry(step.machine).or_default().check(&mut act, churn);
             self.announcements += u64::from(act.announces.is_some());
             if !is_member.inspect_err(|_| self.has_failed = true)? {
