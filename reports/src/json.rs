@@ -63,13 +63,13 @@ pub fn outcome(outcome: &Outcome) -> String {
     judged(outcome, &outcome.judgement())
 }
 
-/// The same with the judgement of its scenario.
+/// The outcome of one seed as one line, with the judgement of its scenario.
 #[doc(hidden)]
 pub fn judged(outcome: &Outcome, judgement: &Judgement) -> String {
     line(&one::run(outcome, judgement))
 }
 
-/// The same with a verdict that includes the requirements of the scenario.
+/// The outcome of one seed as one line, with a verdict that includes the requirements of the scenario.
 #[doc(hidden)]
 #[deprecated(note = "use `judged`")]
 pub fn outcome_with_verdict(outcome: &Outcome, verdict: Verdict) -> String {
@@ -94,19 +94,24 @@ pub(crate) fn hex(digest: u64) -> String {
     format!("{digest:016x}")
 }
 
+/// The summary of a scenario in the form of the output.
 fn whole(summary: &Summary) -> Run {
     let Headline { verdict, text: headline, caveats } = Headline::of(summary);
     Run {
-        latencies: summary.latencies.clone(),
+        // The format, and what was run.
         schema: "splitbrain.run/1".into(),
         scenario: summary.scenario.clone(),
         title: summary.title.clone(),
         protocol: summary.protocol.clone(),
         planted: summary.bugs(),
+
+        // The verdict.
         verdict,
         headline,
         caveats,
         claims: summary.judgement().claims,
+
+        // The setting and the size of the runs.
         seeds: summary.seeds,
         first_seed: summary.first_seed,
         nodes: summary.nodes.clone(),
@@ -118,6 +123,8 @@ fn whole(summary: &Summary) -> Run {
         operations: summary.operations,
         keys: summary.keys,
         virtual_time: summary.virtual_time,
+
+        // What was checked, and what has failed.
         properties: properties(summary),
         broken: broken(&summary.broken),
         known_failures: summary.known_failures.clone(),
@@ -129,6 +136,9 @@ fn whole(summary: &Summary) -> Run {
         product: summary.product.clone(),
         never: summary.never.clone(),
         expectations: expected(&summary.expectations),
+
+        // What was measured and injected.
+        latencies: summary.latencies.clone(),
         measures: measured(summary),
         fired: map_of(
             summary.fired.iter().map(|fired| (fired.kind.name().to_owned(), fired.times)),
@@ -161,18 +171,18 @@ pub(crate) fn properties(summary: &Summary) -> Vec<Property> {
 
 fn broken(all: &[SeedViolation]) -> Vec<Broken> {
     all.iter()
-        .map(|breach| Broken {
-            seed: breach.seed,
-            property: breach.property.clone(),
-            why: breach.why.clone(),
-            at: breach.at,
-            at_ns: breach.at.map(|at| at.0),
-            step: breach.step,
-            promised: breach.promised,
-            beyond: breach.beyond.clone(),
-            digest: hex(breach.digest),
-            fingerprint: breach.fingerprint.clone(),
-            replay: breach.replay.clone(),
+        .map(|violation| Broken {
+            seed: violation.seed,
+            property: violation.property.clone(),
+            why: violation.why.clone(),
+            at: violation.at,
+            at_ns: violation.at.map(|at| at.0),
+            step: violation.step,
+            promised: violation.promised,
+            beyond: violation.beyond.clone(),
+            digest: hex(violation.digest),
+            fingerprint: violation.fingerprint.clone(),
+            replay: violation.replay.clone(),
         })
         .collect()
 }

@@ -86,7 +86,7 @@ pub fn page(about: &About<'_>, outcome: &Outcome, trace: &Trace) -> String {
     judged(about, outcome, trace, &outcome.judgement())
 }
 
-/// The same with the judgement of its scenario.
+/// Returns the page of a run, with the judgement of its scenario.
 #[doc(hidden)]
 pub fn judged(
     about: &About<'_>,
@@ -112,7 +112,7 @@ impl<'a> Context<'a> {
     }
 }
 
-/// The same as [`judged`], with this context.
+/// The page of a run, like [`judged`], with the `context` that its story shows.
 #[doc(hidden)]
 pub fn in_context(
     about: &About<'_>,
@@ -121,6 +121,7 @@ pub fn in_context(
     judgement: &Judgement,
     context: &Context<'_>,
 ) -> String {
+    // The page has one story: that of the leading violation.
     let outcome = &with_failed_claims(outcome, judgement);
     let violation = lead(outcome, trace).map(|finding| SeedViolation {
         property: finding.property.clone(),
@@ -141,12 +142,14 @@ pub fn in_context(
     let failure =
         timed.and_then(|violation| Failure::of(violation, outcome, trace, context, &lanes));
 
+    // These parts exist only for a small run, and for runs that aim faults at requests.
     let small = outcome.small.as_ref().zip(trace.details.sequence.as_ref());
     let small =
         small.map(|(run, sequence)| Small { tables: tables::of(run), steps: &sequence.steps });
     let requests = request_coverage::grid(&outcome.notes);
 
-    let packed = |steps: usize, words: usize| {
+    // Packs the report with this many steps around the violation, of which `words` keep their texts.
+    let pack = |steps: usize, words: usize| {
         let part = Part::around(around, trace.steps.len(), steps, words);
         let run = Run::of(about, (outcome, judgement), &senders, &part);
         let json = serde_json::to_vec(&Report {
@@ -159,33 +162,45 @@ pub fn in_context(
         .unwrap_or_default();
         miniz_oxide::deflate::compress_to_vec(&json, EFFORT)
     };
+    let packed = pack_to_fit(trace, &pack);
+    TEMPLATE.replacen(PLACE, &BASE64_STANDARD.encode(packed), 1)
+}
+
+/// Packs as much of a run as the limit on the size of a page allows. `pack` takes the number of steps, and the number
+/// of those that keep their texts.
+fn pack_to_fit(trace: &Trace, pack: &dyn Fn(usize, usize) -> Vec<u8>) -> Vec<u8> {
     let size = |packed: &[u8]| TEMPLATE.len() + packed.len().div_ceil(3) * 4;
     let [largest, most_bare] =
         [LARGEST, BARE].map(|size| size * if trace.is_of_servers { WITH_LOGS } else { 1 });
 
+    // Try all steps with all their texts first.
     let mut steps = trace.steps.len().min(MOST);
     let mut words = steps;
-    let mut best = packed(steps, words);
-    if size(&best) > largest {
-        let all = size(&best);
-        let mut bare = size(&packed(steps, 0));
-        if bare > most_bare {
-            // All steps need about the same space.
-            steps = (steps as u128 * most_bare as u128 / bare as u128) as usize;
-            (words, bare) = (steps, most_bare);
-        }
-        let room = largest.saturating_sub(bare);
-        words = (words as u128 * room as u128 / all.saturating_sub(bare).max(1) as u128) as usize;
-        words = words.min(steps);
-        loop {
-            best = packed(steps, words);
-            if size(&best) <= largest || steps == 0 {
-                break;
-            }
-            (steps, words) = if words > 0 { (steps, words * 9 / 10) } else { (steps * 9 / 10, 0) };
-        }
+    let whole = pack(steps, words);
+    let all = size(&whole);
+    if all <= largest {
+        return whole;
     }
-    TEMPLATE.replacen(PLACE, &BASE64_STANDARD.encode(best), 1)
+
+    // Estimate how many steps fit without texts, and for how many texts that leaves room. All steps need about the
+    // same space.
+    let mut bare = size(&pack(steps, 0));
+    if bare > most_bare {
+        steps = (steps as u128 * most_bare as u128 / bare as u128) as usize;
+        (words, bare) = (steps, most_bare);
+    }
+    let room = largest.saturating_sub(bare);
+    words = (words as u128 * room as u128 / all.saturating_sub(bare).max(1) as u128) as usize;
+    words = words.min(steps);
+
+    // If the estimate was too high, drop a tenth at a time: first of the texts, then of the steps.
+    loop {
+        let packed = pack(steps, words);
+        if size(&packed) <= largest || steps == 0 {
+            return packed;
+        }
+        (steps, words) = if words > 0 { (steps, words * 9 / 10) } else { (steps * 9 / 10, 0) };
+    }
 }
 
 /// Inserts data into a template: deflated and in base64, so that no text in them can become part of the page.
@@ -313,6 +328,7 @@ struct Blame<'a> {
 }
 
 impl<'a> Run<'a> {
+    /// The data of a run for its page. Only the steps of `part` are included.
     fn of(
         about: &About<'a>,
         (outcome, judgement): (&'a Outcome, &Judgement),
@@ -324,12 +340,15 @@ impl<'a> Run<'a> {
         let end = outcome.lasted.0;
         let faults = Faults::of(trace, &lanes, end);
         let columns = Columns::of(senders, &lanes, &faults, part);
+
+        // The blame refers to operations by their place among those that are shown.
         let blame = trace.blame.as_ref().map(|blame| Blame {
             key: blame.key,
             operations: columns.places_of(&trace.operations, &blame.operations),
             at: blame.at.0,
             sentence: &blame.sentence,
         });
+
         Run {
             schema: "splitbrain.page/1",
             head: Head {
@@ -349,10 +368,14 @@ impl<'a> Run<'a> {
                 settings: about.settings,
                 breaks: &trace.details.breaks,
             },
+
+            // What was found, and the words to describe it.
             story: about.story,
             wording: trace.details.wording,
             findings: findings(outcome, trace, about.property),
             holds: Vec::new(),
+
+            // Where the nodes are, and what they are called.
             sites: trace
                 .details
                 .sites
@@ -361,6 +384,8 @@ impl<'a> Run<'a> {
                 .collect(),
             names: names(trace, outcome.nodes),
             ring: ring(trace),
+
+            // What happened in the course of the run.
             lives: Lives::of(trace, &lanes),
             disks: Disks::of(trace, &lanes, &part.steps),
             replicas: Replicas::of(trace, &lanes),
@@ -377,11 +402,12 @@ fn with_failed_claims(outcome: &Outcome, judgement: &Judgement) -> Outcome {
     let mut outcome = outcome.clone();
     for claim in judgement
         .with(State::Failed)
-        .filter(|it| matches!(it.source, Source::Expectation | Source::Strict))
+        .filter(|claim| matches!(claim.source, Source::Expectation | Source::Strict))
     {
-        let is_it =
-            |one: &&mut Finding| one.property == claim.name && one.verdict == Verdict::Broken;
-        match outcome.findings.iter_mut().find(is_it) {
+        let is_same = |finding: &&mut Finding| {
+            finding.property == claim.name && finding.verdict == Verdict::Broken
+        };
+        match outcome.findings.iter_mut().find(is_same) {
             Some(finding) => finding.promised = true,
             None => outcome.findings.push(Finding {
                 property: format!("expected {}", claim.name),
@@ -428,6 +454,7 @@ fn findings<'a>(
             finding.step,
         )
     });
+
     let found_of = |finding: &'a Finding| ShownFinding {
         property: &finding.property,
         about: about(&finding.property),

@@ -30,12 +30,14 @@ pub fn steps(trace: &Trace, from: Time, until: Time, layout: impl Into<Layout>) 
     list(trace, from, until, false, layout.into())
 }
 
-/// The same. `with_states` adds the new state of the node to each step that has changed it.
+/// Lists the steps and the lost messages between two times. `with_states` adds the new state of the node to each step
+/// that has changed it.
 #[doc(hidden)]
 pub fn list(trace: &Trace, from: Time, until: Time, with_states: bool, layout: Layout) -> String {
     let first = trace.steps.partition_point(|step| step.at < from);
     let after = trace.steps.partition_point(|step| step.at <= until).max(first);
     let mut lost = trace.lost.iter().filter(|lost| lost.at >= from && lost.at <= until).peekable();
+
     let mut out = String::new();
     for (place, step) in (first..).zip(&trace.steps[first..after]) {
         while let Some(lost) = lost.next_if(|lost| lost.at < step.at) {
@@ -46,6 +48,7 @@ pub fn list(trace: &Trace, from: Time, until: Time, with_states: bool, layout: L
     for lost in lost {
         out.push_str(&gone(lost, layout));
     }
+
     if out.is_empty() {
         let all = count(trace.steps.len() as u64);
         return format!("no step from {from} to {until}; the run has {all} steps\n");
@@ -58,7 +61,7 @@ fn one_step(trace: &Trace, place: usize, with_state: bool, layout: Layout) -> St
     let who = step.node.as_ref().map_or("fault".to_owned(), NodeId::to_string);
     let style = if step.node.is_none() { BAD } else { NAME };
     let before = format!("{:>13} {:>7}  ", clock(step.at), step.number);
-    let mut text = told(step, trace.details.timers_of(place));
+    let mut text = describe(step, trace.details.timers_of(place));
     if let Some(state) = step.state.as_ref().filter(|_| with_state) {
         let _ = write!(text, "\nstate: {}", plain(state));
     }
@@ -68,6 +71,7 @@ fn one_step(trace: &Trace, place: usize, with_state: bool, layout: Layout) -> St
 /// The states of the nodes before the step at this place of the trace, and then that step.
 #[doc(hidden)]
 pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) -> String {
+    // Replay the earlier steps to find the last state of each node.
     let mut lives = crate::steps::node_states::Lives::default();
     let mut states = vec![None; nodes as usize];
     for step in &trace.steps[..place] {
@@ -76,6 +80,7 @@ pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) ->
             *state = step.state.as_ref().or(*state);
         }
     }
+
     let heading = format!("The nodes before step {}", trace.steps[place].number);
     let mut out = layout.colour.paint(NAME, &heading) + "\n";
     for (node, state) in (0..).map(NodeId).zip(states) {
@@ -90,6 +95,7 @@ pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) ->
             let _ = writeln!(out, "  {:<4} {line}", std::mem::take(&mut name));
         }
     }
+
     format!(
         "{out}\n{}\n{}",
         layout.colour.paint(NAME, "This step"),
@@ -123,6 +129,7 @@ pub fn log(trace: &Trace, logged: Logged) -> impl Iterator<Item = String> {
             }
             _ => None,
         });
+
         let start = move |text| {
             format!(
                 "{:>13} {:<4} {text}",
@@ -151,25 +158,26 @@ fn line(before: &str, (who, style): (&str, Style), text: &str, layout: Layout) -
 }
 
 /// The cause of a step, and what the node did.
-pub(crate) fn told(step: &TraceStep, timers: &[(usize, String, Option<Span>)]) -> String {
-    let mut told = caused(&step.cause);
+pub(crate) fn describe(step: &TraceStep, timers: &[(usize, String, Option<Span>)]) -> String {
+    let mut text = caused(&step.cause);
     let is_listed =
         |effect: &&TraceEffect| timers.is_empty() || !matches!(effect, TraceEffect::Timer { .. });
     for effect in step.effects.iter().filter(is_listed) {
         let gap = if matches!(effect, TraceEffect::Log { .. }) { "\n" } else { "  " };
-        let _ = write!(told, "{gap}{}", show(effect));
+        let _ = write!(text, "{gap}{}", show(effect));
     }
+
     // Only the last change of each timer counts.
     let last: BTreeMap<_, _> = tree(timers.iter().map(|(_, name, length)| (plain(name), length)));
-    let cancelled =
-        Vec::from_iter(last.iter().filter(|one| one.1.is_none()).map(|one| one.0.to_string()));
+    let cancelled = last.iter().filter(|(_, length)| length.is_none());
+    let cancelled = Vec::from_iter(cancelled.map(|(name, _)| name.to_string()));
     if !cancelled.is_empty() {
-        let _ = write!(told, "  cancels timer {}", cancelled.join(", "));
+        let _ = write!(text, "  cancels timer {}", cancelled.join(", "));
     }
     for (name, length) in last.iter().filter_map(|(name, length)| Some((name, (**length)?))) {
-        let _ = write!(told, "  sets timer {name} to {}", length.short());
+        let _ = write!(text, "  sets timer {name} to {}", length.short());
     }
-    told
+    text
 }
 
 fn gone(lost: &results::trace::TraceLost, layout: Layout) -> String {

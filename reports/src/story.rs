@@ -34,30 +34,30 @@ const MAX_LOG_LINES: usize = 10;
 /// The story of a violation, and the command that replays it. `about_property` says in one line what the property
 /// means.
 pub fn story(
-    breach: &SeedViolation,
+    violation: &SeedViolation,
     about_property: &str,
     trace: &Trace,
     layout: impl Into<Layout>,
 ) -> String {
     let layout = layout.into();
-    let mut out = tale(breach, about_property, trace, layout);
-    if !breach.replay.is_empty() {
-        let _ = writeln!(out, "\nReplay it:  {}", layout.colour.paint(NAME, &breach.replay));
+    let mut out = tale(violation, about_property, trace, layout);
+    if !violation.replay.is_empty() {
+        let _ = writeln!(out, "\nReplay it:  {}", layout.colour.paint(NAME, &violation.replay));
     }
     out
 }
 
 /// The story of a violation alone, as [`text::run`](crate::text::run) takes it.
 pub fn tale(
-    breach: &SeedViolation,
+    violation: &SeedViolation,
     about_property: &str,
     trace: &Trace,
     layout: impl Into<Layout>,
 ) -> String {
-    text(breach, about_property, trace, false, layout.into())
+    text(violation, about_property, trace, false, layout.into())
 }
 
-/// The same. If it `is_verbose`, each step has its full sentence instead of its caption.
+/// The story of a violation as text. If it `is_verbose`, each step has its full sentence instead of its caption.
 #[doc(hidden)]
 pub fn text(
     violation: &SeedViolation,
@@ -74,6 +74,7 @@ pub fn text(
         return out + "\nNo steps were recorded.\n";
     };
 
+    // A run in an exact order is as short as possible, so all its events are shown.
     let heading = layout.colour.paint(NAME, "How it happened:");
     if let Some(until) = trace.details.ordered_until {
         out += &format!("\n{heading} every event, by its number\n");
@@ -90,6 +91,7 @@ pub fn text(
     let all = counted(past[outline.acts.end].number, "step");
     out += &format!("\n{heading} {shown} of {all} {how} the violation\n");
 
+    // Draw the diagram. A difference that belongs to none of its rows stands below it.
     let words = if is_verbose { Words::Sentences } else { Words::Captions };
     out += &draw(&outline, &violation.property, words, layout);
     if let Some(difference) = outline.difference.as_ref().filter(|found| found.index.is_none()) {
@@ -98,13 +100,14 @@ pub fn text(
         }
     }
 
-    // The states that matter: of the clients, and of the nodes.
+    // The states that matter follow: those of the clients, and those of the nodes.
     out += &operations_text(violation, trace, layout);
     out += &States::of(violation, &outline, words).text(layout);
     if trace.details.causes.is_none() {
         out += &services::text(violation, trace, layout);
     }
 
+    // The clues, the earlier events and the log come last.
     out += &clues(violation, trace, layout);
     out += &events("Earlier in this run", &highlights(violation, trace), layout);
     out + &log(past, &outline.columns, layout)
@@ -145,9 +148,11 @@ fn events(heading: &str, events: &[&Highlight], layout: Layout) -> String {
 }
 
 /// The events that explain a wrong history, if the violation is about it.
-fn clues(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
-    let is_about =
-        trace.blame.as_ref().is_some_and(|blame| stored_text::quotes(&breach.why, &blame.sentence));
+fn clues(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let is_about = trace
+        .blame
+        .as_ref()
+        .is_some_and(|blame| stored_text::quotes(&violation.why, &blame.sentence));
     let Some(first) = trace.clues.first().filter(|_| is_about) else { return String::new() };
     events(first.kind, &Vec::from_iter(&trace.clues), layout)
 }
@@ -170,8 +175,8 @@ fn log(steps: &[TraceStep], nodes: &[NodeId], layout: Layout) -> String {
 }
 
 /// The last main events before the violation. If it names nodes or clients, only those about them.
-pub(crate) fn highlights<'a>(breach: &SeedViolation, trace: &'a Trace) -> Vec<&'a Highlight> {
-    let named = stored_text::nodes(&breach.why);
+pub(crate) fn highlights<'a>(violation: &SeedViolation, trace: &'a Trace) -> Vec<&'a Highlight> {
+    let named = stored_text::nodes(&violation.why);
     let concerns = |text: &str| {
         named.is_empty()
             || trace.details.is_reduced
@@ -179,27 +184,30 @@ pub(crate) fn highlights<'a>(breach: &SeedViolation, trace: &'a Trace) -> Vec<&'
     };
 
     let mut all = Vec::from_iter(&trace.highlights);
-    all.retain(|event| breach.at.is_none_or(|at| event.at <= at));
-    all.retain(|event| concerns(&event.text) && !stored_text::quotes(&breach.why, &event.text));
+    all.retain(|event| violation.at.is_none_or(|at| event.at <= at));
+    all.retain(|event| concerns(&event.text) && !stored_text::quotes(&violation.why, &event.text));
     all.split_off(all.len().saturating_sub(MAX_HIGHLIGHTS))
 }
 
 /// The property that failed, where, why, and what the property means.
-fn head(breach: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -> String {
+fn head(violation: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -> String {
+    // The first line reads "linearizable failed in seed 7 at 1.2s, in step 345".
     let mut place = match trace.details.is_reduced {
         true => " failed in the reduced run".to_owned(),
-        false => format!(" failed in seed {}", breach.seed),
+        false => format!(" failed in seed {}", violation.seed),
     };
-    if let Some(at) = breach.at {
+    if let Some(at) = violation.at {
         let _ = write!(place, " at {}", at.short());
     }
-    if let Some(step) = breach.step {
+    if let Some(step) = violation.step {
         let _ = write!(place, ", in step {}", count(step));
     }
     if trace.details.ordered_until.is_some() {
         place = " failed".to_owned();
     }
-    let property = cut(&crate::verdict::named(&breach.property), layout.width);
+
+    // If both do not fit on one line, the place goes below the property.
+    let property = cut(&crate::verdict::named(&violation.property), layout.width);
     let is_long = width(&property) + width(&place) > layout.width;
     let mut out = layout.colour.paint(BAD, &property);
     match is_long {
@@ -211,7 +219,8 @@ fn head(breach: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -> S
     }
     out.push('\n');
 
-    for line in wrap(&breach.why, layout.width - 4) {
+    // The reason follows, and then the meaning of the property.
+    for line in wrap(&violation.why, layout.width - 4) {
         let _ = writeln!(out, "{}", format!("  {line}").trim_end());
     }
     if !about.is_empty() {
@@ -220,12 +229,13 @@ fn head(breach: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -> S
         }
     }
 
+    // The last lines say what has caused the failure, if that is known.
     for (id, about) in &trace.details.bugs {
         for line in wrap(&format!("Planted bug {id}: {about}"), layout.width - 4) {
             let _ = writeln!(out, "  {}", layout.colour.paint(WARN, &line));
         }
     }
-    if trace.details.needs_no_fault.contains(&breach.property) {
+    if trace.details.needs_no_fault.contains(&violation.property) {
         let _ = writeln!(out, "  {}", layout.colour.paint(NAME, "This failure needs no fault."));
     }
     out
@@ -242,8 +252,8 @@ fn operations_text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
 }
 
 /// The operations that a violation names: when each started and ended, and its result.
-pub(crate) fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
-    let mut named = involved(trace, breach);
+pub(crate) fn operations(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let mut named = involved(trace, violation);
 
     // The story of real servers has no row for a request.
     if trace.is_of_servers {
@@ -254,21 +264,7 @@ pub(crate) fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) 
 
     let mut out = String::new();
     for request in named.iter().take(MAX_OPERATIONS) {
-        let mut begun = None;
-        let mut ended = None;
-        for step in &trace.steps {
-            for effect in &step.effects {
-                match effect {
-                    TraceEffect::Invoke { text } => {
-                        begun = rest(text, request).map(|rest| (step.at, rest)).or(begun);
-                    }
-                    TraceEffect::Return { text, .. } => {
-                        ended = rest(text, request).map(|rest| (step.at, rest)).or(ended);
-                    }
-                    _ => {}
-                }
-            }
-        }
+        let (begun, ended) = start_and_end(trace, request);
         let Some((at, op)) = begun else { continue };
         let end = ended.map_or("never ended".to_owned(), |(at, how): (Time, &str)| {
             format!("{}  result: {how}", instant(at))
@@ -277,33 +273,61 @@ pub(crate) fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) 
             format!("  {request:<8} {}  {:>9} to {end}", words::pad(&cut(op, 24), 26), instant(at));
         let _ = writeln!(out, "{}", cut(&line, layout.width));
     }
+
     if named.len() > MAX_OPERATIONS {
         let _ = writeln!(out, "  and {} more", named.len() - MAX_OPERATIONS);
     }
     out
 }
 
+/// When a request started and what it asked for, and when it ended and with which result.
+fn start_and_end<'a>(trace: &'a Trace, request: &str) -> (Option<Moment<'a>>, Option<Moment<'a>>) {
+    let mut begun = None;
+    let mut ended = None;
+    for step in &trace.steps {
+        for effect in &step.effects {
+            match effect {
+                TraceEffect::Invoke { text } => {
+                    begun = rest(text, request).map(|rest| (step.at, rest)).or(begun);
+                }
+                TraceEffect::Return { text, .. } => {
+                    ended = rest(text, request).map(|rest| (step.at, rest)).or(ended);
+                }
+                _ => {}
+            }
+        }
+    }
+    (begun, ended)
+}
+
+/// The time and the text of the start or the end of a request.
+type Moment<'a> = (Time, &'a str);
+
 /// The maximum number of operations of an order that are shown: the last ones.
 const MAX_ORDERED: usize = 4;
 
 /// The end of the longest order that explains the results on this key. Empty if the violation is not about
 /// that order: the same run can have another one, at another time.
-fn order(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+fn order(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let blame =
-        trace.blame.as_ref().filter(|blame| stored_text::quotes(&breach.why, &blame.sentence));
+        trace.blame.as_ref().filter(|blame| stored_text::quotes(&violation.why, &blame.sentence));
     let Some(blame) = blame else { return String::new() };
-    let on_key = trace.operations.iter().filter(|one| one.key == blame.key);
-    let mut ordered: Vec<_> = on_key.filter_map(|one| Some((one.point?, one))).collect();
-    ordered.compact_sort_by_key(|(point, one)| (*point, one.invoked));
+
+    let on_key = trace.operations.iter().filter(|operation| operation.key == blame.key);
+    let mut ordered: Vec<_> =
+        on_key.filter_map(|operation| Some((operation.point?, operation))).collect();
+    ordered.compact_sort_by_key(|(point, operation)| (*point, operation.invoked));
+
     let left_out = ordered.len().saturating_sub(MAX_ORDERED);
-    let last = ordered[left_out..].iter().map(|(_, one)| match one.reply.as_str() {
-        "" | "done" => format!("{} {}", one.id, one.op),
-        reply => format!("{} {} = {reply}", one.id, one.op),
+    let last = ordered[left_out..].iter().map(|(_, operation)| match operation.reply.as_str() {
+        "" | "done" => format!("{} {}", operation.id, operation.op),
+        reply => format!("{} {} = {reply}", operation.id, operation.op),
     });
     let last: Vec<String> = last.collect();
     if last.is_empty() {
         return String::new();
     }
+
     let before = match left_out {
         0 => String::new(),
         many => format!("{}, ", counted(many as u64, "earlier operation")),

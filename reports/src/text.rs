@@ -57,13 +57,14 @@ pub fn report(summary: &Summary, details: &Details<'_>, layout: impl Into<Layout
     write(Report { summary, details, layout: layout.into(), is_brief: false, out: String::new() })
 }
 
-/// The same on one screen, for a shipped test of a protocol that has passed. Its requirements only show that the
+/// The report on one screen, for a shipped test of a protocol that has passed. Its requirements only show that the
 /// scenario is hard enough, so they are left out.
 #[doc(hidden)]
 pub fn brief(summary: &Summary, details: &Details<'_>, layout: Layout) -> String {
     write(Report { summary, details, layout, is_brief: true, out: String::new() })
 }
 
+/// Writes the parts of a report in their order.
 fn write(mut report: Report<'_>) -> String {
     let Report { summary, details, .. } = report;
     if !details.stories.is_empty() && summary.seeds.run > 0 {
@@ -71,6 +72,7 @@ fn write(mut report: Report<'_>) -> String {
         return report.out;
     }
 
+    // Without a completed run, or if no run could start, there is little to add to the headline.
     report.out += &headline::text(summary, details.planted, report.layout);
     if summary.seeds.run == 0 {
         summary.hunt.iter().for_each(|hunt| report.stopped(hunt));
@@ -81,12 +83,14 @@ fn write(mut report: Report<'_>) -> String {
         report.undecided();
         return report.out;
     }
+
     report.missing_evidence();
     report.part(details.typical);
     if let Some(run) = &summary.small {
         report.out += &tables::text(&tables::of(run), report.layout);
     }
 
+    // The details follow: what was checked, injected and measured, and what to do next.
     report.checked(false);
     report.faults();
     report.measured();
@@ -106,11 +110,13 @@ pub fn between(
 ) -> String {
     let layout = layout.into();
     let mut out = headline::between(scenario, contenders, expectations, layout);
-    if expectations.iter().all(|one| one.needs.is_some()) {
+    if expectations.iter().all(|expectation| expectation.needs.is_some()) {
         return out;
     }
-    let rows: Vec<Row> =
-        expectations.iter().map(|one| checked_properties::expected(one, 0)).collect();
+    let rows: Vec<Row> = expectations
+        .iter()
+        .map(|expectation| checked_properties::expected(expectation, 0))
+        .collect();
     let columns = Columns::of(rows.iter(), layout);
     out.push('\n');
     rows.iter().for_each(|row| columns.write(&mut out, row, layout));
@@ -129,14 +135,14 @@ pub fn untried_crash_points(summary: &Summary) -> Option<String> {
 
 /// The warnings about settings. `all` includes those about defaults and drawn values.
 pub fn warnings(summary: &Summary, all: bool) -> Vec<String> {
-    let text = |one: &WarningSummary| match one.seeds == summary.seeds.run {
-        true => one.to_string(),
-        false => format!("{one} ({})", of_runs(one.seeds, summary.seeds.run)),
+    let text = |warning: &WarningSummary| match warning.seeds == summary.seeds.run {
+        true => warning.to_string(),
+        false => format!("{warning} ({})", of_runs(warning.seeds, summary.seeds.run)),
     };
     summary
         .warnings
         .iter()
-        .filter(|one| all || one.strict || one.written.is_some())
+        .filter(|warning| all || warning.strict || warning.written.is_some())
         .map(text)
         .collect()
 }
@@ -144,8 +150,8 @@ pub fn warnings(summary: &Summary, all: bool) -> Vec<String> {
 /// The settings, planted bugs and written faults of one run that did not act as they are written.
 #[doc(hidden)]
 pub fn without_effect(summary: &Summary) -> Vec<String> {
-    let faults = summary.no_effect.iter().filter_map(|one| {
-        Some(format!("fault {} ({}) had no effect: {}", one.fault?, one.kind, one.why))
+    let faults = summary.no_effect.iter().filter_map(|idle| {
+        Some(format!("fault {} ({}) had no effect: {}", idle.fault?, idle.kind, idle.why))
     });
     warnings(summary, has_bugs(summary)).into_iter().chain(faults).collect()
 }
@@ -196,6 +202,8 @@ impl Report<'_> {
             self.faults();
             self.measured();
         }
+
+        // A short report lists the other violations in single lines, and only the requirements that were missed.
         match details.verbose || summary.protocol == "server" {
             true => self.others(true),
             false => self.out += &violations::in_lines(summary, layout),
@@ -259,7 +267,8 @@ impl Report<'_> {
     /// The seeds in which a checker reached its limit.
     fn undecided(&mut self) {
         let Some(first) = self.summary.undecided.first() else { return };
-        let mut seeds: Vec<u64> = self.summary.undecided.iter().map(|one| one.seed).collect();
+        let mut seeds: Vec<u64> =
+            self.summary.undecided.iter().map(|violation| violation.seed).collect();
         seeds.dedup();
         self.out.push('\n');
         let seeds = words::seeds(&seeds);
@@ -278,7 +287,8 @@ impl Report<'_> {
         sections.retain(|section| !only_own || section.heading == checked_properties::OWN);
         sections
             .retain(|section| !self.is_brief || section.heading != checked_properties::REQUIRED);
-        let columns = Columns::of(sections.iter().flat_map(|one| &one.rows), self.layout);
+        let columns = Columns::of(sections.iter().flat_map(|section| &section.rows), self.layout);
+
         for section in &sections {
             self.heading(&section.heading);
             section.rows.iter().for_each(|row| columns.write(&mut self.out, row, self.layout));
@@ -308,7 +318,8 @@ impl Report<'_> {
         let expectations = self.summary.expectations.iter();
         let missed = expectations.filter(|expectation| expectation.met == Some(false));
         let run = self.summary.seeds.run;
-        let rows: Vec<Row> = missed.map(|one| checked_properties::expected(one, run)).collect();
+        let rows: Vec<Row> =
+            missed.map(|expectation| checked_properties::expected(expectation, run)).collect();
         if !rows.is_empty() {
             self.heading("Required by the scenario, but not met");
             let columns = Columns::of(rows.iter(), self.layout);
@@ -316,8 +327,11 @@ impl Report<'_> {
         }
     }
 
+    /// Says which faults occurred, which had no effect, and which never occurred.
     fn faults(&mut self) {
         let summary = self.summary;
+
+        // The first line reads "Faults: crash (12 times), cut (3 times)."
         let fired = summary.fired.iter().filter(|fired| fired.times > 0);
         let fired: Vec<String> = fired
             .map(|fired| match self.is_brief {
@@ -330,27 +344,32 @@ impl Report<'_> {
             true => "Faults: none occurred.".to_owned(),
             false => format!("Faults: {}.", fired.join(", ")),
         };
-        let written = summary.no_effect.iter().filter(|one| one.fault.is_some());
-        if written.clone().next().is_none()
+
+        let written = summary.no_effect.iter().filter(|idle| idle.fault.is_some());
+        let have_all_acted = written.clone().next().is_none()
             && !fired.is_empty()
             && summary.hunt.is_none()
             && summary.never.is_empty()
             && summary.missing_faults.is_empty()
-            && summary.fired.iter().all(|fired| fired.seeds == summary.seeds.run)
-        {
+            && summary.fired.iter().all(|fired| fired.seeds == summary.seeds.run);
+        if have_all_acted {
             text += " Each fault of the scenario had an effect in each run.";
         }
         self.paragraph(&text, anstyle::Style::new());
+
+        // A written fault without an effect gets a line. It is a warning if the fault had no effect in any run.
         let run = summary.seeds.run;
-        for one in written {
-            let number = one.fault.unwrap_or_default();
-            let kind = one.kind;
-            let seeds = in_runs(one.seeds, run);
-            let text = format!("Fault {number} ({kind}) had no effect in {seeds}: {}.", one.why);
-            let is_always = one.seeds == run;
+        for idle in written {
+            let number = idle.fault.unwrap_or_default();
+            let kind = idle.kind;
+            let seeds = in_runs(idle.seeds, run);
+            let text = format!("Fault {number} ({kind}) had no effect in {seeds}: {}.", idle.why);
+            let is_always = idle.seeds == run;
             self.paragraph(&text, if is_always { WARN } else { anstyle::Style::new() });
         }
         self.random_without_effect();
+
+        // A kind of fault that never occurred was not tested.
         let never = summary.hunt.as_ref().map_or(&summary.never, |hunt| &hunt.never);
         if !never.is_empty() {
             let never: Vec<String> = never.iter().map(ToString::to_string).collect();
@@ -366,13 +385,13 @@ impl Report<'_> {
 
     /// Random faults without an effect. They are normal, because a random fault may hit a node that is down.
     fn random_without_effect(&mut self) {
-        let random = self.summary.no_effect.iter().filter(|one| one.fault.is_none());
+        let random = self.summary.no_effect.iter().filter(|idle| idle.fault.is_none());
         let random = random.filter(|_| self.details.verbose);
-        let told: Vec<String> = random
-            .map(|one| format!("{} ({}; {})", one.kind, counted(one.times, "time"), one.why))
+        let described: Vec<String> = random
+            .map(|idle| format!("{} ({}; {})", idle.kind, counted(idle.times, "time"), idle.why))
             .collect();
-        if !told.is_empty() {
-            let text = format!("Random faults without an effect: {}.", told.join(", "));
+        if !described.is_empty() {
+            let text = format!("Random faults without an effect: {}.", described.join(", "));
             self.paragraph(&text, anstyle::Style::new());
         }
     }
@@ -452,29 +471,31 @@ impl Report<'_> {
         }
     }
 
+    /// The commands that replay and examine the first violation.
     fn replay(&mut self) {
         let promised = violations::fingerprints(self.summary);
-        let Some(breach) = promised.first().map(|group| group[0]) else { return };
-        if !breach.replay.is_empty() {
-            self.out.push('\n');
-            let colour = self.layout.colour;
-            let shown = self.summary.reduced.as_ref().unwrap_or(breach);
-            self.line(&format!("Replay it:  {}", colour.paint(NAME, &shown.replay)));
+        let Some(violation) = promised.first().map(|group| group[0]) else { return };
+        if violation.replay.is_empty() {
+            return;
+        }
 
-            if self.summary.reduced.is_some() {
-                let command = colour.paint(NAME, &breach.replay);
-                self.line(&format!("Seed {}, not reduced:  {command}", breach.seed));
-            } else if !self.summary.is_real_time
-                && let Some((program, file)) = stored_text::replayed_file(&breach.replay)
-            {
-                self.line(&format!(
-                    "Shrink it:  {}",
-                    colour.paint(NAME, &format!("{program} shrink {file}"))
-                ));
-                if self.summary.protocol == "server" {
-                    let command = format!("{} --dump DIR", breach.replay);
-                    self.line(&format!("Look inside:  {}", colour.paint(NAME, &command)));
-                }
+        self.out.push('\n');
+        let colour = self.layout.colour;
+        let shown = self.summary.reduced.as_ref().unwrap_or(violation);
+        self.line(&format!("Replay it:  {}", colour.paint(NAME, &shown.replay)));
+
+        // A reduced run also offers its original. Any other run from a file can be shrunk, unless it ran in real time.
+        if self.summary.reduced.is_some() {
+            let command = colour.paint(NAME, &violation.replay);
+            self.line(&format!("Seed {}, not reduced:  {command}", violation.seed));
+        } else if !self.summary.is_real_time
+            && let Some((program, file)) = stored_text::replayed_file(&violation.replay)
+        {
+            let command = format!("{program} shrink {file}");
+            self.line(&format!("Shrink it:  {}", colour.paint(NAME, &command)));
+            if self.summary.protocol == "server" {
+                let command = format!("{} --dump DIR", violation.replay);
+                self.line(&format!("Look inside:  {}", colour.paint(NAME, &command)));
             }
         }
     }
@@ -482,6 +503,9 @@ impl Report<'_> {
     /// The setting of the runs.
     fn closing(&mut self) {
         let summary = self.summary;
+
+        // The main line reads "Each run: raft, 5 nodes, 3 clients (load: …), faults for 10s, then at most 5s to
+        // recover."
         let nodes = words::drawn(&summary.nodes, "node");
         let mut clients = words::drawn(&summary.clients, "client");
         if let Some(written) = summary.listed.filter(|_| summary.small.is_some()) {
@@ -500,16 +524,19 @@ impl Report<'_> {
         let protocol = &summary.protocol;
         let like = like.unwrap_or_default();
         let run = format!("Each run: {protocol}{like}, {nodes}, {clients}, {phases}.");
+
         let digest = format!(
             "{}. Digest {}: identical runs have the same digest.",
             words::seeds_run(summary),
             words::digest(summary.digest)
         );
+
         self.out.push('\n');
         if let Some(tested) = measure_tables::tested(summary) {
             self.paragraph(&tested, anstyle::Style::new());
         }
         self.paragraph(&run, DIM);
+        // The table of measures also says how hard the runs were, so this is needed only without it.
         let has_table = self.details.stories.is_empty() || self.details.verbose;
         if let Some(hardness) = measure_tables::hardness(summary).filter(|_| !has_table) {
             self.paragraph(&hardness, DIM);

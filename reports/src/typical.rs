@@ -57,15 +57,18 @@ impl Candidate {
 /// with the median longest outage. The order of the candidates does not matter.
 pub fn choose(candidates: &[Candidate]) -> Option<u64> {
     let mut frequent = BTreeMap::<(u64, u64), u64>::new();
-    for one in candidates {
-        *frequent.entry((one.violations, one.elections)).or_default() += 1;
+    for candidate in candidates {
+        *frequent.entry((candidate.violations, candidate.elections)).or_default() += 1;
     }
+
     // Of numbers that are equally frequent, the smallest counts.
     let (kind, _) = frequent.into_iter().rev().max_by_key(|(_, runs)| *runs)?;
-    let mut alike: Vec<&Candidate> =
-        candidates.iter().filter(|one| (one.violations, one.elections) == kind).collect();
-    alike.compact_sort_by_key(|one| (one.unavailable, one.seed));
-    alike.get((alike.len() - 1) / 2).map(|one| one.seed)
+    let mut alike: Vec<&Candidate> = candidates
+        .iter()
+        .filter(|candidate| (candidate.violations, candidate.elections) == kind)
+        .collect();
+    alike.compact_sort_by_key(|candidate| (candidate.unavailable, candidate.seed));
+    alike.get((alike.len() - 1) / 2).map(|candidate| candidate.seed)
 }
 
 /// The description of a run. `runs` is the number of runs from which it was chosen, `replay` the command that repeats
@@ -79,12 +82,13 @@ pub fn text(
     with_events(MOST, outcome, trace, (runs, replay), layout.into())
 }
 
-/// The same with half as many events.
+/// Describes a typical run with half as many events as usual.
 #[doc(hidden)]
 pub fn brief(outcome: &Outcome, trace: &Trace, source: (u64, &str), layout: Layout) -> String {
     with_events(MOST / 2, outcome, trace, source, layout)
 }
 
+/// Describes a run with at most this many events, its totals, and the command for its page.
 fn with_events(
     most: usize,
     outcome: &Outcome,
@@ -96,6 +100,8 @@ fn with_events(
     let events = events(trace, outcome, false);
     let in_all = in_all(outcome, &events, trace);
     let (shown, left_out) = pick(events, most);
+
+    // The heading says if events are left out.
     let seed = outcome.seed;
     let mut heading = match runs {
         1 => format!("What happened (seed {seed})"),
@@ -104,6 +110,7 @@ fn with_events(
     if left_out > 0 {
         heading += &format!(": {} of {} events", shown.len(), shown.len() + left_out);
     }
+
     let mut out = format!("{}\n", colour.paint(NAME, &heading));
     shown.iter().for_each(|event| out += &line(event.at, &event.words, layout));
     for line in wrap(&in_all, layout.width - 2) {
@@ -150,6 +157,8 @@ fn pick(events: Vec<Event>, lines: usize) -> (Vec<Event>, usize) {
     let (subjects, mut events): (Vec<_>, Vec<_>) =
         events.into_iter().partition(|event| event.subject.is_some());
     let most = lines - subjects.len().min(lines / 2);
+
+    // Keep the other events that are nearest to the most important one.
     if events.len() > most {
         let first = events.iter().min_by_key(|event| (event.weight, event.at));
         let centre = first.map(|event| event.at).unwrap_or_default();
@@ -160,6 +169,8 @@ fn pick(events: Vec<Event>, lines: usize) -> (Vec<Event>, usize) {
         events.compact_sort_by_key(|event| (event.rank(), distance(event)));
         events.truncate(most);
     }
+
+    // Fill the remaining lines with events about the subject, around the most important trouble.
     let cause = events
         .iter()
         .filter(|event| event.is_trouble())
@@ -208,9 +219,9 @@ fn leaders(trace: &Trace, takeovers: u64) -> String {
 fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
     let number = |name: &str| outcome.counts.get(name).copied().unwrap_or_default();
     let mut parts = vec![counted(number("faults-struck"), "fault")];
+
     let elections = number("elections");
     let campaigns = number("campaigns");
-    let operations = number("operations");
     let ok = number("ok");
     if elections > 0 {
         parts.push(leaders(trace, elections));
@@ -218,25 +229,28 @@ fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
         // Some protocols serve clients without a leader.
         parts.push(format!("no leader after {}", counted(campaigns, "attempt")));
     }
+
+    let operations = number("operations");
     if operations > 0 {
         parts.push(format!("{} of {} requests succeeded", count(ok), count(operations)));
     }
-    for (name, what) in [("committed", "committed"), ("aborted", "aborted")] {
-        if number(name) > 0 {
-            parts.push(format!("{} {what}", counted(number(name), "transaction")));
+    for result in ["committed", "aborted"] {
+        if number(result) > 0 {
+            parts.push(format!("{} {result}", counted(number(result), "transaction")));
         }
     }
+
     // Every run ends while some transactions are on their way. They count only if clients waited in vain.
     let open = number("transactions").saturating_sub(number("committed") + number("aborted"));
     if open > 0 && ["recovery", "latency"].iter().any(|name| outcome.open_waits.contains_key(*name))
     {
         parts.push(format!("{} unfinished", counted(open, "transaction")));
     }
+
     let mut subjects = BTreeMap::<&str, u64>::new();
-    events
-        .iter()
-        .filter_map(|event| event.subject)
-        .for_each(|kind| *subjects.entry(kind).or_default() += 1);
+    for kind in events.iter().filter_map(|event| event.subject) {
+        *subjects.entry(kind).or_default() += 1;
+    }
     // A check keeps only its first events of a long run, and its kinds of events share that limit.
     let bound = if subjects.values().sum::<u64>() < 1_000 { "" } else { "at least " };
     for (kind, times) in subjects.into_iter().filter(|(_, times)| *times > 1) {

@@ -18,7 +18,7 @@ const NAMED: usize = 3;
 /// The most characters of a headline, so that it fits on two lines with the verdict and a short name.
 const LONGEST: usize = 120;
 
-/// The same, together with the name of the scenario.
+/// The most characters of a headline together with the name of the scenario.
 const LONGEST_WITH_NAME: usize = 165;
 
 const DETERMINISTIC: &str = "deterministic";
@@ -40,7 +40,7 @@ pub(crate) fn unserved(summary: &Summary) -> u64 {
 
 /// Whether the undecided runs are those of real servers that could not follow their scenario.
 pub(crate) fn has_not_started(summary: &Summary) -> bool {
-    summary.undecided.first().is_some_and(|one| one.property == "started")
+    summary.undecided.first().is_some_and(|violation| violation.property == "started")
 }
 
 const NEVER_SERVED: &str = "the cluster never served again";
@@ -53,6 +53,7 @@ pub(crate) struct Headline {
 }
 
 impl Headline {
+    /// The verdict of a summary, its sentence, and the caveats that stand below it.
     pub fn of(summary: &Summary) -> Headline {
         let judgement = summary.judgement();
         let verdict = judgement.verdict;
@@ -61,46 +62,27 @@ impl Headline {
         if verdict == Verdict::Unknown && has_not_started(summary) || summary.seeds.run == 0 {
             return Headline { verdict, text, caveats };
         }
-        let has_passed = verdict != Verdict::Unknown
-            && judgement.with(judge::State::Failed).all(|one| one.source == Source::Strict);
+
+        // Add the requests, the faults and the planted bugs to the sentence. A part that does not fit becomes a caveat.
         let planted =
             if meant(summary).is_empty() { summary.bugs() } else { summary.planted.clone() };
         let bugs = bugs(summary, &planted);
         let room = LONGEST.min(LONGEST_WITH_NAME.saturating_sub(summary.scenario.len()));
-        // Without the planted bug, the headline would blame the protocol.
-        for (part, reserved) in
-            [(requests(summary), bugs.len()), (faults(summary), bugs.len()), (bugs, 0)]
-        {
+        // Room is reserved for the planted bug, because without it the headline would blame the protocol.
+        let parts = [(requests(summary), bugs.len()), (faults(summary), bugs.len()), (bugs, 0)];
+        for (part, reserved) in parts {
             if text.len() + part.len() + reserved <= room {
                 text += &part;
             } else {
                 caveats.push(part.trim_start_matches([',', ';', ' ']).to_owned());
             }
         }
-        if summary.seeds.broken == 0 {
-            let missed =
-                Vec::from_iter(judgement.with(judge::State::Failed).map(|one| named(&one.name)));
-            caveats.extend((!missed.is_empty()).then(|| format!("not met: {}", listed(&missed))));
-        }
-        if meant(summary).is_empty() && summary.seeds.broken == 0 {
-            caveats.extend(summary.nothing_promised());
-        }
-        let required = with(summary, |one| one.unpromised > 0 && is_required(summary, one));
-        if !required.is_empty() {
-            caveats.push(format!("{} failed (required)", join(&required)));
-        }
-        caveats.append(&mut known_failures(&judgement));
-        caveats.append(&mut Caveats::of(summary).phrases());
+
+        caveats.append(&mut caveats_of_failures(summary, &judgement));
+        let has_passed = verdict != Verdict::Unknown
+            && judgement.with(judge::State::Failed).all(|claim| claim.source == Source::Strict);
         if has_passed {
-            caveats.extend([unanswered(summary), never_ended(summary)]);
-            let awaited = awaited(summary);
-            if !awaited.is_empty() {
-                caveats.push(format!("more runs are needed to see {} fail", listed(&awaited)));
-            }
-            caveats.extend(crate::text::untried_crash_points(summary));
-            caveats.append(&mut withheld(&judgement));
-            caveats.extend(open_promises(summary, &judgement, false));
-            caveats.extend(open_requirements(&[summary]));
+            caveats.append(&mut caveats_of_pass(summary, &judgement));
         }
         caveats.retain(|line| !line.is_empty());
         Headline { verdict, text, caveats }
@@ -120,31 +102,66 @@ pub fn headline(summary: &Summary) -> String {
     [vec![text], caveats].concat().join("; ")
 }
 
+/// What has failed or was not promised, as far as the sentence of the headline does not say it.
+fn caveats_of_failures(summary: &Summary, judgement: &Judgement) -> Vec<String> {
+    let mut caveats = Vec::new();
+    if summary.seeds.broken == 0 {
+        let missed =
+            Vec::from_iter(judgement.with(judge::State::Failed).map(|claim| named(&claim.name)));
+        caveats.extend((!missed.is_empty()).then(|| format!("not met: {}", listed(&missed))));
+    }
+    if meant(summary).is_empty() && summary.seeds.broken == 0 {
+        caveats.extend(summary.nothing_promised());
+    }
+
+    let required = with(summary, |tally| tally.unpromised > 0 && is_required(summary, tally));
+    if !required.is_empty() {
+        caveats.push(format!("{} failed (required)", join(&required)));
+    }
+
+    caveats.append(&mut known_failures(judgement));
+    caveats.append(&mut Caveats::of(summary).phrases());
+    caveats
+}
+
+/// What runs that have passed leave open. Some of the lines may be empty.
+fn caveats_of_pass(summary: &Summary, judgement: &Judgement) -> Vec<String> {
+    let mut caveats = vec![unanswered(summary), never_ended(summary)];
+
+    let awaited = awaited(summary);
+    if !awaited.is_empty() {
+        caveats.push(format!("more runs are needed to see {} fail", listed(&awaited)));
+    }
+
+    caveats.extend(crate::text::untried_crash_points(summary));
+    caveats.append(&mut withheld(judgement));
+    caveats.extend(open_promises(summary, judgement, false));
+    caveats.extend(open_requirements(&[summary]));
+    caveats
+}
+
+/// The sentence of a verdict, such as "all 100 runs kept every promise". The first arm that fits decides.
 fn result(summary: &Summary, judgement: &Judgement) -> String {
     let seeds = summary.seeds;
     let meant = meant(summary);
     let runs = |some| in_runs(some, seeds.run);
+
     match judgement.verdict {
         _ if seeds.run == 0 => "no run was completed".to_owned(),
-        _ if summary.broken.iter().any(|one| one.property == DETERMINISTIC) => {
+        _ if summary.broken.iter().any(|violation| violation.property == DETERMINISTIC) => {
             format!("not deterministic: two runs of a seed differ; {} failed", runs(seeds.broken))
         }
+
+        // If no run has failed, a requirement of the scenario has.
         Verdict::Broken if seeds.broken == 0 => missed(summary),
         Verdict::Broken => format!("{} failed{}", runs(seeds.broken), harm(summary)),
-        Verdict::Unknown if has_not_started(summary) => {
-            format!("in {}, a server, command or client did not work", runs(seeds.unknown))
-        }
-        Verdict::Unknown
-            if summary.open_claims.iter().any(|one| one.source == Source::Evidence) =>
-        {
-            format!("in {}, a check got no answer; the scenario may be wrong", runs(seeds.unknown))
-        }
-        Verdict::Unknown if summary.undecided.iter().all(|one| one.property != "no-panic") => {
-            format!("in {}, a checker reached its limit", runs(seeds.unknown))
-        }
-        Verdict::Unknown => format!("in {}, messages flooded the cluster", runs(seeds.unknown)),
+
+        Verdict::Unknown => format!("in {}, {}", runs(seeds.unknown), why_undecided(summary)),
+
+        // Nothing has failed unexpectedly. Say what limits this result.
         _ if !meant.is_empty() => {
-            let names: Vec<String> = meant.iter().map(|one| named(&one.text)).collect();
+            let names: Vec<String> =
+                meant.iter().map(|expectation| named(&expectation.text)).collect();
             format!("as expected, {} failed", listed(&names))
         }
         Verdict::NotJudged => format!("{} gave too little evidence", counted(seeds.run, "run")),
@@ -158,16 +175,33 @@ fn result(summary: &Summary, judgement: &Judgement) -> String {
             format!("{} kept the little that is promised", runs(seeds.held))
         }
         _ => {
-            let is_open = summary.properties.iter().any(|one| {
-                // One run is enough for these.
-                let is_met =
-                    one.held > 0 && one.rule.as_ref().is_some_and(|it| it.kind > RuleKind::Always);
-                one.promised && one.not_judged > 0 && !is_met && summary.applies(one)
-            });
-            let judged = if is_open { " that was judged" } else { "" };
+            let judged = if has_unjudged_promise(summary) { " that was judged" } else { "" };
             format!("{} kept every promise{judged}", runs(seeds.held))
         }
     }
+}
+
+/// Why some runs have no verdict.
+fn why_undecided(summary: &Summary) -> &'static str {
+    if has_not_started(summary) {
+        "a server, command or client did not work"
+    } else if summary.open_claims.iter().any(|claim| claim.source == Source::Evidence) {
+        "a check got no answer; the scenario may be wrong"
+    } else if summary.undecided.iter().all(|violation| violation.property != "no-panic") {
+        "a checker reached its limit"
+    } else {
+        "messages flooded the cluster"
+    }
+}
+
+/// Whether a promise had no verdict in some runs.
+fn has_unjudged_promise(summary: &Summary) -> bool {
+    summary.properties.iter().any(|tally| {
+        // One run is enough for these kinds of rules.
+        let is_met =
+            tally.held > 0 && tally.rule.as_ref().is_some_and(|rule| rule.kind > RuleKind::Always);
+        tally.promised && tally.not_judged > 0 && !is_met && summary.applies(tally)
+    })
 }
 
 /// A line for each known failure.
@@ -183,9 +217,11 @@ fn known_failures(judgement: &Judgement) -> Vec<String> {
 #[doc(hidden)]
 pub fn withheld(judgement: &Judgement) -> Vec<String> {
     const MOST: usize = 5;
-    let open = judgement.claims.iter().filter(|one| one.withholds() && one.name != Claim::PROMISES);
-    let mut lines =
-        Vec::from_iter(open.map(|one| format!("not judged: {} ({})", named(&one.name), one.why)));
+    let open =
+        judgement.claims.iter().filter(|claim| claim.withholds() && claim.name != Claim::PROMISES);
+    let mut lines = Vec::from_iter(
+        open.map(|claim| format!("not judged: {} ({})", named(&claim.name), claim.why)),
+    );
     if lines.len() > MOST {
         let more = format!("not judged: {} others", lines.len() + 1 - MOST);
         lines.splice(MOST - 1.., [more]);
@@ -202,16 +238,18 @@ pub(crate) fn named(property: &str) -> String {
 
 /// What the failures of real programs mean for their users.
 fn harm(summary: &Summary) -> String {
-    let own = summary.properties.iter().filter(|one| one.rule.is_some() && one.broken > 0);
-    let mut own = Vec::from_iter(
-        own.filter(|one| !is_meant(summary, &one.property)).map(|one| named(&one.property)),
-    );
+    // The user's own rules say it best, so name them first: ": a and b did not hold".
+    let is_broken =
+        |tally: &&PropertyTally| tally.broken > 0 && !is_meant(summary, &tally.property);
+    let (own, others): (Vec<_>, Vec<_>) =
+        summary.properties.iter().filter(is_broken).partition(|tally| tally.rule.is_some());
     if !own.is_empty() {
-        let others = summary.properties.iter().filter(|one| one.rule.is_none() && one.broken > 0);
-        let others = others.filter(|one| !is_meant(summary, &one.property));
-        own.extend(others.map(|one| one.property.clone()));
-        return format!(": {} did not hold", listed(&own));
+        let mut names = Vec::from_iter(own.iter().map(|tally| named(&tally.property)));
+        names.extend(others.iter().map(|tally| tally.property.clone()));
+        return format!(": {} did not hold", listed(&names));
     }
+
+    // Otherwise, describe the first of these properties that has failed.
     let lost = match summary.measure("lost-writes").map_or(0, |lost| lost.total) {
         0 => String::new(),
         1 => "1 acknowledged write was lost".to_owned(),
@@ -226,22 +264,23 @@ fn harm(summary: &Summary) -> String {
         ("writes-again", "the cluster took no write again"),
         ("final-reads", "the data could not be read again"),
     ];
-    let found = harms.iter().filter(|(_, text)| !text.is_empty()).find_map(|(name, text)| {
-        let tally =
-            summary.properties.iter().find(|one| one.property == *name && one.broken > 0)?;
-        Some(match tally.broken < summary.seeds.broken {
-            true => format!("; in {} of them, {text}", tally.broken),
-            false => format!(": {text}"),
-        })
-    });
-    found.unwrap_or_default()
+    for (name, text) in harms.iter().filter(|(_, text)| !text.is_empty()) {
+        let has_failed = |tally: &&PropertyTally| tally.property == *name && tally.broken > 0;
+        if let Some(tally) = summary.properties.iter().find(has_failed) {
+            return match tally.broken < summary.seeds.broken {
+                true => format!("; in {} of them, {text}", tally.broken),
+                false => format!(": {text}"),
+            };
+        }
+    }
+    String::new()
 }
 
 /// The operations that a program did not answer although no fault can explain it.
 fn unanswered(summary: &Summary) -> String {
     let has_faults = summary.fired.iter().any(|fired| fired.times > 0);
-    match summary.measure("unanswered").filter(|one| one.total > 0 && !has_faults) {
-        Some(one) => format!("{} got no answer", counted(one.total, "operation")),
+    match summary.measure("unanswered").filter(|measure| measure.total > 0 && !has_faults) {
+        Some(measure) => format!("{} got no answer", counted(measure.total, "operation")),
         None => String::new(),
     }
 }
@@ -249,33 +288,42 @@ fn unanswered(summary: &Summary) -> String {
 /// The limits for all runs together, if fewer seeds have run than the scenario has.
 pub(crate) fn open_requirements(summaries: &[&Summary]) -> Option<String> {
     let mut open = Vec::<&Expectation>::new();
-    for one in summaries.iter().flat_map(|summary| &summary.expectations) {
-        if ["all", "between"].contains(&&*one.scope)
-            && one.needs.is_some()
-            && open.iter().all(|it| it.text != one.text)
+    for expectation in summaries.iter().flat_map(|summary| &summary.expectations) {
+        if ["all", "between"].contains(&&*expectation.scope)
+            && expectation.needs.is_some()
+            && open.iter().all(|known| known.text != expectation.text)
         {
-            open.push(one);
+            open.push(expectation);
         }
     }
-    let runs = counted(open.iter().filter_map(|one| one.needs).min()?, "run");
-    let what = match open[..] {
-        [one] => format!("`{}` is", one.text),
+
+    let runs = counted(open.iter().filter_map(|expectation| expectation.needs).min()?, "run");
+    let subject = match open[..] {
+        [expectation] => format!("`{}` is", expectation.text),
         _ => format!("{} requirements are", open.len()),
     };
-    Some(format!("{what} not judged in fewer than {runs}"))
+    Some(format!("{subject} not judged in fewer than {runs}"))
 }
 
 /// The properties that are meant to fail, and have not failed in fewer runs than the scenario asks for.
 fn awaited(summary: &Summary) -> Vec<String> {
-    let open = summary.expectations.iter().filter(|one| one.scope == "breaks" && one.met.is_none());
-    open.map(|one| named(&one.text)).collect()
+    let open = summary
+        .expectations
+        .iter()
+        .filter(|expectation| expectation.scope == "breaks" && expectation.met.is_none());
+    open.map(|expectation| named(&expectation.text)).collect()
 }
 
 /// The protocol's own waits, if most of them never ended.
 fn never_ended(summary: &Summary) -> String {
-    let own = summary.own_measures.iter().filter_map(|one| summary.measure(one.measure.name));
-    let open = own.filter(|one| one.never_ended.is_some_and(|waits| 2 * waits.count > one.samples));
-    let names: Vec<String> = open.map(|one| one.name.clone()).collect();
+    let own = summary
+        .own_measures
+        .iter()
+        .filter_map(|own_measure| summary.measure(own_measure.measure.name));
+    let open = own.filter(|measure| {
+        measure.never_ended.is_some_and(|waits| 2 * waits.count > measure.samples)
+    });
+    let names: Vec<String> = open.map(|measure| measure.name.clone()).collect();
     if names.is_empty() { String::new() } else { format!("{} never ended", listed(&names)) }
 }
 
@@ -286,21 +334,28 @@ pub(crate) fn not_judged(summary: &Summary) -> Option<String> {
 
 fn open_promises(summary: &Summary, judgement: &Judgement, with_others: bool) -> Option<String> {
     let mut open = never_judged(summary, judgement);
-    open.retain(|one| with_others || !one.withholds());
-    let mut names: Vec<String> = open.iter().map(|one| named(&one.name)).collect();
+    open.retain(|claim| with_others || !claim.withholds());
+    let mut names: Vec<String> = open.iter().map(|claim| named(&claim.name)).collect();
     *names.first_mut()? += &format!(" ({})", open.first()?.why);
     Some(format!("not judged: {}", listed(&names)))
 }
 
 fn never_judged<'a>(summary: &Summary, judgement: &'a Judgement) -> Vec<&'a Claim> {
     let mut open = Vec::from_iter(judgement.with(judge::State::Open));
-    open.retain(|one| {
-        summary.seeds.run > 0 && (one.source, &*one.name) != (Source::Runs, Claim::PROMISES)
+    open.retain(|claim| {
+        summary.seeds.run > 0 && (claim.source, &*claim.name) != (Source::Runs, Claim::PROMISES)
     });
-    open.compact_sort_by_key(|one| {
-        let is_internal =
-            summary.properties.iter().any(|it| it.is_internal && it.property == one.name);
-        (!one.withholds(), one.name != "mutual-exclusion", !is_general(&one.name), is_internal)
+    open.compact_sort_by_key(|claim| {
+        let is_internal = summary
+            .properties
+            .iter()
+            .any(|tally| tally.is_internal && tally.property == claim.name);
+        (
+            !claim.withholds(),
+            claim.name != "mutual-exclusion",
+            !is_general(&claim.name),
+            is_internal,
+        )
     });
     open
 }
@@ -310,35 +365,42 @@ pub fn caveats(outcome: &Outcome) -> String {
     caveats_under(outcome, &outcome.judgement())
 }
 
-/// The same for a run whose scenario has this judgement.
+/// The caveats of one run whose scenario has this judgement, separated by semicolons.
 #[doc(hidden)]
 pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
-    let with = |is_it: fn(&&Finding) -> bool| -> Vec<String> {
-        outcome.findings.iter().filter(is_it).map(|one| named(&one.property)).collect()
+    let with = |is_wanted: fn(&&Finding) -> bool| -> Vec<String> {
+        outcome.findings.iter().filter(is_wanted).map(|finding| named(&finding.property)).collect()
     };
-    let mut unpromised = with(|one| one.verdict == Verdict::Broken && !one.promised);
-    unpromised
-        .retain(|name| judgement.with(judge::State::Failed).all(|one| named(&one.name) != *name));
-    let unserved = (outcome.open_waits.contains_key("recovery")
-        && outcome.small.as_ref().is_none_or(|run| run.operations.is_empty()))
-    .into();
+
+    // A property that failed without a promise is a caveat, unless it already counts as a failure.
+    let mut unpromised = with(|finding| finding.verdict == Verdict::Broken && !finding.promised);
+    unpromised.retain(|name| {
+        judgement.with(judge::State::Failed).all(|claim| named(&claim.name) != *name)
+    });
+    let is_unserved = outcome.open_waits.contains_key("recovery")
+        && outcome.small.as_ref().is_none_or(|run| run.operations.is_empty());
     let mut parts = Caveats {
         runs: 1,
-        unserved,
+        unserved: is_unserved.into(),
         why: outcome.why_unserved().unwrap_or_default(),
         unpromised,
         is_real_time: outcome.is_real_time,
     }
     .phrases();
-    if !outcome.findings.is_empty() && outcome.findings.iter().all(|one| !one.promised) {
-        let kinds: VecSet<_> = tree(outcome.findings.iter().flat_map(|one| &one.beyond).copied());
+
+    // If nothing at all is promised, that comes first.
+    if !outcome.findings.is_empty() && outcome.findings.iter().all(|finding| !finding.promised) {
+        let kinds: VecSet<_> =
+            tree(outcome.findings.iter().flat_map(|finding| &finding.beyond).copied());
         let kinds: Vec<String> = kinds.iter().map(|kind| format!("`{kind}`")).collect();
         parts.insert(0, format!("nothing is promised under {}", join(&kinds)));
     }
+
+    // What was not judged comes last. The claims that withhold the verdict have lines of their own.
     parts.append(&mut withheld(judgement));
-    let mut open = with(|one| one.verdict == Verdict::NotJudged && one.promised);
+    let mut open = with(|finding| finding.verdict == Verdict::NotJudged && finding.promised);
     open.retain(|name| {
-        judgement.claims.iter().any(|one| named(&one.name) == *name && !one.withholds())
+        judgement.claims.iter().any(|claim| named(&claim.name) == *name && !claim.withholds())
     });
     parts.extend((!open.is_empty()).then(|| format!("not judged: {}", listed(&open))));
     parts.join("; ")
@@ -348,30 +410,34 @@ pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
 pub(crate) fn standing(summary: &Summary) -> Standing {
     let seeds = summary.seeds;
     let unserved = unserved(summary);
-    let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
+    let failed = summary.properties.iter().map(|tally| Runs::of(summary, tally));
     let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
     let judgement = summary.judgement();
-    let open = Vec::from_iter(never_judged(summary, &judgement).iter().map(|one| one.name.clone()));
-    let (state, seeds, properties) = match () {
-        () if seeds.broken > 0 => (
-            State::Broken,
-            seeds.broken,
-            with(summary, |one| one.broken > 0 || one.unpromised > 0 && is_required(summary, one)),
-        ),
-        () if judgement.verdict == Verdict::Broken => {
-            let missed = summary.expectations.iter().filter(|one| one.met == Some(false));
-            (State::Missed, seeds.run, missed.map(|one| one.text.clone()).collect())
-        }
-        () if failed > 0 => {
-            (State::Failed, failed, with(summary, |one| one.unpromised + one.broken > 0))
-        }
-        () if unserved > 0 => (State::Unserved, unserved, Vec::new()),
-        () if seeds.unknown > 0 => {
-            (State::Unknown, seeds.unknown, with(summary, |one| one.unknown > 0))
-        }
-        () if seeds.run == 0 || !open.is_empty() => (State::NotJudged, seeds.run, open),
-        () if judgement.verdict == Verdict::NotJudged => (State::NotJudged, seeds.run, Vec::new()),
-        () => (State::Passed, 0, Vec::new()),
+    let open =
+        Vec::from_iter(never_judged(summary, &judgement).iter().map(|claim| claim.name.clone()));
+
+    // The states are ordered from the worst to the best.
+    let (state, seeds, properties) = if seeds.broken > 0 {
+        let is_broken = |tally: &PropertyTally| {
+            tally.broken > 0 || tally.unpromised > 0 && is_required(summary, tally)
+        };
+        (State::Broken, seeds.broken, with(summary, is_broken))
+    } else if judgement.verdict == Verdict::Broken {
+        // No run has failed, so a requirement was missed.
+        let missed =
+            summary.expectations.iter().filter(|expectation| expectation.met == Some(false));
+        (State::Missed, seeds.run, missed.map(|expectation| expectation.text.clone()).collect())
+    } else if failed > 0 {
+        // Only what was not promised has failed.
+        (State::Failed, failed, with(summary, |tally| tally.unpromised + tally.broken > 0))
+    } else if unserved > 0 {
+        (State::Unserved, unserved, Vec::new())
+    } else if seeds.unknown > 0 {
+        (State::Unknown, seeds.unknown, with(summary, |tally| tally.unknown > 0))
+    } else if seeds.run == 0 || !open.is_empty() || judgement.verdict == Verdict::NotJudged {
+        (State::NotJudged, seeds.run, open)
+    } else {
+        (State::Passed, 0, Vec::new())
     };
     Standing { state, seeds, properties, headline: headline(summary) }
 }
@@ -389,11 +455,11 @@ struct Caveats {
 
 impl Caveats {
     fn of(summary: &Summary) -> Caveats {
-        let unpromised = with(summary, |one| {
-            one.unpromised > 0
-                && one.broken == 0
-                && !is_meant(summary, &one.property)
-                && !is_required(summary, one)
+        let unpromised = with(summary, |tally| {
+            tally.unpromised > 0
+                && tally.broken == 0
+                && !is_meant(summary, &tally.property)
+                && !is_required(summary, tally)
         });
         Caveats {
             runs: summary.seeds.run,
@@ -432,10 +498,11 @@ fn is_required(summary: &Summary, tally: &PropertyTally) -> bool {
 }
 
 /// The names of such properties. Those that failed most often are first.
-fn with(summary: &Summary, is_it: impl Fn(&PropertyTally) -> bool) -> Vec<String> {
-    let mut all: Vec<&PropertyTally> = summary.properties.iter().filter(|one| is_it(one)).collect();
-    all.compact_sort_by_key(|one| Reverse(one.broken.saturating_add(one.unpromised)));
-    all.into_iter().map(|one| one.property.clone()).collect()
+fn with(summary: &Summary, is_wanted: impl Fn(&PropertyTally) -> bool) -> Vec<String> {
+    let mut all: Vec<&PropertyTally> =
+        summary.properties.iter().filter(|tally| is_wanted(tally)).collect();
+    all.compact_sort_by_key(|tally| Reverse(tally.broken.saturating_add(tally.unpromised)));
+    all.into_iter().map(|tally| tally.property.clone()).collect()
 }
 
 /// A few names, and the number of the others.
@@ -447,8 +514,13 @@ pub(crate) fn listed(names: &[String]) -> String {
 }
 
 pub(crate) fn missed(summary: &Summary) -> String {
-    let mut missed = summary.expectations.iter().filter(|one| one.met == Some(false));
-    let whose = if missed.all(|one| one.scope == "strict") { "--strict" } else { "the scenario" };
+    let mut missed =
+        summary.expectations.iter().filter(|expectation| expectation.met == Some(false));
+    let whose = if missed.all(|expectation| expectation.scope == "strict") {
+        "--strict"
+    } else {
+        "the scenario"
+    };
     format!("a requirement of {whose} was not met")
 }
 
@@ -464,7 +536,7 @@ fn requests(summary: &Summary) -> String {
             }
             None => String::new(),
         },
-        0 if summary.properties.iter().any(|one| one.rule.is_some()) => String::new(),
+        0 if summary.properties.iter().any(|tally| tally.rule.is_some()) => String::new(),
         0 if summary.seeds.broken > 0 => String::new(),
         0 => ", without clients".to_owned(),
         _ => ", but the clients sent no requests".to_owned(),
@@ -508,5 +580,7 @@ fn bugs(summary: &Summary, planted: &[String]) -> String {
 /// The expectations that a property fails, as far as it did.
 pub(crate) fn meant(summary: &Summary) -> Vec<&Expectation> {
     let expectations = summary.expectations.iter();
-    expectations.filter(|one| one.scope == "breaks" && one.met == Some(true)).collect()
+    expectations
+        .filter(|expectation| expectation.scope == "breaks" && expectation.met == Some(true))
+        .collect()
 }

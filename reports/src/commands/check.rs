@@ -33,30 +33,38 @@ pub fn text(checked: &Checked, colour: Colour, columns: usize) -> String {
     };
     let file = colour.paint(NAME, file);
     let verdict = colour.paint(style, word(*verdict));
+
+    // The body starts with the size of the history and the reason for the verdict.
     let mut lines = vec![colour.paint(DIM, &size(checked))];
     let wrapped = |text: &str| wrap(&cut(text, 1_000), columns.saturating_sub(2));
     lines.extend(why.lines().flat_map(wrapped));
+
+    // The reason covers only the first anomaly.
     if let [_, others @ ..] = checked.anomalies.as_slice()
         && !others.is_empty()
     {
         lines.push(format!("Other anomalies: {}", others.join(", ")));
     }
+
     if !conflict.is_empty() {
         lines.push(format!("Conflict ({}):", counted(conflict.len() as u64, "operation")));
         lines.extend(listed(conflict, conflict.len()));
     }
+
     if !order.is_empty() {
         let length = counted(order.len() as u64, "operation");
         lines.push(format!("Longest order that works ({length}):"));
         lines.extend(listed(order_end, order.len()));
     }
+
     lines.extend(remarks(checked).iter().flat_map(|remark| wrapped(remark)));
     format!("{file}: {verdict} ({model}, {level})\n  {}\n", lines.join("\n  "))
 }
 
 /// The last line of a report on several histories.
 pub fn sum(all: &[Checked], unread: usize) -> String {
-    let with = |verdict| (word(verdict), all.iter().filter(|one| one.verdict == verdict).count());
+    let with =
+        |verdict| (word(verdict), all.iter().filter(|history| history.verdict == verdict).count());
     let parts = [Verdict::Holds, Verdict::Broken, Verdict::Unknown, Verdict::NotJudged].map(with);
     let parts = parts.into_iter().chain([("refused", unread)]).filter(|(_, n)| *n > 0);
     let parts: Vec<String> = parts.map(|(word, n)| format!("{word}: {n}")).collect();
@@ -77,50 +85,55 @@ fn size(checked: &Checked) -> String {
 
 /// The figures, the notes, and the comparison with the stored verdict.
 fn remarks(checked: &Checked) -> Vec<String> {
-    let figures = checked.figures.iter().map(|Figure { name, value, unit }| {
+    let mut lines = Vec::new();
+    let figures = Vec::from_iter(checked.figures.iter().map(|Figure { name, value, unit }| {
         match unit == Unit::Time.name() {
             true => format!("{name} {}", brief(Span(*value))),
             false => format!("{name} {}", count(*value)),
         }
-    });
-    let figures =
-        Some(figures.collect::<Vec<_>>().join(", ")).filter(|figures| !figures.is_empty());
-    let notes = checked.notes.iter().map(|note| match note.count {
+    }));
+    if !figures.is_empty() {
+        lines.push(format!("Figures: {}", figures.join(", ")));
+    }
+
+    // A note without a line is about the whole file.
+    lines.extend(checked.notes.iter().map(|note| match note.count {
         _ if note.first_line == 0 => format!("Note: {}", note.what),
         1 => format!("Note: {} (line {})", note.what, note.first_line),
         n => format!("Note: {} ({} times, from line {})", note.what, count(n), note.first_line),
-    });
-    let compared = checked.recorded_verdict.map(|theirs| match theirs == checked.verdict {
-        true => format!("results.edn agrees: {}", word(theirs)),
-        false => format!(
-            "results.edn differs: {}. Compare the model, the level and the initial value with \
-             those of the test.",
-            word(theirs)
-        ),
-    });
-    figures
-        .map(|figures| format!("Figures: {figures}"))
-        .into_iter()
-        .chain(notes)
-        .chain(compared)
-        .collect()
+    }));
+
+    // Jepsen may have stored its own verdict beside the history.
+    if let Some(theirs) = checked.recorded_verdict {
+        lines.push(match theirs == checked.verdict {
+            true => format!("results.edn agrees: {}", word(theirs)),
+            false => format!(
+                "results.edn differs: {}. Compare the model, the level and the initial value with \
+                 those of the test.",
+                word(theirs)
+            ),
+        });
+    }
+    lines
 }
 
 /// A table of the last operations of a list with `all` operations.
 fn listed(operations: &[Cited], all: usize) -> Vec<String> {
     let shown = &operations[operations.len().saturating_sub(LISTED)..];
-    let place = |one: &Cited| match (&one.file, one.end_line) {
-        (Some(file), _) => format!("{file}:{}", one.line),
-        (None, Some(end)) => format!("lines {}, {end}", one.line),
-        (None, None) => format!("line {}", one.line),
+    let place = |operation: &Cited| match (&operation.file, operation.end_line) {
+        (Some(file), _) => format!("{file}:{}", operation.line),
+        (None, Some(end)) => format!("lines {}, {end}", operation.line),
+        (None, None) => format!("line {}", operation.line),
     };
-    let places = shown.iter().map(|one| width(&place(one))).max().unwrap_or(0);
-    let clients = shown.iter().map(|one| width(&one.client).min(40)).max().unwrap_or(0);
-    let rows = shown.iter().map(|one| {
-        let place = place(one);
-        let client = &one.client;
-        cut(&format!("  {place:places$}  client {client:clients$}  {}", one.text), 240)
+
+    let places = shown.iter().map(|operation| width(&place(operation))).max().unwrap_or(0);
+    let clients = shown.iter().map(|operation| width(&operation.client).min(40)).max().unwrap_or(0);
+    let rows = shown.iter().map(|operation| {
+        let place = place(operation);
+        let client = &operation.client;
+        cut(&format!("  {place:places$}  client {client:clients$}  {}", operation.text), 240)
     });
+
     let earlier = all.saturating_sub(shown.len()) as u64;
     let earlier = (earlier > 0).then(|| format!("  … {} earlier", count(earlier)));
     earlier.into_iter().chain(rows).collect()

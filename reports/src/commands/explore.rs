@@ -12,81 +12,99 @@ use results::summary::Expectation;
 pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> String {
     let layout = layout.into();
     let mut out = verdict(word(result.verdict), &result.scenario, &headline(result), layout);
-    let bounds = result
-        .witnesses
-        .first()
-        .filter(|_| result.violation.is_some())
-        .map_or(result.bounds, |one| one.bounds);
+
+    // A violation is reported with the bounds under which the search found it.
+    let bounds = match result.witnesses.first() {
+        Some(witness) if result.violation.is_some() => witness.bounds,
+        _ => result.bounds,
+    };
     let bounds = format!("Bounds: {}, {bounds}.", counted(result.nodes.into(), "node"));
-    let planted = (!result.bugs.is_empty()).then(|| format!("Planted: {}.", join(&result.bugs)));
-    let above =
-        [result.title.clone(), bounds].into_iter().chain(result.assumptions.first().cloned());
-    above
-        .chain(planted)
-        .chain(limits(result))
-        .chain(samples(result))
-        .for_each(|line| lines(&mut out, &line, layout));
+
+    // The lines below the verdict say what was searched, and what limits the result.
+    let mut intro = vec![result.title.clone(), bounds];
+    intro.extend(result.assumptions.first().cloned());
+    if !result.bugs.is_empty() {
+        intro.push(format!("Planted: {}.", join(&result.bugs)));
+    }
+    intro.extend(limits(result));
+    intro.extend(samples(result));
+    for line in &intro {
+        lines(&mut out, line, layout);
+    }
     if result.verdict == Verdict::NotJudged {
         lines(&mut out, USE_STRICT, layout);
     }
+
     if !story.is_empty() {
         out += &format!("\n{}\n", story.trim_end());
     }
+
+    // The details follow in paragraphs. Only a search without a violation lists what it has checked.
     let checked = if result.violation.is_some() { Vec::new() } else { checked(result) };
     for part in [covered(result), checked, cluster(result)].iter().filter(|part| !part.is_empty()) {
         out.push('\n');
-        part.iter()
-            .for_each(|line| out += &format!("{}\n", fill(line, layout.width, 2).trim_end()));
+        for line in part {
+            out += &format!("{}\n", fill(line, layout.width, 2).trim_end());
+        }
     }
     out
 }
 
-/// One short sentence. It has the most important limit.
+/// The result of a search in one short sentence, with its most important limit.
 pub(crate) fn headline(result: &Exploration) -> String {
     let all =
         format!("all {}", counted(result.stages.last().map_or(0, |last| last.states), "state"));
-    let missed = result.summary.expectations.iter().find(|one| one.met == Some(false));
+    let missed =
+        result.summary.expectations.iter().find(|expectation| expectation.met == Some(false));
+
+    // Bad news is the whole headline, so those arms return at once. Good news may get a limit below.
     let text = match (result.witnesses.first(), missed, &result.stopped) {
-        (Some(one), ..) if one.shows == Shows::Violation => return shown(one),
-        (_, Some(one), _) if one.scope == "reach" => {
-            return format!("`{}` happens in none of {all}", one.text);
+        (Some(witness), ..) if witness.shows == Shows::Violation => return shown(witness),
+        (_, Some(expectation), _) if expectation.scope == "reach" => {
+            return format!("`{}` happens in none of {all}", expectation.text);
         }
         (_, Some(_), _) => return crate::verdict::missed(&result.summary),
         (.., Some(why)) => return format!("no violation so far, but {why}"),
-        (Some(one), ..) if one.shows == Shows::Expected => format!("as expected, {}", shown(one)),
-        (Some(one), ..) if one.shows == Shows::Unpromised => {
-            return format!("{} (not promised)", shown(one));
+        (Some(witness), ..) if witness.shows == Shows::Expected => {
+            format!("as expected, {}", shown(witness))
         }
-        (Some(one), ..) => format!("no violation in {all}, and {}", shown(one)),
+        (Some(witness), ..) if witness.shows == Shows::Unpromised => {
+            return format!("{} (not promised)", shown(witness));
+        }
+        (Some(witness), ..) => format!("no violation in {all}, and {}", shown(witness)),
         _ if result.is_empty() => format!("nothing but no-panic could be checked in {all}"),
         _ => format!("no violation in {all}"),
     };
-    let is_open = |one: &&Expectation| one.scope == "holds" && one.met.is_none();
-    let open = Vec::from_iter(
-        result.summary.expectations.iter().filter(is_open).map(|one| one.text.clone()),
-    );
-    let buts = [
+
+    // Add the first limit that applies: "no violation in all 90 states, but the bound on crashes had no effect".
+    let mut open = Vec::new();
+    for expectation in &result.summary.expectations {
+        if expectation.scope == "holds" && expectation.met.is_none() {
+            open.push(expectation.text.clone());
+        }
+    }
+    let limits = [
         (&result.fails_beyond, "", " failed beyond the bounds"),
         (&result.untried, "the search did not try ", ""),
         (&open, "the search did not check ", ""),
         (&result.idle_bounds, "the bound on ", " had no effect"),
         (&result.idle_bugs, "", " never acted"),
     ];
-    match buts.iter().find(|(names, ..)| !names.is_empty()) {
+    match limits.iter().find(|(names, ..)| !names.is_empty()) {
         Some((names, before, after)) => format!("{text}, but {before}{}{after}", listed(names)),
         None => text,
     }
 }
 
-fn shown(one: &Witness) -> String {
-    let when = match one.events {
+fn shown(witness: &Witness) -> String {
+    let when = match witness.events {
         0 => "from the start".to_owned(),
         events => format!("after {}", counted(events.into(), "event")),
     };
-    match one.shows {
-        Shows::Reached => format!("`{}` can happen {when}", one.name),
-        _ if one.is_dead_end => format!("{} fails: the cluster is stuck {when}", one.name),
-        _ => format!("{} fails {when}", one.name),
+    match witness.shows {
+        Shows::Reached => format!("`{}` can happen {when}", witness.name),
+        _ if witness.is_dead_end => format!("{} fails: the cluster is stuck {when}", witness.name),
+        _ => format!("{} fails {when}", witness.name),
     }
 }
 
@@ -94,20 +112,22 @@ fn shown(one: &Witness) -> String {
 #[doc(hidden)]
 pub fn limits(result: &Exploration) -> Vec<String> {
     let mut all = Vec::new();
-    for one in result
-        .summary
-        .expectations
-        .iter()
-        .filter(|one| one.met != Some(true) && result.violation.is_none())
-    {
-        let word = if one.met.is_none() { "Not checked" } else { "Not met" };
-        all.push(format!("{word}: {} `{}` ({}).", one.scope, one.text, one.measured));
+
+    // The expectations matter only if the search has found no violation.
+    for expectation in &result.summary.expectations {
+        if expectation.met != Some(true) && result.violation.is_none() {
+            let Expectation { scope, text, measured, .. } = expectation;
+            let word = if expectation.met.is_none() { "Not checked" } else { "Not met" };
+            all.push(format!("{word}: {scope} `{text}` ({measured})."));
+        }
     }
-    let with = |shows| {
-        Vec::from_iter(
-            result.witnesses.iter().filter(|one| one.shows == shows).map(|one| one.name.clone()),
-        )
+
+    let witnesses_of = |shows| {
+        let witnesses = result.witnesses.iter().filter(|witness| witness.shows == shows);
+        Vec::from_iter(witnesses.map(|witness| witness.name.clone()))
     };
+
+    // For two bounds, the usual reason why they have no effect is known.
     let idle = Vec::from_iter(result.idle_bounds.iter().map(|name| match name.as_str() {
         "duplicates" => {
             format!("{name} (ordered links have none; try `--set explore.ordered=false`)")
@@ -115,15 +135,20 @@ pub fn limits(result: &Exploration) -> Vec<String> {
         "operations" => format!("{name} (no node took a request; try more timeouts)"),
         _ => name.clone(),
     }));
-    for (what, names) in [
-        ("Also violated", with(Shows::Violation).get(1..).unwrap_or_default()),
-        ("Failed, but not promised here", &with(Shows::Unpromised)),
+
+    // Each list of names becomes one line, such as "Bounds without an effect: crashes."
+    for (label, names) in [
+        ("Also violated", witnesses_of(Shows::Violation).get(1..).unwrap_or_default()),
+        ("Failed, but not promised here", &witnesses_of(Shows::Unpromised)),
         ("Failed on the way to a goal; raise the bounds to see how", &result.fails_beyond),
         ("Faults of the scenario that only `run` tries", &result.untried),
         ("Bounds without an effect", &idle),
     ] {
-        all.extend((!names.is_empty()).then(|| format!("{what}: {}.", join(names))));
+        if !names.is_empty() {
+            all.push(format!("{label}: {}.", join(names)));
+        }
     }
+
     all.extend(
         crate::text::without_effect(&result.summary).iter().map(|text| format!("Warning: {text}.")),
     );
@@ -146,10 +171,15 @@ fn covered(result: &Exploration) -> Vec<String> {
     else {
         return Vec::new();
     };
-    let is_largest =
-        |one: &&Stage| earlier.iter().filter(|other| other.bounds.include(one.bounds)).count() == 1;
-    let complete =
-        |one: &Stage| format!("Complete: {} with {}.", counted(one.states, "state"), one.bounds);
+
+    // List a complete stage only if no other complete stage includes its bounds.
+    let is_largest = |stage: &&Stage| {
+        earlier.iter().filter(|other| other.bounds.include(stage.bounds)).count() == 1
+    };
+    let complete = |stage: &Stage| {
+        format!("Complete: {} with {}.", counted(stage.states, "state"), stage.bounds)
+    };
+
     let events = counted(last.depth.into(), "event");
     let states = counted(last.states, "state");
     let partly = format!("Only up to {events}: {states} with {}.", last.bounds);
@@ -161,6 +191,7 @@ fn covered(result: &Exploration) -> Vec<String> {
     earlier.iter().filter(is_largest).map(complete).chain([partly, fewer]).collect()
 }
 
+/// The lines that say how thoroughly the search has checked each property.
 fn checked(result: &Exploration) -> Vec<String> {
     let mut lines = Vec::new();
     if !result.checked.is_empty() {
@@ -173,6 +204,8 @@ fn checked(result: &Exploration) -> Vec<String> {
             join(&result.sampled)
         ));
     }
+
+    // A goal is checked by runs that continue from the states of the search.
     if !result.goals.is_empty() {
         let ran_out = match result.ran_out {
             0 => String::new(),
@@ -187,6 +220,8 @@ fn checked(result: &Exploration) -> Vec<String> {
             "No dead end for {goals}: a run without bounds continued from {states}.{ran_out}"
         ));
     }
+
+    // Properties that were skipped for the same reason share a line.
     for (place, (_, why)) in result.unchecked.iter().enumerate() {
         if result.unchecked[..place].iter().all(|(_, earlier)| earlier != why) {
             let names = result

@@ -56,16 +56,33 @@ pub fn text(matrix: &Matrix, all: bool, layout: impl Into<Layout>) -> String {
         colour.paint(NAME, "Which protocol tolerates which faults")
     );
     out += &grid(matrix, layout);
+
+    // Below the grid, each protocol has a line with its setting and the number of its broken promises.
     for row in &matrix.rows {
-        let kept = row.cells.iter().filter(|cell| !cell.kept && cell.state != State::None).count();
-        let kept = match kept {
+        let broken =
+            row.cells.iter().filter(|cell| !cell.kept && cell.state != State::None).count();
+        let broken = match broken {
             0 => String::new(),
             n => colour
                 .paint(BAD, &format!("  broke a promise in {}", words::counted(n as u64, "cell"))),
         };
-        let _ = writeln!(out, "  {}: {}{kept}", row.protocol, row.setting);
+        let _ = writeln!(out, "  {}: {}{broken}", row.protocol, row.setting);
     }
+
     out.push('\n');
+    out += &legend(matrix);
+
+    let examples = examples(matrix, all, layout);
+    if !examples.is_empty() {
+        let _ = write!(out, "\n{examples}");
+    }
+    out.push_str(&not_judged(matrix, layout));
+    out
+}
+
+/// Explains the signs that occur in the grid.
+fn legend(matrix: &Matrix) -> String {
+    let mut out = String::new();
     for state in [State::Live, State::Blocked, State::Unsafe, State::Undecided, State::None] {
         let (sign, about) = sign(state);
         let is_there =
@@ -74,6 +91,7 @@ pub fn text(matrix: &Matrix, all: bool, layout: impl Into<Layout>) -> String {
             let _ = writeln!(out, "  {sign:<3}  {about}");
         }
     }
+
     let notes = [
         ("( )", "the protocol does not promise both safety and service under these faults"),
         ("!", "a promise was broken"),
@@ -81,28 +99,27 @@ pub fn text(matrix: &Matrix, all: bool, layout: impl Into<Layout>) -> String {
     for (sign, about) in notes {
         let _ = writeln!(out, "  {sign:<3}  {about}");
     }
-    let shown = |row: &Row, class: &FaultClass, cell: &Cell| {
-        let is_wanted = all || (!cell.kept && cell.state != State::None);
-        let SeedViolation { property, why, replay, .. } =
-            cell.shown.as_ref().filter(|_| is_wanted)?;
-        let (sign, _) = sign(cell.state);
-        let where_ = format!("{sign} {} under {}", row.protocol, class.name);
-        let lines = words::wrap(&format!("{where_}: {property}: {why}"), layout.width - 6);
-        Some(format!("  {}\n      {replay}\n", lines.join("\n      ")))
-    };
-    let lines = matrix.rows.iter().flat_map(|row| {
-        let each = matrix.faults.iter().zip(&row.cells);
-        each.filter_map(move |(class, cell)| shown(row, class, cell))
-    });
-    let lines: String = lines.collect();
-    if !lines.is_empty() {
-        let _ = write!(out, "\n{lines}");
-    }
-    out.push_str(&not_judged(matrix, layout));
     out
 }
 
-/// One cluster of real programs has room for words instead of signs.
+/// A failed run and its replay command for each broken promise. With `all`, every cell that has such a run is listed.
+fn examples(matrix: &Matrix, all: bool, layout: Layout) -> String {
+    let mut out = String::new();
+    for row in &matrix.rows {
+        for (class, cell) in matrix.faults.iter().zip(&row.cells) {
+            let is_wanted = all || (!cell.kept && cell.state != State::None);
+            if is_wanted && let Some(SeedViolation { property, why, replay, .. }) = &cell.shown {
+                let (sign, _) = sign(cell.state);
+                let place = format!("{sign} {} under {}", row.protocol, class.name);
+                let lines = words::wrap(&format!("{place}: {property}: {why}"), layout.width - 6);
+                let _ = writeln!(out, "  {}\n      {replay}", lines.join("\n      "));
+            }
+        }
+    }
+    out
+}
+
+/// The matrix of one cluster of real programs. It has a single column, so there is room for words instead of signs.
 fn of_servers(matrix: &Matrix, row: &Row, layout: Layout) -> String {
     let title = layout.colour.paint(NAME, "What your code survives");
     let seeds = words::counted(matrix.seeds.1 - matrix.seeds.0, "seed");
@@ -121,6 +138,8 @@ fn of_servers(matrix: &Matrix, row: &Row, layout: Layout) -> String {
             State::Undecided => (WARN, "not judged"),
         };
 
+        // The row names the property that failed or was not judged. The reason goes below the table, unless the failure
+        // is allowed under these faults.
         let mut remark = String::new();
         let mut detail = |text: &str| {
             let lines = words::wrap(&format!("{}: {text}", class.name), layout.width - 4);
@@ -141,6 +160,7 @@ fn of_servers(matrix: &Matrix, row: &Row, layout: Layout) -> String {
             detail(why);
         }
 
+        // Pad the word by hand, because the codes of its colour have no width.
         let gap = pad("", 12 - word.len());
         let line =
             format!("{}{}{gap}{remark}", pad(&class.name, left), layout.colour.paint(style, word));
@@ -176,14 +196,14 @@ fn not_judged(matrix: &Matrix, layout: Layout) -> String {
         let each = matrix.faults.iter().zip(&row.cells);
         each.filter_map(move |(class, cell)| Some((row, class, cell.not_judged.as_ref()?)))
     });
-    let told = cells.map(|(row, class, (property, why))| {
+    let notes = cells.map(|(row, class, (property, why))| {
         let text =
             format!("{} under {}: {property} was not judged: {why}", row.protocol, class.name);
         let lines = words::wrap(&text, layout.width - 6);
         format!("  {}\n", lines.join("\n      "))
     });
-    let told: String = told.collect();
-    if told.is_empty() { told } else { format!("\n{told}") }
+    let notes: String = notes.collect();
+    if notes.is_empty() { notes } else { format!("\n{notes}") }
 }
 
 fn drawn(cell: &Cell, wide: usize, colour: Colour) -> String {
@@ -202,11 +222,14 @@ fn drawn(cell: &Cell, wide: usize, colour: Colour) -> String {
 
 /// The matrix as Markdown.
 pub fn markdown(matrix: &Matrix) -> String {
+    // The head has a column for each class of faults.
     let mut out = String::from("| |");
     for class in &matrix.faults {
         let _ = write!(out, " {} |", class.name);
     }
     let _ = write!(out, "\n|---|{}\n", "---|".repeat(matrix.faults.len()));
+
+    // Each protocol is a row. A cell is in brackets if the protocol does not promise to tolerate these faults.
     for row in &matrix.rows {
         let _ = write!(out, "| {} |", row.protocol);
         for cell in &row.cells {
@@ -224,6 +247,7 @@ pub fn markdown(matrix: &Matrix) -> String {
         }
         out.push('\n');
     }
+
     let (from, to) = matrix.seeds;
     let _ = writeln!(
         out,
@@ -259,6 +283,7 @@ fn whole(matrix: &Matrix) -> output::Matrix {
         setting: row.setting.clone(),
         cells: row.cells.iter().map(field).collect(),
     };
+
     output::Matrix {
         schema: "splitbrain.matrix/1".into(),
         engine: env!("CARGO_PKG_VERSION").into(),
@@ -273,11 +298,11 @@ fn whole(matrix: &Matrix) -> output::Matrix {
 fn field(cell: &Cell) -> output::Cell {
     let (safe, live) = cell.promises;
     let [served, blocked, broken, unknown] = cell.seeds;
-    let shown = |breach: &SeedViolation| output::Example {
-        seed: breach.seed.to_string(),
-        property: breach.property.clone(),
-        why: breach.why.clone(),
-        replay: breach.replay.clone(),
+    let shown = |violation: &SeedViolation| output::Example {
+        seed: violation.seed.to_string(),
+        property: violation.property.clone(),
+        why: violation.why.clone(),
+        replay: violation.replay.clone(),
     };
     let not_judged = cell.not_judged.clone();
     output::Cell {

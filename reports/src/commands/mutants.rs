@@ -38,62 +38,28 @@ pub struct MutantRow {
 /// The table of planted bugs. The bugs that no checker found are last. With `verbose`, it describes each bug.
 pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> String {
     let layout: Layout = layout.into();
-    let colour = layout.colour;
-    let wide = layout.width;
     let mut out = String::new();
-    let column = |of: &dyn Fn(&MutantRow) -> usize| rows.iter().map(of).max().unwrap_or(0) + 2;
-    let names = column(&|row| width(&name(row))).min(wide * 44 / 100);
-    let is_race = rows.iter().any(|row| row.races.is_some());
-    let checkers = match is_race {
-        true => 0, // A race shows two numbers instead.
-        false => column(&|row| width(&checker(row))).min(wide * 34 / 100),
-    };
+    let widths = Widths::of(rows, layout);
     let (caught, missed): (Vec<&MutantRow>, Vec<&MutantRow>) =
         rows.iter().partition(|row| row.caught);
     for row in caught.iter().chain(&missed) {
-        let (word, style) = if row.caught { ("CAUGHT", GOOD) } else { ("MISSED", BAD) };
-        let bug = pad(&cut(&name(row), names - 2), names);
-        let by = match is_race {
-            true => String::new(),
-            false => pad(&cut(&checker(row), checkers - 2), checkers),
-        };
-        let when = when(row);
-        let longest = when.split(' ').map(width).max().unwrap_or(0);
-        // A name that does not fit beside the others gets a line of its own.
-        let is_beside = 8 + names + checkers + longest <= wide;
-        let column = if is_beside { 8 + names + checkers } else { 8 };
-        let mut when = wrap(&when, wide.saturating_sub(column)).into_iter();
-        let first = if is_beside { when.next() } else { None };
-        let word = colour.paint(style, word);
-        let bug = colour.paint(NAME, &bug);
-        let line = format!("{word}  {bug}{by}{}", first.unwrap_or_default());
-        let _ = writeln!(out, "{}", line.trim_end());
-        for line in when {
-            let _ = writeln!(out, "{}{line}", " ".repeat(column));
-        }
+        write_row(&mut out, row, &widths, layout);
         if verbose {
-            let breaks = match row.caught && !row.breaks.is_empty() {
-                true => format!("violates {}", row.breaks),
-                false => String::new(),
-            };
-            let lines = [&row.summary, &breaks, &row.origin];
-            for line in lines.into_iter().filter(|line| !line.is_empty()) {
-                for line in wrap(line, wide - 8) {
-                    let _ = writeln!(out, "        {}", colour.paint(DIM, &line));
-                }
-            }
+            write_description(&mut out, row, layout);
         }
     }
+
     if !rows.is_empty() {
         out.push('\n');
     }
-    let some = caught.len() as u64;
-    let all = rows.len() as u64;
-    let _ = writeln!(out, "{} of {} found", count(some), counted(all, "planted bug"));
-    if is_race {
+    let found = count(caught.len() as u64);
+    let _ = writeln!(out, "{found} of {} found", counted(rows.len() as u64, "planted bug"));
+
+    // After a race of the two kinds of search, explain its numbers and say which kind has won.
+    if widths.is_race {
         let text = "The numbers are runs until the bug was found: the median of all searches. \
                     `(16/20)` means that 16 of 20 searches found it.";
-        wrap(text, wide).iter().for_each(|line| out.push_str(&format!("{line}\n")));
+        wrap(text, layout.width).iter().for_each(|line| out.push_str(&format!("{line}\n")));
     }
     if let Some((factor, hard)) = gain(rows) {
         let of = if hard == 1 { "bug" } else { "bugs" };
@@ -101,9 +67,69 @@ pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> St
             "Guided search needs {factor:.2} times as many runs as uniform search: the median of \
              {hard} {of} for which uniform search needs more than {HARD} runs."
         );
-        wrap(&text, wide).iter().for_each(|line| out.push_str(&format!("{line}\n")));
+        wrap(&text, layout.width).iter().for_each(|line| out.push_str(&format!("{line}\n")));
     }
     out
+}
+
+/// The widths of the columns of the bugs and of the checkers, including their gaps.
+struct Widths {
+    names: usize,
+    checkers: usize,
+    /// A race has no column of checkers. It shows two numbers instead.
+    is_race: bool,
+}
+
+impl Widths {
+    fn of(rows: &[MutantRow], layout: Layout) -> Widths {
+        let column = |of: &dyn Fn(&MutantRow) -> usize| rows.iter().map(of).max().unwrap_or(0) + 2;
+        let names = column(&|row| width(&name(row))).min(layout.width * 44 / 100);
+        let is_race = rows.iter().any(|row| row.races.is_some());
+        let checkers = match is_race {
+            true => 0,
+            false => column(&|row| width(&checker(row))).min(layout.width * 34 / 100),
+        };
+        Widths { names, checkers, is_race }
+    }
+}
+
+/// Writes whether a bug was caught, by which checker, and when.
+fn write_row(out: &mut String, row: &MutantRow, widths: &Widths, layout: Layout) {
+    let Widths { names, checkers, is_race } = *widths;
+    let (word, style) = if row.caught { ("CAUGHT", GOOD) } else { ("MISSED", BAD) };
+    let word = layout.colour.paint(style, word);
+    let bug = layout.colour.paint(NAME, &pad(&cut(&name(row), names - 2), names));
+    let by = match is_race {
+        true => String::new(),
+        false => pad(&cut(&checker(row), checkers - 2), checkers),
+    };
+
+    // If a word of the last column does not fit beside the others, this column starts on a line of its own.
+    let when = when(row);
+    let longest = when.split(' ').map(width).max().unwrap_or(0);
+    let is_beside = 8 + names + checkers + longest <= layout.width;
+    let column = if is_beside { 8 + names + checkers } else { 8 };
+    let mut when = wrap(&when, layout.width.saturating_sub(column)).into_iter();
+    let first = if is_beside { when.next() } else { None };
+
+    let line = format!("{word}  {bug}{by}{}", first.unwrap_or_default());
+    let _ = writeln!(out, "{}", line.trim_end());
+    for line in when {
+        let _ = writeln!(out, "{}{line}", " ".repeat(column));
+    }
+}
+
+/// Writes what a bug is, what it violates, and where it comes from.
+fn write_description(out: &mut String, row: &MutantRow, layout: Layout) {
+    let breaks = match row.caught && !row.breaks.is_empty() {
+        true => format!("violates {}", row.breaks),
+        false => String::new(),
+    };
+    for text in [&row.summary, &breaks, &row.origin].into_iter().filter(|text| !text.is_empty()) {
+        for line in wrap(text, layout.width - 8) {
+            let _ = writeln!(out, "        {}", layout.colour.paint(DIM, &line));
+        }
+    }
 }
 
 /// A bug is hard when uniform search needs more runs than this. For other bugs, the number is mostly random.

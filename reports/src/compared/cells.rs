@@ -19,44 +19,50 @@ pub(super) const YES: &str = "yes";
 pub(super) const PROMISED: &str = "promised";
 pub(super) const NO_PROMISE: &str = "no promise";
 
+/// One row of a table, with a cell for each of the contenders at `places`.
 pub(super) fn row(
     compared: &Compared,
     places: &[usize],
     (group, label, source): (&str, &str, Source<'_>),
 ) -> Row {
     let mut row = Row::default();
-    let mut better = None;
     (row.group, row.label) = (group.to_owned(), label.to_owned());
-    row.unit.push_str(match source {
-        Source::Verdict | Source::Guarantee(_) | Source::Setting(_) => "",
-        Source::Timeout => "time",
+
+    // The source decides the unit. A measure may also declare whether more or less is better.
+    let (unit, better) = match source {
+        Source::Verdict | Source::Guarantee(_) | Source::Setting(_) => ("", None),
+        Source::Timeout => ("time", None),
         Source::Measure(name) | Source::Pooled(name) => {
             row.measure = name.to_owned();
-            let own = compared.contenders.iter().flat_map(|one| &one.summary.own_measures);
-            let meaning = measure_ranking::of(own, name).filter(|_| !name.ends_with(".count"));
-            // Blocked clients send few requests, so a long outage can improve a percentile.
-            better = meaning.and_then(measure_ranking::better).filter(|_| name != "latency.p99");
-            meaning.map_or("count", |one| one.measure.unit.name())
+            unit_and_direction(compared, name)
         }
-        _ => "count",
-    });
+        _ => ("count", None),
+    };
+    row.unit.push_str(unit);
+
     for &place in places {
-        let one = &compared.contenders[place];
+        let contender = &compared.contenders[place];
         row.cells.push(match source {
-            Source::Verdict => verdict(one),
+            Source::Verdict => verdict(contender),
             Source::Guarantee(all) => all.results.get(place).map_or(plain(DASH), guarantee),
-            Source::Crashes => declared(one.declared.crashes.map(u64::from), "count", "(declared)"),
-            Source::ByzantineNodes => {
-                declared(one.declared.byzantine_nodes.map(u64::from), "count", "(declared)")
+
+            // These cells show what the protocol declares, and how the contender is set up.
+            Source::Crashes => {
+                declared(contender.declared.crashes.map(u64::from), "count", "(declared)")
             }
-            Source::Timeout => declared(one.declared.timeout.map(|time| time.0), "time", ""),
+            Source::ByzantineNodes => {
+                declared(contender.declared.byzantine_nodes.map(u64::from), "count", "(declared)")
+            }
+            Source::Timeout => declared(contender.declared.timeout.map(|time| time.0), "time", ""),
             Source::Nodes => {
-                plain(&either(&Vec::from_iter(one.summary.nodes.iter().map(u32::to_string))))
+                plain(&either(&Vec::from_iter(contender.summary.nodes.iter().map(u32::to_string))))
             }
             Source::Setting(key) => {
-                let setting = one.settings.iter().find(|(own, _)| own == key);
+                let setting = contender.settings.iter().find(|(own, _)| own == key);
                 plain(setting.map_or(DASH, |(_, value)| value))
             }
+
+            // Each column after the first also gets its ratio to the first.
             Source::Measure(name) | Source::Pooled(name) => {
                 let of =
                     if matches!(source, Source::Pooled(_)) { Series::pooled } else { Series::of };
@@ -71,6 +77,16 @@ pub(super) fn row(
         });
     }
     row
+}
+
+/// The unit of a measure, and which of its values are better, if any.
+fn unit_and_direction(compared: &Compared, name: &str) -> (&'static str, Option<Better>) {
+    let own = compared.contenders.iter().flat_map(|contender| &contender.summary.own_measures);
+    let meaning = measure_ranking::of(own, name).filter(|_| !name.ends_with(".count"));
+
+    // Blocked clients send few requests, so a long outage can improve a percentile.
+    let better = meaning.and_then(measure_ranking::better).filter(|_| name != "latency.p99");
+    (meaning.map_or("count", |declared| declared.measure.unit.name()), better)
 }
 
 fn plain(text: &str) -> Cell {
@@ -95,14 +111,19 @@ fn verdict(Contender { summary, .. }: &Contender) -> Cell {
         Verdict::Unknown => ("undecided".into(), Tone::Plain),
         Verdict::NotJudged => ("not judged".into(), Tone::Plain),
     };
-    let mut failed = Vec::from_iter(judgement.with(State::Failed).map(|one| one.name.clone()));
+
+    // Name what has failed. If no promise has, name the other properties that failed.
+    let mut failed = Vec::from_iter(judgement.with(State::Failed).map(|claim| claim.name.clone()));
     let mut how = "fails";
     if failed.is_empty() {
-        let others = summary.properties.iter().filter(|one| one.broken + one.unpromised > 0);
-        (how, failed) = ("but fails", others.map(|one| one.property.clone()).collect());
+        let others = summary.properties.iter().filter(|tally| tally.broken + tally.unpromised > 0);
+        (how, failed) = ("but fails", others.map(|tally| tally.property.clone()).collect());
     }
+
     cell.notes.extend((!failed.is_empty()).then(|| format!("{how} {}", listed(&failed))));
-    cell.replay.extend(summary.failures().chain(&summary.broken).next().map(|one| &*one.replay));
+    cell.replay.extend(
+        summary.failures().chain(&summary.broken).next().map(|violation| &*violation.replay),
+    );
     cell
 }
 
@@ -135,6 +156,7 @@ pub(super) fn number(unit: &str, value: u64) -> String {
     }
 }
 
+/// The cell of a measure: the median of its runs, their spread, and a note that explains the value.
 fn measured(series: &Series<'_>, unit: &str) -> Cell {
     let Some(values) = series.range() else { return plain(DASH) };
     let is_share = SHARES.contains(&series.name);
@@ -144,6 +166,7 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
     cell.text += if series.is_outage() && values[2] == 0 { "none" } else { &median };
     cell.values = Some(values);
 
+    // A value that is taken over all runs together has no spread.
     if series.pooled.is_some()
         && let Some(all) = series.contender.summary.measure(series.name)
     {
@@ -153,6 +176,7 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
         return cell;
     }
 
+    // A narrow spread is shown as `±12%`, and a wide one as `(3ms–90ms)`.
     let widest = (values[0] - values[1]).max(values[2] - values[0]);
     cell.spread = match (100.0 * widest as f64 / values[0] as f64).ceil() {
         _ if widest == 0 => String::new(),
@@ -163,6 +187,8 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
         percent @ ..=50.0 => format!("±{percent}%"),
         _ => format!("({least}–{most})"),
     };
+
+    // The note gives the place or the cause of an outage, or else the value before the faults.
     let summary = &series.contender.summary;
     if series.name == "client-outage" {
         cell.notes.extend(place(series));
@@ -171,7 +197,7 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
     } else if let Some(before) = before_faults(series, values[0]) {
         cell.notes.push(format!("{} before the faults", number(unit, before)));
     } else if series.name == "leaderless"
-        && summary.measure("elections").is_none_or(|it| it.p50 == 0)
+        && summary.measure("elections").is_none_or(|elections| elections.p50 == 0)
     {
         cell.notes.push(Cause::NeverHadLeader.words().to_owned());
     } else {
@@ -210,43 +236,58 @@ fn place(series: &Series<'_>) -> Option<String> {
 
 /// The cause with the most time in all runs, and how most of its outages ended.
 fn cause(series: &Series<'_>) -> Vec<String> {
-    let all =
-        || series.contender.outages.values().flatten().filter(|one| one.measure == series.name);
+    let all = || {
+        series.contender.outages.values().flatten().filter(|outage| outage.measure == series.name)
+    };
+
+    // Add up the time of each cause.
     let mut times: Vec<(u128, Cause)> = Vec::new();
-    for one in all() {
-        match times.iter_mut().find(|known| known.1 == one.cause) {
-            Some(known) => known.0 += u128::from(one.length.0),
-            None => times.push((one.length.0.into(), one.cause)),
+    for outage in all() {
+        match times.iter_mut().find(|known| known.1 == outage.cause) {
+            Some(known) => known.0 += u128::from(outage.length.0),
+            None => times.push((outage.length.0.into(), outage.cause)),
         }
     }
     let Some(&(_, cause)) = times.iter().max() else { return Vec::new() };
-    let ends = Vec::from_iter(all().filter(|one| one.cause == cause).map(|one| one.end));
+
+    // Mention an end only if more than half of the runs had it.
+    let ends =
+        Vec::from_iter(all().filter(|outage| outage.cause == cause).map(|outage| outage.end));
     let mut notes = vec![cause.words().to_owned()];
     for (end, words) in
         [(End::WithFault, "until the fault ended"), (End::Never, "until the run ended")]
     {
-        notes.extend(
-            (2 * ends.iter().filter(|it| **it == end).count() > series.values.len())
-                .then(|| words.to_owned()),
-        );
+        let count = ends.iter().filter(|ended| **ended == end).count();
+        if 2 * count > series.values.len() {
+            notes.push(words.to_owned());
+        }
     }
+
+    // Say if the cause occurs in fewer than half of the runs.
     let runs = series.values.len();
-    notes.extend((2 * ends.len() < runs).then(|| format!("in {} of {runs} runs", ends.len())));
+    if 2 * ends.len() < runs {
+        notes.push(format!("in {} of {runs} runs", ends.len()));
+    }
     notes
 }
 
+/// Adds the ratio to the first column to a cell, and colours a clear difference as good or bad.
 fn add_ratio(cell: &mut Cell, own: &Series<'_>, first: &Series<'_>, better: Option<Better>) {
     let Some(gap) = own.beside(first) else { return };
+
+    // With too few pairs of seeds, a difference stays open: it is shown, but with a question mark.
     let is_open = gap.pairs < FEWEST && own.averages() != first.averages();
     if !is_open && !is_significant(&gap) {
         cell.ratio = "~".to_owned();
         return;
     }
+
     let is_more = if is_open || own.pooled.is_some() {
         own.averages() > first.averages()
     } else {
         gap.greater > gap.less
     };
+
     // Equal medians can hide a difference in a minority of the seeds.
     cell.times = gap.times.filter(|times| *times != 1.0 && (*times > 1.0) == is_more);
     cell.ratio = match cell.times {
@@ -256,6 +297,8 @@ fn add_ratio(cell: &mut Cell, own: &Series<'_>, first: &Series<'_>, better: Opti
         Some(_) => "<0.01×".to_owned(),
         None => if is_more { "more" } else { "less" }.to_owned(),
     };
+
+    // A difference of at most a tenth gets no colour.
     let is_close = cell.times.is_some_and(|times| times.max(1.0 / times) <= 1.1);
     if is_open {
         cell.ratio.push('?');

@@ -11,10 +11,16 @@ pub fn csv(compared: &Compared) -> String {
     let mut out = ::csv::Writer::from_writer(Vec::new());
     // Writing into memory cannot fail.
     let _ = out.write_record(COLUMNS.split(','));
-    for table in super::overview::of(compared, super::overview::Detail::Stable).tables {
+
+    let overview = super::overview::of(compared, super::overview::Detail::Stable);
+    for table in overview.tables {
         for row in &table.rows {
+            // A ratio is stored in thousandths.
             let scale = if row.unit == "ratio" { 1e3 } else { 1.0 };
+
             for (cell, head) in row.cells.iter().zip(&table.heads) {
+                // A record has the names and the text of the cell, then its median, minimum and maximum, then its
+                // remarks.
                 let words = [
                     &table.title,
                     &row.group,
@@ -24,7 +30,7 @@ pub fn csv(compared: &Compared) -> String {
                     &cell.text,
                     &row.unit,
                 ]
-                .map(|it| text(it));
+                .map(|word| text(word));
                 let numbers = cell
                     .values
                     .map(|all| all.map(|value| (value as f64 / scale).to_string()))
@@ -34,6 +40,7 @@ pub fn csv(compared: &Compared) -> String {
                     text(&cell.notes.join(", ")),
                     text(&cell.spread),
                 ];
+
                 let _ = out.write_record(words.iter().chain(&numbers).chain(&rest));
             }
         }

@@ -9,9 +9,12 @@ use results::compared::{Compared, Theory};
 /// The main plot as numbers, and the formulas. With `all`, also the causes of costs and the whole set-up.
 pub(super) fn of(compared: &Compared, overview: &Overview, all: bool) -> Vec<Table> {
     let mut tables = Vec::from_iter(overview.plots.first().map(curves));
-    let each = compared.contenders.iter().flat_map(|one| {
-        one.theory.iter().map(|it| {
-            (format!("{} = {}: {}.", it.measure, it.formula, it.about), row(&one.name, it).into())
+
+    // Contenders with the same formula share a table.
+    let each = compared.contenders.iter().flat_map(|contender| {
+        contender.theory.iter().map(|theory| {
+            let formula = format!("{} = {}: {}.", theory.measure, theory.formula, theory.about);
+            (formula, row(&contender.name, theory).into())
         })
     });
     for (formula, rows) in grouped(each) {
@@ -23,6 +26,7 @@ pub(super) fn of(compared: &Compared, overview: &Overview, all: bool) -> Vec<Tab
             notes,
         });
     }
+
     if all {
         tables.extend(tables::compared(compared));
         let rows =
@@ -48,10 +52,11 @@ fn curves(Plot { key, x, y, curves, .. }: &Plot) -> Table {
         });
         let mut text = Vec::from_iter(points).join(", ");
         text.extend(curve.power.map(|power| format!("; like {key}^{:.1}", power as f64 / 1e3)));
+
         if let Some((formula, values)) = &curve.formula {
             text += &format!(
                 "; {formula} gives {}",
-                Vec::from_iter(values.iter().map(|it| number(&y.1, *it))).join(", ")
+                Vec::from_iter(values.iter().map(|value| number(&y.1, *value))).join(", ")
             );
         }
         rows.push(vec![curve.name.clone(), format!("{} by {key} = {text}", y.0)]);
@@ -70,7 +75,7 @@ pub(super) fn commands(overview: &Overview) -> Vec<(String, &str)> {
             for row in &failed {
                 let cell = &row.cells[column];
                 if (cell.tone == Tone::Bad || failed.len() == 1)
-                    && all.iter().all(|one| one.1 != cell.replay)
+                    && all.iter().all(|command| command.1 != cell.replay)
                 {
                     all.push((format!("{head}, {}", row.label), &cell.replay));
                 }

@@ -14,7 +14,7 @@ use results::{CompactSort, Span};
 /// The maximum number of seeds whose measures are listed.
 const SEEDS: usize = 1_000;
 /// The maximum number of violations that are listed for each contender.
-const BREACHES: usize = 100;
+const VIOLATIONS: usize = 100;
 
 /// The comparison as one line of JSON, without the end of the line.
 pub fn json(compared: &Compared) -> String {
@@ -24,27 +24,36 @@ pub fn json(compared: &Compared) -> String {
 /// The comparison in the form of the output.
 pub(super) fn whole(compared: &Compared, detail: Detail) -> output::Compared {
     let (from, to) = compared.seeds;
-    let names: Vec<&str> = compared.contenders.iter().map(|one| one.name.as_str()).collect();
+    let names: Vec<&str> =
+        compared.contenders.iter().map(|contender| contender.name.as_str()).collect();
     let own = own_measures(&compared.contenders);
     let overview = overview::of(compared, detail);
+
+    // The page explains the measures of the first table.
     let rows = overview.tables.iter().take(1).flat_map(|table| &table.rows);
     let shown = Vec::from_iter(rows.map(|row| row.measure.clone()).filter(|name| !name.is_empty()));
-    let declared = |one: &OwnMeasure| output::Declared {
-        measure: main_value(one),
-        first: one.is_first,
-        question: one.question.map(|(question, better)| (question.to_owned(), better)),
-        headline: one.headline.clone(),
+
+    let declared = |own_measure: &OwnMeasure| output::Declared {
+        measure: main_value(own_measure),
+        first: own_measure.is_first,
+        question: own_measure.question.map(|(question, better)| (question.to_owned(), better)),
+        headline: own_measure.headline.clone(),
     };
-    let apart = |one: &Difference| difference(one, &names, &own, &shown);
+    let apart = |found: &Difference| difference(found, &names, &own, &shown);
+    let answer = phrases(&overview.sentences.join(" "), &names);
+
+    // Each measure with listed values gets a ranking of the contenders.
     let values = values(compared);
+    let measures = values.measures.iter();
+    let rankings =
+        measures.map(|listed| ranking(compared, &meaning(&own, &listed.measure))).collect();
+
     output::Compared {
-        answer: phrases(&overview.sentences.join(" "), &names),
+        answer,
         overview,
-        rankings: values
-            .measures
-            .iter()
-            .map(|one| ranking(compared, &meaning(&own, &one.measure)))
-            .collect(),
+        rankings,
+
+        // The format, and what was run.
         schema: "splitbrain.compared/1".into(),
         engine: env!("CARGO_PKG_VERSION").into(),
         scenarios: compared
@@ -55,12 +64,16 @@ pub(super) fn whole(compared: &Compared, detail: Detail) -> output::Compared {
         reproduce: compared.reproduce.clone(),
         first: from.to_string(),
         count: to - from,
+
+        // What was measured.
         contenders: compared.contenders.iter().map(contender).collect(),
         differences: compared.differences.iter().map(apart).collect(),
         values,
         expected: expected(&compared.expected),
         growth: compared.growth.iter().map(grown).collect(),
         guarantees: compared.guarantees.clone(),
+
+        // What a reader needs to interpret it.
         setup: compared.setup.clone(),
         declared: own.iter().map(declared).collect(),
         meanings: shown.iter().map(|measure| meaning(&own, measure)).collect(),
@@ -89,42 +102,52 @@ fn meaning(own: &[OwnMeasure], measure: &str) -> output::Meaning {
     meaning
 }
 
+/// Finds the best and the worst contenders in a measure. Both lists are empty unless they clearly differ.
 fn ranking(
     compared: &Compared,
     output::Meaning { measure, better, .. }: &output::Meaning,
 ) -> output::Ranking {
-    let all = Vec::from_iter(compared.contenders.iter().map(|one| Series::of(one, measure)));
+    let all =
+        Vec::from_iter(compared.contenders.iter().map(|contender| Series::of(contender, measure)));
     let places = || (0..all.len()).filter(|place| !all[*place].values.is_empty());
+
+    // A gap counts only if it is both significant and large.
     let gap = |from: usize, to: usize| {
         let gap = all[to]
             .beside(&all[from])
             .filter(|gap| is_significant(gap) && all[to].is_far_from(&all[from]))?;
         Some(output::Gap { from, to, ..gap })
     };
+
     let key = |place: &usize| all[*place].averages();
     let ends = places().min_by_key(key).zip(places().max_by_key(key));
-    let apart =
-        ends.and_then(
-            |(low, high)| {
-                if *better == Some(Better::More) { gap(high, low) } else { gap(low, high) }
-            },
-        );
-    let near = |end, other| {
-        Vec::from_iter(places().filter(|it| gap(end, *it).is_none() && gap(other, *it).is_some()))
+    let apart = match ends {
+        Some((low, high)) if *better == Some(Better::More) => gap(high, low),
+        Some((low, high)) => gap(low, high),
+        None => None,
+    };
+
+    // A contender shares an end of the ranking if it clearly differs only from the opposite end.
+    let near = |end, opposite| {
+        let is_near = |place: &usize| gap(end, *place).is_none() && gap(opposite, *place).is_some();
+        Vec::from_iter(places().filter(is_near))
     };
     let (best, worst) =
-        apart.map(|it| (near(it.from, it.to), near(it.to, it.from))).unwrap_or_default();
+        apart.map(|gap| (near(gap.from, gap.to), near(gap.to, gap.from))).unwrap_or_default();
     output::Ranking { measure: measure.clone(), among: places().count(), best, worst, apart }
 }
 
-fn contender(one: &Contender) -> output::Contender {
-    let summary = &one.summary;
+/// A contender in the form of the output.
+fn contender(contender: &Contender) -> output::Contender {
+    let summary = &contender.summary;
     output::Contender {
-        name: one.name.clone(),
+        name: contender.name.clone(),
         scenario: summary.scenario.clone(),
         protocol: summary.protocol.clone(),
-        variant: one.variant.clone(),
-        laid: one.laid.clone(),
+        variant: contender.variant.clone(),
+        laid: contender.laid.clone(),
+
+        // The verdict, and how many runs had each result.
         verdict: summary.verdict(),
         standing: crate::verdict::standing(summary),
         warnings: crate::text::warnings(summary, false)
@@ -134,14 +157,18 @@ fn contender(one: &Contender) -> output::Contender {
         held: summary.seeds.held,
         broken: summary.seeds.broken,
         unknown: summary.seeds.unknown,
+
+        // The setting of the runs.
         nodes: summary.nodes.clone(),
         duration: summary.duration.0,
         settle: summary.settle.0,
         clients: summary.most_clients(),
         load: summary.load.clone(),
-        replay: one.replay.clone(),
+        replay: contender.replay.clone(),
+
+        // What was checked, injected and measured.
         properties: properties(summary),
-        breaches: summary.broken.iter().take(BREACHES).map(violation).collect(),
+        breaches: summary.broken.iter().take(VIOLATIONS).map(violation).collect(),
         expected: expected(&summary.expectations),
         fired: summary
             .fired
@@ -149,18 +176,18 @@ fn contender(one: &Contender) -> output::Contender {
             .map(|&FiredSummary { kind, times, seeds }| output::Fired { kind, times, seeds })
             .collect(),
         measures: summary.measures.iter().map(measured).collect(),
-        rhythm: rhythm(&one.rhythms),
-        theory: one.theory.clone(),
+        rhythm: rhythm(&contender.rhythms),
+        theory: contender.theory.clone(),
     }
 }
 
-fn violation(breach: &SeedViolation) -> output::Violation {
+fn violation(violation: &SeedViolation) -> output::Violation {
     output::Violation {
-        seed: breach.seed.to_string(),
-        property: breach.property.clone(),
-        why: breach.why.clone(),
-        promised: breach.promised,
-        replay: breach.replay.clone(),
+        seed: violation.seed.to_string(),
+        property: violation.property.clone(),
+        why: violation.why.clone(),
+        promised: violation.promised,
+        replay: violation.replay.clone(),
     }
 }
 
@@ -175,89 +202,101 @@ fn rhythm(rhythms: &Rhythms) -> output::Rhythm {
     output::Rhythm { bin, heal: heal.0, ok, ran, struck }
 }
 
+/// How a contender differs from the first in one measure, in the form of the output.
 fn difference(
-    one: &Difference,
+    difference: &Difference,
     names: &[&str],
     own: &[OwnMeasure],
     shown: &[String],
 ) -> output::Difference {
     let name = |place: usize| names.get(place).copied().unwrap_or_default();
-    let measure = one.measure.split('.').next().unwrap_or_default();
+    let measure = difference.measure.split('.').next().unwrap_or_default();
+
+    // The medians in words are "raft 12ms, paxos 15ms".
+    let medians = [(0, difference.medians.0), (difference.with, difference.medians.1)];
+    let words = medians.map(|(place, median)| {
+        format!("{} {}", name(place), number(difference.unit.name(), median))
+    });
+
     output::Difference {
-        measure: one.measure.clone(),
-        unit: one.unit.name().into(),
+        measure: difference.measure.clone(),
+        unit: difference.unit.name().into(),
         about: Measure::find(measure, own).map_or("", |measure| measure.about).into(),
-        shown: shown.contains(&one.measure),
-        with: one.with,
-        pairs: one.pairs,
-        medians: one.medians,
-        more: [one.more.median, one.more.from, one.more.to],
-        times: one.times.map(|times| [times.median, times.from, times.to]),
-        less: one.split.0,
-        equal: one.split.1,
-        greater: one.split.2,
-        widest: one.widest.to_string(),
-        words: [(0, one.medians.0), (one.with, one.medians.1)]
-            .map(|(place, median)| format!("{} {}", name(place), number(one.unit.name(), median)))
-            .join(", "),
+        shown: shown.contains(&difference.measure),
+        with: difference.with,
+        pairs: difference.pairs,
+        medians: difference.medians,
+        more: [difference.more.median, difference.more.from, difference.more.to],
+        times: difference.times.map(|times| [times.median, times.from, times.to]),
+        less: difference.split.0,
+        equal: difference.split.1,
+        greater: difference.split.2,
+        widest: difference.widest.to_string(),
+        words: words.join(", "),
     }
 }
 
+/// The value of each compared measure in the first seeds of each contender.
 fn values(compared: &Compared) -> output::Values {
     let (from, to) = compared.seeds;
     let seeds = usize::try_from(to - from).unwrap_or(SEEDS).min(SEEDS);
+
     let mut named: Vec<(&str, &'static str)> = Vec::new();
-    for one in &compared.differences {
-        if !named.iter().any(|(measure, _)| *measure == one.measure) {
-            named.push((&one.measure, one.unit.name()));
+    for difference in &compared.differences {
+        if !named.iter().any(|(measure, _)| *measure == difference.measure) {
+            named.push((&difference.measure, difference.unit.name()));
         }
     }
+
     let all = with_own(&own_measures(&compared.contenders));
     let place = |name: &str| {
         let measure = name.split('.').next().unwrap_or_default();
         all.iter().position(|known| known.name == measure)
     };
     named.compact_sort_by_key(|(measure, _)| place(measure));
-    let of = |measure: &str, one: &Contender| {
-        let value = |seed: u64| one.measured.get(&seed)?.get(measure).copied();
+
+    let of = |measure: &str, contender: &Contender| {
+        let value = |seed: u64| contender.measured.get(&seed)?.get(measure).copied();
         (from..to).take(seeds).map(value).collect()
     };
     let valued = |(measure, unit): (&str, &str)| output::MeasureValues {
         measure: measure.to_owned(),
         unit: unit.to_owned(),
-        of: compared.contenders.iter().map(|one| of(measure, one)).collect(),
+        of: compared.contenders.iter().map(|contender| of(measure, contender)).collect(),
     };
     output::Values { seeds, measures: named.into_iter().map(valued).collect() }
 }
 
+/// How a measure grows with a swept number, in the form of the output.
 fn grown(growth: &Growth) -> output::Growth {
-    let drawn = |line: &Line| output::Line {
-        name: line.name.clone(),
-        points: line
-            .points
-            .iter()
-            .map(|point| output::Point {
-                x: point.x,
-                contender: point.contender,
-                median: point.value.median,
-                from: point.value.from,
-                to: point.value.to,
-            })
-            .collect(),
-        power: line.power.map(|power| [power.median, power.from, power.to]),
-        closed: line.closed.as_ref().map(|closed| output::Formula {
-            formula: closed.formula.clone(),
-            values: closed.values.clone(),
-        }),
-        words: Vec::from_iter(
-            line.points.iter().map(|point| number(growth.unit.name(), point.value.median)),
-        )
-        .join(", "),
-    };
     output::Growth {
         key: growth.key.clone(),
         measure: growth.measure.clone(),
         unit: growth.unit.name().into(),
-        lines: growth.lines.iter().map(drawn).collect(),
+        lines: growth.lines.iter().map(|line| drawn(growth, line)).collect(),
+    }
+}
+
+/// A line of a growth: its points, its fitted power and its formula. `words` has the medians for people.
+fn drawn(growth: &Growth, line: &Line) -> output::Line {
+    let points = line.points.iter().map(|point| output::Point {
+        x: point.x,
+        contender: point.contender,
+        median: point.value.median,
+        from: point.value.from,
+        to: point.value.to,
+    });
+    let closed = line.closed.as_ref().map(|closed| output::Formula {
+        formula: closed.formula.clone(),
+        values: closed.values.clone(),
+    });
+    let medians = line.points.iter().map(|point| number(growth.unit.name(), point.value.median));
+
+    output::Line {
+        name: line.name.clone(),
+        points: points.collect(),
+        power: line.power.map(|power| [power.median, power.from, power.to]),
+        closed,
+        words: Vec::from_iter(medians).join(", "),
     }
 }

@@ -4,6 +4,7 @@ use super::{details, overview, text};
 use crate::small::tables;
 use crate::words::cell;
 use results::compared::Compared;
+use results::compared::table::Table;
 
 /// The comparison as Markdown.
 pub fn markdown(compared: &Compared) -> String {
@@ -14,33 +15,36 @@ pub fn markdown(compared: &Compared) -> String {
         cell(&overview.title),
         cell(&overview.sentences.join(" "))
     );
+
     for table in &overview.tables {
-        let heads = String::from_iter(table.heads.iter().map(|head| format!(" {} |", cell(head))));
-        out += &format!(
-            "\n| {} |{heads}\n|---|{}\n",
-            cell(&table.title),
-            "---|".repeat(table.heads.len())
-        );
-        for group in table.rows.chunk_by(|one, other| one.group == other.group) {
-            out += &format!("| **{}** |{}\n", group[0].group, " |".repeat(table.heads.len()));
-            for row in group {
-                let cells = row
-                    .cells
-                    .iter()
-                    .map(|one| cell(&[&[text::line(one)], &one.notes[..]].concat().join(", ")));
-                out +=
-                    &format!("| {} | {} |\n", cell(&row.label), Vec::from_iter(cells).join(" | "));
-            }
-        }
+        out += &main_table(table);
     }
-    out.extend(
-        [&overview.legend]
-            .into_iter()
-            .chain(&overview.notes)
-            .map(|note| format!("\n{}\n", cell(note))),
-    );
-    for (what, command) in details::commands(&overview) {
-        out += &format!("\n{}:\n\n    {}\n", cell(&what), crate::words::whole(command));
+
+    // Below the tables stand the legend, the notes, the replay commands and the details.
+    for note in [&overview.legend].into_iter().chain(&overview.notes) {
+        out += &format!("\n{}\n", cell(note));
+    }
+    for (label, command) in details::commands(&overview) {
+        out += &format!("\n{}:\n\n    {}\n", cell(&label), crate::words::whole(command));
     }
     out + &tables::markdown(&details::of(compared, &overview, true))
+}
+
+/// A table with one column for each contender. Each group of rows starts with its name in bold.
+fn main_table(table: &Table) -> String {
+    let columns = table.heads.len();
+    let heads = String::from_iter(table.heads.iter().map(|head| format!(" {} |", cell(head))));
+    let mut out = format!("\n| {} |{heads}\n|---|{}\n", cell(&table.title), "---|".repeat(columns));
+
+    for group in table.rows.chunk_by(|row, next| row.group == next.group) {
+        out += &format!("| **{}** |{}\n", group[0].group, " |".repeat(columns));
+        for row in group {
+            let cells = row
+                .cells
+                .iter()
+                .map(|value| cell(&[&[text::line(value)], &value.notes[..]].concat().join(", ")));
+            out += &format!("| {} | {} |\n", cell(&row.label), Vec::from_iter(cells).join(" | "));
+        }
+    }
+    out
 }

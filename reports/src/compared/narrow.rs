@@ -18,6 +18,7 @@ pub(super) fn of(table: &Table, without: Without) -> (Table, String) {
     let mut has_maybe = false;
 
     for cell in table.rows.iter_mut().flat_map(|row| &mut row.cells) {
+        // Leave out what does not fit.
         if without != Without::Nothing {
             cell.spread.clear();
         }
@@ -29,6 +30,7 @@ pub(super) fn of(table: &Table, without: Without) -> (Table, String) {
             }
         }
 
+        // Replace the notes by a footnote mark such as `[1]`. Equal notes share their number.
         let note = std::mem::take(&mut cell.notes).join(", ");
         if !note.is_empty() {
             let place = notes.iter().position(|known| *known == note).unwrap_or(notes.len());
@@ -39,6 +41,7 @@ pub(super) fn of(table: &Table, without: Without) -> (Table, String) {
         }
     }
 
+    // The text lists the footnotes, and says what was left out.
     let mut text = String::new();
     for (place, note) in notes.iter().enumerate() {
         text += &format!("[{}] {note}. ", place + 1);

@@ -8,33 +8,42 @@ use crate::words::{brief, counted, join};
 use results::compared::service::Service;
 use results::compared::{Compared, Contender};
 
+/// The notes below the tables.
 pub(super) fn of(compared: &Compared) -> Vec<String> {
     let mut all = Vec::new();
     let contenders = &compared.contenders;
-    let services =
-        grouped(contenders.iter().map(|one| (Service::of(&one.summary).words().to_owned(), ())));
+
+    let services = grouped(
+        contenders.iter().map(|contender| (Service::of(&contender.summary).words().to_owned(), ())),
+    );
     let have_all_run = contenders.iter().all(|contender| contender.summary.seeds.run > 0);
     if services.len() > 1 && have_all_run {
-        let names = join(&Vec::from_iter(services.into_iter().map(|one| one.0)));
+        let names = join(&Vec::from_iter(services.into_iter().map(|service| service.0)));
         all.push(format!(
             "The services differ ({names}), so the table has only the rows that they share."
         ));
     }
-    let each = contenders
-        .iter()
-        .flat_map(|one| caveats(one).into_iter().map(|note| (note, one.name.clone())));
+
+    // Contenders with the same caveat share a note.
+    let each = contenders.iter().flat_map(|contender| {
+        caveats(contender).into_iter().map(|note| (note, contender.name.clone()))
+    });
     for (note, names) in grouped(each) {
         let who = if names.len() == contenders.len() { "all".to_owned() } else { join(&names) };
         all.push(format!("Note for {who}: {}.", note.trim_end_matches('.')));
     }
+
+    // The requirements that compare contenders belong to no summary, so they get one of their own.
     let between =
         results::summary::Summary { expectations: compared.expected.clone(), ..Default::default() };
-    let summaries = Vec::from_iter(contenders.iter().map(|one| &one.summary).chain([&between]));
+    let summaries =
+        Vec::from_iter(contenders.iter().map(|contender| &contender.summary).chain([&between]));
     all.extend(open_requirements(&summaries).map(|text| text + "."));
     all.extend(setup(compared).filter(|_| have_all_run));
     all
 }
 
+/// The common set-up in one sentence: "Set-up: 10s; …; they retry after 1s; faults: crash; what varies: load."
 fn setup(compared: &Compared) -> Option<String> {
     // A setting that varies has a line for each value.
     let common = |name: &str| {
@@ -43,6 +52,7 @@ fn setup(compared: &Compared) -> Option<String> {
     };
     let mut parts = Vec::from_iter(["duration", "network", "load"].into_iter().filter_map(common));
 
+    // Name the contenders only if their clients take different routes.
     let routes = grouped(
         compared
             .contenders
@@ -58,31 +68,14 @@ fn setup(compared: &Compared) -> Option<String> {
         parts.push(format!("clients{whose} ask {route}"));
     }
 
-    // A timeout that differs has a row.
-    let shared = |key: &str| {
-        let all = compared.contenders.iter().flat_map(|contender| &contender.settings);
-        let mut values = all.filter(|(own, _)| own == key).map(|(_, value)| value);
-        values.next().filter(|first| values.all(|value| value == *first))
-    };
-    match (shared("clients.timeout"), shared("clients.patience")) {
-        (Some(timeout), Some(patience)) => {
-            parts.push(format!("they retry after {timeout}, and give up after {patience}"))
-        }
-        (Some(timeout), None) => parts.push(format!("they retry after {timeout}")),
-        (None, Some(patience)) => parts.push(format!("they give up after {patience}")),
-        (None, None) => {}
-    }
-
+    parts.extend(timeouts(compared));
     parts.extend(common("faults tried").map(|kinds| format!("faults: {kinds}")));
 
     // Heads and rows show the other differences.
     let mut varying =
         vec!["duration", "network", "costs", "load", "load options", "written faults"];
-    if compared
-        .contenders
-        .iter()
-        .all(|contender| contender.summary.protocol == compared.contenders[0].summary.protocol)
-    {
+    let protocol = |place: usize| &compared.contenders[place].summary.protocol;
+    if (0..compared.contenders.len()).all(|place| protocol(place) == protocol(0)) {
         varying.push("options");
     }
     varying
@@ -90,11 +83,31 @@ fn setup(compared: &Compared) -> Option<String> {
     if !varying.is_empty() {
         parts.push(format!("what varies: {}", varying.join(", ")));
     }
+
     (!parts.is_empty()).then(|| format!("Set-up: {}.", parts.join("; ")))
+}
+
+/// The timeouts of the clients, as far as all contenders share them. A timeout that differs has a row instead.
+fn timeouts(compared: &Compared) -> Option<String> {
+    let shared = |key: &str| {
+        let all = compared.contenders.iter().flat_map(|contender| &contender.settings);
+        let mut values = all.filter(|(own, _)| own == key).map(|(_, value)| value);
+        values.next().filter(|first| values.all(|value| value == *first))
+    };
+
+    match (shared("clients.timeout"), shared("clients.patience")) {
+        (Some(timeout), Some(patience)) => {
+            Some(format!("they retry after {timeout}, and give up after {patience}"))
+        }
+        (Some(timeout), None) => Some(format!("they retry after {timeout}")),
+        (None, Some(patience)) => Some(format!("they give up after {patience}")),
+        (None, None) => None,
+    }
 }
 
 /// What limits the worth of a contender's figures.
 fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<String> {
+    // These caveats concern the settings and the verdict.
     let mut all = Vec::from_iter(declared.short_timeouts.iter().map(|(key, time)| {
         format!(
             "{key} ({}) is shorter than a round trip (up to {}); raise it",
@@ -107,6 +120,7 @@ fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<Stri
     all.dedup();
     all.extend_from_slice(caveats);
 
+    // A fault or a bug without an effect has not been tested.
     for idle in &summary.no_effect {
         if let Some(number) = idle.fault {
             let runs = in_runs(idle.seeds, summary.seeds.run);
@@ -120,31 +134,31 @@ fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<Stri
         all.push(format!("the planted bug {bug} never acted"));
     }
 
-    all.extend((unserved(summary) > 0).then(|| {
-        format!("the cluster never served again in {}", counted(unserved(summary), "run"))
-    }));
+    // Requests without an answer distort latencies and costs.
+    if unserved(summary) > 0 {
+        let runs = counted(unserved(summary), "run");
+        all.push(format!("the cluster never served again in {runs}"));
+    }
     if let Some(run) = &summary.small
-        && let Some(one) = run.operations.iter().find(|it| it.at.is_some() && it.answer.is_none())
+        && let Some(operation) =
+            run.operations.iter().find(|op| op.at.is_some() && op.answer.is_none())
     {
         all.push(format!(
             "in seed {}, {} got no answer, so the costs of this run are not compared",
-            run.seed, one.id
+            run.seed, operation.id
         ));
     }
-    let start = summary
-        .measure("start-up")
-        .filter(|it| it.p50 > (summary.duration.0 / 4).max(1_000_000_000));
-    all.extend(start.map(|it| {
-        format!(
-            "clients waited {} for a first answer",
-            crate::text::measure_tables::bound(it, it.p50)
-        )
-    }));
-    all.extend(
-        warnings(summary, false)
-            .into_iter()
-            .chain(summary.notes.sentences())
-            .chain(unlike_product(summary)),
-    );
+
+    // A start-up is slow if it takes more than a quarter of the run, and more than a second.
+    if let Some(start_up) = summary.measure("start-up")
+        && start_up.p50 > (summary.duration.0 / 4).max(1_000_000_000)
+    {
+        let waited = crate::text::measure_tables::bound(start_up, start_up.p50);
+        all.push(format!("clients waited {waited} for a first answer"));
+    }
+
+    all.extend(warnings(summary, false));
+    all.extend(summary.notes.sentences());
+    all.extend(unlike_product(summary));
     all
 }

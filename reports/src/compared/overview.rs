@@ -17,37 +17,45 @@ pub(super) enum Detail {
     All,
 }
 
+/// Builds the title, the tables, the plots and the sentences of a comparison.
 pub(super) fn of(compared: &Compared, detail: Detail) -> Overview {
-    let mut it = Overview::default();
+    let mut overview = Overview::default();
     let titles = grouped(compared.scenarios.iter().map(|(_, title)| (title.clone(), ())));
-    it.title = Vec::from_iter(titles.into_iter().map(|one| one.0)).join("; ");
-    it.tables = tables::of(compared, detail);
-    it.plots = plots::of(compared, &it.tables);
+    overview.title = Vec::from_iter(titles.into_iter().map(|title| title.0)).join("; ");
+
+    overview.tables = tables::of(compared, detail);
+    overview.plots = plots::of(compared, &overview.tables);
     if detail != Detail::Stable {
-        for table in &mut it.tables {
+        for table in &mut overview.tables {
             tables::shorten(table, &compared.contenders[0].summary.chosen);
         }
     }
 
     let sentence;
-    (it.verdict, sentence) = verdict(compared);
-    it.sentences = [sentence].into_iter().chain(guarantee(&it.tables)).collect();
-    it.notes = notes::of(compared);
-    it.legend = "Median, range, ratio to column 1. ~ no clear difference".into();
-    let cells = || it.tables.iter().flat_map(|table| &table.rows).flat_map(|row| &row.cells);
+    (overview.verdict, sentence) = verdict(compared);
+    overview.sentences = [sentence].into_iter().chain(guarantee(&overview.tables)).collect();
+    overview.notes = notes::of(compared);
+    overview.legend = legend(&overview.tables);
+    overview
+}
+
+/// Explains the cells, and those signs that occur in these tables.
+fn legend(tables: &[Table]) -> String {
+    let rows = || tables.iter().flat_map(|table| &table.rows);
+    let cells = || rows().flat_map(|row| &row.cells);
+
+    let mut legend = "Median, range, ratio to column 1. ~ no clear difference".to_owned();
     for (is_used, words) in [
         (cells().any(|cell| cell.text == cells::DASH), ", - not measured"),
         (cells().any(|cell| cell.ratio.ends_with('?')), ", ? fewer than 6 seeds"),
         (cells().any(|cell| cell.text.starts_with('≥')), ", ≥ the wait never ended"),
-        (
-            it.tables.iter().flat_map(|table| &table.rows).any(|row| row.label.contains(".p")),
-            ", p50 the 50th percentile",
-        ),
-        (true, "."),
+        (rows().any(|row| row.label.contains(".p")), ", p50 the 50th percentile"),
     ] {
-        it.legend += if is_used { words } else { "" };
+        if is_used {
+            legend += words;
+        }
     }
-    it
+    legend + "."
 }
 
 /// The items by their keys, in the order of the first of each.
@@ -65,23 +73,28 @@ pub(super) fn grouped<T>(all: impl Iterator<Item = (String, T)>) -> Vec<(String,
 /// The verdict of a comparison, and its sentence.
 #[doc(hidden)]
 pub fn verdict(compared: &Compared) -> (Verdict, String) {
+    let contenders = || compared.contenders.iter();
+
+    // Each contender has a verdict, and so have the requirements that compare contenders.
     let mut all = Vec::from_iter(
-        compared.contenders.iter().map(|one| (one.summary.verdict(), one.name.clone())),
+        contenders().map(|contender| (contender.summary.verdict(), contender.name.clone())),
     );
-    if compared.expected.iter().any(|one| one.needs.is_none()) {
+    if compared.expected.iter().any(|expectation| expectation.needs.is_none()) {
         all.push((Judgement::between(&compared.expected).verdict, "[expect.between]".to_owned()));
     }
-    let worst = all.iter().map(|one| one.0).max().unwrap_or(Verdict::NotJudged);
-    let who = crate::verdict::listed(&Vec::from_iter(
-        all.into_iter().filter(|one| one.0 == worst).map(|one| one.1),
-    ));
-    let done = compared.contenders.iter().map(|one| one.summary.seeds.run).min().unwrap_or(0);
+
+    // The worst verdict counts, and the sentence names all who have it.
+    let worst = all.iter().map(|(verdict, _)| *verdict).max().unwrap_or(Verdict::NotJudged);
+    let names = all.into_iter().filter(|(verdict, _)| *verdict == worst).map(|(_, name)| name);
+    let who = crate::verdict::listed(&Vec::from_iter(names));
+
+    let completed = contenders().map(|contender| contender.summary.seeds.run).min().unwrap_or(0);
     let wanted = compared.seeds.1 - compared.seeds.0;
     let seeds = counted(wanted, "seed");
     let sentence = match worst {
-        _ if done < wanted => format!("Interrupted after {} of {seeds}.", count(done)),
+        _ if completed < wanted => format!("Interrupted after {} of {seeds}.", count(completed)),
         Verdict::Holds
-            if compared.contenders.iter().any(|one| one.summary.nothing_promised().is_some()) =>
+            if contenders().any(|contender| contender.summary.nothing_promised().is_some()) =>
         {
             format!("In {seeds}, no promise failed, but little is promised under these faults.")
         }
@@ -104,8 +117,11 @@ fn guarantee(tables: &[Table]) -> Option<String> {
             cells::YES if is_any_untested => cells::PROMISED.to_owned(),
             text => text.to_owned(),
         };
+
         let cells = row.cells.iter().map(answer).zip(table.heads.clone());
-        let answers = grouped(cells.filter(|one| one.0 != cells::DASH));
+        let answers = grouped(cells.filter(|(text, _)| text != cells::DASH));
+
+        // The sentence is "Label (table): yes for raft; no for gossip."
         let each = Vec::from_iter(
             answers.iter().map(|(text, heads)| format!("{text} for {}", join(heads))),
         );
@@ -115,6 +131,7 @@ fn guarantee(tables: &[Table]) -> Option<String> {
         (each.len() > 1)
             .then(|| format!("{}{rest}{place}: {}.", first.to_uppercase(), each.join("; ")))
     };
+
     tables.iter().find_map(|table| {
         table.rows[1..]
             .iter()

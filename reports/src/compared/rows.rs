@@ -81,8 +81,12 @@ pub(super) fn fixed(compared: &Compared) -> Vec<(&str, &str, Source<'_>)> {
     let services = Service::all_of(&compared.contenders);
     let mut all = vec![(GUARANTEES, "promises in this scenario", Source::Verdict)];
     all.extend(
-        compared.guarantees.iter().map(|one| (GUARANTEES, &*one.label, Source::Guarantee(one))),
+        compared
+            .guarantees
+            .iter()
+            .map(|guarantee| (GUARANTEES, &*guarantee.label, Source::Guarantee(guarantee))),
     );
+
     for (group, label, source, of) in FIXED {
         let applies = |Contender { summary, .. }: &Contender| match source {
             Measure(name) => {
@@ -93,7 +97,9 @@ pub(super) fn fixed(compared: &Compared) -> Vec<(&str, &str, Source<'_>)> {
             }
             _ => true,
         };
-        if services.iter().all(|one| of.contains(one)) && compared.contenders.iter().any(applies) {
+        if services.iter().all(|service| of.contains(service))
+            && compared.contenders.iter().any(applies)
+        {
             all.push((group, label, *source));
         }
     }
@@ -103,10 +109,14 @@ pub(super) fn fixed(compared: &Compared) -> Vec<(&str, &str, Source<'_>)> {
 /// The measures that `--show` names, and then those that the scenario is about.
 pub(super) fn asked(compared: &Compared) -> Vec<String> {
     let own = own_measures(&compared.contenders);
-    let names =
-        compared.contenders.iter().flat_map(|one| one.summary.chosen.iter().chain(&one.asked));
+    let names = compared
+        .contenders
+        .iter()
+        .flat_map(|contender| contender.summary.chosen.iter().chain(&contender.asked));
     Vec::from_iter(names.map(|name| match measure_ranking::of(&own, name) {
-        Some(one) if !name.contains('.') || !one.measure.distribution => main_value(one),
+        Some(measure) if !name.contains('.') || !measure.measure.distribution => {
+            main_value(measure)
+        }
         _ => name.clone(),
     }))
 }
@@ -126,38 +136,23 @@ pub(super) fn is_pooled(compared: &Compared, name: &str) -> bool {
 pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String)> {
     let own = own_measures(&compared.contenders);
     let contenders = &compared.contenders;
-    let has_no_table = Service::all_of(contenders) == [Other];
-    let is_main = |one: &OwnMeasure| {
-        let mut declaring = contenders.iter().filter(|it| it.summary.own_measures.contains(one));
-        let stake = measure_ranking::stake(one);
-        SMALL.contains(&one.measure.name)
-            || one.measure.name == "election-messages"
-                && contenders
-                    .iter()
-                    .any(|it| measure_ranking::misleads("messages-per-election", &it.summary))
-            || stake == Stake::Loss
-            || declaring.nth(contenders.len().saturating_sub(1)).is_some()
-                && (one.is_first || has_no_table && stake <= Stake::Cost)
-    };
     let (main, others): (Vec<_>, Vec<_>) =
-        measure_ranking::all(&own).into_iter().partition(|one| is_main(one));
+        measure_ranking::all(&own).into_iter().partition(|declared| is_main(declared, contenders));
+
+    // The measures that were asked for come first, even if they are always 0.
     let asked = asked(compared);
     let mut rows = Vec::from_iter(asked.iter().map(|name| ("More", name.clone())));
     for (group, measures) in [("More", main), (OTHERS, if all { others } else { Vec::new() })] {
-        let is_new = |one: &&OwnMeasure| {
-            asked.iter().all(|name| name.split('.').next() != Some(one.measure.name))
+        let is_new = |declared: &&OwnMeasure| {
+            asked.iter().all(|name| name.split('.').next() != Some(declared.measure.name))
         };
         let has_value = |name: &String| {
-            contenders.iter().any(|one| Series::of(one, name).range().is_some_and(|it| it[2] > 0))
+            contenders.iter().any(|contender| {
+                Series::of(contender, name).range().is_some_and(|range| range[2] > 0)
+            })
         };
-        rows.extend(
-            measures
-                .into_iter()
-                .filter(is_new)
-                .map(main_value)
-                .filter(has_value)
-                .map(|name| (group, name)),
-        );
+        let names = measures.into_iter().filter(is_new).map(main_value).filter(has_value);
+        rows.extend(names.map(|name| (group, name)));
     }
 
     // The election after a crash can cost many times as much as that after the leader's return.
@@ -170,6 +165,7 @@ pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String
         rows.insert(place + 1, (rows[place].0, most.to_owned()));
     }
 
+    // Drop repeated rows, and those that a fixed row already shows.
     let mut seen = results::sorted::VecSet::new();
     for (.., source) in fixed(compared) {
         if let Measure(name) = source
@@ -182,6 +178,30 @@ pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String
     rows
 }
 
+/// Whether a measure gets a row by default.
+fn is_main(declared: &OwnMeasure, contenders: &[Contender]) -> bool {
+    let name = declared.measure.name;
+    let stake = measure_ranking::stake(declared);
+    if SMALL.contains(&name) || stake == Stake::Loss {
+        return true;
+    }
+
+    // This measure replaces the usual cost of an election where that one misleads.
+    let misleads = |contender: &Contender| {
+        measure_ranking::misleads("messages-per-election", &contender.summary)
+    };
+    if name == "election-messages" && contenders.iter().any(misleads) {
+        return true;
+    }
+
+    // Any other must be declared by all contenders. It must be marked as first, unless the service has no fixed rows.
+    let mut declaring =
+        contenders.iter().filter(|contender| contender.summary.own_measures.contains(declared));
+    let is_shared = declaring.nth(contenders.len().saturating_sub(1)).is_some();
+    let has_no_table = Service::all_of(contenders) == [Other];
+    is_shared && (declared.is_first || has_no_table && stake <= Stake::Cost)
+}
+
 /// The label and the measure of the response time at each site. Reads and writes stand apart if they differ.
 pub(super) fn by_site(compared: &Compared) -> Vec<(String, String)> {
     let mut sites = Vec::new();
@@ -192,6 +212,7 @@ pub(super) fn by_site(compared: &Compared) -> Vec<(String, String)> {
                 sites.push(site);
             }
 
+            // Reads and writes differ if one takes over 1.5 times as long as the other, plus 5 ms.
             let median = |kind| {
                 Some(Series::of(contender, &format!("response-time.{site} {kind}")).range()?[0])
             };

@@ -41,6 +41,7 @@ impl<'a> Series<'a> {
             }
             other => other,
         };
+
         let name = measure.split('.').next().unwrap_or_default();
         let basis = match name {
             // Where clients talk to all nodes themselves, these measures miss the whole cost.
@@ -51,6 +52,7 @@ impl<'a> Series<'a> {
             "recovery" => "faults-struck",
             _ => "",
         };
+
         let runs = contender.measured.iter().filter(|(_, run)| run.get(basis) != Some(&0));
         let mut values = VecMap::new();
         values.extend(runs.filter_map(|(seed, run)| Some((*seed, *run.get(measure)?))));
@@ -132,6 +134,7 @@ impl<'a> Series<'a> {
         {
             return None;
         }
+
         let mut gap = Gap {
             times: (own > 0 && base > 0).then(|| own as f64 / base as f64),
             ..Gap::default()
@@ -149,13 +152,16 @@ impl<'a> Series<'a> {
     /// Whether its median or its mean differs from that of the first by more than a tenth.
     pub fn is_far_from(&self, first: &Series<'_>) -> bool {
         let mut both = self.averages().into_iter().zip(first.averages());
-        both.any(|(one, other)| one.max(other) * 10 > one.min(other) * 11)
+        both.any(|(own, base)| own.max(base) * 10 > own.min(base) * 11)
     }
 
     /// The median, and the mean in thousandths.
     pub fn averages(&self) -> [u128; 2] {
         let sum: u128 = self.values.values().map(|value| u128::from(*value)).sum();
-        [self.range().map_or(0, |it| it[0].into()), sum * 1_000 / self.values.len().max(1) as u128]
+        [
+            self.range().map_or(0, |range| range[0].into()),
+            sum * 1_000 / self.values.len().max(1) as u128,
+        ]
     }
 }
 

@@ -6,11 +6,13 @@ use super::rows::{self, OTHERS, RELEASED, SETTINGS, Source};
 use results::compared::table::{Row, Table};
 use results::compared::{Compared, Contender};
 
+/// The main tables. The first axis of the comparison gives the columns, and the other axes give the tables.
 pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
     let by_site = rows::by_site(compared);
     let successes = rows::successes_by_site(compared, detail == Detail::All);
     let added = rows::added(compared, detail == Detail::All);
 
+    // All tables have the same sources of rows. The latencies by site go before the costs, and added measures go last.
     let mut sources = rows::fixed(compared);
     for (label, measure) in &by_site {
         let end = sources.iter().position(|(group, ..)| *group == "Cost").unwrap_or(sources.len());
@@ -18,13 +20,11 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
     }
     for (group, name) in &added {
         let is_pooled = rows::is_pooled(compared, name);
-        sources.push((
-            group,
-            name,
-            if is_pooled { Source::Pooled(name) } else { Source::Measure(name) },
-        ));
+        let source = if is_pooled { Source::Pooled(name) } else { Source::Measure(name) };
+        sources.push((group, name, source));
     }
 
+    // The full forms also keep the rows of earlier releases, and the successes by site.
     if detail != Detail::Main {
         for (shown, label, measure) in RELEASED {
             let has = |wanted| {
@@ -39,29 +39,38 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
         }
     }
 
+    // Contenders that differ only in the first axis share a table.
     let title = |contender: &Contender| {
         contender.place_beside(contender.axes.first().map_or("", |axis| &axis.0))
     };
-    let mut tables = Vec::new();
-    for (title, places) in grouped(compared.contenders.iter().map(title).zip(0..)) {
-        let mut table = Table::default();
-        let contenders = Vec::from_iter(places.iter().map(|place| &compared.contenders[*place]));
-        for source in &sources {
-            table.rows.push(cells::row(compared, &places, *source));
-        }
-        for key in rows::settings(&contenders) {
-            let end = table.rows.iter().take_while(|row| row.group != OTHERS).count();
-            table
-                .rows
-                .insert(end, cells::row(compared, &places, (SETTINGS, key, Source::Setting(key))));
-        }
+    let groups = grouped(compared.contenders.iter().map(title).zip(0..));
+    groups.into_iter().map(|(title, places)| table(compared, &sources, title, places)).collect()
+}
 
-        table.heads = contenders.into_iter().map(head).collect();
-        table.title = title;
-        table.contenders = places;
-        tables.push(table);
+/// The table of the contenders at these places. Each source has the group and the label of its row.
+fn table(
+    compared: &Compared,
+    sources: &[(&str, &str, Source<'_>)],
+    title: String,
+    places: Vec<usize>,
+) -> Table {
+    let mut table = Table::default();
+    let contenders = Vec::from_iter(places.iter().map(|place| &compared.contenders[*place]));
+    for source in sources {
+        table.rows.push(cells::row(compared, &places, *source));
     }
-    tables
+
+    // The rows of the settings go before the group of the other measures.
+    for key in rows::settings(&contenders) {
+        let end = table.rows.iter().take_while(|row| row.group != OTHERS).count();
+        let row = cells::row(compared, &places, (SETTINGS, key, Source::Setting(key)));
+        table.rows.insert(end, row);
+    }
+
+    table.heads = contenders.into_iter().map(head).collect();
+    table.title = title;
+    table.contenders = places;
+    table
 }
 
 fn head(contender: &Contender) -> String {

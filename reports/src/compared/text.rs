@@ -35,6 +35,7 @@ pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String
     if short.lines().count() < full.lines().count() { short } else { full }
 }
 
+/// Writes the verdict, the tables, the notes and the replay commands. With `all`, nothing is shortened.
 fn write(
     compared: &Compared,
     overview: &Overview,
@@ -47,27 +48,32 @@ fn write(
             wrap(text, layout.width).iter().map(|line| layout.colour.paint(style, line) + "\n"),
         )
     };
+
+    // The verdict comes first. If no run was completed, there is nothing more to show.
     let (word, style) = crate::text::headline::word(overview.verdict);
     let mut out = lines(style, &format!("{word} {}", overview.sentences[0]));
-    if compared.contenders.iter().all(|one| one.summary.seeds.run == 0) {
+    if compared.contenders.iter().all(|contender| contender.summary.seeds.run == 0) {
         return out;
     }
-    out.extend(overview.sentences[1..].iter().map(|one| lines(NAME, one)));
+    out.extend(overview.sentences[1..].iter().map(|sentence| lines(NAME, sentence)));
     if overview.verdict == Verdict::NotJudged {
         out += &lines(Style::new(), crate::text::headline::USE_STRICT);
     }
 
+    // Each main table is followed by the footnotes that it needs to fit the terminal.
     for whole in &overview.tables {
         let (fitted, marks) =
             if all { (whole.clone(), String::new()) } else { fit(whole, layout, has_footnotes) };
         out += &table(&fitted, layout);
         out += &lines(DIM, &marks);
     }
+
     out += &lines(DIM, &overview.legend);
     out += &tables::text(&details::of(compared, overview, all), layout);
     out.push('\n');
     out.extend(overview.notes.iter().map(|note| lines(Style::new(), note)));
 
+    // A long list of replay commands is cut to one, unless a promise has failed.
     let commands = details::commands(overview);
     let is_broken = overview.verdict == Verdict::Broken
         || compared
@@ -124,6 +130,7 @@ impl Grid {
         let left = rows.iter().map(|row| width(&row.label) + 2).max().unwrap_or(0);
         let mut room = layout.width.saturating_sub(left);
 
+        // Try ever narrower notes, and keep the widest that need the fewest blocks.
         let mut best: Vec<usize> = Vec::new();
         for most in NOTE.rev() {
             let mut widths = Vec::new();
@@ -162,6 +169,7 @@ fn head_lines(head: &str, most: usize) -> Vec<String> {
     lines
 }
 
+/// Draws a table. Columns that do not fit beside each other continue in another block below.
 fn table(table: &Table, layout: Layout) -> String {
     let Table { title, heads, rows, .. } = table;
     let Grid { left, widths, blocks } = Grid::of(table, layout);
@@ -169,6 +177,8 @@ fn table(table: &Table, layout: Layout) -> String {
     let mut out = String::new();
     for block in blocks {
         out.push('\n');
+
+        // Writes one line of the block: a label, and the text that `cell` gives for each column. It skips empty lines.
         let mut write = |(label, style): (&str, Style), cell: &dyn Fn(usize) -> (String, Style)| {
             let mut text = layout.colour.paint(style, label);
             let mut used = width(label);
@@ -184,23 +194,22 @@ fn table(table: &Table, layout: Layout) -> String {
             }
             out.extend((used > 0).then(|| text + "\n"));
         };
+
         write((&whole(title), NAME), &|_| Default::default());
 
         // The heads end in the line of the first group.
         let head = |column: usize| head_lines(&heads[column], widths[column] - 2);
-        for above in (0..block.clone().map(|column| head(column).len()).max().unwrap_or(0)).rev() {
-            write((if above == 0 { &rows[0].group } else { "" }, NAME), &|column| {
-                (
-                    head(column)
-                        .iter()
-                        .nth_back(above)
-                        .map_or("", |line| line.trim_end())
-                        .to_owned(),
-                    NAME,
-                )
+        let height = block.clone().map(|column| head(column).len()).max().unwrap_or(0);
+        for above in (0..height).rev() {
+            let label = if above == 0 { &rows[0].group } else { "" };
+            write((label, NAME), &|column| {
+                let lines = head(column);
+                let line = lines.iter().nth_back(above).map_or("", |line| line.trim_end());
+                (line.to_owned(), NAME)
             });
         }
 
+        // A new group starts with its name.
         for (place, row) in rows.iter().enumerate() {
             if place > 0 && rows[place - 1].group != row.group {
                 write((&row.group, NAME), &|_| Default::default());
@@ -208,6 +217,8 @@ fn table(table: &Table, layout: Layout) -> String {
             write((&format!("  {}", row.label), Style::new()), &|column| {
                 (line(&row.cells[column]), style(row.cells[column].tone))
             });
+
+            // The notes of the cells stand below their values.
             let notes =
                 |column: usize| wrap(&row.cells[column].notes.join(", "), widths[column] - 2);
             for line in 0..block.clone().map(|column| notes(column).len()).max().unwrap_or(0) {

@@ -79,18 +79,21 @@ impl Report {
     }
 
     pub fn add_search(&mut self, result: &Exploration, story: &str) {
-        let stories =
-            Vec::from_iter(result.summary.broken.iter().map(|one| (one, story.to_owned())));
+        let stories = Vec::from_iter(
+            result.summary.broken.iter().map(|violation| (violation, story.to_owned())),
+        );
         suite(&mut self.0, &result.summary, &stories, Some((result, story)));
     }
 
     pub fn add_between(&mut self, scenario: &str, expectations: &[Expectation]) {
-        let case = |one: &Expectation| match one.met {
+        let case = |expectation: &Expectation| match expectation.met {
             Some(true) => Case::Passed,
-            Some(false) => Case::Failed(format!("not met: {}", what_was_measured(one))),
-            None => Case::Skipped(format!("not judged: {}", why_open(one))),
+            Some(false) => Case::Failed(format!("not met: {}", what_was_measured(expectation))),
+            None => Case::Skipped(format!("not judged: {}", why_open(expectation))),
         };
-        let cases = expectations.iter().map(|one| (expectation_name(one), case(one)));
+        let cases = expectations
+            .iter()
+            .map(|expectation| (expectation_name(expectation), case(expectation)));
         self.add_cases(scenario, &Vec::from_iter(cases));
     }
 
@@ -101,6 +104,8 @@ impl Report {
     /// Adds a suite, unless it has no cases.
     pub fn add_cases(&mut self, suite: &str, cases: &[(String, Case)]) {
         let suite = escaped(suite);
+
+        // Write the cases first, because the head of the suite needs their counts.
         let mut body = String::new();
         let mut failures = 0;
         let mut errors = 0;
@@ -116,11 +121,13 @@ impl Report {
                 Case::Error(text) => ("error", &mut errors, text),
                 Case::Skipped(text) => ("skipped", &mut skipped, text),
             };
+
             *count += 1;
             let message = escaped(text.lines().next().unwrap_or_default());
             let text = escaped(text);
             let _ = writeln!(body, "><{tag} message=\"{message}\">{text}</{tag}></testcase>");
         }
+
         if !cases.is_empty() {
             let _ = writeln!(
                 self.0,
@@ -145,8 +152,9 @@ impl Report {
     }
 }
 
+/// The suite of `check`, with one case for each history. A file that could not be read is an error.
 fn suite_of_histories(all: &[Checked], unread: &[(String, String)]) -> String {
-    let with = |verdict| all.iter().filter(|one| one.verdict == verdict).count();
+    let with = |verdict| all.iter().filter(|history| history.verdict == verdict).count();
     let mut out = format!(
         "  <testsuite name=\"check\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">\n",
         all.len() + unread.len(),
@@ -154,19 +162,22 @@ fn suite_of_histories(all: &[Checked], unread: &[(String, String)]) -> String {
         unread.len() + with(Verdict::Unknown),
         with(Verdict::NotJudged),
     );
-    let judged = all.iter().map(|one| {
-        let why = escaped(&format!("{}: {}", checked::word(one.verdict), one.why));
-        let result = match one.verdict {
+
+    // Only a broken history has its whole report in the case.
+    let judged = all.iter().map(|history| {
+        let why = escaped(&format!("{}: {}", checked::word(history.verdict), history.why));
+        let result = match history.verdict {
             Verdict::Holds => String::new(),
             Verdict::Unknown => error(&why),
             Verdict::NotJudged => format!("<skipped message=\"{why}\"/>"),
             Verdict::Broken => {
-                let story = escaped(&checked::text(one, Colour::Never, WIDTH));
-                format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", one.level)
+                let story = escaped(&checked::text(history, Colour::Never, WIDTH));
+                format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", history.level)
             }
         };
-        (&one.file, result)
+        (&history.file, result)
     });
+
     let unread = unread.iter().map(|(file, why)| (file, error(&escaped(why))));
     for (file, result) in judged.chain(unread) {
         let file = escaped(file);
@@ -183,7 +194,7 @@ fn error(escaped: &str) -> String {
 
 /// The suite of known failures.
 fn regressions(out: &mut String, known: &[Known]) {
-    let all = |fate| known.iter().filter(|one| one.fate == fate).count();
+    let all = |fate| known.iter().filter(|failure| failure.fate == fate).count();
     let _ = writeln!(
         out,
         "  <testsuite name=\"regressions\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"0\">",
@@ -191,8 +202,9 @@ fn regressions(out: &mut String, known: &[Known]) {
         all(Fate::Broken),
         all(Fate::Unplayable) + all(Fate::Unknown),
     );
-    for one in known {
-        let Known { file, fate, property, why, replay, .. } = one;
+
+    for failure in known {
+        let Known { file, fate, property, why, replay, .. } = failure;
         let property = property.as_deref().unwrap_or_default();
         let file = escaped(file);
         let why = escaped(why);
@@ -212,6 +224,7 @@ fn regressions(out: &mut String, known: &[Known]) {
     out.push_str("  </testsuite>\n");
 }
 
+/// Writes the suite of one scenario and protocol. `search` has the result and the story, if it comes from `explore`.
 fn suite(
     out: &mut String,
     summary: &Summary,
@@ -222,30 +235,18 @@ fn suite(
     let claims =
         summary.properties.iter().filter_map(|tally| Some((tally, summary.claim(tally)?.state)));
     let cases = Vec::from_iter(claims);
-    let missed = &summary.expectations;
-    let mut open = summary.judgement().claims;
-    open.retain(|one| {
-        let is_of_runs = matches!(one.source, Source::Runs | Source::Operation | Source::Evidence);
-        one.state == State::Open && is_of_runs || one.source == Source::KnownFailure
-    });
-    open.retain(|one| cases.iter().all(|(tally, _)| tally.property != one.name));
-    if open.iter().all(|one| one.name != Claim::PROMISES) {
-        open.extend(
-            summary.nothing_promised().map(|why| Claim::open(Source::Runs, Claim::PROMISES, &why)),
-        );
-    }
+    let expectations = &summary.expectations;
+    let open = open_claims(summary, &cases);
     let stopped = search.and_then(|(result, _)| result.stopped.as_deref());
-    let tests = usize::from(stopped.is_some()) + cases.len() + missed.len() + open.len();
-    let count = tests.max(1) as u64;
-    let with = |wanted| cases.iter().filter(|(_, state)| *state == wanted).count();
-    let errors = with(State::Undecided) + usize::from(stopped.is_some());
-    let skipped = with(State::Open)
-        + with(State::Excused)
-        + missed.iter().filter(|expectation| expectation.met.is_none()).count()
-        + open.len();
-    let share = seconds(Span(summary.virtual_time.0 / count));
-    let failures = with(State::Failed)
-        + missed.iter().filter(|expectation| expectation.met == Some(false)).count();
+
+    // Count the cases by their result. A search that has stopped early is an error of its own.
+    let in_state = |wanted| cases.iter().filter(|(_, state)| *state == wanted).count();
+    let with_met = |met| expectations.iter().filter(|expectation| expectation.met == met).count();
+    let tests = usize::from(stopped.is_some()) + cases.len() + expectations.len() + open.len();
+    let failures = in_state(State::Failed) + with_met(Some(false));
+    let errors = in_state(State::Undecided) + usize::from(stopped.is_some());
+    let skipped = in_state(State::Open) + in_state(State::Excused) + with_met(None) + open.len();
+
     let name = escaped(&format!("{} {}", summary.protocol, summary.scenario));
     let _ = writeln!(
         out,
@@ -253,6 +254,9 @@ fn suite(
          skipped=\"{skipped}\" time=\"{}\">",
         seconds(summary.virtual_time),
     );
+
+    // Write the cases. Each gets an equal share of the time.
+    let share = seconds(Span(summary.virtual_time.0 / tests.max(1) as u64));
     for claim in &open {
         let case = escaped(&claim.name);
         let why = escaped(&claim.why);
@@ -269,39 +273,82 @@ fn suite(
     for tally in cases {
         case(out, summary, tally, stories, &share);
     }
-    for expectation in missed {
-        let what = escaped(&expectation_name(expectation));
-        let _ = write!(out, "    <testcase classname=\"{name}\" name=\"{what}\" time=\"{share}\"");
-        match expectation.met {
-            Some(false) => {
-                let measured = escaped(&format!("not met: {}", what_was_measured(expectation)));
-                let witness = summary
-                    .failures()
-                    .find(|one| one.property == expectation.text && !one.replay.is_empty());
-                let replay = witness
-                    .map_or(String::new(), |one| escaped(&format!("\nReplay it:  {}", one.replay)));
-                let _ = writeln!(
-                    out,
-                    "><failure message=\"{measured}\">{what}: {measured}{replay}</failure></testcase>"
-                );
-            }
-            Some(true) => out.push_str("/>\n"),
-            None => {
-                let why = escaped(why_open(expectation));
-                let _ = writeln!(out, "><skipped>not judged: {why}</skipped></testcase>");
-            }
+    for expectation in expectations {
+        expectation_case(out, summary, expectation, &name, &share);
+    }
+    // The output of the suite is the report for people.
+
+    let text = match search {
+        Some((result, story)) => crate::explored::text(result, story, Colour::Never),
+        None => system_out(summary),
+    };
+    let _ = writeln!(out, "    <system-out>{}</system-out>", escaped(&text));
+    out.push_str("  </testsuite>\n");
+}
+
+/// The claims that become skipped cases: known failures, and what the runs have left open. Those that already are
+/// among the `cases` of properties are left out.
+fn open_claims(summary: &Summary, cases: &[(&PropertyTally, State)]) -> Vec<Claim> {
+    let mut open = summary.judgement().claims;
+    open.retain(|claim| {
+        let is_of_runs =
+            matches!(claim.source, Source::Runs | Source::Operation | Source::Evidence);
+        claim.state == State::Open && is_of_runs || claim.source == Source::KnownFailure
+    });
+    open.retain(|claim| cases.iter().all(|(tally, _)| tally.property != claim.name));
+
+    if open.iter().all(|claim| claim.name != Claim::PROMISES) {
+        open.extend(
+            summary.nothing_promised().map(|why| Claim::open(Source::Runs, Claim::PROMISES, &why)),
+        );
+    }
+    open
+}
+
+/// Writes the case of an expectation. `class` is already escaped.
+fn expectation_case(
+    out: &mut String,
+    summary: &Summary,
+    expectation: &Expectation,
+    class: &str,
+    time: &str,
+) {
+    let name = escaped(&expectation_name(expectation));
+    let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{name}\" time=\"{time}\"");
+
+    match expectation.met {
+        Some(true) => out.push_str("/>\n"),
+
+        // If a run has violated the expected property, the failure says how to replay it.
+        Some(false) => {
+            let measured = escaped(&format!("not met: {}", what_was_measured(expectation)));
+            let witness = summary
+                .failures()
+                .find(|failure| failure.property == expectation.text && !failure.replay.is_empty());
+            let replay = match witness {
+                Some(failure) => escaped(&format!("\nReplay it:  {}", failure.replay)),
+                None => String::new(),
+            };
+            let _ = writeln!(
+                out,
+                "><failure message=\"{measured}\">{name}: {measured}{replay}</failure></testcase>"
+            );
+        }
+
+        None => {
+            let why = escaped(why_open(expectation));
+            let _ = writeln!(out, "><skipped>not judged: {why}</skipped></testcase>");
         }
     }
+}
+
+/// The output of a suite of runs: the headline, the warnings and the notes.
+fn system_out(summary: &Summary) -> String {
     let warnings = warnings(summary, false).into_iter().map(|text| format!("\nWarning: {text}."));
     let notes = summary.notes.sentences().into_iter().map(|text| format!("\nNote: {text}."));
     let notes =
         notes.chain(crate::text::measure_tables::tested(summary).map(|text| format!("\n{text}")));
-    let text = match search {
-        Some((result, story)) => crate::explored::text(result, story, Colour::Never),
-        None => crate::verdict::headline(summary) + &warnings.chain(notes).collect::<String>(),
-    };
-    let _ = writeln!(out, "    <system-out>{}</system-out>", escaped(&text));
-    out.push_str("  </testsuite>\n");
+    crate::verdict::headline(summary) + &warnings.chain(notes).collect::<String>()
 }
 
 /// The name of a case: `expected each elections >= 2`. It is stable, because histories of test results use it.
@@ -318,6 +365,7 @@ fn seconds(span: Span) -> String {
     format!("{}.{:03}", span.0 / 1_000_000_000, span.0 / 1_000_000 % 1_000)
 }
 
+/// Writes the case of a property.
 fn case(
     out: &mut String,
     summary: &Summary,
@@ -328,15 +376,20 @@ fn case(
     let class = escaped(&format!("{} {}", summary.protocol, summary.scenario));
     let property = escaped(&tally.property);
     let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{property}\" time=\"{time}\"");
+
+    // The case of a user's rule points to the line that declares the rule.
     if let Some(rule) =
-        tally.rule.as_ref().filter(|it| it.kind != RuleKind::Test && !it.source.is_empty())
+        tally.rule.as_ref().filter(|rule| rule.kind != RuleKind::Test && !rule.source.is_empty())
     {
         let _ = write!(out, " file=\"{}\"", escaped(&rule.source));
         out.extend(rule.line.map(|line| format!(" line=\"{line}\"")));
     }
+
     let runs = Runs::of(summary, tally);
     match state {
         State::Met => out.push_str("/>\n"),
+
+        // A property that was not judged, or failed where it is not promised, is skipped.
         State::Open | State::Pending | State::Excused => {
             let why = match runs.unpromised {
                 0 => escaped(&format!("not judged: {}", tally.why_not)),
@@ -347,43 +400,56 @@ fn case(
             };
             let _ = writeln!(out, "><skipped message=\"{why}\"/></testcase>");
         }
+
+        // A property that stayed undecided is an error, and not a failure.
         State::Undecided => {
-            let first = summary.undecided.iter().find(|one| one.property == tally.property);
-            let why = first
-                .map_or(String::new(), |one| format!(", first in seed {}: {}", one.seed, one.why));
+            let first =
+                summary.undecided.iter().find(|violation| violation.property == tally.property);
+            let why = first.map_or(String::new(), |violation| {
+                format!(", first in seed {}: {}", violation.seed, violation.why)
+            });
             let message =
                 escaped(&format!("undecided in {}{why}", of_runs(runs.unknown, runs.all)));
             let _ = writeln!(out, ">{}</testcase>", error(&message));
         }
-        _ => {
-            let ours = stories.iter().filter(|(breach, _)| breach.property == tally.property);
-            let ours: Vec<_> = ours.collect();
-            let why = ours.first().map_or("", |(breach, _)| breach.why.as_str());
-            let planted = match summary.bugs() {
-                none if none.is_empty() => String::new(),
-                bugs => format!(", with the planted bug {}", join(&bugs)),
-            };
-            let failed = of_runs(
-                if runs.broken > 0 { runs.broken } else { runs.unpromised },
-                summary.seeds.run,
-            );
-            let message = escaped(&format!("failed in {failed}{planted}: {why}"));
-            let _ = write!(
-                out,
-                ">\n      <failure type=\"{}\" message=\"{message}\">",
-                escaped(&tally.property)
-            );
-            if ours.is_empty() {
-                out.push_str(&message);
-            }
-            for (breach, story) in ours {
-                out.push_str(&escaped(story));
-                if !story.contains(&breach.replay) {
-                    out.push_str(&escaped(&format!("\nReplay it:  {}\n", breach.replay)));
-                }
-                out.push('\n');
-            }
-            out.push_str("</failure>\n    </testcase>\n");
-        }
+
+        _ => failure(out, summary, tally, &runs, stories),
     }
+}
+
+/// Ends the case of a property that has failed, with the stories of its violations.
+fn failure(
+    out: &mut String,
+    summary: &Summary,
+    tally: &PropertyTally,
+    runs: &Runs,
+    stories: &[(&SeedViolation, String)],
+) {
+    let ours = stories.iter().filter(|(violation, _)| violation.property == tally.property);
+    let ours: Vec<_> = ours.collect();
+
+    // The message is "failed in 3 of 100 runs, with the planted bug …: why".
+    let why = ours.first().map_or("", |(violation, _)| violation.why.as_str());
+    let planted = match summary.bugs() {
+        none if none.is_empty() => String::new(),
+        bugs => format!(", with the planted bug {}", join(&bugs)),
+    };
+    let failed = if runs.broken > 0 { runs.broken } else { runs.unpromised };
+    let failed = of_runs(failed, summary.seeds.run);
+    let message = escaped(&format!("failed in {failed}{planted}: {why}"));
+    let property = escaped(&tally.property);
+    let _ = write!(out, ">\n      <failure type=\"{property}\" message=\"{message}\">");
+
+    // The body has the stories with their replay commands. Without a story, it repeats the message.
+    if ours.is_empty() {
+        out.push_str(&message);
+    }
+    for (violation, story) in ours {
+        out.push_str(&escaped(story));
+        if !story.contains(&violation.replay) {
+            out.push_str(&escaped(&format!("\nReplay it:  {}\n", violation.replay)));
+        }
+        out.push('\n');
+    }
+    out.push_str("</failure>\n    </testcase>\n");
 }

@@ -39,11 +39,16 @@ pub fn compared_csv(compared: &Compared) -> String {
     let mut table = csv::Writer::from_writer(Vec::new());
     // Writing into memory cannot fail.
     let _ = table.write_record(["contender"].iter().chain(&COLUMNS));
-    for one in &compared.contenders {
-        let whose = [text(&one.name), text(&one.summary.scenario), text(&one.summary.protocol)];
-        let own = &one.summary.own_measures;
+
+    for contender in &compared.contenders {
+        let whose = [
+            text(&contender.name),
+            text(&contender.summary.scenario),
+            text(&contender.summary.protocol),
+        ];
+        let own = &contender.summary.own_measures;
         let all = with_own(own);
-        for (seed, numbers) in &one.measured {
+        for (seed, numbers) in &contender.measured {
             let mut numbers: Vec<Measured> = numbers
                 .iter()
                 .filter_map(|(name, value)| Measured::find(name, *value, own))
@@ -71,8 +76,11 @@ pub fn markdown(all: &[MeasuredRuns]) -> String {
             count(summary.seeds.held),
             count(summary.seeds.run),
         );
+
         out.push_str("| measure | samples | min | p50 | p90 | p99 | max | total |\n");
         out.push_str("|---|--:|--:|--:|--:|--:|--:|--:|\n");
+
+        // A measure that was always 0 gets no row. One sentence below the table names all of these.
         let (seen, idle): (Vec<&MeasureSummary>, Vec<&MeasureSummary>) =
             summary.measures.iter().partition(|measure| measure.max > 0);
         for measure in seen {
@@ -84,6 +92,7 @@ pub fn markdown(all: &[MeasuredRuns]) -> String {
             let total = if is_count { count(*total) } else { String::new() };
             let _ = writeln!(out, "| {} | {} | {of} | {total} |", cell(name), count(*samples));
         }
+
         let idle: Vec<String> = idle.into_iter().map(|measure| cell(&measure.name)).collect();
         if !idle.is_empty() {
             let _ = writeln!(out, "\nNothing was seen of {}.", join(&idle));

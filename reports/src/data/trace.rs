@@ -27,8 +27,8 @@ pub fn lines(trace: &Trace) -> String {
     out
 }
 
-fn push(out: &mut String, what: Line) {
-    out.push_str(&line(&what));
+fn push(out: &mut String, record: Line) {
+    out.push_str(&line(&record));
     out.push('\n');
 }
 

@@ -11,11 +11,11 @@ pub(super) struct Tale {
     /// Their nodes, from left to right.
     pub columns: Vec<NodeId>,
     /// The steps in the order of time.
-    pub rows: Vec<Told>,
+    pub rows: Vec<TaleRow>,
 }
 
 /// One of them.
-pub(super) struct Told {
+pub(super) struct TaleRow {
     /// Its place in the steps of the trace.
     pub step: usize,
     /// The place of the step whose work it continues after a disk sync, or else its own place.
@@ -34,19 +34,22 @@ pub(super) struct Told {
 
 impl Tale {
     pub fn of(shown: &Shown<'_>) -> Tale {
-        let Shown { trace, breach, .. } = shown;
-        let RelevantSteps { rows, columns, .. } = relevant_steps(trace, breach);
+        let Shown { trace, breach: violation, .. } = shown;
+        let RelevantSteps { rows, columns, .. } = relevant_steps(trace, violation);
         let explainer = Explainer::new(trace);
         let mut lives = Lives::default();
         let mut next = 0;
-        let told = rows.into_iter().map(|row| {
+
+        // The words of a row depend on the state of the nodes before its step.
+        let described = rows.into_iter().map(|row| {
             for step in &trace.steps[next..row.step] {
                 lives.advance(step);
             }
             next = row.step;
+
             let step = &trace.steps[row.step];
             let words = explainer.row(&row, &lives);
-            Told {
+            TaleRow {
                 step: row.step,
                 origin: row.origin,
                 received: row.event.as_ref().and_then(|event| event.received),
@@ -56,6 +59,6 @@ impl Tale {
                 arrow: row.arrow,
             }
         });
-        Tale { rows: told.collect(), columns }
+        Tale { rows: described.collect(), columns }
     }
 }

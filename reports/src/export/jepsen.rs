@@ -92,10 +92,11 @@ fn levels(shown: &Shown<'_>, index: usize) -> Option<Value> {
     if let Some((_, demands)) = shown.trace.details.recorded.iter().find(|(id, _)| id.number == 0) {
         return Some(Value::of(&demands.values[0]));
     }
+
     let is_level = |name: &&String| {
         ["eventual", "serializable", "isolation", "committed"].iter().any(|end| name.ends_with(end))
     };
-    let names = shown.outcome.findings.iter().map(|one| &one.property).filter(is_level);
+    let names = shown.outcome.findings.iter().map(|finding| &finding.property).filter(is_level);
     let names = Vec::from_iter(names.cloned().map(Value::Text));
     (!names.is_empty()).then_some(Value::List(names))
 }
@@ -103,36 +104,46 @@ fn levels(shown: &Shown<'_>, index: usize) -> Option<Value> {
 /// The events in the order of the run.
 fn events(shown: &Shown<'_>) -> Vec<Event> {
     let all: BTreeMap<String, &TraceOperation> =
-        tree(shown.trace.operations.iter().map(|one| (one.id.to_string(), one)));
-    let clients = shown.trace.operations.iter().map(|one| one.id.client.index() as u64 + 1).max();
+        tree(shown.trace.operations.iter().map(|operation| (operation.id.to_string(), operation)));
+    let clients =
+        shown.trace.operations.iter().map(|operation| operation.id.client.index() as u64 + 1).max();
     let clients = clients.unwrap_or(1);
+
+    // Each client starts as the process with its own number.
     let mut processes: BTreeMap<usize, u64> = BTreeMap::new();
     let mut events = Vec::new();
     for step in &shown.trace.steps {
         for effect in &step.effects {
+            // Only the start and the end of an operation are events. Their text begins with its id.
             let (text, is_end) = match effect {
                 TraceEffect::Invoke { text } => (text, false),
                 TraceEffect::Return { text, .. } => (text, true),
                 _ => continue,
             };
             let id = text.split(' ').next().unwrap_or_default();
-            let Some(one) = all.get(id) else { continue };
-            let client = one.id.client.index();
+            let Some(operation) = all.get(id) else { continue };
+            let client = operation.id.client.index();
             let process = processes.entry(client).or_insert(client as u64);
-            let recorded = shown.trace.details.recorded.get(&one.id);
-            let is_idle = recorded.map_or_else(|| has_changed_nothing(one), |it| it.is_mismatch);
-            let is = match (is_end, one.done) {
+
+            // An operation whose condition was not met has changed nothing, so for Jepsen it has failed.
+            let recorded = shown.trace.details.recorded.get(&operation.id);
+            let is_idle = recorded
+                .map_or_else(|| has_changed_nothing(operation), |recorded| recorded.is_mismatch);
+            let is = match (is_end, operation.done) {
                 (false, _) => "invoke",
                 (true, Some(true)) if !is_idle => "ok",
                 (true, Some(_)) => "fail",
                 (true, None) => "info",
             };
             let (f, value) = match recorded {
-                Some(it) => (it.name.to_owned(), Value::of(&it.values[usize::from(is == "ok")])),
-                None => told(one, is == "ok"),
+                Some(recorded) => {
+                    (recorded.name.to_owned(), Value::of(&recorded.values[usize::from(is == "ok")]))
+                }
+                None => name_and_value(operation, is == "ok"),
             };
+
             let is_mismatch = is == "fail" && f == "cas" && is_idle;
-            let is_final = recorded.is_some_and(|it| it.is_final);
+            let is_final = recorded.is_some_and(|recorded| recorded.is_final);
             events.push(Event {
                 is,
                 f,
@@ -142,6 +153,8 @@ fn events(shown: &Shown<'_>) -> Vec<Event> {
                 is_mismatch,
                 is_final,
             });
+
+            // An operation with an unknown result may still be running, so its client continues as a new process.
             if is == "info" {
                 *process += clients;
             }
@@ -152,23 +165,27 @@ fn events(shown: &Shown<'_>) -> Vec<Event> {
 
 /// Whether the reply says that a condition was not met, so that the operation has changed nothing: a swap that found
 /// another value, or a transfer without enough money.
-fn has_changed_nothing(one: &TraceOperation) -> bool {
-    match one.op.split(' ').next() {
-        Some("cas") => one.reply == "false",
-        Some("transfer") => one.reply == "declined",
+fn has_changed_nothing(operation: &TraceOperation) -> bool {
+    match operation.op.split(' ').next() {
+        Some("cas") => operation.reply == "false",
+        Some("transfer") => operation.reply == "declined",
         _ => false,
     }
 }
 
-/// The operation, and its known result.
-fn told(one: &TraceOperation, is_ok: bool) -> (String, Value) {
-    let words: Vec<&str> = one.op.split(' ').collect();
+/// The name and the value of an operation in Jepsen's form. The value includes the result if the operation `is_ok`.
+fn name_and_value(operation: &TraceOperation, is_ok: bool) -> (String, Value) {
+    let words: Vec<&str> = operation.op.split(' ').collect();
     let pair = |key: &str, value: Value| Value::List(vec![Value::word(key), value]);
-    let reply = || if is_ok { Value::words(&one.reply) } else { Value::Nil };
+    let reply = || if is_ok { Value::words(&operation.reply) } else { Value::Nil };
+
     match words.as_slice() {
+        // A transaction on lists has numbers as its keys.
         ["append" | "read", key, ..] if key.trim_end_matches(',').parse::<u64>().is_ok() => {
-            ("txn".into(), transaction(&one.op, is_ok.then_some(one.reply.as_str())))
+            ("txn".into(), transaction(&operation.op, is_ok.then_some(operation.reply.as_str())))
         }
+
+        // These are the operations on accounts.
         ["transfer", from, to, amount] => {
             let parts = [("from", from), ("to", to), ("amount", amount)];
             let parts = parts.map(|(name, word)| (Value::Keyword(name), Value::word(word)));
@@ -181,12 +198,16 @@ fn told(one: &TraceOperation, is_ok: bool) -> (String, Value) {
             };
             ("read".into(), balances)
         }
+
+        // These are the operations on keys and values.
         ["get", key] => ("read".into(), pair(key, reply())),
         ["put", key, value] => ("write".into(), pair(key, Value::word(value))),
         ["append", key, value] => ("append".into(), pair(key, Value::word(value))),
         ["cas", key, old, new] => {
             ("cas".into(), pair(key, Value::List(vec![Value::word(old), Value::word(new)])))
         }
+
+        // Any other operation keeps its first word as its name, and the other words as its value.
         [f, rest @ ..] => {
             let mut value: Vec<Value> = rest.iter().map(|text| Value::word(text)).collect();
             if is_ok {

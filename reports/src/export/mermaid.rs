@@ -5,20 +5,26 @@ use super::diagram_steps::Tale;
 use crate::small::rows::Diagram;
 use std::fmt::Write;
 
+/// Draws all messages of a small run, or else the important steps of the run.
 pub(super) fn write(shown: &Shown<'_>) -> String {
     let mut out = format!("%% {}\nsequenceDiagram\n", one_line(shown.title));
     if let Some(diagram) = Diagram::of(shown.outcome, shown.trace) {
         return out + &whole(&diagram);
     }
+
     let Tale { columns, rows } = Tale::of(shown);
     for node in &columns {
         let _ = writeln!(out, "    participant {node}");
     }
+
+    // A row without a node is a fault. Its note spans all columns.
     let all = match columns.as_slice() {
         [] => return out,
-        [one] => one.to_string(),
+        [only] => only.to_string(),
         [first, .., last] => format!("{first},{last}"),
     };
+
+    // Each row is a note, between the message that it receives and the one that it sends.
     for row in rows {
         if let (Some(to), Some((from, kind))) = (row.node, row.received) {
             let _ = writeln!(out, "    {from}->>{to}: {}", escaped(kind));
@@ -40,6 +46,7 @@ fn whole(Diagram { lanes, rows, .. }: &Diagram) -> String {
         let name = name.as_ref().map(|name| format!(" as {node} {}", escaped(name)));
         let _ = writeln!(out, "    participant {node}{}", name.unwrap_or_default());
     }
+
     let all = format!("{},{}", lanes[0].0, lanes[lanes.len() - 1].0);
     for row in rows {
         let from = row.node.map_or(all.clone(), |node| node.to_string());

@@ -7,7 +7,7 @@ use crate::steps::node_states::Lives;
 use crate::steps::senders::Senders;
 use results::fault::{FaultKind, Role};
 use results::sorted::{VecMap, VecSet};
-use results::trace::TraceCause;
+use results::trace::{TraceCause, TraceOperation, TraceStep};
 use results::{NodeId, Time};
 use serde_json::{Value, json};
 
@@ -17,36 +17,21 @@ const ROLES: u32 = 2;
 /// The process that shows the faults.
 const FAULTS: u32 = 1_000_000;
 
+/// Writes the whole run as one JSON object.
 pub(super) fn write(shown: &Shown<'_>) -> String {
-    let mut events: Vec<Value> = Vec::new();
+    let senders = Senders::of(shown.trace, shown.trace.steps.len());
+    let mut events: Vec<Value> = vec![named(FAULTS, "faults")];
     let mut known: VecSet<NodeId> = VecSet::new();
     let mut lives = Lives::default();
     let mut roles: VecMap<NodeId, (String, Time)> = VecMap::new();
-    events.push(named(FAULTS, "faults"));
     // Faults that have started and not healed, with their names.
     let mut open: VecMap<&str, &str> = VecMap::new();
-    let senders = Senders::of(shown.trace, shown.trace.steps.len());
+
     for (place, step) in shown.trace.steps.iter().enumerate() {
         lives.advance(step);
-        let at = micros(step.at);
-        if let TraceCause::Fault { id, kind, phase, text, .. } = &step.cause {
-            // A fault without a duration, or without a node to hit, is a single moment.
-            let lasts = FaultKind::named(kind).is_some_and(FaultKind::lasts);
-            let is = match *phase {
-                "strikes" if lasts => "b",
-                "heals" => "e",
-                _ => "n",
-            };
-            // The end of a span must have the same name as its beginning.
-            let name = match is {
-                "e" => open.remove(&id.as_str()).unwrap_or(text),
-                _ => text,
-            };
-            if is == "b" {
-                open.insert(id, text);
-            }
-            events.push(fault(is, id, name, step.at));
-        }
+        events.extend(fault_event(step, &mut open));
+
+        // Each step of a node is a short slice. The first one also names the process.
         let Some(node) = step.node else { continue };
         let pid = process(node);
         if known.insert(node) {
@@ -54,9 +39,10 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
         }
         events.push(
             json!({ "ph": "X", "cat": "step", "name": steps::caused(&step.cause), "pid": pid,
-                            "tid": STEPS, "ts": at, "dur": 1, "args": { "step": step.number,
+                "tid": STEPS, "ts": micros(step.at), "dur": 1, "args": { "step": step.number,
                             "did": step.effects.iter().map(steps::show).collect::<Vec<_>>() } }),
         );
+
         // Each message from another node is a flow.
         let sent = senders.sender(place).map(|(sender, _)| &shown.trace.steps[sender]);
         if let Some(sent) = sent
@@ -68,28 +54,53 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
                         "pid": pid, "tid": STEPS, "ts": at })
             };
             events.push(flow("s", process(from), micros(sent.at)));
-            events.push(flow("f", pid, at));
+            events.push(flow("f", pid, micros(step.at)));
         }
+
         role(&mut events, &mut roles, node, &lives, step.at);
     }
+
+    // Faults and roles that still last end with the run.
     let end = shown.trace.steps.last().map_or(Time::ZERO, |step| step.at);
     events.extend(open.into_iter().map(|(id, name)| fault("e", id, name, end)));
     for (node, (role, since)) in roles {
         events.push(slice(process(node), ROLES, &role, since, end));
     }
-    for one in &shown.trace.operations {
-        let until = one.returned.unwrap_or(end);
-        let name = match one.done {
-            Some(true) => format!("{} = {}", one.op, one.reply),
-            Some(false) => format!("{} failed", one.op),
-            None => format!("{} ?", one.op),
-        };
-        events.push(slice(process(one.id.client), ROLES, &name, one.invoked, until));
-    }
+
+    events.extend(shown.trace.operations.iter().map(|operation| operation_slice(operation, end)));
+
     let title = shown.title;
     json!({ "traceEvents": events, "displayTimeUnit": "ms", "otherData": { "title": title } })
         .to_string()
         + "\n"
+}
+
+/// The event of a step in which a fault starts or heals. It updates the faults that are `open`.
+fn fault_event<'a>(step: &'a TraceStep, open: &mut VecMap<&'a str, &'a str>) -> Option<Value> {
+    let TraceCause::Fault { id, kind, phase, text, .. } = &step.cause else { return None };
+
+    // A fault without a duration, or without a node to hit, is a single moment.
+    let lasts = FaultKind::named(kind).is_some_and(FaultKind::lasts);
+    Some(match *phase {
+        "strikes" if lasts => {
+            open.insert(id, text);
+            fault("b", id, text, step.at)
+        }
+        // The end of a span must have the same name as its beginning.
+        "heals" => fault("e", id, open.remove(&id.as_str()).unwrap_or(text), step.at),
+        _ => fault("n", id, text, step.at),
+    })
+}
+
+/// The slice of an operation of a client. An operation that has not returned lasts until `end`.
+fn operation_slice(operation: &TraceOperation, end: Time) -> Value {
+    let until = operation.returned.unwrap_or(end);
+    let name = match operation.done {
+        Some(true) => format!("{} = {}", operation.op, operation.reply),
+        Some(false) => format!("{} failed", operation.op),
+        None => format!("{} ?", operation.op),
+    };
+    slice(process(operation.id.client), ROLES, &name, operation.invoked, until)
 }
 
 /// The number of a process: nodes first, then clients.
@@ -128,18 +139,20 @@ fn role(
     if node.is_client() || node.as_service().is_some() {
         return;
     }
+
     let life = lives.of(node);
-    let is = match life.role {
+    let current = match life.role {
         Role::Follower => format!("follows {}", life.epoch),
         Role::Candidate => format!("campaigns {}", life.epoch),
         Role::Leader => format!("leads {}", life.epoch),
     };
+
     match roles.get(&node) {
-        Some((known, _)) if *known == is => {}
+        Some((known, _)) if *known == current => {}
         Some((known, since)) => {
             events.push(slice(process(node), ROLES, known, *since, at));
-            roles.insert(node, (is, at));
+            roles.insert(node, (current, at));
         }
-        None => drop(roles.insert(node, (is, at))),
+        None => drop(roles.insert(node, (current, at))),
     }
 }

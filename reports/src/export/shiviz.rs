@@ -15,14 +15,17 @@ const READS: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 /// How many steps of each process a process knows of.
 type Clock = VecMap<NodeId, u64>;
 
+/// Writes each step with the vector clock of its node.
 pub(super) fn write(shown: &Shown<'_>) -> String {
     let trace = shown.trace;
     let senders = Senders::of(trace, trace.steps.len());
     let mut clocks: VecMap<NodeId, Clock> = VecMap::new();
     // The clock of each step that sent something, for the receivers.
-    let mut then: VecMap<usize, Clock> = VecMap::new();
+    let mut at_send: VecMap<usize, Clock> = VecMap::new();
+
     let mut out = format!("{READS}\n\n");
     for (place, step) in trace.steps.iter().enumerate() {
+        // A fault is an event of each node that it hits.
         if let TraceCause::Fault { hit, .. } = &step.cause {
             for node in hit {
                 let clock = clocks.entry(*node).or_default();
@@ -30,18 +33,21 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
                 event(&mut out, *node, clock, step);
             }
         }
+
+        // A receiver first merges the clock that the sender had when it sent the message.
         let Some(node) = step.node else { continue };
         let clock = clocks.entry(node).or_default();
-        if let Some(heard) = senders.sender(place).and_then(|(sender, _)| then.get(&sender)) {
-            for (of, count) in heard {
+        if let Some(received) = senders.sender(place).and_then(|(sender, _)| at_send.get(&sender)) {
+            for (of, count) in received {
                 let known = clock.entry(*of).or_default();
                 *known = (*known).max(*count);
             }
         }
+
         tick(clock, node);
         event(&mut out, node, clock, step);
-        if is_told(step) {
-            then.insert(place, clock.clone());
+        if has_receivers(step) {
+            at_send.insert(place, clock.clone());
         }
     }
     out
@@ -53,13 +59,13 @@ fn tick(clock: &mut Clock, node: NodeId) {
 
 fn event(out: &mut String, node: NodeId, clock: &Clock, step: &TraceStep) {
     let clock: Vec<String> = clock.iter().map(|(of, n)| format!("\"{of}\":{n}")).collect();
-    let says = format!("{} {}", step.at.short(), steps::told(step, &[]).replace('\n', "  "));
+    let says = format!("{} {}", step.at.short(), steps::describe(step, &[]).replace('\n', "  "));
     let says: String = says.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     let _ = writeln!(out, "{node} {{{}}}\n{says}", clock.join(","));
 }
 
 /// Whether a step sends something.
-fn is_told(step: &TraceStep) -> bool {
+fn has_receivers(step: &TraceStep) -> bool {
     let mut effects = step.effects.iter();
     effects.any(|effect| {
         matches!(

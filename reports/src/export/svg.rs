@@ -25,8 +25,11 @@ struct Line {
     kind: String,
 }
 
+/// Draws all messages of a small run, or else the important steps of the run.
 pub(super) fn write(shown: &Shown<'_>) -> String {
     let mut lines = Vec::new();
+
+    // A small run has an arrow to each receiver of a message.
     if let Some(Diagram { lanes, rows, .. }) = Diagram::of(shown.outcome, shown.trace) {
         for row in rows {
             let words = format!("{}\n{}", row.event, row.label()).trim().to_owned();
@@ -45,18 +48,18 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
         }
         return draw(shown, &Vec::from_iter(lanes.iter().map(|(node, _)| *node)), &lines);
     }
+
+    // Any other run has at most one arrow in a row: the message that the node sends, or else the one that it receives.
     let Tale { columns, rows } = Tale::of(shown);
     for row in rows {
-        let sent = row
-            .arrow
-            .filter(|(to, _)| columns.contains(to))
-            .and_then(|(to, kind)| Some((row.node?, to, kind)));
-        let received =
-            row.received.and_then(|(from, kind)| Some((from, row.node?, kind.to_owned())));
-        let (arrows, kind) = sent
-            .or(received)
-            .map(|(from, to, kind)| (vec![(from, to, true)], kind))
-            .unwrap_or_default();
+        let mut message = None;
+        if let Some(node) = row.node {
+            let sent = row.arrow.filter(|(to, _)| columns.contains(to));
+            let received = row.received.map(|(from, kind)| (from, node, kind.to_owned()));
+            message = sent.map(|(to, kind)| (node, to, kind)).or(received);
+        }
+        let (arrows, kind) =
+            message.map(|(from, to, kind)| (vec![(from, to, true)], kind)).unwrap_or_default();
         lines.push(Line { when: row.when, node: row.node, words: row.words, arrows, kind });
     }
     draw(shown, &columns, &lines)
@@ -67,6 +70,7 @@ fn arrows(row: &Line, y: usize, x: &dyn Fn(NodeId) -> Option<usize>) -> String {
     let all =
         row.arrows.iter().filter_map(|(from, to, arrives)| Some((x(*from)?, x(*to)?, *arrives)));
     let all = Vec::from_iter(all.filter(|(from, to, _)| from != to));
+
     let mut out = String::new();
     for &(from, to, arrives) in &all {
         let short = if to > from { to - 7 } else { to + 7 };
@@ -75,6 +79,7 @@ fn arrows(row: &Line, y: usize, x: &dyn Fn(NodeId) -> Option<usize>) -> String {
             false => write!(out, "<path d=\"M{from} {y}H{short}m-5 -5l10 10m0 -10l-10 10\"/>"),
         };
     }
+
     if let Some((from, to, _)) = all.iter().min_by_key(|(from, to, _)| from.abs_diff(*to)) {
         let x = (from + to) / 2;
         let y = y - 4;
@@ -84,9 +89,12 @@ fn arrows(row: &Line, y: usize, x: &dyn Fn(NodeId) -> Option<usize>) -> String {
     out
 }
 
+/// Lays out the rows in these columns, and returns the whole SVG document.
 fn draw(shown: &Shown<'_>, columns: &[NodeId], rows: &[Line]) -> String {
     let x = |column: usize| LEFT + column * COLUMN + COLUMN / 2;
     let words_at = LEFT + columns.len() * COLUMN + 20;
+
+    // Draw the rows from the top. A step of a node is a dot with its arrows, and a fault is a line across all columns.
     let mut body = String::new();
     let mut y = 70;
     for row in rows {
@@ -102,6 +110,8 @@ fn draw(shown: &Shown<'_>, columns: &[NodeId], rows: &[Line]) -> String {
                 let _ = writeln!(body, "<path d=\"M{LEFT} {y}H{right}\" class=\"fault\"/>");
             }
         }
+
+        // The words stand on the right. Their lines decide the height of the row.
         let lines = wrap(&row.words, WORDS);
         for (number, line) in lines.iter().enumerate() {
             let y = y + 4 + number * LINE;
@@ -109,6 +119,8 @@ fn draw(shown: &Shown<'_>, columns: &[NodeId], rows: &[Line]) -> String {
         }
         y += LINE * lines.len().max(1) + 10;
     }
+
+    // Each column has a name, and a vertical line down to the last row.
     let mut lanes = String::new();
     for (column, node) in columns.iter().enumerate() {
         let x = x(column);
@@ -120,6 +132,8 @@ fn draw(shown: &Shown<'_>, columns: &[NodeId], rows: &[Line]) -> String {
             "<text x=\"{x}\" y=\"46\" class=\"lane\">{node}</text><path d=\"M{x} 54V{y}\" class=\"line\"/>"
         );
     }
+
+    // The picture must be wide enough for both the words and the title.
     let wide = words_at + WORDS * CHARACTER;
     let title = escaped(shown.title);
     let wide = wide.max(20 + width(shown.title).min(200) * CHARACTER);

@@ -6,6 +6,7 @@ use results::outcome;
 
 /// The result of one run in the form of the output.
 pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgement) -> Outcome {
+    // Convert the lists first. A time appears twice: as an exact string, and in nanoseconds.
     let findings = outcome.findings.iter().map(|finding| Finding {
         property: finding.property.clone(),
         verdict: finding.verdict,
@@ -23,6 +24,7 @@ pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgem
     });
     let fired = outcome.fired.iter().map(|(kind, times)| (kind.name().to_owned(), times));
     let samples = outcome.samples.iter();
+
     Outcome {
         schema: "splitbrain.outcome/1".into(),
         seed: outcome.seed,
@@ -33,6 +35,7 @@ pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgem
         steps: outcome.steps,
         lasted: outcome.lasted,
         lasted_ns: outcome.lasted.0,
+
         findings: findings.collect(),
         fired: super::map_of(fired),
         idle: outcome.idle.clone(),

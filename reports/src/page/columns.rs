@@ -85,12 +85,16 @@ struct Struck {
 }
 
 impl Faults {
+    /// Lists the faults of a run with their start and their end. A fault that never heals lasts until `end`.
     pub fn of(trace: &Trace, lanes: &Lanes, end: u64) -> Faults {
         let mut faults = Faults { list: Vec::new(), of: VecMap::new() };
         let mut open: VecMap<&str, usize> = VecMap::new();
+
         for (place, step) in trace.steps.iter().enumerate() {
             let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause else { continue };
             let at = step.at.0;
+
+            // The step in which a fault heals only ends the entry of that fault.
             if *phase == "heals"
                 && let Some(healed) = open.remove(&id.as_str())
             {
@@ -98,10 +102,13 @@ impl Faults {
                 faults.of.insert(place, healed);
                 continue;
             }
+
+            // Any other step of a fault starts an entry. It stays open if the fault has a duration.
             let lasts = *phase == "strikes" && FaultKind::named(kind).is_some_and(FaultKind::lasts);
             if lasts {
                 open.insert(id, faults.list.len());
             }
+
             faults.of.insert(place, faults.list.len());
             let sides = trace.details.sides.get(&place).into_iter().flatten();
             faults.list.push(Struck {
@@ -266,6 +273,8 @@ impl Columns {
         let mut columns = Columns::default();
         columns.steps.words = (part.words.start - shown.start, part.words.end - shown.start);
         columns.steps.first = trace.steps.get(shown.start).map_or(1, |step| step.number);
+
+        // Times and causes are stored as differences, which compress better.
         let mut before = 0;
         for place in shown.clone() {
             let step = &trace.steps[place];
@@ -277,6 +286,7 @@ impl Columns {
             let fault = faults.of.get(&place).copied();
             columns.step((trace, place), lanes, fault, part.words.contains(&place));
         }
+
         for lost in &trace.lost {
             columns.lose(trace, lanes, shown, lost);
         }
@@ -284,6 +294,7 @@ impl Columns {
         columns
     }
 
+    /// Adds the step at this place. Unless it is shown `in_words`, its texts are left out.
     fn step(
         &mut self,
         (trace, place): (&Trace, usize),
@@ -292,8 +303,9 @@ impl Columns {
         in_words: bool,
     ) {
         let step = &trace.steps[place];
-        let mut timers = trace.details.timers_of(place).iter();
-        let (cause, what, says) = match &step.cause {
+
+        // Each kind of cause has a number. `detail` refers to the kind of the message, or to the fault.
+        let (cause, detail, says) = match &step.cause {
             TraceCause::Boot => (0, 0, ""),
             TraceCause::Message { kind, text, .. } => (1, self.kind(kind), text.as_str()),
             TraceCause::Request { text, .. } => (2, 0, text.as_str()),
@@ -306,20 +318,43 @@ impl Columns {
             TraceCause::Fault { phase: "heals", .. } => (8, fault.unwrap_or_default(), ""),
             TraceCause::Fault { .. } => (9, fault.unwrap_or_default(), ""),
         };
+
+        // Messages and timers have Rust's debug text, which is turned into plain words.
         let is_debug = matches!(step.cause, TraceCause::Message { .. } | TraceCause::Timer { .. });
         let says = match in_words {
             true if is_debug => self.text(&plain(says)),
             true => self.text(says),
             false => 0,
         };
+
+        let count = self.effects((trace, place), lanes, in_words);
+        let state = match &step.state {
+            Some(state) if in_words && state.contains(" { ") => self.text(&plain(state)),
+            Some(state) if in_words => self.text(state),
+            _ => 0,
+        };
+
+        let steps = &mut self.steps;
+        steps.lane.push(step.node.map_or(-1, |node| lanes.of(node) as i64));
+        steps.cause.push(cause);
+        steps.what.push(detail);
+        steps.says.push(says);
+        steps.count.push(count);
+        steps.state.push(state);
+    }
+
+    /// Adds the effects of the step at this place, and returns how many it has added.
+    fn effects(&mut self, (trace, place): (&Trace, usize), lanes: &Lanes, in_words: bool) -> usize {
+        let mut timers = trace.details.timers_of(place).iter();
         let mut count = 0;
-        for effect in &step.effects {
+        for effect in &trace.steps[place].effects {
             // Disk writes are kept for all steps, so that the page can always show how much is on disk.
             if !in_words && !matches!(effect, TraceEffect::Write { .. } | TraceEffect::Sync) {
                 continue;
             }
             count += 1;
-            let (is, to, mut says) = told(effect);
+
+            let (is, to, mut says) = effect_columns(effect);
             // The page shows the length of a timer when it expires.
             if let TraceEffect::Timer { .. } = effect
                 && let Some((_, name, Some(_))) = timers.next()
@@ -327,23 +362,13 @@ impl Columns {
                 says = plain(name).into_owned();
             }
             let says = if in_words { self.text(&says) } else { 0 };
+
             let effects = &mut self.steps.effects;
             effects.is.push(is);
             effects.to.push(to.map_or(0, |to| lanes.of(to) + 1));
             effects.says.push(says);
         }
-        let state = match &step.state {
-            Some(state) if in_words && state.contains(" { ") => self.text(&plain(state)),
-            Some(state) if in_words => self.text(state),
-            _ => 0,
-        };
-        let steps = &mut self.steps;
-        steps.lane.push(step.node.map_or(-1, |node| lanes.of(node) as i64));
-        steps.cause.push(cause);
-        steps.what.push(what);
-        steps.says.push(says);
-        steps.count.push(count);
-        steps.state.push(state);
+        count
     }
 
     /// The code of a text; 0 if it is empty.
@@ -373,12 +398,14 @@ impl Columns {
     fn operations(&mut self, trace: &Trace, lanes: &Lanes, shown: &Range<usize>) {
         let all = &trace.operations;
         let time = |place: usize| trace.steps.get(place).map(|step| step.at);
+
+        // Skip the operations that returned before the first shown step, and those that start after the last.
         let from = match shown.start {
             0 => 0,
             start => {
                 let from = time(start).unwrap_or_default();
                 all.iter()
-                    .position(|one| one.returned.is_none_or(|at| at >= from))
+                    .position(|operation| operation.returned.is_none_or(|at| at >= from))
                     .unwrap_or(all.len())
             }
         };
@@ -386,43 +413,48 @@ impl Columns {
             true => all.len(),
             false => {
                 let until = time(shown.end.saturating_sub(1)).unwrap_or_default();
-                all.partition_point(|one| one.invoked <= until).max(from)
+                all.partition_point(|operation| operation.invoked <= until).max(from)
             }
         };
+
+        // The start of an operation is stored relative to that of the previous one, and its other times relative to its
+        // start.
         let mut before = 0;
-        for one in &all[from..until] {
-            let op = self.text(&one.op);
-            let reply = self.text(&one.reply);
-            let call = rounded(one.invoked);
+        for operation in &all[from..until] {
+            let op = self.text(&operation.op);
+            let reply = self.text(&operation.reply);
+            let call = rounded(operation.invoked);
             let after = |at: Option<Time>| at.map_or(-1, |at| (rounded(at) - call) as i64);
+
             let columns = &mut self.operations;
-            columns.lane.push(lanes.of(one.id.client));
+            columns.lane.push(lanes.of(operation.id.client));
             columns.op.push(op);
             columns.reply.push(reply);
             columns.call.push(call - before);
-            columns.took.push(after(one.returned));
-            columns.ending.push(match one.done {
+            columns.took.push(after(operation.returned));
+            columns.ending.push(match operation.done {
                 Some(true) => 0,
                 Some(false) => 1,
                 None => 2,
             });
-            columns.key.push(one.key);
-            columns.point.push(after(one.point));
+            columns.key.push(operation.key);
+            columns.point.push(after(operation.point));
             before = call;
         }
+
         self.operations.left = (from, all.len() - until);
     }
 
     /// The places of operations among those that are shown.
     pub fn places_of(&self, all: &[TraceOperation], wanted: &[RequestId]) -> Vec<usize> {
         let shown = &all[self.operations.left.0..all.len() - self.operations.left.1];
-        let place = |id: &RequestId| shown.iter().position(|one| one.id == *id);
+        let place = |id: &RequestId| shown.iter().position(|operation| operation.id == *id);
         wanted.iter().filter_map(place).collect()
     }
 }
 
 /// The number of an effect, its receiver and its text.
-fn told(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
+fn effect_columns(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
     match effect {
         TraceEffect::Send { to, text, .. } => (0, *to, plain(text).into()),
         TraceEffect::Reply { client, text } => (1, Some(*client), text.clone()),
@@ -452,7 +484,7 @@ mod tests {
 
     #[test]
     fn claims_of_locks_have_the_form_that_the_live_page_reads() {
-        let text = |fact| told(&TraceEffect::Claim { fact }).2;
+        let text = |fact| effect_columns(&TraceEffect::Claim { fact }).2;
         assert_eq!(text(Fact::Enters { lock: 1, token: 7 }), "enters lock 1 with token 7");
         assert_eq!(text(Fact::Leaves { lock: 1, token: 7 }), "leaves lock 1 with token 7");
     }

@@ -97,7 +97,7 @@ struct Other<'a> {
 }
 
 impl<'a> Failure<'a> {
-    /// None for real servers, whose logs say more than their packets.
+    /// The story of a violation. None for real servers, whose logs say more than their packets.
     pub fn of(
         violation: &SeedViolation,
         outcome: &'a Outcome,
@@ -110,6 +110,7 @@ impl<'a> Failure<'a> {
         }
         let outline = Outline::of(violation, trace)?;
 
+        // The operations that the violation names, and the earlier events that concern it, are lines of one list.
         let mut operations = Vec::new();
         for line in story::operations(violation, trace, Layout::default()).lines() {
             operations.push(line.trim().to_owned());
@@ -121,6 +122,7 @@ impl<'a> Failure<'a> {
         let States { title, rows } = States::of(violation, &outline, Words::Captions);
         let rows = rows.into_iter().map(|(node, text)| StateRow { lane: lanes.of(node), text });
 
+        // The page also names the planted bugs, and the other properties that failed.
         let bugs = trace
             .details
             .bugs
@@ -148,6 +150,7 @@ impl<'a> Failure<'a> {
 }
 
 impl Step {
+    /// A step of the story, with the state of the lanes after it.
     fn of(step: &outline::Step, outline: &Outline<'_>, lanes: &Lanes) -> Step {
         let Outline { acts, columns, .. } = outline;
         let lanes_with = |has: fn(Life) -> bool| {
@@ -158,6 +161,7 @@ impl Step {
                 .collect()
         };
 
+        // An arrow needs a column at both ends.
         let mut arrows = Vec::new();
         for arrow in &step.arrows {
             if columns.contains(&arrow.from) && columns.contains(&arrow.to) {

@@ -81,12 +81,13 @@ pub fn run(
     answer(about, outcome, trace, serde_json::to_value(beside).unwrap_or_default())
 }
 
-/// It has no type parameter, so that the code which writes a run is compiled once.
+/// Writes the answer. This function has no type parameter, so that the code which writes a run is compiled once.
 fn answer(about: &About<'_>, outcome: &Outcome, trace: &Trace, beside: Value) -> Vec<u8> {
     let all = trace.steps.len();
     let senders = Senders::of(trace, trace.steps.len());
     let part = Part { steps: 0..all, words: 0..all };
     let run = Run::of(about, (outcome, &outcome.judgement()), &senders, &part);
+
     let answer = Answer {
         beside,
         epoch: trace.details.wording.epoch.unwrap_or("epoch"),
@@ -191,10 +192,14 @@ fn timers(trace: &Trace) -> Vec<Timer> {
         let Some(node) = step.node.filter(|node| !node.is_client()) else { continue };
         let lane = node.index();
         let at = step.at.0;
+
+        // A restart ends all timers of the node.
         let mut stop = |timer: usize| found[timer].end = found[timer].end.min(at);
         if step.cause == TraceCause::Boot {
             pending.range((lane, "")..(lane + 1, "")).for_each(|(_, timer)| stop(*timer));
         }
+
+        // Setting or cancelling a timer ends the pending one of that name.
         for (_, name, lasts) in trace.details.timers_of(place) {
             let name = name.as_str();
             if let Some(timer) = pending.remove(&(lane, name)) {

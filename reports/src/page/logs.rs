@@ -38,6 +38,7 @@ impl Logs {
     pub fn after(place: usize, outline: &Outline<'_>, lanes: &Lanes) -> Option<Logs> {
         let details = &outline.acts.trace.details;
 
+        // A protocol that shows no log gets one that is made of its decisions.
         let mut logs = Vec::new();
         for node in outline.columns.iter().filter(|node| !node.is_client()) {
             let log = match details.logs.get(node) {
@@ -56,6 +57,7 @@ impl Logs {
         let mut columns = Vec::from_iter(indexes);
         columns.drain(..columns.len().saturating_sub(LogEntry::KEPT));
 
+        // An entry that is not in the log may be in the snapshot of the node.
         let mut rows = Vec::new();
         for (node, log) in logs {
             let snapshot = end_of_snapshot(outline, node, place);

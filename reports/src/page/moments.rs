@@ -59,5 +59,5 @@ fn causes(trace: &Trace, violation: &SeedViolation) -> Vec<Cause> {
 
 fn is_major(step: &TraceStep) -> bool {
     matches!(step.cause, TraceCause::Fault { kind, phase: "strikes", .. } if fault_sentences::is_major(kind))
-        || step.effects.iter().any(|one| matches!(one, TraceEffect::File { lost: true, .. }))
+        || step.effects.iter().any(|effect| matches!(effect, TraceEffect::File { lost: true, .. }))
 }

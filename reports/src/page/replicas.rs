@@ -59,6 +59,8 @@ impl<'a> Replicas<'a> {
                 replicas.until = Some(at);
                 break;
             }
+
+            // Record only the keys that have changed or are gone.
             let before = known.entry(lane).or_default();
             let now = keys(state);
             let gone = before.keys().filter(|key| !now.contains_key(*key));

@@ -13,7 +13,7 @@ pub(super) struct Grid<'a> {
 /// None if no run has aimed at requests.
 pub(super) fn grid(notes: &Notes) -> Option<Grid<'_>> {
     let mut rows = Vec::new();
-    for pairs in notes.actions_at_requests().chunk_by(|one, next| one.0 == next.0) {
+    for pairs in notes.actions_at_requests().chunk_by(|pair, next| pair.0 == next.0) {
         let cell = |action: &&str| pairs.iter().find(|pair| pair.1 == *action).map(|pair| pair.2);
         rows.push((pairs[0].0, Notes::ACTIONS.iter().map(cell).collect()));
     }

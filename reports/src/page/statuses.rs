@@ -28,8 +28,11 @@ struct Change<'a> {
 }
 
 impl<'a> Statuses<'a> {
+    /// Collects each change of a status, and each write of a client with a token, whether it was made or refused.
     pub fn of(trace: &'a Trace, lanes: &Lanes) -> Self {
         let mut all = Statuses::default();
+
+        // Equal rows are stored once, and a change refers to them by their place.
         let mut places: BTreeMap<&Row, usize> = BTreeMap::new();
         for change in trace.statuses() {
             let status = &change.status;
@@ -49,6 +52,8 @@ impl<'a> Statuses<'a> {
                 expires: status.expires.map(|end| end.0),
             });
         }
+
+        // The writes come from the facts that clients claim.
         for step in &trace.steps {
             let Some(client) = step.node.filter(|node| node.is_client()) else { continue };
             for fact in facts(step) {

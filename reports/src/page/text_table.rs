@@ -62,12 +62,14 @@ fn take_apart(text: &str) -> (String, Vec<i64>) {
     let mut numbers = Vec::new();
     let mut rest = text;
     let mut before = ' ';
+
     while let Some(next) = rest.chars().next() {
         let digits = rest.bytes().take(DIGITS + 1).take_while(u8::is_ascii_digit).count();
         // Leading zeros would be lost, and digits after a letter belong to a name.
         let is_number = (1..=DIGITS).contains(&digits)
             && (next != '0' || digits == 1)
             && !before.is_alphanumeric();
+
         match rest[..digits].parse::<i64>() {
             Ok(number) if is_number => {
                 shape.push(NUMBER);

@@ -15,17 +15,23 @@ const WORDS: usize = 36;
 const LEGEND: &str =
     "○ sends, ● sends after a disk sync, × does not arrive, · is down. Rows go by time of sending.";
 
+/// Draws the diagram, with its legend below.
 pub(super) fn text(diagram: &Diagram, layout: Layout) -> String {
+    // A narrow terminal gets only the words.
     let mut lanes = Vec::from_iter(diagram.lanes.iter().map(|(node, _)| *node));
     if TIME + lanes.len() * LANE + WORDS > layout.width {
         lanes.clear();
     }
     let room = layout.width.saturating_sub(TIME + lanes.len() * LANE);
+
     let mut out = String::new();
     if !lanes.is_empty() {
         let heads = String::from_iter(lanes.iter().map(|node| pad(&node.to_string(), LANE)));
         out += &format!("{:TIME$}{}\n", "", heads.trim_end());
     }
+
+    // A row has its event, and then its message. Only its first line shows the time, and only the first line of the
+    // message has the arrows.
     for row in &diagram.rows {
         let mut time = layout.colour.paint(DIM, &format!("{:>1$}  ", row.at.short(), TIME - 2));
         let parts = [(row.event.clone(), false), (sends(row, lanes.is_empty()), true)];
@@ -40,14 +46,15 @@ pub(super) fn text(diagram: &Diagram, layout: Layout) -> String {
             }
         }
     }
+
+    // The notes give the names of the nodes, and explain the signs.
     let names = Vec::from_iter(
         diagram.lanes.iter().filter_map(|(node, name)| Some(format!("{node}: {}", name.as_ref()?))),
     );
     let notes =
         [names.join("; "), if lanes.is_empty() { String::new() } else { LEGEND.to_owned() }];
-    for line in
-        notes.iter().filter(|note| !note.is_empty()).flat_map(|note| wrap(note, layout.width - 2))
-    {
+    let notes = notes.iter().filter(|note| !note.is_empty());
+    for line in notes.flat_map(|note| wrap(note, layout.width - 2)) {
         out += &format!("  {}\n", layout.colour.paint(DIM, &line));
     }
     out
@@ -67,11 +74,13 @@ fn sends(row: &Row, names_nodes: bool) -> String {
     }
 }
 
+/// The lanes in one line of a row, such as `●───►───×`.
 fn draw(lanes: &[NodeId], row: &Row, has_arrows: bool) -> String {
     let mut cells = vec![' '; lanes.len() * LANE];
     for (place, node) in lanes.iter().enumerate() {
         cells[place * LANE] = if row.down.contains(node) { '·' } else { '│' };
     }
+
     let column = |node| lanes.iter().position(|lane| *lane == node).map(|place| place * LANE);
     if let Some(from) = row.node.and_then(column).filter(|_| has_arrows) {
         let ends = Vec::from_iter(

@@ -71,9 +71,11 @@ impl Row {
 }
 
 impl Diagram {
-    /// None if the run is not small.
+    /// The diagram of a run. None if the run is not small.
     pub fn of(outcome: &Outcome, trace: &Trace) -> Option<Diagram> {
         let sequence = trace.details.sequence.as_ref()?;
+
+        // The clients that have sent something come first, then all nodes.
         let mut nodes = Vec::from_iter(
             sequence.arrows.iter().map(|arrow| arrow.from).filter(|node| node.is_client()),
         );
@@ -83,13 +85,10 @@ impl Diagram {
         let lanes =
             nodes.iter().map(|node| (*node, trace.details.names.get(node).cloned())).collect();
         let mut diagram = Diagram { lanes, rows: Vec::new(), election: 0 };
+
+        // Each shown step gives its rows. The arrows are ordered by the step that sends them.
+        let late = late_from(trace, &sequence.arrows);
         let mut lives = Lives::default();
-        let mut times =
-            Vec::from_iter(sequence.arrows.iter().filter_map(|arrow| travel(trace, arrow)));
-        times.compact_sort_by(Ord::cmp);
-        let late = times.get(times.len() / 2).map_or(Span::ZERO, |median| {
-            (*median * LATE).min((times[0] * LATE).max(times[0] + SLOW))
-        });
         let mut arrows = sequence.arrows.as_slice();
         for (place, step) in trace.steps.iter().enumerate() {
             let own;
@@ -101,6 +100,8 @@ impl Diagram {
             } else {
                 Vec::new()
             };
+
+            // The rows show which nodes are down after the step.
             lives.advance(step);
             if sequence.elections.binary_search(&place).is_ok() {
                 diagram.election = diagram.rows.len();
@@ -116,13 +117,15 @@ impl Diagram {
                 });
             }
         }
+
         // The rows of the nodes show when a doubt ends.
-        for one in crate::steps::fault_sentences::other_highlights(trace)
-            .filter(|one| !one.kind.contains("doubt"))
+        for event in crate::steps::fault_sentences::other_highlights(trace)
+            .filter(|event| !event.kind.contains("doubt"))
             .take(MOST)
         {
-            diagram.insert(one.at, one.text.clone());
+            diagram.insert(event.at, event.text.clone());
         }
+
         diagram.end_after(MOST);
         diagram.add_violations(outcome);
         Some(diagram)
@@ -193,6 +196,16 @@ fn travel(trace: &Trace, arrow: &Arrow) -> Option<Span> {
     Some(trace.steps[arrow.received?].at - trace.steps[arrow.sent].at)
 }
 
+/// The time of travel from which a message counts as late. It depends on the median and on the fastest message.
+fn late_from(trace: &Trace, arrows: &[Arrow]) -> Span {
+    let mut times = Vec::from_iter(arrows.iter().filter_map(|arrow| travel(trace, arrow)));
+    times.compact_sort_by(Ord::cmp);
+    let Some(median) = times.get(times.len() / 2) else { return Span::ZERO };
+
+    let fastest = times[0];
+    (*median * LATE).min((fastest * LATE).max(fastest + SLOW))
+}
+
 /// The rows of one step, which sends these messages. The first row has its event.
 fn of_step(
     outcome: &Outcome,
@@ -202,6 +215,8 @@ fn of_step(
     (arrows, late): (&[Arrow], Span),
 ) -> Vec<Row> {
     let step = &trace.steps[place];
+
+    // Equal messages to different receivers share a row.
     let mut rows = Vec::<Row>::new();
     for arrow in arrows {
         let message = message(trace, arrow, late);
@@ -217,6 +232,8 @@ fn of_step(
             }),
         }
     }
+
+    // A step without a node is a fault.
     let Some(node) = step.node else {
         // The restart has its own row.
         let ends_crash =
@@ -224,6 +241,8 @@ fn of_step(
         let event = Explainer::new(trace).fault(place, lives);
         return Vec::from_iter((!ends_crash).then(|| Row { event, ..Row::default() }));
     };
+
+    // A step that has more to say than its messages is no routine. It needs a row even if it sends nothing.
     let mut says = if node.is_client() {
         of_client(outcome, trace, place, lives)
     } else {
@@ -233,6 +252,8 @@ fn of_step(
     if !is_routine && rows.is_empty() {
         rows.push(Row::default());
     }
+
+    // The event reads "n1 times out (election) and …".
     if let TraceCause::Timer { text } = &step.cause {
         let name = if text == "()" { String::new() } else { format!(" ({})", plain(text)) };
         says.insert(0, format!("times out{name}"));
@@ -265,50 +286,42 @@ fn of_client(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> V
     for effect in &trace.steps[place].effects {
         let TraceEffect::Return { text, .. } = effect else { continue };
         let mut operations = outcome.small.iter().flat_map(|run| &run.operations);
-        let Some(one) = operations.find(|one| text.split(' ').next() == Some(&one.id)) else {
+        let Some(operation) =
+            operations.find(|operation| text.split(' ').next() == Some(&operation.id))
+        else {
             continue;
         };
-        says.push(match one.answer.as_ref().filter(|_| one.delays.is_some()) {
-            Some(answer) => format!("has the answer to `{}`: {}", one.request, plain(answer)),
-            None => format!("gives up `{}`, with {up} of {} nodes up", one.request, outcome.nodes),
+        says.push(match operation.answer.as_ref().filter(|_| operation.delays.is_some()) {
+            Some(answer) => format!("has the answer to `{}`: {}", operation.request, plain(answer)),
+            None => {
+                format!("gives up `{}`, with {up} of {} nodes up", operation.request, outcome.nodes)
+            }
         });
     }
     says
 }
 
+/// What the node does in the step at this place, as clauses without their subject.
 fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec<String> {
     let step = &trace.steps[place];
     let wording = trace.details.wording;
     let explainer = Explainer::new(trace);
     let before = lives.of(step.node.unwrap_or_default());
+
     let restarts = step.cause == TraceCause::Boot && before.is_down;
     let mut says = Vec::from_iter(restarts.then(|| "restarts".to_owned()));
     says.extend(reason(trace, place).cloned());
+
+    // Each fact gives at most one clause.
     for fact in facts(step) {
         says.extend(match *fact {
-            Fact::Leads { .. }
-                if before.role == Role::Leader && !before.is_down && wording.epoch.is_none() =>
-            {
-                Some(format!("stays the {}", wording.leader))
+            Fact::Leads { .. } | Fact::Campaigns { .. } | Fact::Follows { .. } => {
+                change_of_role(outcome, trace, place, lives, fact)
             }
-            Fact::Leads { epoch } => {
-                Some(explainer.leads(epoch, place) + &rivals(outcome, step, lives))
-            }
-            Fact::Campaigns { .. }
-                if wording.epoch.is_none() && matches!(step.cause, TraceCause::Message { .. }) =>
-            {
-                let wins = facts(step).any(|fact| matches!(fact, Fact::Leads { .. }));
-                (before.role == Role::Leader && !wins)
-                    .then(|| format!("is no longer the {}", wording.leader))
-            }
-            Fact::Campaigns { epoch } => Some(explainer.campaigns(epoch)),
-            Fact::Follows { epoch } => (before.role == Role::Leader).then(|| {
-                let higher = wording.of_epoch(epoch).filter(|_| epoch > before.epoch);
-                let why = higher.map(|epoch| format!(", because it has heard of {epoch}"));
-                format!("is no longer the {}{}", wording.leader, why.unwrap_or_default())
-            }),
+
             // A node that restarts claims its old work again.
             _ if restarts => None,
+
             // A decision without an epoch has its real value. The others have a hash.
             Fact::Decides { slot, value, epoch: 0, .. } if wording.has_ballots => {
                 Some(format!("decides value {value} for {} {slot}", wording.slot))
@@ -316,15 +329,21 @@ fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec
             Fact::Decides { slot, .. } => {
                 Some(format!("commits {} {slot}{}", wording.slot, executed(outcome, step, slot)))
             }
+
+            // A truncation names the entries that it drops.
             Fact::Truncates { slot } => {
                 let dropped = dropped_entries(trace, place, slot).unwrap_or_default();
                 explainer.fact(fact, place).map(|removes| removes + &dropped)
             }
+
+            // A vote or a result that is claimed again is no new decision.
             Fact::Concludes { .. } if has_claimed(trace, place, fact) => None,
             Fact::Votes { yes: true, .. } if has_claimed(trace, place, fact) => {
                 Some("is in doubt again".to_owned())
             }
             Fact::Votes { yes: true, .. } => Some("votes yes".to_owned()),
+
+            // These facts are routine.
             Fact::Begins { .. }
             | Fact::Ends { .. }
             | Fact::Acquires { .. }
@@ -335,6 +354,48 @@ fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec
     }
     says.dedup();
     says
+}
+
+/// The clause for a role that a node claims in the step at this place. It depends on the role before the step.
+fn change_of_role(
+    outcome: &Outcome,
+    trace: &Trace,
+    place: usize,
+    lives: &Lives,
+    fact: &Fact,
+) -> Option<String> {
+    let step = &trace.steps[place];
+    let wording = trace.details.wording;
+    let explainer = Explainer::new(trace);
+    let before = lives.of(step.node.unwrap_or_default());
+    let was_leader = before.role == Role::Leader;
+    let has_epochs = wording.epoch.is_some();
+
+    match *fact {
+        Fact::Leads { .. } if was_leader && !before.is_down && !has_epochs => {
+            Some(format!("stays the {}", wording.leader))
+        }
+        Fact::Leads { epoch } => {
+            Some(explainer.leads(epoch, place) + &rivals(outcome, step, lives))
+        }
+
+        // Without epochs, a node that only joins an election is news if it loses its leadership.
+        Fact::Campaigns { .. }
+            if !has_epochs && matches!(step.cause, TraceCause::Message { .. }) =>
+        {
+            let wins = facts(step).any(|fact| matches!(fact, Fact::Leads { .. }));
+            (was_leader && !wins).then(|| format!("is no longer the {}", wording.leader))
+        }
+        Fact::Campaigns { epoch } => Some(explainer.campaigns(epoch)),
+
+        // A leader that steps down names the higher epoch that is the reason.
+        Fact::Follows { epoch } if was_leader => {
+            let higher = wording.of_epoch(epoch).filter(|_| epoch > before.epoch);
+            let why = higher.map(|epoch| format!(", because it has heard of {epoch}"));
+            Some(format!("is no longer the {}{}", wording.leader, why.unwrap_or_default()))
+        }
+        _ => None,
+    }
 }
 
 /// Why a node reacts as it does in the step at this place, if its protocol says that.
@@ -384,7 +445,10 @@ fn rivals(outcome: &Outcome, step: &TraceStep, lives: &Lives) -> String {
 /// Whether the node of a step has claimed this fact before.
 fn has_claimed(trace: &Trace, place: usize, fact: &Fact) -> bool {
     let is_own = |step: &&TraceStep| step.node == trace.steps[place].node;
-    trace.steps[..place].iter().filter(is_own).any(|step| facts(step).any(|one| one == fact))
+    trace.steps[..place]
+        .iter()
+        .filter(is_own)
+        .any(|step| facts(step).any(|claimed| claimed == fact))
 }
 
 /// The written operations that a step executes in a slot, in brackets.
@@ -394,8 +458,8 @@ fn executed(outcome: &Outcome, step: &TraceStep, wanted: u64) -> String {
         let Fact::Executes { slot, client, number } = *fact else { continue };
         let id = crate::steps::sentences::request(client, number);
         let mut operations = outcome.small.iter().flat_map(|run| &run.operations);
-        if let Some(one) = operations.find(|one| slot == wanted && one.id == id) {
-            all += &format!(" ({})", one.request);
+        if let Some(operation) = operations.find(|operation| slot == wanted && operation.id == id) {
+            all += &format!(" ({})", operation.request);
         }
     }
     all

@@ -17,7 +17,7 @@ const NARROW: usize = 30;
 
 /// The maximum length of the state of a node.
 pub(crate) const STATE: usize = 300;
-/// The same in the table of states, which has room for the longest log that a scenario can give.
+/// The maximum length in the table of states, which has room for the longest log that a scenario can give.
 const WHOLE_STATE: usize = 1_200;
 
 /// Of many elections, the tables show this many at the start, and this many at the end.
@@ -75,41 +75,24 @@ pub(crate) fn compared(compared: &Compared) -> Vec<Table> {
     let mut notes = Vec::new();
     for contender in &compared.contenders {
         let Some(run) = &contender.summary.small else { continue };
-        rows.push(
-            [&format!("{} (seed {})", contender.name, run.seed), "", "", "", ""]
-                .map(String::from)
-                .into(),
-        );
+
+        // Each contender has a heading, and below it a row for each cost.
+        let heading = format!("{} (seed {})", contender.name, run.seed);
+        rows.push([&heading, "", "", "", ""].map(String::from).into());
         for cost in &run.costs {
             if is_folded(run, cost) && matches!(cost.cause, Cause::Election(_)) {
                 rows.extend(folded_costs(run, cost, "  "));
-                continue;
+            } else {
+                rows.extend(cost_with_result(run, cost));
             }
-            let result = match &cost.cause {
-                Cause::Operations(all) if all.len() == 1 => {
-                    format!("{}; ", answer(&run.operations[all[0]]))
-                }
-                Cause::Operations(_) => String::new(),
-                Cause::Election(one)
-                    if run.operations.is_empty() || !run.elections[*one].is_start_up =>
-                {
-                    format!("{}; ", winner(run, *one))
-                }
-                _ => continue,
-            };
-            let mut row = cost_row(run, cost);
-            (row[0], row[4]) = (
-                format!("  {}", row[0]),
-                (result + &kinds(cost)).trim_end_matches("; ").to_owned(),
-            );
-            rows.push(row);
         }
-        notes.extend(
-            endings(&run.endings, "answers")
-                .filter(|_| !run.operations.is_empty() && run.endings.len() > 1)
-                .map(|note| format!("{}: {note}", contender.name)),
-        );
+
+        if !run.operations.is_empty() && run.endings.len() > 1 {
+            let note = endings(&run.endings, "answers");
+            notes.extend(note.map(|note| format!("{}: {note}", contender.name)));
+        }
     }
+
     notes.push(LEGEND.to_owned());
     let heads = &["cause", "messages", "syncs", "delays", "result; messages by kind"];
     Vec::from_iter((!rows.is_empty()).then_some(Table {
@@ -120,13 +103,41 @@ pub(crate) fn compared(compared: &Compared) -> Vec<Table> {
     }))
 }
 
+/// The row of operations or of an election in a comparison, with the result in its last cell. Other costs have no row,
+/// and neither has the election at start-up if the run has operations.
+fn cost_with_result(run: &SmallRun, cost: &Cost) -> Option<Vec<String>> {
+    let result = match &cost.cause {
+        Cause::Operations(all) if all.len() == 1 => {
+            format!("{}; ", answer(&run.operations[all[0]]))
+        }
+        Cause::Operations(_) => String::new(),
+        Cause::Election(place)
+            if run.operations.is_empty() || !run.elections[*place].is_start_up =>
+        {
+            format!("{}; ", winner(run, *place))
+        }
+        _ => return None,
+    };
+
+    let mut row = cost_row(run, cost);
+    row[0] = format!("  {}", row[0]);
+    row[4] = (result + &kinds(cost)).trim_end_matches("; ").to_owned();
+    Some(row)
+}
+
 pub(crate) fn operations(run: &SmallRun) -> Table {
     let mut rows = Vec::new();
-    for one in &run.operations {
-        let at = one.at.map(|at| at.short()).unwrap_or_default();
-        let mut lines = vec![answer(one)];
-        lines.extend(one.steps.iter().cloned());
-        rows.push(vec![name(one), at, nodes(&one.asked), count(one.messages), lines.join("\n")]);
+    for operation in &run.operations {
+        let at = operation.at.map(|at| at.short()).unwrap_or_default();
+        let mut lines = vec![answer(operation)];
+        lines.extend(operation.steps.iter().cloned());
+        rows.push(vec![
+            name(operation),
+            at,
+            nodes(&operation.asked),
+            count(operation.messages),
+            lines.join("\n"),
+        ]);
     }
     Table {
         title: "Operations",
@@ -144,16 +155,16 @@ fn nodes(all: &[String]) -> String {
     if all.len() > 5 { format!("{} and {} others", all[0], all.len() - 1) } else { all.join(", ") }
 }
 
-fn answer(one: &Operation) -> String {
-    let Some(at) = one.at else { return "not sent before the run ended".to_owned() };
-    let Some(ended) = one.ended else { return "no answer until the run ended".to_owned() };
+fn answer(operation: &Operation) -> String {
+    let Some(at) = operation.at else { return "not sent before the run ended".to_owned() };
+    let Some(ended) = operation.ended else { return "no answer until the run ended".to_owned() };
     let when = when(at, ended);
-    match (&one.answer, one.delays) {
+    match (&operation.answer, operation.delays) {
         (Some(answer), Some(_)) => {
-            format!("{} (from {} {when})", plain(answer), join(&one.answered_by))
+            format!("{} (from {} {when})", plain(answer), join(&operation.answered_by))
         }
         (Some(answer), None) => {
-            format!("{answer} by {}; the client gave up {when}", join(&one.answered_by))
+            format!("{answer} by {}; the client gave up {when}", join(&operation.answered_by))
         }
         (None, _) => format!("no answer; the client gave up {when}"),
     }
@@ -178,6 +189,7 @@ fn elections(run: &SmallRun) -> Table {
             rows.push(vec![folded_name(run), at.short(), String::new(), count(messages), hint]);
         }
     }
+
     Table {
         title: "Elections",
         heads: &["election", "at", "started by", "messages", "result"],
@@ -258,27 +270,30 @@ fn when(start: Time, end: Time) -> String {
 }
 
 /// How the runs ended, if there are several.
-fn endings(endings: &[Ending], what: &str) -> Option<String> {
-    let runs: u64 = endings.iter().map(|one| one.runs).sum();
+fn endings(endings: &[Ending], subject: &str) -> Option<String> {
+    let runs: u64 = endings.iter().map(|ending| ending.runs).sum();
     if endings.len() < 2 {
-        return (runs > 1)
-            .then(|| format!("{} runs were compared, and all have the same {what}.", count(runs)));
+        return (runs > 1).then(|| {
+            format!("{} runs were compared, and all have the same {subject}.", count(runs))
+        });
     }
+
     let differs = |result: &&String| endings.iter().any(|other| !other.results.contains(result));
     let mut ways = Vec::new();
-    for one in endings.iter().take(ENDINGS) {
-        let results = Vec::from_iter(one.results.iter().filter(differs).cloned());
+    for ending in endings.iter().take(ENDINGS) {
+        let results = Vec::from_iter(ending.results.iter().filter(differs).cloned());
         ways.push(format!(
             "{} in {} (seed {})",
             join(&results),
-            counted(one.runs, "run"),
-            one.seed
+            counted(ending.runs, "run"),
+            ending.seed
         ));
     }
     ways.extend((endings.len() > ENDINGS).then(|| "others".to_owned()));
-    Some(format!("The runs differ in the {what}: {}.", ways.join("; ")))
+    Some(format!("The runs differ in the {subject}: {}.", ways.join("; ")))
 }
 
+/// The table of the messages and syncs of each cause, with their total.
 fn costs(run: &SmallRun) -> Table {
     let has_work = |cost: &&Cost| {
         matches!(cost.cause, Cause::Operations(_))
@@ -293,10 +308,13 @@ fn costs(run: &SmallRun) -> Table {
         }
     }
 
+    // The last row is the total.
     let total = |of: fn(&Cost) -> u64| count(run.costs.iter().map(of).sum());
     let messages = total(|cost| sum(&cost.messages));
     let syncs = total(|cost| sum(&cost.syncs));
     rows.push(vec!["the whole run".into(), messages, syncs, String::new(), String::new()]);
+
+    // Explain shared work and the work beside an election only if the table has such rows.
     let mut notes = vec![LEGEND.to_owned()];
     if run.costs.iter().any(|cost| matches!(&cost.cause, Cause::Operations(all) if all.len() > 1)) {
         notes.push(
@@ -315,38 +333,41 @@ fn sum(counts: &[(String, u64)]) -> u64 {
     counts.iter().map(|(_, count)| count).sum()
 }
 
+/// The cells of a cost: its cause, its messages, its syncs, its delays, and the kinds of its messages.
 fn cost_row(run: &SmallRun, cost: &Cost) -> Vec<String> {
+    // Only a single operation and an election have a number of delays.
     let (cause, delays) = match &cost.cause {
         Cause::Operations(all) if all.len() == 1 => {
             (name(&run.operations[all[0]]), run.operations[all[0]].delays)
         }
-        Cause::Operations(all) => (
-            format!(
-                "shared by {}",
-                nodes(&Vec::from_iter(all.iter().map(|one| run.operations[*one].id.clone())))
-            ),
-            None,
-        ),
-        Cause::Election(one) => (election(run, *one), Some(run.elections[*one].delays)),
-        Cause::BesideElection(one) => (format!("beside election {}", one + 1), None),
+        Cause::Operations(all) => {
+            let ids = Vec::from_iter(all.iter().map(|place| run.operations[*place].id.clone()));
+            (format!("shared by {}", nodes(&ids)), None)
+        }
+        Cause::Election(place) => (election(run, *place), Some(run.elections[*place].delays)),
+        Cause::BesideElection(place) => (format!("beside election {}", place + 1), None),
         Cause::Repair => ("restarts and late work".into(), None),
         Cause::RandomOperations => ("random operations".into(), None),
         Cause::Withheld => ("withheld (Byzantine)".into(), None),
         Cause::StartUp => ("start-up".into(), None),
         _ => ("idle".into(), None),
     };
+
+    // For operations, the last cell also lists the messages of the client, and where the syncs were.
     let mut lines = vec![kinds(cost)];
     if let Cause::Operations(_) = cost.cause {
         let with_clients =
             Vec::from_iter(cost.with_clients.iter().map(|(kind, n)| counted(*n, kind)));
+        if !with_clients.is_empty() {
+            lines.push(format!("also with the client: {}", with_clients.join(", ")));
+        }
         let syncs = Vec::from_iter(cost.syncs.iter().map(|(node, n)| format!("{n} at {node}")));
-        lines.extend(
-            (!with_clients.is_empty())
-                .then(|| format!("also with the client: {}", with_clients.join(", "))),
-        );
-        lines.extend((!syncs.is_empty()).then(|| format!("syncs: {}", syncs.join(", "))));
+        if !syncs.is_empty() {
+            lines.push(format!("syncs: {}", syncs.join(", ")));
+        }
     }
     lines.retain(|line| !line.is_empty());
+
     vec![
         cause,
         count(sum(&cost.messages)),
@@ -391,26 +412,31 @@ pub(crate) fn markdown(tables: &[Table]) -> String {
 pub(crate) fn text(tables: &[Table], layout: Layout) -> String {
     let mut out = String::new();
     for table in tables.iter().filter(|table| !table.rows.is_empty()) {
+        // Indent the rows, and put the heads above them.
         let mut rows = table.rows.clone();
         rows.iter_mut().for_each(|row| row[0] = format!("  {}", whole(&row[0])));
         rows.insert(0, table.heads.iter().map(|head| (*head).to_owned()).collect());
         rows[0][0] = table.title.to_owned();
+
+        // A heading spans the table, so it does not widen its column. The last column takes the rest of the line.
         let is_heading = |row: &Vec<String>| row[1..].iter().all(String::is_empty);
         let widest = |column: usize| {
             rows.iter().filter(|row| !is_heading(row)).map(|row| width(&row[column])).max()
         };
         let widths = Vec::from_iter((0..table.heads.len() - 1).filter_map(widest));
+
         out.push('\n');
         for (place, row) in rows.iter().enumerate() {
-            for line in if is_heading(row) {
-                vec![row[0].clone()]
-            } else {
-                lines(row, table.heads, &widths, layout)
-            } {
-                let style = if place == 0 { NAME } else { anstyle::Style::new() };
+            let style = if place == 0 { NAME } else { anstyle::Style::new() };
+            let lines = match is_heading(row) {
+                true => vec![row[0].clone()],
+                false => lines(row, table.heads, &widths, layout),
+            };
+            for line in lines {
                 out += &format!("{}\n", layout.colour.paint(style, line.trim_end()));
             }
         }
+
         for line in table.notes.iter().flat_map(|note| wrap(note, layout.width - 2)) {
             out += &format!("  {}\n", layout.colour.paint(DIM, &line));
         }
@@ -418,6 +444,7 @@ pub(crate) fn text(tables: &[Table], layout: Layout) -> String {
     out
 }
 
+/// The lines of one row. Its last cell is wrapped, and starts on the next line if too little room is left.
 fn lines(row: &[String], heads: &[&str], widths: &[usize], layout: Layout) -> Vec<String> {
     let mut start = String::new();
     for ((cell, head), wide) in row.iter().zip(heads).zip(widths) {
@@ -427,10 +454,12 @@ fn lines(row: &[String], heads: &[&str], widths: &[usize], layout: Layout) -> Ve
             pad(cell, wide + 2)
         };
     }
+
     let mut lines = Vec::new();
     if width(&start) + NARROW > layout.width {
         lines.push(std::mem::replace(&mut start, " ".repeat(6)));
     }
+
     let indent = width(&start);
     for line in row[widths.len()].lines().flat_map(|part| wrap(part, layout.width - indent)) {
         lines.push(std::mem::replace(&mut start, " ".repeat(indent)) + &line);

@@ -45,6 +45,7 @@ pub(crate) struct Delivery<'a> {
 }
 
 impl<'a> Acts<'a> {
+    /// Indexes the effects, the receipts and the losses of the acts up to the step at `end`.
     pub fn until(trace: &'a Trace, end: usize) -> Acts<'a> {
         let senders = Senders::of(trace, end + 1);
 
@@ -173,6 +174,8 @@ impl<'a> Acts<'a> {
             }
         }
 
+        // A changed message belongs to the one on its link that is most alike: of the same kind, with the fewest
+        // receipts.
         for receipt in changed {
             let step = &self.trace.steps[receipt];
             let kind =
@@ -186,6 +189,7 @@ impl<'a> Acts<'a> {
             }
         }
 
+        // A loss belongs to the first message on its link that is still missing.
         for &lost in &self.losses[place] {
             if let Some(sent) = all.iter_mut().find(|sent| sent.to == lost.to && sent.is_missing())
             {
@@ -213,6 +217,7 @@ impl<'a> Acts<'a> {
 
         let mut all = Vec::new();
         for (number, effect) in step.effects.iter().enumerate() {
+            // A message without a receiver goes to all other nodes.
             let (receivers, kind, text) = match effect {
                 TraceEffect::Send { to: None, kind, text } => (peers(), *kind, text),
                 TraceEffect::Send { to: Some(to), kind, text } => (vec![*to], *kind, text),
@@ -223,6 +228,7 @@ impl<'a> Acts<'a> {
                 _ => continue,
             };
 
+            // An effect that has waited for a sync belongs to the act that requested it.
             let act = self.senders.origins(place).get(number).copied().unwrap_or(place);
             all.extend(receivers.into_iter().map(|to| Delivery {
                 act,

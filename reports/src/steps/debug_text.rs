@@ -8,21 +8,28 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
     if !text.contains(char::is_uppercase) || text.contains("{\"") {
         return text.into();
     }
+
     let mut out = String::new();
     let mut rest = text;
     // What stands for the closing bracket of each open one, and whether it encloses fields.
     let mut open: Vec<(&str, bool)> = Vec::new();
+
+    // Each round writes one token, and continues with the text behind it.
     while let Some(first) = rest.chars().next() {
         let word =
             &rest[..rest.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len())];
         let after = &rest[word.len()..];
         let in_fields = open.last().is_some_and(|(_, has_fields)| *has_fields);
+
         rest = match first {
+            // Quoted text stays as it is.
             '"' => {
                 let (quoted, after) = rest.split_at(end_of_quote(rest));
                 out += quoted;
                 after
             }
+
+            // `Vote { ` becomes `vote (`.
             _ if is_type(word) && after.starts_with(" { ") => {
                 // A field often has the name of its type.
                 let name = spaced(word) + " ";
@@ -32,15 +39,20 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
                 open.push((")", true));
                 &after[3..]
             }
+
+            // A tuple loses its brackets, and `Some` also its name.
             _ if is_type(word) && after.starts_with('(') => {
                 out.extend((word != "Some").then(|| spaced(word) + " "));
                 open.push(("", false));
                 &after[1..]
             }
+
             _ if is_type(word) => {
                 out += &spaced(word);
                 after
             }
+
+            // A field loses its colon. A flag loses its value: `granted`, or `not granted`.
             _ if in_fields && !word.is_empty() && after.starts_with(": ") => {
                 let (before, behind, after) =
                     match (after.strip_prefix(": true"), after.strip_prefix(": false")) {
@@ -51,22 +63,27 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
                 out += &format!("{before}{}{behind}", spaced(word));
                 after
             }
+
+            // Any other word is copied.
             _ if !word.is_empty() => {
                 out += word;
                 after
             }
+
+            // A closing bracket is replaced by what its opening one has left on the stack.
             ' ' if in_fields && rest.starts_with(" }") => &rest[1..],
             ')' | '}' => {
                 out += open.pop().map_or(&rest[..1], |(closing, _)| closing);
                 &rest[1..]
             }
+
+            // Any other character is copied. An opening bracket keeps its closing one.
             _ => {
-                open.extend(
-                    [('(', ")"), ('{', "}")]
-                        .iter()
-                        .filter(|it| it.0 == first)
-                        .map(|it| (it.1, false)),
-                );
+                match first {
+                    '(' => open.push((")", false)),
+                    '{' => open.push(("}", false)),
+                    _ => {}
+                }
                 out.push(first);
                 &rest[first.len_utf8()..]
             }

@@ -13,7 +13,7 @@ const CRASH_POINTS: &str = "crash points";
 
 /// The highlights that are events of their own.
 pub(crate) fn other_highlights(trace: &Trace) -> impl Iterator<Item = &Highlight> {
-    trace.highlights.iter().filter(|it| it.kind != CRASH_POINTS)
+    trace.highlights.iter().filter(|event| event.kind != CRASH_POINTS)
 }
 
 /// What happens in the step at this place, in which a fault occurs.
@@ -21,21 +21,21 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
     let TraceCause::Fault { id, kind, hit, text, .. } = &trace.steps[place].cause else {
         return String::new();
     };
-    let points = trace.highlights.iter().filter(|it| it.kind == CRASH_POINTS);
-    let point = points.filter_map(|it| it.text.split_once(' ')).find(|(fault, _)| fault == id);
+
+    // If the fault has a crash point, the sentence starts with it.
+    let points = trace.highlights.iter().filter(|event| event.kind == CRASH_POINTS);
+    let point =
+        points.filter_map(|event| event.text.split_once(' ')).find(|(fault, _)| fault == id);
     let at = point.map_or(String::new(), |(_, when)| format!("{when}, "));
+
+    // A partition is described by its sides. A fault without words of its own keeps the text of the trace.
+    let is_or_are = if hit.len() == 1 { "is" } else { "are" };
     at + &match trace.details.sides.get(&place) {
         Some(sides) => separates(sides, is(kind, FaultKind::OneWayCut)),
         None if hit.is_empty() => text.clone(),
-        None if is(kind, FaultKind::Pause) => {
-            format!("{} {} paused", nodes(hit), if hit.len() == 1 { "is" } else { "are" })
-        }
+        None if is(kind, FaultKind::Pause) => format!("{} {is_or_are} paused", nodes(hit)),
         None if is(kind, FaultKind::Timeout) => {
-            format!(
-                "{} {} the first to time out",
-                nodes(hit),
-                if hit.len() == 1 { "is" } else { "are" }
-            )
+            format!("{} {is_or_are} the first to time out", nodes(hit))
         }
         None if is(kind, FaultKind::Kill) => gets(hit, "SIGKILL"),
         None if is(kind, FaultKind::Stop) => gets(hit, "SIGTERM"),
@@ -48,9 +48,9 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
 /// Whether a fault stops a process, a link or a disk, and does not only change a speed, a clock or single messages.
 pub(crate) fn is_major(kind: &str) -> bool {
     use FaultKind::{ClockDrift, ClockJump, SlowDisk, SlowNode};
-    !FaultKind::named(kind).is_some_and(|it| {
-        it.disturbs() == Disturbs::Messages
-            || [ClockDrift, ClockJump, SlowDisk, SlowNode].contains(&it)
+    !FaultKind::named(kind).is_some_and(|known| {
+        known.disturbs() == Disturbs::Messages
+            || [ClockDrift, ClockJump, SlowDisk, SlowNode].contains(&known)
     })
 }
 
@@ -63,8 +63,8 @@ fn separates(sides: &[Vec<NodeId>], is_one_way: bool) -> String {
         [from, to @ ..] if is_one_way => {
             format!("messages from {} no longer reach {}", nodes(from), nodes(&to.concat()))
         }
-        [one, other] if one.iter().all(|node| !other.contains(node)) => {
-            format!("a network partition separates {} from {}", nodes(one), nodes(other))
+        [left, right] if left.iter().all(|node| !right.contains(node)) => {
+            format!("a network partition separates {} from {}", nodes(left), nodes(right))
         }
         _ => {
             let all = sides.concat();
@@ -99,6 +99,7 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
     let text = results::stored_text::healed_fault(text)
         .map_or(text.to_owned(), |text| format!("no longer {text}"));
     let Some(kind) = FaultKind::named(kind) else { return text };
+
     let who = nodes(hit);
     let (s, has) = if hit.len() == 1 { ("s", "has") } else { ("", "have") };
     match kind {

@@ -42,6 +42,7 @@ impl Lives {
 
     /// Applies a step.
     pub(crate) fn advance(&mut self, step: &TraceStep) {
+        // A fault pauses, continues or crashes the nodes that it hits.
         if let TraceCause::Fault { kind, phase, hit, .. } = &step.cause {
             for node in hit {
                 let life = self.0.entry(*node).or_default();
@@ -55,12 +56,15 @@ impl Lives {
                 }
             }
         }
+
         let Some(node) = step.node else { return };
         let life = self.0.entry(node).or_default();
         // The restart of a client has no cause of its own.
         if step.cause == TraceCause::Boot || (node.is_client() && life.is_down) {
             *life = Life::default();
         }
+
+        // The last claim of a role counts.
         for fact in facts(step) {
             (life.role, life.epoch) = match fact {
                 Fact::Leads { epoch } => (Role::Leader, *epoch),

@@ -50,6 +50,7 @@ impl<'a> Senders<'a> {
             };
             return self.maker(place).filter(is_library).unwrap_or(place);
         }
+
         let (TraceCause::Synced, Some(node)) = (&step.cause, step.node) else { return place };
         if let Some(origins) = self.origins.get(&place) {
             // A claim matters more than the messages that have waited with it.
@@ -59,10 +60,13 @@ impl<'a> Senders<'a> {
                 return *origin;
             }
         }
+
         let asked = self.sync_of_file(place);
         if asked != place {
             return asked;
         }
+
+        // Otherwise, the origin is the last step of the node that asked for a sync.
         let waits = |earlier: &usize| {
             let step = &self.trace.steps[*earlier];
             step.cause != TraceCause::Synced
@@ -87,7 +91,7 @@ impl<'a> Senders<'a> {
             self.trace.steps[*maker]
                 .effects
                 .iter()
-                .any(|one| matches!(one, TraceEffect::File { .. }))
+                .any(|effect| matches!(effect, TraceEffect::File { .. }))
         };
         while self.trace.steps[place].cause == TraceCause::Synced
             && let Some(maker) = self.maker(place).filter(uses_files)
@@ -115,11 +119,11 @@ impl<'a> Senders<'a> {
 
     /// The place of the step that sent what a step received, and the kind of message. None when it received nothing.
     pub(crate) fn sender(&self, place: usize) -> Option<(usize, &'static str)> {
-        let what = match self.trace.steps[place].cause {
+        let kind = match self.trace.steps[place].cause {
             TraceCause::Message { kind, .. } => kind,
             TraceCause::Request { .. } => "request",
             _ => "answer",
         };
-        Some((self.trace.sender(place)?, what))
+        Some((self.trace.sender(place)?, kind))
     }
 }

@@ -48,7 +48,7 @@ impl<'a> Explainer<'a> {
             return self.complete(node, row, lives);
         }
 
-        // What has caused it, and what it writes.
+        // The sentence starts with the cause of the step, and with what the node writes.
         let mut says: Vec<String> = Vec::new();
         match step.cause {
             TraceCause::Boot if lives.knows(node) => says.push("restarts".to_owned()),
@@ -59,14 +59,14 @@ impl<'a> Explainer<'a> {
         says.extend(crate::small::rows::reason(self.trace, row.origin).cloned());
         says.extend(writes(step, row.places.len() > 1));
 
-        // What it claims.
+        // Of many claims, only the first three are named.
         let mut claims = self.claims(row, Length::Full, &|_| true);
         if let more @ 2.. = claims.len().saturating_sub(3) {
             claims.splice(3.., [format!("does {more} other things")]);
         }
         says.extend(claims);
 
-        // What it sends.
+        // The messages come last. If the node does nothing at all, the cause is the whole sentence.
         says.extend(step.effects.iter().filter_map(client_act));
         match &row.arrow {
             Some((to, kind)) if node.is_client() || to.is_client() => {
@@ -80,6 +80,7 @@ impl<'a> Explainer<'a> {
             says.push(cause(&step.cause));
         }
 
+        // Say if a receiver is down: "n1 sends vote to n2; n2 is down".
         let down = step.effects.iter().find_map(|effect| match effect {
             TraceEffect::Send { to: Some(to), .. } if lives.of(*to).is_down => Some(to),
             _ => None,
@@ -106,6 +107,7 @@ impl<'a> Explainer<'a> {
                 )
         };
 
+        // A row can have several steps. The one that names the voters explains a new leader.
         let with_voters =
             row.places.iter().find(|place| self.trace.details.voters.contains_key(place));
         let place = *with_voters.unwrap_or(&row.step);
@@ -129,13 +131,18 @@ impl<'a> Explainer<'a> {
         if !trace.details.is_reduced {
             return out;
         }
-        let lost = trace.lost.iter().filter(|one| one.why != "crash" && maker(one.event).is_some());
-        let mut lost = Vec::from_iter(lost.map(|one| one.to));
+
+        // Name the nodes that have missed a message, unless a crash has lost it.
+        let lost =
+            trace.lost.iter().filter(|loss| loss.why != "crash" && maker(loss.event).is_some());
+        let mut lost = Vec::from_iter(lost.map(|loss| loss.to));
         lost.compact_sort_by(Ord::cmp);
         lost.dedup();
         if !lost.is_empty() {
             out += &format!("; not all of it reaches {}", names(&lost));
         }
+
+        // Quote the first message that has arrived in another form than this node has sent it.
         let is_changed = |later: &&TraceStep| {
             matches!(later.cause, TraceCause::Message { from, .. } if Some(from) == step.node)
                 && maker(later.event).is_some_and(|maker| {
@@ -147,16 +154,14 @@ impl<'a> Explainer<'a> {
         {
             out += &format!("; changed or added on the way: {to} {}", cause(got));
         }
+
+        // Show what a restart has changed, unless the run has too many restarts.
+        let is_restart = |step: &&TraceStep| step.cause == TraceCause::Boot && step.at.0 > 0;
         let mut earlier =
-            trace.steps[..row.origin].iter().rev().filter(|one| one.node == step.node);
+            trace.steps[..row.origin].iter().rev().filter(|earlier| earlier.node == step.node);
         if let (TraceCause::Boot, Some(now)) = (&step.cause, &step.state)
-            && trace
-                .steps
-                .iter()
-                .filter(|one| one.cause == TraceCause::Boot && one.at.0 > 0)
-                .count()
-                <= RESTARTS
-            && let Some(before) = earlier.find_map(|one| one.state.as_ref())
+            && trace.steps.iter().filter(is_restart).count() <= RESTARTS
+            && let Some(before) = earlier.find_map(|earlier| earlier.state.as_ref())
         {
             let [before, now] = [before, now].map(|state| cut(&plain(state), 2 * QUOTED));
             out += &format!("\nbefore the crash: {before}\nnow: {now}");
@@ -185,7 +190,7 @@ impl<'a> Explainer<'a> {
 
     /// A fact in fewer words.
     fn short_fact(&self, fact: &Fact, step: usize) -> Option<String> {
-        let Wording { slot: place, transaction: what, votes, .. } = self.wording;
+        let Wording { slot: place, transaction: noun, votes, .. } = self.wording;
         Some(match (*fact, self.trace.details.voters.get(&step)) {
             (Fact::Leads { epoch }, Some(voters)) if (1..=NAMED).contains(&voters.len()) => {
                 let voters = Vec::from_iter(voters.iter().map(NodeId::to_string));
@@ -195,10 +200,10 @@ impl<'a> Explainer<'a> {
                 format!("decides {} for {place} {slot}", short_hash(value))
             }
             (Fact::Votes { transaction, yes: true }, _) => {
-                format!("votes yes on {what} {}", Number(transaction))
+                format!("votes yes on {noun} {}", Number(transaction))
             }
             (Fact::Shows { transaction }, _) => {
-                format!("shows data of {what} {}", Number(transaction))
+                format!("shows data of {noun} {}", Number(transaction))
             }
             (Fact::Leases { .. }, _) => "holds a lease".to_owned(),
             _ => return self.fact(fact, step),
@@ -209,9 +214,12 @@ impl<'a> Explainer<'a> {
     pub(crate) fn fact(&self, fact: &Fact, step: usize) -> Option<String> {
         let Wording { slot: place, follower, .. } = self.wording;
         Some(match fact {
+            // These facts are about roles.
             Fact::Campaigns { epoch } => self.campaigns(*epoch),
             Fact::Leads { epoch } => self.leads(*epoch, step),
             Fact::Follows { epoch } => format!("is a {follower}{}", self.epoch("in", *epoch)),
+
+            // These facts are about the log.
             Fact::Decides { slot, epoch, value, .. } => {
                 format!(
                     "decides value {} for {place} {slot}{}",
@@ -225,6 +233,8 @@ impl<'a> Explainer<'a> {
             Fact::Compacts { slot } => {
                 format!("replaces its log up to {place} {slot} by a snapshot")
             }
+
+            // These facts are about requests.
             Fact::Reads { by } => format!("answers a read {}", read_path(*by)),
             Fact::Leases { .. } => "has a lease to answer reads alone".to_owned(),
             Fact::Deduplicates { client, number } => {
@@ -233,6 +243,8 @@ impl<'a> Explainer<'a> {
             Fact::Executes { slot, client, number } => {
                 format!("executes {} at {place} {slot}", request(*client, *number))
             }
+
+            // The rest are rare, or about transactions and locks.
             Fact::Transfers { epoch, to } => {
                 format!("transfers its leadership to {}{}", NodeId(*to), self.epoch("in", *epoch))
             }
@@ -321,15 +333,19 @@ fn all_sent(step: &TraceStep, wanted: Option<(NodeId, &str)>) -> Vec<String> {
             TraceEffect::Reply { client, text } => ("an answer", text, Some(*client)),
             _ => continue,
         };
+
+        // Two messages are listed, and up to four if they are the wanted one. Equal messages share their entry.
         let has_room = all.len() < 2
             || all.len() < 4
-                && wanted.is_some_and(|it| it.1 == kind && to.is_none_or(|to| to == it.0));
+                && wanted.is_some_and(|main| main.1 == kind && to.is_none_or(|to| to == main.0));
         match (has_room, all.iter_mut().find(|known| (known.0, known.1) == (kind, text))) {
             (_, Some(known)) => known.2.extend(to.filter(|to| !known.2.contains(to))),
             (true, None) => all.push((kind, text, Vec::from_iter(to))),
             _ => more += 1,
         }
     }
+
+    // Each entry becomes "sends vote to n2 and n3 (term 4)".
     let words = |(kind, text, to): (&str, &str, Vec<NodeId>)| {
         let to = match to.len() {
             0 => "all".to_owned(),
@@ -379,17 +395,21 @@ pub(crate) fn client_act(effect: &TraceEffect) -> Option<String> {
 /// That a message was sent, and its content.
 fn sends(step: &TraceStep, to: NodeId, kind: &str) -> String {
     let text = step.effects.iter().find_map(|effect| match effect {
-        TraceEffect::Send { to: one, kind: other, text } if *other == kind => {
-            one.is_none_or(|one| one == to).then_some(text)
+        TraceEffect::Send { to: receiver, kind: sent_kind, text } if *sent_kind == kind => {
+            receiver.is_none_or(|receiver| receiver == to).then_some(text)
         }
         TraceEffect::Reply { client, text } if kind == "answer" && *client == to => Some(text),
-        TraceEffect::Ask { to: one, text } if kind == "request" && *one == to => Some(text),
+        TraceEffect::Ask { to: receiver, text } if kind == "request" && *receiver == to => {
+            Some(text)
+        }
         _ => None,
     });
+
     let text = match (text, kind) {
         (Some(text), "answer" | "request") => quote_with_id(text),
         (text, _) => text.map(|text| quote(kind, text)).unwrap_or_default(),
     };
+
     let (request, says) = text.split_once(' ').unwrap_or((&text, ""));
     let begins = step.effects.iter().any(|effect| matches!(effect, TraceEffect::Invoke { .. }));
     match kind {

@@ -24,6 +24,7 @@ pub(crate) struct Field {
 
 impl Field {
     fn new(before: &str, after: &str) -> Field {
+        // The name is the words with which both texts start.
         let mut length = 0;
         for (old, new) in before.split_inclusive(' ').zip(after.split_inclusive(' ')) {
             let is_word =
@@ -97,6 +98,7 @@ pub(crate) fn compare(before: &str, after: &str) -> Vec<Field> {
         }
     }
 
+    // A part without a partner is new, or is gone.
     let mut fields = Vec::new();
     for (partner, part) in partners.into_iter().zip(&new) {
         fields.push(Field::new(&partner.unwrap_or_default(), part));

@@ -20,7 +20,7 @@ use results::{CompactSort, Fact, NodeId, Span};
 
 /// A caption gets no further clause that would make it longer than this.
 const WORDS: usize = 16;
-/// The same for the violation, and for a restart. Their details are the most likely to show the mistake.
+/// The limit for the violation, and for a restart. Their details are the most likely to show the mistake.
 const WORDS_OF_KEY_STEP: usize = 22;
 /// The name of the node and the last "and" are words, too.
 const FRAME: usize = 2;
@@ -77,6 +77,8 @@ impl<'a> Captions<'a> {
     /// The caption of the next row, and its arrows. `lives` is the state of the nodes before it.
     pub fn next(&mut self, row: &Row, lives: &Lives) -> (String, Vec<Arrow>) {
         let Some(node) = row.whole.node else { return (self.fault(row, lives), Vec::new()) };
+
+        // A row that shows only a part of its act has a caption of its own.
         match row.part {
             Part::Whole => {}
             Part::Restart => return (format!("{node} restarts"), Vec::new()),
@@ -89,10 +91,12 @@ impl<'a> Captions<'a> {
             }
         }
 
+        // The last step and a restart get more words.
         let is_last = row.step == self.acts.end;
         let is_key = is_last || row.whole.cause == TraceCause::Boot;
         let most = if is_key { WORDS_OF_KEY_STEP } else { WORDS };
 
+        // Collect the clauses in the order of the sentence.
         let cause = self.cause(node, row, lives).map(|text| Need::Always.clause(text));
         let mut results = Vec::from_iter(self.write(row, is_last));
         let first_claim = results.len();
@@ -105,10 +109,13 @@ impl<'a> Captions<'a> {
         let used = FRAME + needed.map(Clause::words).sum::<usize>();
         let room = if has_result { most.saturating_sub(used) } else { usize::MAX };
         let (sends, arrows) = self.sends(node, row, room);
+
+        // In the last step, an answer that leaves before the claims is also named before them.
         match is_last && answers_first(row) {
             true => drop(results.splice(first_claim..first_claim, sends)),
             false => results.extend(sends),
         }
+
         results.extend(self.timers(row).filter(|_| is_last && !results.is_empty()));
         results.extend(self.changes(node, row));
 
@@ -136,6 +143,8 @@ impl<'a> Captions<'a> {
             return text;
         };
 
+        // If a crash has left the disk as it was, the node has lost its unsynced records. Only the first such node is
+        // named.
         for node in hit.iter().filter(|_| is_crash(kind)) {
             if let Some(before) = Disk::before(self.acts, *node, row.step)
                 && let Some(after) = Disk::after(self.acts, *node, row.step)
@@ -181,6 +190,7 @@ impl<'a> Captions<'a> {
             clauses.push(Need::Always.clause(reason.clone()));
         }
 
+        // A routine fact is shown only if the step has nothing else to say.
         let is_boot = row.whole.cause == TraceCause::Boot;
         let executes = facts(&row.whole).any(|fact| matches!(fact, Fact::Executes { .. }));
         let is_routine = |fact: &Fact| match fact {
@@ -218,6 +228,7 @@ impl<'a> Captions<'a> {
     /// The main write. It matters most if something leaves the node before the write is safe.
     fn write(&self, row: &Row, is_last: bool) -> Option<Clause> {
         let effects = &self.acts.trace.steps[row.origin].effects;
+        // Prefer the write that the violation mentions, or else take the last.
         let all = Vec::from_iter(effects.iter().filter_map(|effect| match effect {
             TraceEffect::Write { text } => Some(text),
             _ => None,
@@ -231,6 +242,7 @@ impl<'a> Captions<'a> {
         let is_about_disk = share_a_word("disk sync", self.why) || self.is_lost(row);
         let need = if is_about_disk && sends_at_once { Need::Always } else { Need::High };
 
+        // Say whether the write is safe yet, where that can matter.
         Some(match effects.contains(&TraceEffect::Sync) {
             false => need.clause(text + " without a sync"),
             true if is_about_disk && sends_at_once && row.places.len() == 1 => {
@@ -281,7 +293,7 @@ impl<'a> Captions<'a> {
             return Vec::new();
         };
         let is_boot = row.whole.cause == TraceCause::Boot;
-        let is_said = facts(&row.whole)
+        let has_other_result = facts(&row.whole)
             .any(|fact| !matches!(fact, Fact::Follows { .. } | Fact::Ends { .. }))
             || row.whole.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
         let is_last = row.step == self.acts.end;
@@ -292,13 +304,15 @@ impl<'a> Captions<'a> {
         );
         changes.compact_sort_by_key(|text| (!share_a_word(text, self.why), width(text) > QUOTED));
 
+        // After a restart, or if the step has no other result, the changes are the news. Otherwise only a change that
+        // the violation mentions can get a clause.
         let mut clauses = Vec::new();
         for text in changes {
             let is_violated = is_last && share_a_word(&text, self.why) && width(&text) <= QUOTED;
             let need = match clauses.is_empty() {
-                true if is_boot || is_violated && !is_said => Need::Always,
+                true if is_boot || is_violated && !has_other_result => Need::Always,
                 _ if width(&text) > QUOTED && !clauses.is_empty() => continue,
-                _ if is_boot || !is_said => Need::High,
+                _ if is_boot || !has_other_result => Need::High,
                 _ if is_violated && facts(&row.whole).next().is_none() => Need::High,
                 _ => continue,
             };
@@ -364,6 +378,7 @@ fn sentence(node: NodeId, clauses: Vec<Clause>, most: usize) -> String {
     let mut order = Vec::from_iter(0..clauses.len());
     order.compact_sort_by_key(|place| clauses[*place].need);
 
+    // Take the clauses by their importance while they fit. The needed ones are taken in any case.
     let mut words = FRAME;
     order.retain(|place| {
         let clause = &clauses[*place];
@@ -372,6 +387,7 @@ fn sentence(node: NodeId, clauses: Vec<Clause>, most: usize) -> String {
         fits
     });
 
+    // Write them in their original order: "n1 gets n2's vote and becomes leader: term 3 → 4".
     let mut deeds = Vec::new();
     let mut changes = Vec::new();
     for (place, clause) in clauses.into_iter().enumerate() {

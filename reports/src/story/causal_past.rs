@@ -104,25 +104,26 @@ enum Weight {
 }
 
 /// Picks the steps that explain a violation.
-pub(crate) fn relevant_steps(trace: &Trace, breach: &SeedViolation) -> RelevantSteps {
-    match end_of(trace, breach) {
-        Some(end) => relevant_acts(&Acts::until(trace, end), breach),
+pub(crate) fn relevant_steps(trace: &Trace, violation: &SeedViolation) -> RelevantSteps {
+    match end_of(trace, violation) {
+        Some(end) => relevant_acts(&Acts::until(trace, end), violation),
         None => RelevantSteps { rows: Vec::new(), columns: Vec::new() },
     }
 }
 
-/// The same, from the acts up to the violation. The choice knows nothing of planted bugs.
+/// The steps that explain a violation, from the acts up to it. The choice knows nothing of planted bugs.
 pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> RelevantSteps {
     let Acts { trace, end, .. } = *acts;
     if let Some(until) = trace.details.ordered_until {
         return ordered::steps(trace, until);
     }
 
+    // Find the causal past. Each call below then gives a weight to some of the acts.
     let named = stored_text::nodes(&violation.why);
     let mut past = Past::new(acts);
     past.look_back(end, &named, violation.step.is_some());
 
-    // What the violation is about.
+    // Weigh what the violation is about.
     let is_own_step = is_own_step(violation, &trace.steps[end]);
     past.violation(end, is_own_step);
     past.forgotten(end, &named, &violation.why);
@@ -132,7 +133,7 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     past.last_news(&named);
     past.roles(&named);
 
-    // What has gone wrong around it.
+    // Weigh what has gone wrong around it.
     past.faults();
     past.concerns_needed();
     past.losses();
@@ -150,23 +151,23 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
 }
 
 /// Whether this step, the last of a story, is the violation. A deadline can pass in the step of any node.
-pub(crate) fn is_own_step(breach: &SeedViolation, step: &TraceStep) -> bool {
-    let named = stored_text::nodes(&breach.why);
+pub(crate) fn is_own_step(violation: &SeedViolation, step: &TraceStep) -> bool {
+    let named = stored_text::nodes(&violation.why);
     let is_named = named.is_empty() || step.node.is_none_or(|node| named.contains(&node));
-    breach.step.is_some() && (is_named || facts(step).next().is_some())
+    violation.step.is_some() && (is_named || facts(step).next().is_some())
 }
 
 /// The step of the violation. If it is not known: the last step before the violation, if possible of a node or client
 /// that the violation names.
-pub(crate) fn end_of(trace: &Trace, breach: &SeedViolation) -> Option<usize> {
+pub(crate) fn end_of(trace: &Trace, violation: &SeedViolation) -> Option<usize> {
     let steps = &trace.steps;
-    if let Some(number) = breach.step {
+    if let Some(number) = violation.step {
         let after = steps.partition_point(|step| step.number <= number);
         return after.checked_sub(1);
     }
-    let by = breach.at.unwrap_or(Time::NEVER);
+    let by = violation.at.unwrap_or(Time::NEVER);
     let after = steps.partition_point(|step| step.at <= by);
-    let named = stored_text::nodes(&breach.why);
+    let named = stored_text::nodes(&violation.why);
     let is_named = |step: &TraceStep| step.node.is_some_and(|node| named.contains(&node));
     steps[..after].iter().rposition(is_named).or(after.checked_sub(1))
 }
@@ -240,6 +241,8 @@ impl<'a> Past<'a> {
                 self.known.insert(node, last);
             }
         }
+
+        // Walk backwards: a message that a known step has received makes its sender known, too.
         for place in (0..=end).rev() {
             let Some(node) = self.step(place).node else { continue };
             if self.knows(place)
@@ -371,20 +374,21 @@ impl<'a> Past<'a> {
         let (TraceCause::Boot, Some(node)) = (&self.step(end).cause, self.step(end).node) else {
             return;
         };
-        for other in named.iter().filter(|other| **other != node) {
-            let told = |place: usize| {
+        for receiver in named.iter().filter(|receiver| **receiver != node) {
+            let sent = |place: usize| {
                 self.step(place).effects.iter().find_map(|effect| match effect {
-                    TraceEffect::Send { to: Some(to), kind, .. } if to == other => {
+                    TraceEffect::Send { to: Some(to), kind, .. } if to == receiver => {
                         Some((place, *kind))
                     }
                     _ => None,
                 })
             };
+
             let is_named = |(_, kind): &(usize, &str)| stored_text::quotes(why, kind);
-            let told_so = self.before(node, end).filter_map(told).find(is_named);
-            let told = told_so.or_else(|| self.before(node, end).find_map(told));
-            if let Some((place, kind)) = told {
-                self.point(place, *other, kind);
+            let sent_named = self.before(node, end).filter_map(sent).find(is_named);
+            let sent = sent_named.or_else(|| self.before(node, end).find_map(sent));
+            if let Some((place, kind)) = sent {
+                self.point(place, *receiver, kind);
                 self.chain(place, Weight::Chain);
             }
         }
@@ -395,19 +399,25 @@ impl<'a> Past<'a> {
         if requests.is_empty() {
             return;
         }
+
         // A large conflict would fill the story, and leave no room for the faults.
         let requests = if requests.len() > MAX_ROWS { &requests[..1] } else { requests };
+
         let mut answering = Vec::new();
         for place in 0..=self.end {
             let step = self.step(place);
-            let is = |text: &str| requests.iter().any(|request| is_of(text, request));
+
+            // Find out whether the step starts or ends one of the requests, and whether it sends one or its answer.
+            let is_named = |text: &str| requests.iter().any(|request| is_of(text, request));
             let client_acts = step.effects.iter().any(|effect| match effect {
-                TraceEffect::Invoke { text } | TraceEffect::Return { text, .. } => is(text),
+                TraceEffect::Invoke { text } | TraceEffect::Return { text, .. } => is_named(text),
                 _ => false,
             });
             let asks = step.effects.iter().find_map(|effect| match effect {
-                TraceEffect::Ask { to, text } if is(text) => Some((*to, "request".to_owned())),
-                TraceEffect::Reply { client, text } if is(text) => {
+                TraceEffect::Ask { to, text } if is_named(text) => {
+                    Some((*to, "request".to_owned()))
+                }
+                TraceEffect::Reply { client, text } if is_named(text) => {
                     Some((*client, "answer".to_owned()))
                 }
                 _ => None,
@@ -416,6 +426,8 @@ impl<'a> Past<'a> {
             if let Some((to, kind)) = asks {
                 self.point(place, to, &kind);
             }
+
+            // The start and the end of a request weigh most, then an answer, and a refusal least.
             if client_acts {
                 self.weigh(place, Weight::Chain);
                 self.reply_to_library(place);
@@ -427,6 +439,7 @@ impl<'a> Past<'a> {
                 answering.extend(step.node);
             }
         }
+
         // A story about clients alone would show no crash and no lost write.
         if self.about.iter().all(|node| node.is_client()) {
             answering.into_iter().for_each(|node| self.concerns(node));
@@ -466,7 +479,7 @@ impl<'a> Past<'a> {
     fn losses(&mut self) {
         let has_lost = |place: &usize| {
             let step = self.step(*place);
-            step.effects.iter().any(|one| matches!(one, TraceEffect::File { lost: true, .. }))
+            step.effects.iter().any(|effect| matches!(effect, TraceEffect::File { lost: true, .. }))
                 && step.node.is_some_and(|node| self.about.contains(&node))
         };
         let places: Vec<usize> = (0..=self.end).rev().filter(has_lost).take(MAX_LOSSES).collect();
@@ -478,6 +491,7 @@ impl<'a> Past<'a> {
         for node in named {
             self.concerns(*node);
         }
+
         for place in 0..=self.end {
             let step = self.step(place);
             let Some(node) = step.node else { continue };
@@ -485,6 +499,7 @@ impl<'a> Past<'a> {
             if !self.knows(place) && !is_about {
                 continue;
             }
+
             let weight = facts(step).filter_map(|fact| match fact {
                 Fact::Campaigns { .. } | Fact::Leads { .. } if is_about => Some(Weight::Role),
                 Fact::Campaigns { .. } | Fact::Leads { .. } => Some(Weight::OtherRole),

@@ -36,41 +36,51 @@ pub(super) struct Trail {
 }
 
 impl Trail {
-    pub fn of(breach: &SeedViolation, trace: &Trace, lines: &[Line<'_>]) -> Option<Trail> {
-        let trails =
-            trace.details.values.get(&breach.property)?.iter().filter_map(|(key, value)| {
-                let key = key.clone();
-                let value = value.clone();
-                let from = Time::ZERO;
-                let to = Time::ZERO;
-                let trail = Trail { key, value, others: Vec::new(), from, to, lines: Vec::new() };
-                // The last tests only quote it.
-                let found = Vec::from_iter(
-                    lines
-                        .iter()
-                        .filter(|it| trace.details.tester != Some(it.1) && trail.has(&it.2)),
-                );
-                let from = found.first()?.0;
-                let to = found.last()?.0;
-                let lines = found.iter().map(|it| (it.0, it.1)).collect();
-                (found.len() <= MAX_LINES).then_some(Trail { from, to, lines, ..trail })
-            });
-        let mut trails = Vec::from_iter(trails);
+    /// The trail of the most distinctive value of a violation. None if the logs have none of its values.
+    pub fn of(violation: &SeedViolation, trace: &Trace, lines: &[Line<'_>]) -> Option<Trail> {
+        let values = trace.details.values.get(&violation.property)?.iter();
+        let mut trails = Vec::from_iter(
+            values.filter_map(|(key, value)| Trail::follow(key, value, trace, lines)),
+        );
+
         // A word without a digit is more often a state, such as "committed", than an id.
         let rank = |Trail { value, .. }: &Trail| {
-            (value.len() >= DISTINCT && value.contains(|it: char| it.is_ascii_digit()), value.len())
+            (value.len() >= DISTINCT && value.contains(|c: char| c.is_ascii_digit()), value.len())
         };
         let best = (0..trails.len()).rev().max_by_key(|place| rank(&trails[*place]))?;
         let mut trail = trails.remove(best);
-        trails.retain(|it| it.value.len() >= DISTINCT && it.lines.len() <= MAX_WITH_VALUE);
-        trail.others.extend(trails.into_iter().map(|it| it.value));
+
+        // Other values help only if they are distinctive and rare.
+        trails.retain(|other| other.value.len() >= DISTINCT && other.lines.len() <= MAX_WITH_VALUE);
+        trail.others.extend(trails.into_iter().map(|other| other.value));
         Some(trail)
+    }
+
+    /// The trail of one value. None if no line has the value, or if too many have it.
+    fn follow(key: &str, value: &str, trace: &Trace, lines: &[Line<'_>]) -> Option<Trail> {
+        let trail = Trail {
+            key: key.to_owned(),
+            value: value.to_owned(),
+            others: Vec::new(),
+            from: Time::ZERO,
+            to: Time::ZERO,
+            lines: Vec::new(),
+        };
+
+        // The last tests only quote the value.
+        let has_value =
+            |(_, node, text): &&Line<'_>| trace.details.tester != Some(*node) && trail.has(text);
+        let found = Vec::from_iter(lines.iter().filter(has_value));
+
+        let from = found.first()?.0;
+        let to = found.last()?.0;
+        let lines = found.iter().map(|(at, node, _)| (*at, *node)).collect();
+        (found.len() <= MAX_LINES).then_some(Trail { from, to, lines, ..trail })
     }
 
     pub fn has(&self, line: &str) -> bool {
         let follows_key = |(at, _)| {
-            let before =
-                line[..at].trim_end_matches(|it: char| !it.is_alphanumeric()).to_lowercase();
+            let before = line[..at].trim_end_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
             !self.key.is_empty()
                 && before.ends_with(&self.key.to_lowercase())
                 && !line[at + self.value.len()..].starts_with(char::is_alphanumeric)
@@ -113,17 +123,40 @@ impl Trail {
         self.from <= at + SILENT_WORK && at <= self.to + SILENT_WORK * 2
     }
 
-    /// The faults that lasted while the value was worked on. The most likely causes are chosen.
+    /// Lists the faults that lasted while the value was worked on. Empty if there are none.
     pub fn text(&self, trace: &Trace, steps: usize, layout: Layout) -> String {
+        let mut faults = self.faults(trace, steps);
+        if faults.is_empty() {
+            return String::new();
+        }
+
+        // Keep the most likely causes, and show them in the order of time.
+        let all = faults.len();
+        faults.truncate(MAX_FAULTS);
+        faults.compact_sort_by_key(|(place, _)| *place);
+
+        let subject = format!("{} {}", self.key, self.value);
+        let heading = format!("Faults around the log lines with {}", subject.trim());
+        let share =
+            if all > MAX_FAULTS { format!(": {MAX_FAULTS} of {all}") } else { String::new() };
+        let mut out = format!("\n{}{share}\n", layout.colour.paint(NAME, &heading));
+        for (place, id) in faults {
+            let words = format!("fault {id}: {}", fault_sentences::occurs(trace, place));
+            out += &crate::typical::line(trace.steps[place].at, &words, layout);
+        }
+        out
+    }
+
+    /// The place and the id of each fault that may have met the value. The most likely cause is first.
+    fn faults<'a>(&self, trace: &'a Trace, steps: usize) -> Vec<(usize, &'a String)> {
         let mut found = Vec::new();
-        for (place, step) in trace.steps[..steps]
-            .iter()
-            .enumerate()
-            .take_while(|it| it.1.at <= self.to + SILENT_WORK)
-        {
+        let steps = trace.steps[..steps].iter().take_while(|step| step.at <= self.to + SILENT_WORK);
+        for (place, step) in steps.enumerate() {
             let TraceCause::Fault { id, kind, phase, hit, .. } = &step.cause else { continue };
             let Some(known) = FaultKind::named(kind) else { continue };
+
             if *phase == "strikes" && (known.lasts() || self.is_near(step.at)) {
+                // Faults of clocks, minor faults, late faults and those at other nodes are less likely causes.
                 let is_elsewhere =
                     !hit.is_empty() && !self.lines.iter().any(|(_, node)| hit.contains(node));
                 let rank = (
@@ -139,30 +172,14 @@ impl Trail {
                 let is_recent =
                     fault_sentences::is_major(kind) && self.from <= step.at + LATE_ERROR;
                 found.retain(|(.., other)| *other != id || is_recent);
-                found.iter_mut().filter(|it| it.2 == id).for_each(|(rank, ..)| rank.2 = true);
+                // If it stays, it ranks like a fault that came late.
+                for (rank, ..) in found.iter_mut().filter(|(.., other)| *other == id) {
+                    rank.2 = true;
+                }
             }
         }
-        let all = found.len();
+
         found.compact_sort_by(Ord::cmp);
-        found.truncate(MAX_FAULTS);
-        found.compact_sort_by_key(|(_, place, _)| *place);
-        let heading = format!(
-            "Faults around the log lines with {}",
-            format!("{} {}", self.key, self.value).trim()
-        );
-        let some =
-            if all > MAX_FAULTS { format!(": {MAX_FAULTS} of {all}") } else { String::new() };
-        let lines = String::from_iter(found.iter().map(|(_, place, id)| {
-            crate::typical::line(
-                trace.steps[*place].at,
-                &format!("fault {id}: {}", fault_sentences::occurs(trace, *place)),
-                layout,
-            )
-        }));
-        if lines.is_empty() {
-            lines
-        } else {
-            format!("\n{}{some}\n{lines}", layout.colour.paint(NAME, &heading))
-        }
+        found.into_iter().map(|(_, place, id)| (place, id)).collect()
     }
 }

@@ -31,8 +31,11 @@ pub(crate) struct States {
 }
 
 impl States {
+    /// The states of the nodes at a violation, or what each of them waits for if the cluster has stalled.
     pub fn of(violation: &SeedViolation, outline: &Outline<'_>, words: Words) -> States {
         let trace = outline.acts.trace;
+
+        // A violation without a step is a stall, unless a checker has found it in the history of the clients.
         let is_blamed = |blame: &TraceBlame| stored_text::quotes(&violation.why, &blame.sentence);
         let is_of_history =
             violation.property == "serializable" || trace.blame.iter().any(is_blamed);
@@ -49,6 +52,7 @@ impl States {
             return States { title, rows };
         }
 
+        // A stall is described at its time, and any other violation after its step.
         let until = stalled
             .map_or(outline.acts.end + 1, |at| trace.steps.partition_point(|step| step.at <= at));
         let steps = &trace.steps[..until];
@@ -64,6 +68,8 @@ impl States {
             let own = steps.iter().filter(|step| step.node == Some(node));
             let states = Vec::from_iter(own.filter_map(|step| step.state.as_ref()));
 
+            // A row has the parts of the state that have changed. In a stall, it also has the timers and the last
+            // messages.
             let mut parts = Vec::new();
             if let (Some(start), Some(state)) = (states.first(), states.last()) {
                 parts.push(cut(&state_fields::without_constants(state, start), STATE));
@@ -143,6 +149,7 @@ fn timers(trace: &Trace, until: usize, node: NodeId) -> String {
             running.extend(length.map(|length| (timer, length)));
         }
     }
+
     let all = Vec::from_iter(
         running.iter().map(|(name, length)| format!("{} ({})", plain(name), length.short())),
     );
@@ -157,12 +164,9 @@ fn timers(trace: &Trace, until: usize, node: NodeId) -> String {
 fn traffic(steps: &[TraceStep], node: NodeId, at: Time, words: Words) -> String {
     let mut sent = Last::default();
     let mut received = Last::default();
-    for step in steps
-        .iter()
-        .rev()
-        .take_while(|step| at.since(step.at) <= RECENT)
-        .filter(|step| step.node == Some(node))
-    {
+    let recent = steps.iter().rev().take_while(|step| at.since(step.at) <= RECENT);
+    for step in recent.filter(|step| step.node == Some(node)) {
+        // Messages of the node to itself are left out.
         match &step.cause {
             TraceCause::Message { from, kind, text } if *from != node => {
                 received.add(kind, text, &format!("from {from}"))
@@ -172,6 +176,7 @@ fn traffic(steps: &[TraceStep], node: NodeId, at: Time, words: Words) -> String 
             }
             _ => {}
         }
+
         for effect in &step.effects {
             match effect {
                 TraceEffect::Send { to: None, kind, text } => sent.add(kind, text, "to all"),

@@ -41,7 +41,7 @@ struct Row {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Weight {
-    /// It is about an operation or a holder that the violation names.
+    /// An event of an operation or a holder that the violation names.
     Named,
     Usual,
     /// A fault of single messages, or of a speed.
@@ -49,8 +49,8 @@ enum Weight {
 }
 
 /// The events of the story, without log lines.
-pub(crate) fn moments(breach: &SeedViolation, trace: &Trace) -> Vec<(Time, String)> {
-    chosen(breach, trace).0.into_iter().map(|row| (row.at, row.text)).collect()
+pub(crate) fn moments(violation: &SeedViolation, trace: &Trace) -> Vec<(Time, String)> {
+    chosen(violation, trace).0.into_iter().map(|row| (row.at, row.text)).collect()
 }
 
 /// How far a time is from the likely cause.
@@ -59,53 +59,90 @@ fn distance(focus: Time, at: Time) -> u64 {
 }
 
 /// The events that are shown, the number of all, and the time of the likely cause.
-fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
-    let end = breach.at.unwrap_or(Time::NEVER);
+fn chosen(violation: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
+    let end = violation.at.unwrap_or(Time::NEVER);
     let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= end)];
-    let requests = involved(trace, breach);
-    let mut rows =
-        Vec::from_iter((0..steps.len()).flat_map(|place| events(trace, place, &requests)));
-    rows.extend(
-        stored_text::nodes(&breach.why).into_iter().filter_map(|client| last_grant(steps, client)),
-    );
-    let with_value = trace.details.requests.iter().filter(|one| one.0 == breach.property);
-    rows.extend(with_value.map(|(_, at, text)| Row { at: *at, text: text.clone(), weight: Named }));
-    let highlights = fault_sentences::other_highlights(trace).filter(|one| one.at <= end);
-    rows.extend(folded(highlights.map(|one| (one.at, &one.text))));
-    // The cause is most likely soon after the first operation involved, or else soon before the end.
-    let focus =
-        rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
-    let focus = last_seen(&breach.why, steps).map_or(focus, |at| at.max(focus));
-    let stuck = trace.highlights.iter().find(|one| one.kind == "last readiness" && focus == end);
-    let focus = stuck.map_or(focus, |one| one.at.min(end));
-    let trail = Trail::of(breach, trace, &lines_of_servers(trace, steps.len()));
+    let mut rows = all_rows(violation, trace, steps, end);
     let all_events = rows.len();
-    let focus = trail.as_ref().map_or(focus, |it| it.from);
+
+    // The first log line with a value of the violation is the best clue to the time of the cause.
+    let likely = likely_cause(violation, trace, &rows, steps, end);
+    let trail = Trail::of(violation, trace, &lines_of_servers(trace, steps.len()));
+    let focus = trail.as_ref().map_or(likely, |trail| trail.from);
+
     // Events far from the log lines of the value would only hide the cause. If no event is near them, the cause
     // came later, so all events stay.
-    let is_met = |it: &Trail| rows.iter().any(|row| row.weight != Minor && it.is_near(row.at));
+    let is_met =
+        |trail: &Trail| rows.iter().any(|row| row.weight != Minor && trail.is_near(row.at));
     let trail = trail.filter(is_met);
     if let Some(trail) = &trail {
-        let is_near = |row: &Row| trail.is_near(row.at) || row.at == end || row.weight == Named;
-        let (near, mut far): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(is_near);
-        far.compact_sort_by_key(|row| (row.weight, trail.distance(row.at)));
-        far.truncate(MIN_EVENTS.saturating_sub(near.len()));
-        far.compact_sort_by_key(|row| row.at);
-        rows = far.into_iter().chain(near).collect();
+        rows = near_trail(rows, trail, end);
     }
-    let distance = |at| trail.as_ref().map_or(distance(focus, at), |it| it.distance(at));
+    let distance = |at| trail.as_ref().map_or(distance(focus, at), |trail| trail.distance(at));
     rows.compact_sort_by_key(|row| (row.weight, distance(row.at), !row.at.0));
+
     // Later faults at other nodes must not hide what has happened to the node that the violation is about.
-    let node = stored_text::words(&breach.why)
-        .next()
-        .filter(|_| ["nodes-recover", "no-panic"].contains(&&*breach.property));
+    let is_about_node = ["nodes-recover", "no-panic"].contains(&&*violation.property);
+    let node = stored_text::words(&violation.why).next().filter(|_| is_about_node);
     let own =
         rows.iter_mut().filter(|row| row.text.split([' ', ',']).any(|word| Some(word) == node));
     own.take(MAX_EVENTS / 2).for_each(|row| row.weight = Named);
+
+    // Keep the most important events and a few minor ones, in the order of time.
     rows.compact_sort_by_key(|row| row.weight);
     rows.truncate(MAX_EVENTS.min(rows.partition_point(|row| row.weight < Minor) + MAX_MINOR));
     rows.compact_sort_by_key(|row| row.at);
     (rows, all_events, focus)
+}
+
+/// All events of these steps that a story could show. `end` is the time of the violation.
+fn all_rows(violation: &SeedViolation, trace: &Trace, steps: &[TraceStep], end: Time) -> Vec<Row> {
+    let requests = involved(trace, violation);
+    let mut rows =
+        Vec::from_iter((0..steps.len()).flat_map(|place| events(trace, place, &requests)));
+
+    let named = stored_text::nodes(&violation.why);
+    rows.extend(named.into_iter().filter_map(|client| last_grant(steps, client)));
+
+    for (property, at, text) in &trace.details.requests {
+        if *property == violation.property {
+            rows.push(Row { at: *at, text: text.clone(), weight: Named });
+        }
+    }
+
+    let highlights = fault_sentences::other_highlights(trace).filter(|event| event.at <= end);
+    rows.extend(folded(highlights.map(|event| (event.at, &event.text))));
+    rows
+}
+
+/// Estimates the time of the cause from the events alone.
+fn likely_cause(
+    violation: &SeedViolation,
+    trace: &Trace,
+    rows: &[Row],
+    steps: &[TraceStep],
+    end: Time,
+) -> Time {
+    // The cause is most likely soon after the first operation involved, or else soon before the end.
+    let focus =
+        rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
+    let focus = last_seen(&violation.why, steps).map_or(focus, |at| at.max(focus));
+
+    // Without any other clue, look at the time when a stuck node was last ready.
+    let stuck =
+        trace.highlights.iter().find(|event| event.kind == "last readiness" && focus == end);
+    stuck.map_or(focus, |event| event.at.min(end))
+}
+
+/// Keeps the events near a trail, those at the `end` and the named ones. Others fill the list up to its minimum.
+fn near_trail(rows: Vec<Row>, trail: &Trail, end: Time) -> Vec<Row> {
+    let is_near = |row: &Row| trail.is_near(row.at) || row.at == end || row.weight == Named;
+    let (near, mut far): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(is_near);
+
+    far.compact_sort_by_key(|row| (row.weight, trail.distance(row.at)));
+    far.truncate(MIN_EVENTS.saturating_sub(near.len()));
+    far.compact_sort_by_key(|row| row.at);
+    far.into_iter().chain(near).collect()
 }
 
 /// When a read last had the element that was lost.
@@ -132,46 +169,50 @@ fn folded<'a>(all: impl Iterator<Item = (Time, &'a String)>) -> impl Iterator<It
     })
 }
 
-pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
-    let (mut rows, all_events, focus) = chosen(breach, trace);
-    let until = trace.steps.partition_point(|step| step.at <= breach.at.unwrap_or(Time::NEVER));
-    let lines = lines_of_servers(trace, until);
-    let is_of_history = trace.blame.as_ref().is_some_and(|it| it.sentence == breach.why);
-    let mut values = if is_of_history { stored_text::numbers(&breach.why) } else { Vec::new() };
-
-    // The values of registers are single digits, which any line can have.
-    values.retain(|value| value.len() > 1 || breach.property != "linearizable");
-    values.retain(|value| {
-        lines.iter().filter(|line| has_value(&line.2, value)).count() <= MAX_WITH_VALUE
-    });
-    let trail = Trail::of(breach, trace, &lines);
+/// The timeline of a violation: the chosen events, with the most telling log lines between them.
+pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let (mut rows, all_events, focus) = chosen(violation, trace);
+    let until = trace.steps.partition_point(|step| step.at <= violation.at.unwrap_or(Time::NEVER));
+    let mut lines = lines_of_servers(trace, until);
     let all_lines = lines.len();
-    let mut lines = lines;
-    let neighbours = trail.as_ref().map_or(Vec::new(), |it| it.neighbours(&lines));
-    let is_named = |line @ (_, _, text): &Line<'_>| match &trail {
+
+    // A line is named if it belongs to the trail of a value. Without a trail, it must have a number of the violation.
+    let values = rare_numbers(violation, trace, &lines);
+    let trail = Trail::of(violation, trace, &lines);
+    let neighbours = trail.as_ref().map_or(Vec::new(), |trail| trail.neighbours(&lines));
+    let is_named = |(at, node, text): &Line<'_>| match &trail {
         Some(trail) => {
-            let is_it = |it: &Line<'_>| (it.0, it.1, &*it.2) == (line.0, line.1, &**text);
-            trail.has(text) || trail.has_other(text) || neighbours.iter().any(is_it)
+            let is_same = |line: &Line<'_>| (line.0, line.1, &*line.2) == (*at, *node, &**text);
+            trail.has(text) || trail.has_other(text) || neighbours.iter().any(is_same)
         }
         None => values.iter().any(|value| has_value(text, value)),
     };
+
     if let Some(trail) = &trail {
         // Each attempt of a test quotes the value again.
         let repeats = |line: &Line<'_>| {
-            breach.property == "eventually"
+            violation.property == "eventually"
                 && trace.details.tester == Some(line.1)
                 && !trail.is_near(line.0)
         };
         lines.retain(|line| !repeats(line));
+
+        // Beside the named lines, keep only the errors from the first event to the end of the trail.
         let first = rows.first().map_or(Time::NEVER, |row| row.at);
         let is_covered = |at: Time| trail.is_near(at) || (first..trail.from).contains(&at);
         lines.retain(|line @ (at, _, text)| {
             is_named(line) || is_covered(*at) && logs::weight(text) == logs::Weight::Error
         });
     }
-    let distance = |at| trail.as_ref().map_or(distance(focus, at), |it| it.distance_to_ends(at));
+
+    // Of the remaining lines, prefer those near the likely cause.
+    let distance =
+        |at| trail.as_ref().map_or(distance(focus, at), |trail| trail.distance_to_ends(at));
     let mut log = log_lines(&lines, (&rows, trace.details.tester), &is_named, &distance);
-    let heading = format!(
+
+    // The heading counts the events and the log lines before they are merged by their time.
+    let mut out = trail.map_or(String::new(), |trail| trail.text(trace, until, layout));
+    out += &format!(
         "\n{} {} of {} events, and {} of {} log lines\n",
         layout.colour.paint(NAME, "How it happened:"),
         rows.len(),
@@ -179,21 +220,33 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
         log.len(),
         count(all_lines as u64),
     );
-    let advice = match rows.len() < all_events {
-        true => {
-            "  The cause can be among the other events. `shrink` finds the faults that this failure needs.\n"
-        }
-        false => "",
-    };
+    let has_left_out = rows.len() < all_events;
     log.append(&mut rows);
     log.compact_sort_by_key(|row| row.at);
-    let lines =
-        String::from_iter(log.iter().map(|row| line(row.at, &with_own_paths(&row.text), layout)));
-    trail.map_or(String::new(), |it| it.text(trace, until, layout))
-        + &heading
-        + &lines
-        + "  All log lines are in the `.log` file beside the failure. The page of --report can filter them.\n"
-        + advice
+    out.extend(log.iter().map(|row| line(row.at, &with_own_paths(&row.text), layout)));
+
+    out += "  All log lines are in the `.log` file beside the failure. The page of --report can filter them.\n";
+    if has_left_out {
+        out += "  The cause can be among the other events. `shrink` finds the faults that this failure needs.\n";
+    }
+    out
+}
+
+/// The numbers of a violation of the history that are rare enough to find its log lines.
+fn rare_numbers<'a>(
+    violation: &'a SeedViolation,
+    trace: &Trace,
+    lines: &[Line<'_>],
+) -> Vec<&'a str> {
+    let is_of_history = trace.blame.as_ref().is_some_and(|blame| blame.sentence == violation.why);
+    let mut values = if is_of_history { stored_text::numbers(&violation.why) } else { Vec::new() };
+
+    // The values of registers are single digits, which any line can have.
+    values.retain(|value| value.len() > 1 || violation.property != "linearizable");
+    values.retain(|value| {
+        lines.iter().filter(|line| has_value(&line.2, value)).count() <= MAX_WITH_VALUE
+    });
+    values
 }
 
 /// Programs see the user's folder under a fixed path. The names of crash points have no numbers.
@@ -205,20 +258,24 @@ fn with_own_paths(text: &str) -> String {
     text
 }
 
+/// The events of the step at this place: a fault, a restart, a new leader, a lost file, or one of the `requests`.
 fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
     let step = &trace.steps[place];
     let row = |text, weight| Row { at: step.at, text, weight };
+
+    // The end of a crash is left out, because the restart shows it.
     if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
         let text = match *phase {
             "strikes" => fault_sentences::occurs(trace, place),
             "heals" if !is_crash(kind) => fault_sentences::ends(kind, hit, text),
             _ => return Vec::new(),
         };
-        return vec![row(
-            if id == "0" { text } else { format!("fault {id}: {text}") },
-            if fault_sentences::is_major(kind) { Usual } else { Minor },
-        )];
+        let text = if id == "0" { text } else { format!("fault {id}: {text}") };
+        let weight = if fault_sentences::is_major(kind) { Usual } else { Minor };
+        return vec![row(text, weight)];
     }
+
+    // A step of a node gives a row for each of these effects.
     let Some(node) = step.node else { return Vec::new() };
     let of_request = |text: &str, verb: &str| {
         requests
@@ -234,6 +291,7 @@ fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
         TraceEffect::Return { text, .. } => of_request(text, "ends:"),
         _ => None,
     };
+
     let restarts = step.cause == TraceCause::Boot && step.at > Time::ZERO;
     let restart = restarts.then(|| row(format!("{node} restarts"), Usual));
     restart.into_iter().chain(step.effects.iter().filter_map(event)).collect()
@@ -270,7 +328,7 @@ pub(super) fn lines_of_servers(trace: &Trace, steps: usize) -> Vec<Line<'_>> {
 
 /// Our own lines start with a bracket. An indented one continues another, unless it starts with a time.
 pub(super) fn is_event(line: &str) -> bool {
-    !line.starts_with(['(', ' ']) || line.trim_start().starts_with(|it: char| it.is_ascii_digit())
+    !line.starts_with(['(', ' ']) || line.trim_start().starts_with(|c: char| c.is_ascii_digit())
 }
 
 /// The lines that are shown between these events.
@@ -280,55 +338,59 @@ fn log_lines(
     is_named: &dyn Fn(&Line<'_>) -> bool,
     distance: &dyn Fn(Time) -> u64,
 ) -> Vec<Row> {
-    // Lines that differ only in their numbers say the same.
-    let shape = |text: &str| {
-        let words = text.split(|c: char| !c.is_alphanumeric());
-        String::from_iter(words.filter(|word| word.chars().all(char::is_alphabetic)))
-    };
+    // Rank the lines: the named ones first, then by their weight, then by their distance from the cause. A `gap` is the
+    // space between two events.
     let mut ranked = Vec::new();
     let mut alike = BTreeMap::<String, u64>::new();
     for (place, (at, _, text)) in all.iter().enumerate().filter(|(_, line)| is_event(&line.2)) {
         let gap = events.partition_point(|event| event.at < *at);
         let weight = logs::weight(text);
-        let is_other = !is_named(&all[place]);
-        let is_shown = events
-            .iter()
-            .any(|event| event.text.split_once(" | ").is_some_and(|it| it.1.starts_with(&**text)));
+        let is_unnamed = !is_named(&all[place]);
+        let is_shown = events.iter().any(|event| {
+            event.text.split_once(" | ").is_some_and(|(_, quoted)| quoted.starts_with(&**text))
+        });
+
         // Plain lines before the first event are about the start.
-        let is_banner = gap == 0 && weight == logs::Weight::Plain && is_other && !events.is_empty();
+        let is_banner =
+            gap == 0 && weight == logs::Weight::Plain && is_unnamed && !events.is_empty();
         if weight != logs::Weight::Expected && !is_banner && !is_shown {
             *alike.entry(shape(text)).or_default() += 1;
-            ranked.push(((is_other, weight, distance(*at)), place, gap));
+            ranked.push(((is_unnamed, weight, distance(*at)), place, gap));
         }
     }
     ranked.compact_sort_by_key(|(rank, place, _)| (*rank, !*place));
+
+    // Take the best lines within the limits: in all, for the tests, and for each gap.
     let mut in_gap = vec![0; events.len() + 1];
     let mut chosen = VecMap::new();
     let mut of_tests = 0;
-    for ((is_other, ..), place, gap) in ranked {
+    for ((is_unnamed, ..), place, gap) in ranked {
         let (at, node, text) = &all[place];
         let is_of_test = tester == Some(*node);
         if chosen.len() == MAX_LOG_LINES
             || is_of_test && of_tests == MAX_OF_TESTS
-            || is_other && in_gap[gap] >= MAX_IN_A_ROW
+            || is_unnamed && in_gap[gap] >= MAX_IN_A_ROW
         {
             continue;
         }
-        let more = match (alike.remove(&shape(text)), is_other) {
+
+        // Of the unnamed lines with one shape, only the first is shown, with the number of the rest.
+        let more = match (alike.remove(&shape(text)), is_unnamed) {
             (None, true) => continue,
             (Some(many @ 3..), true) => format!(" (and {} like it)", count(many - 1)),
             _ => String::new(),
         };
+
         in_gap[gap] += 1;
         of_tests += usize::from(is_of_test);
-        chosen.insert(
-            place,
-            Row {
-                at: *at,
-                text: format!("{node} | {}{more}", cut(text, MAX_LENGTH)),
-                weight: Usual,
-            },
-        );
+        let text = format!("{node} | {}{more}", cut(text, MAX_LENGTH));
+        chosen.insert(place, Row { at: *at, text, weight: Usual });
     }
     chosen.into_values().collect()
+}
+
+/// The words of a log line without its numbers. Lines with the same shape say the same.
+fn shape(text: &str) -> String {
+    let words = text.split(|c: char| !c.is_alphanumeric());
+    String::from_iter(words.filter(|word| word.chars().all(char::is_alphabetic)))
 }

@@ -19,6 +19,7 @@ const QUOTED: usize = 170;
 /// A shorter silence is normal.
 const LONG: Span = Span::secs(1);
 
+/// Lists what is known about each program at the time of a violation. Empty if nothing is.
 pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let at = violation.at.or(trace.steps.last().map(|step| step.at)).unwrap_or_default();
     let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= at)];
@@ -28,6 +29,8 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
         .take_while(|step| step.at == Time::ZERO)
         .filter(|step| step.cause == TraceCause::Boot);
     let named = stored_text::nodes(stored_text::headline(&violation.why));
+
+    // Collect the facts of each node. All of them have started at time zero.
     let mut blocks = Vec::new();
     for node in first_boots.filter_map(|step| step.node).filter(|node| !node.is_client()) {
         let own = Vec::from_iter(lines.iter().filter(|line| line.1 == node));
@@ -36,18 +39,19 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
         if named.contains(&node) || trace.details.tester.is_some() {
             facts.extend(silences(trace, steps, node, at));
         }
+
         let is_service = trace.details.tester != Some(node);
         facts.extend(stack_trace(&own).filter(|_| is_service));
+
+        // Threads and last lines exist for every server, so they do not make a node stand out.
         let is_plain = facts.is_empty();
         if trace.is_of_servers && is_service {
-            let threads = trace.details.threads.iter().filter(|one| one.0 == node).take(MOST);
-            facts.extend(
-                threads
-                    .filter(|one| !stored_text::quotes(&violation.why, &one.1))
-                    .map(|one| format!("at the end of the run, {}", one.1)),
-            );
+            let threads = trace.details.threads.iter().filter(|thread| thread.0 == node).take(MOST);
+            let unquoted = threads.filter(|thread| !stored_text::quotes(&violation.why, &thread.1));
+            facts.extend(unquoted.map(|thread| format!("at the end of the run, {}", thread.1)));
             facts.extend(last_lines(&own));
         }
+
         if !facts.is_empty() {
             blocks.push(((!named.contains(&node), is_plain), node, facts));
         }
@@ -55,6 +59,8 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
     if blocks.is_empty() {
         return String::new();
     }
+
+    // The nodes that the violation names come first, then those that stand out.
     blocks.compact_sort_by_key(|block| block.0);
     let mut out = format!("\n{}\n", layout.colour.paint(NAME, "The nodes at this time"));
     for (_, node, facts) in blocks.iter().take(MOST_NODES) {
@@ -92,33 +98,41 @@ fn down(steps: &[TraceStep], node: NodeId) -> Option<String> {
     None
 }
 
+/// Describes the connections on which a node has long waited in vain at this time.
 fn silences(trace: &Trace, steps: &[TraceStep], node: NodeId, at: Time) -> Vec<String> {
-    let lasts = |one: &&Silence| one.node == node && one.since + LONG <= at && at <= one.until;
-    let mut all = Vec::from_iter(trace.details.silences.iter().filter(lasts));
-    all.compact_sort_by_key(|one| (one.awaits, one.peer, one.lost_in.is_none(), one.since));
-    all.dedup_by_key(|one| (one.awaits, one.peer));
-    let describe = |one: &&Silence| {
-        let Silence { peer, port, .. } = one;
-        let since = one.since.short();
-        let request = one.request.as_ref().map_or("its request".into(), |name| format!("[{name}]"));
-        let lost = one
-            .lost_in
-            .filter(|(_, lost)| *lost <= at)
-            .map(|(id, lost)| format!("{peer} lost its end in fault {id} at {}", lost.short()));
-        let unanswered =
-            format!("has had no answer from {peer}, port {port}, to {request} since {since}");
-        match (one.awaits, lost) {
-            (Awaits::Answer, Some(lost)) => Some(format!("{unanswered}. {lost}")),
-            (Awaits::Answer, None) => Some(unanswered),
-            (Awaits::Acceptance, _) => down(steps, *peer).map(|_| {
-                format!("got no answer when it connected to {peer}, port {port}, at {since}")
-            }),
-            (_, lost) => {
-                Some(format!("keeps a silent connection with {peer}, port {port}. {}", lost?))
-            }
-        }
+    // Keep one silence for each peer and kind of wait. Prefer one that a fault explains, and then the oldest.
+    let lasts = |silence: &&Silence| {
+        silence.node == node && silence.since + LONG <= at && at <= silence.until
     };
-    all.iter().filter_map(describe).take(MOST).collect()
+    let mut all = Vec::from_iter(trace.details.silences.iter().filter(lasts));
+    all.compact_sort_by_key(|silence| {
+        (silence.awaits, silence.peer, silence.lost_in.is_none(), silence.since)
+    });
+    all.dedup_by_key(|silence| (silence.awaits, silence.peer));
+
+    all.iter().filter_map(|silence| describe(silence, steps, at)).take(MOST).collect()
+}
+
+/// A silence in words. An unanswered connect is mentioned only if the peer is down, and an idle connection only if the
+/// peer has lost its end.
+fn describe(silence: &Silence, steps: &[TraceStep], at: Time) -> Option<String> {
+    let Silence { peer, port, .. } = silence;
+    let since = silence.since.short();
+    let request = silence.request.as_ref().map_or("its request".into(), |name| format!("[{name}]"));
+    let lost = silence
+        .lost_in
+        .filter(|(_, lost)| *lost <= at)
+        .map(|(id, lost)| format!("{peer} lost its end in fault {id} at {}", lost.short()));
+    let unanswered =
+        format!("has had no answer from {peer}, port {port}, to {request} since {since}");
+
+    match (silence.awaits, lost) {
+        (Awaits::Answer, Some(lost)) => Some(format!("{unanswered}. {lost}")),
+        (Awaits::Answer, None) => Some(unanswered),
+        (Awaits::Acceptance, _) => down(steps, *peer)
+            .map(|_| format!("got no answer when it connected to {peer}, port {port}, at {since}")),
+        (_, lost) => Some(format!("keeps a silent connection with {peer}, port {port}. {}", lost?)),
+    }
 }
 
 fn stack_trace(lines: &[&Line<'_>]) -> Option<String> {
@@ -129,6 +143,7 @@ fn stack_trace(lines: &[&Line<'_>]) -> Option<String> {
             written = *at;
         }
     }
+
     reader.last.frames.truncate(MOST + 1);
     let (innermost, callers) = reader.last.frames.split_first()?;
     let callers = if callers.is_empty() {
@@ -145,7 +160,7 @@ fn stack_trace(lines: &[&Line<'_>]) -> Option<String> {
 
 fn last_lines(lines: &[&Line<'_>]) -> Vec<String> {
     let mut last = Vec::from_iter(lines.iter().filter(|line| is_event(&line.2)).rev());
-    last.dedup_by(|one, other| one.2 == other.2);
+    last.dedup_by(|line, next| line.2 == next.2);
     last.truncate(LAST_LINES);
     let mut texts = Vec::from_iter(
         last.iter().rev().map(|(at, _, text)| format!("{} | {}", at.short(), cut(text, QUOTED))),

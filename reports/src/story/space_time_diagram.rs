@@ -40,6 +40,7 @@ pub(crate) fn draw(outline: &Outline<'_>, property: &str, words: Words, layout: 
 
     let mut last = String::new();
     for (index, step) in outline.steps.iter().enumerate() {
+        // A row shows its time or its number only if that differs from the row above.
         let when = match &step.row.event {
             Some(event) => event.label.clone(),
             None => trace.steps[step.row.step].at.short(),
@@ -55,6 +56,7 @@ pub(crate) fn draw(outline: &Outline<'_>, property: &str, words: Words, layout: 
         );
         last = when;
 
+        // Mark the rows at which the difference and the violation occur.
         if let Some(difference) =
             outline.difference.as_ref().filter(|found| found.index == Some(index))
         {

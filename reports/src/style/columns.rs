@@ -95,10 +95,12 @@ pub fn names(rows: &[(String, String)], layout: impl Into<Layout>) -> String {
     let most = layout.width * 2 / 5;
     let fitting = rows.iter().map(|(name, _)| width(name)).filter(|width| *width <= most);
     let column = fitting.max().unwrap_or(most / 2) + GAP;
+
     let mut out = String::new();
     for (name, about) in rows {
         let mut about = wrapped(about, layout.width - column).into_iter();
         let painted = layout.colour.paint(NAME, name);
+        // The text starts beside the name only if the name fits into its column.
         let first = match width(name) + GAP <= column {
             true => about.next(),
             false => None,
@@ -107,6 +109,7 @@ pub fn names(rows: &[(String, String)], layout: impl Into<Layout>) -> String {
         let line = first.map_or(painted.clone(), |about| format!("{painted}{blanks}{about}"));
         out.push_str(line.trim_end());
         out.push('\n');
+
         for line in about {
             out.push_str(format!("{}{line}", " ".repeat(column)).trim_end());
             out.push('\n');

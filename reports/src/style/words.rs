@@ -35,6 +35,7 @@ pub fn brief(span: Span) -> String {
     if span >= Span::secs(24 * 3_600) {
         return span.short();
     }
+
     let unit_of = |ns: u64| match ns {
         0..1_000 => ("ns", 1),
         1_000..1_000_000 => ("us", 1_000),
@@ -43,9 +44,12 @@ pub fn brief(span: Span) -> String {
         60_000_000_000..3_600_000_000_000 => ("m", 60_000_000_000),
         _ => ("h", 3_600_000_000_000),
     };
+
+    // Round to a tenth of the unit below 10, and to the whole unit from there on.
     let (_, scale) = unit_of(span.0);
     let step = if span.0 / scale < 10 { (scale / 10).max(1) } else { scale };
     let ns = span.0.saturating_add(step / 2) / step * step;
+
     // A rounded value may be one of the next unit.
     let (unit, scale) = unit_of(ns);
     match (ns / scale, ns % scale * 10 / scale) {
@@ -97,9 +101,10 @@ pub fn seed_range(summary: &Summary) -> String {
     if let Some(hunt) = &summary.hunt {
         let from = hunt.seeds.0;
         let to = hunt.cut.unwrap_or(hunt.seeds.1);
-        let share = hunt.shard.map(|(one, of)| format!(", shard {one} of {of}"));
+        let share = hunt.shard.map(|(shard, of)| format!(", shard {shard} of {of}"));
         return format!("seeds {from}..{to}{}", share.unwrap_or_default());
     }
+
     match run {
         0 => "no seeds".to_owned(),
         1 => format!("seed {first}"),
@@ -114,7 +119,7 @@ pub(crate) fn seeds_run(summary: &Summary) -> String {
     if let Some(hunt) = &summary.hunt {
         let from = hunt.seeds.0;
         let to = hunt.cut.unwrap_or(hunt.seeds.1);
-        let share = hunt.shard.map(|(one, of)| format!(", shard {one} of {of}"));
+        let share = hunt.shard.map(|(shard, of)| format!(", shard {shard} of {of}"));
         let last = to.saturating_sub(1);
         let seeds = match hunt.after_cut {
             0 => format!("Seeds {from} to {last}"),
@@ -122,6 +127,7 @@ pub(crate) fn seeds_run(summary: &Summary) -> String {
         };
         return seeds + &share.unwrap_or_default();
     }
+
     match run {
         0 => "No seeds".to_owned(),
         1 => format!("Seed {first}"),

@@ -14,6 +14,7 @@ pub(super) fn of<'a>(summary: &'a Summary, violation: &SeedViolation) -> Vec<&'a
     summary.causes.iter().filter(is_its).collect()
 }
 
+/// For each fingerprint with known causes: a heading, and the seeds of each cause.
 pub(super) fn text(summary: &Summary, layout: Layout) -> String {
     let mut out = String::new();
     for group in super::violations::fingerprints(summary) {
@@ -21,6 +22,7 @@ pub(super) fn text(summary: &Summary, layout: Layout) -> String {
         if causes.is_empty() || summary.seeds.run == 1 {
             continue;
         }
+
         let heading = format!(
             "Failures of {} by the last errors of the services (fingerprint {})",
             named(&group[0].property),
@@ -28,6 +30,8 @@ pub(super) fn text(summary: &Summary, layout: Layout) -> String {
         );
         out +=
             &format!("\n{}\n", layout.colour.paint(NAME, &wrap(&heading, layout.width).join("\n")));
+
+        // A cause reads "seeds 3 and 8: in the first, `error` (also in 2 of 90 passed runs)".
         for cause in &causes {
             // Ids and times can differ between its runs.
             let example =
@@ -45,8 +49,10 @@ pub(super) fn text(summary: &Summary, layout: Layout) -> String {
                 );
             }
             out += &format!("  {}\n", wrap(&text, layout.width - 4).join("\n    "));
-            if let Some(first) = group.iter().find(|one| {
-                one.seed == cause.seeds[0] && causes.len() > 1 && !one.replay.is_empty()
+
+            // Of several causes, each gets the command that replays its first seed.
+            if let Some(first) = group.iter().find(|violation| {
+                violation.seed == cause.seeds[0] && causes.len() > 1 && !violation.replay.is_empty()
             }) {
                 out += &format!("    {}\n", first.replay);
             }

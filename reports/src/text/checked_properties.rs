@@ -39,6 +39,7 @@ const PARTS: [(&str, &str); 4] = [
 
 /// All sections that have something to say.
 pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section> {
+    // Divide the properties into the user's own rules, the promises of the protocol, and the rest.
     let tallies = summary
         .properties
         .iter()
@@ -48,42 +49,44 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
     let (promised, mut others): (Vec<_>, Vec<_>) =
         tallies.into_iter().partition(|tally| tally.promised);
     others.compact_sort_by_key(|tally| !is_general(&tally.property));
+
+    // Make the rows. Among the properties, those that have failed come first.
+    let mut own = Vec::from_iter(own.iter().map(|tally| rule(summary, tally)));
+    own.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
+    let promise_rows = promises(summary, details, &promised);
+    let mut others =
+        Vec::from_iter(others.iter().filter_map(|tally| beyond(summary, details, tally)));
+    others.compact_sort_by_key(|row| row.style != WARN);
+    let run = summary.seeds.run;
+    let required = summary.expectations.iter().map(|expectation| expected(expectation, run));
+
     let protocol = match summary.protocol.as_str() {
         "" => "the protocol",
         "program" => "the program",
         name => name,
     };
-    let mut sections = vec![Section {
-        heading: format!("Promises: what {protocol} guarantees under these faults"),
-        rows: promises(summary, details, &promised),
-        notes: Vec::new(),
-        examples: Vec::new(),
-    }];
-    if promised.is_empty() {
-        sections[0].notes.push("none".to_owned());
-    }
-    let mut rows = Vec::from_iter(own.iter().map(|tally| rule(summary, tally)));
-    rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
-    sections.insert(
-        0,
-        Section { heading: OWN.to_owned(), rows, notes: Vec::new(), examples: Vec::new() },
-    );
-    let mut rows: Vec<Row> =
-        others.iter().filter_map(|one| beyond(summary, details, one)).collect();
-    rows.compact_sort_by_key(|row| row.style != WARN);
-    sections.push(Section {
-        heading: "Also checked, but not promised under these faults".to_owned(),
-        rows,
-        notes: Vec::new(),
-        examples: examples(summary, details.verbose),
-    });
-    let run = summary.seeds.run;
-    sections.push(Section {
-        heading: REQUIRED.to_owned(),
-        rows: summary.expectations.iter().map(|one| expected(one, run)).collect(),
-        notes: notes(&summary.expectations),
-        examples: Vec::new(),
-    });
+    let mut sections = vec![
+        Section { heading: OWN.to_owned(), rows: own, notes: Vec::new(), examples: Vec::new() },
+        Section {
+            heading: format!("Promises: what {protocol} guarantees under these faults"),
+            rows: promise_rows,
+            notes: if promised.is_empty() { vec!["none".to_owned()] } else { Vec::new() },
+            examples: Vec::new(),
+        },
+        Section {
+            heading: "Also checked, but not promised under these faults".to_owned(),
+            rows: others,
+            notes: Vec::new(),
+            examples: examples(summary, details.verbose),
+        },
+        Section {
+            heading: REQUIRED.to_owned(),
+            rows: required.collect(),
+            notes: notes(&summary.expectations),
+            examples: Vec::new(),
+        },
+    ];
+
     sections.retain(|section| {
         !section.rows.is_empty() || !section.notes.is_empty() || !section.examples.is_empty()
     });
@@ -98,10 +101,14 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
     for tally in promised {
         let runs = Runs::of(summary, tally);
         let about = meaning(tally, summary, details);
+
+        // Internal properties that never failed are collected for one common row.
         if !is_seen(tally) && runs.held + runs.not_judged == runs.all && !details.verbose {
             if runs.is_open() { &mut open } else { &mut held }.push((*tally, runs));
             continue;
         }
+
+        // If some runs were not covered or not judged, the row says so in place of the meaning.
         let (result, style) = result(&runs);
         let about = match runs.not_judged {
             _ if runs.unpromised > 0 && runs.broken == 0 => {
@@ -116,6 +123,7 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
         };
         rows.push(Row { cells: [tally.property.clone(), about, result], style });
     }
+
     // What failed comes first, then what users of the protocol know.
     rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
     rows.extend([open, held].iter().filter_map(|rules| together(summary, details, rules)));
@@ -128,8 +136,10 @@ fn rule(summary: &Summary, tally: &PropertyTally) -> Row {
     let (result, style) = result(&runs);
     let mut about = String::from_iter(tally.rule.iter().map(ToString::to_string));
     // One run is enough for the other kinds.
-    let is_for_each_run =
-        tally.rule.as_ref().is_some_and(|it| matches!(it.kind, RuleKind::Test | RuleKind::Always));
+    let is_for_each_run = tally
+        .rule
+        .as_ref()
+        .is_some_and(|rule| matches!(rule.kind, RuleKind::Test | RuleKind::Always));
     if runs.is_open() {
         about += &format!("; {}", tally.why_not);
     } else if runs.not_judged > 0 && is_for_each_run {
@@ -155,6 +165,7 @@ fn together(
     if !runs.is_open() && others.iter().any(|(_, other)| other != runs) {
         result = "held where judged".to_owned();
     }
+
     let (name, about) = match others {
         [] if runs.not_judged > 0 => {
             (first.property.clone(), format!("not judged: {}", first.why_not))
@@ -193,8 +204,13 @@ fn beyond(summary: &Summary, details: &Details<'_>, tally: &PropertyTally) -> Op
         0 => (of_runs(runs.held, runs.all), Style::new()),
         _ => (format!("failed in {}", of_runs(failed, runs.all)), WARN),
     };
-    let breaches = summary.broken.iter().filter(|b| !b.promised && b.property == tally.property);
-    let kinds: VecSet<_> = tree(breaches.flat_map(|breach| breach.beyond.iter().copied()));
+
+    // Name the faults that have put the failures outside of the promise.
+    let violations = summary
+        .broken
+        .iter()
+        .filter(|violation| !violation.promised && violation.property == tally.property);
+    let kinds: VecSet<_> = tree(violations.flat_map(|violation| violation.beyond.iter().copied()));
     let kinds: Vec<String> = kinds.iter().map(ToString::to_string).collect();
     let about = match kinds.is_empty() || tally.is_never_promised {
         true => meaning(tally, summary, details),
@@ -206,16 +222,16 @@ fn beyond(summary: &Summary, details: &Details<'_>, tally: &PropertyTally) -> Op
 /// The first violation of each property that is not promised, with the command that replays it.
 fn examples(summary: &Summary, all: bool) -> Vec<(String, String)> {
     let mut seen = VecSet::new();
-    let breaches = summary.broken.iter().filter(|one| !one.promised);
-    let breaches = breaches.filter(|one| !is_meant(summary, &one.property));
-    let first = breaches.filter(|breach| seen.insert(&breach.property));
-    let told = first.take(if all { usize::MAX } else { EXAMPLES }).map(|breach| {
-        let at = breach.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        let why = stored_text::headline(&breach.why);
-        let text = format!("{} failed in seed {}{at}: {why}", breach.property, breach.seed);
-        (text, breach.replay.clone())
+    let violations = summary.broken.iter().filter(|violation| !violation.promised);
+    let violations = violations.filter(|violation| !is_meant(summary, &violation.property));
+    let first = violations.filter(|violation| seen.insert(&violation.property));
+    let examples = first.take(if all { usize::MAX } else { EXAMPLES }).map(|violation| {
+        let at = violation.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
+        let why = stored_text::headline(&violation.why);
+        let text = format!("{} failed in seed {}{at}: {why}", violation.property, violation.seed);
+        (text, violation.replay.clone())
     });
-    told.collect()
+    examples.collect()
 }
 
 /// Whether users of a protocol can see a property fail. The others are rules inside the protocol.
@@ -251,28 +267,29 @@ fn general(property: &str) -> Option<&'static str> {
 
 /// What a property means, with the numbers that belong to it.
 fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> String {
+    // The general description of a property takes precedence over that of the protocol, with two exceptions.
     let about = (details.about)(&tally.property);
     let about = match &*tally.property {
         "nodes-recover" if summary.most_clients() == 0 => {
             "each node is ready again after the faults"
         }
-        "no-panic" if summary.properties.iter().any(|it| it.property == "nodes-recover") => about,
+        "no-panic" if summary.properties.iter().any(|other| other.property == "nodes-recover") => {
+            about
+        }
         name => general(name).unwrap_or(about),
     };
-    let has_operations = tally.property == "linearizable" && summary.operations > 0;
-    let detail = match tally.detail.is_empty() && has_operations {
-        true => {
-            let operations = summary.operations;
-            let keys = summary.keys;
-            format!("{} on {}", counted(operations, "operation"), counted(keys, "key"))
-        }
-        false => match &tally.evidence {
-            Some(evidence) if tally.detail.is_empty() => {
-                format!("{}: {}", evidence.of, count(evidence.count))
-            }
-            _ => tally.detail.clone(),
-        },
+
+    // Without a detail of its own, a property shows how much was checked.
+    let detail = if !tally.detail.is_empty() {
+        tally.detail.clone()
+    } else if tally.property == "linearizable" && summary.operations > 0 {
+        format!("{} on {}", counted(summary.operations, "operation"), counted(summary.keys, "key"))
+    } else if let Some(evidence) = &tally.evidence {
+        format!("{}: {}", evidence.of, count(evidence.count))
+    } else {
+        String::new()
     };
+
     match (about.is_empty(), detail.is_empty()) {
         (_, true) => about.to_owned(),
         (true, _) => detail,
@@ -281,68 +298,85 @@ fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> S
 }
 
 /// `measured 612ms`.
-pub(crate) fn measured(one: &Expectation) -> String {
-    match stored_text::measured(&one.measured) == Measured::Nothing || one.scope == "strict" {
-        true => one.measured.clone(),
-        false => format!("measured {}", one.measured),
+pub(crate) fn measured(expectation: &Expectation) -> String {
+    match stored_text::measured(&expectation.measured) == Measured::Nothing
+        || expectation.scope == "strict"
+    {
+        true => expectation.measured.clone(),
+        false => format!("measured {}", expectation.measured),
     }
 }
 
 /// A requirement, what was measured, and whether it was met. `run` is the number of runs.
-pub(super) fn expected(one: &Expectation, run: u64) -> Row {
-    let measured = measured(one);
-    let kind = stored_text::measured(&one.measured);
-    let not = one.missed_by.map(|seed| format!(" (fails in seed {seed})")).unwrap_or_default();
-    let more = one.needs.map_or_else(
-        || "needs more seeds".to_owned(),
-        |needs| format!("needs {} runs", count(needs)),
-    );
-    let (about, result) = match (one.scope.as_str(), one.met) {
-        ("strict", Some(false)) => (one.measured.clone(), "no".to_owned()),
+pub(super) fn expected(expectation: &Expectation, run: u64) -> Row {
+    let measured = measured(expectation);
+    let kind = stored_text::measured(&expectation.measured);
+    let missed_in =
+        expectation.missed_by.map(|seed| format!(" (fails in seed {seed})")).unwrap_or_default();
+    let needs_more = match expectation.needs {
+        Some(needs) => format!("needs {} runs", count(needs)),
+        None => "needs more seeds".to_owned(),
+    };
+    let in_runs = || of_runs(expectation.seeds.min(run), run);
+
+    let (about, result) = match (expectation.scope.as_str(), expectation.met) {
+        // A requirement of `--strict` is met or not.
+        ("strict", Some(false)) => (expectation.measured.clone(), "no".to_owned()),
         ("strict", _) => (String::new(), "yes".to_owned()),
-        ("holds", Some(false)) if one.seeds == 0 && one.missed_by.is_none() => {
-            (one.measured.clone(), "no".to_owned())
+
+        // A property is meant to fail.
+        ("breaks", Some(true)) => {
+            ("is meant to fail".to_owned(), format!("failed in {}", in_runs()))
         }
-        ("holds", None) => (one.measured.clone(), "not judged".to_owned()),
-        ("breaks", Some(true)) => (
-            "is meant to fail".to_owned(),
-            format!("failed in {}", of_runs(one.seeds.min(run), run)),
-        ),
         ("breaks", Some(false)) => ("is meant to fail".to_owned(), "never failed".to_owned()),
-        ("breaks", None) => ("is meant to fail".to_owned(), more),
-        ("holds", _) => (
-            match one.measured.as_str() {
+        ("breaks", None) => ("is meant to fail".to_owned(), needs_more),
+
+        // A property must hold in each run.
+        ("holds", Some(false)) if expectation.seeds == 0 && expectation.missed_by.is_none() => {
+            (expectation.measured.clone(), "no".to_owned())
+        }
+        ("holds", None) => (expectation.measured.clone(), "not judged".to_owned()),
+        ("holds", _) => {
+            let about = match expectation.measured.as_str() {
                 "" => "must hold in each run".to_owned(),
                 partly => format!("must hold in each run; {partly}"),
-            },
-            format!("{}{not}", of_runs(one.seeds.min(run), run)),
-        ),
-        (_, None) if one.needs.is_none() => (measured, "not judged".to_owned()),
-        (_, None) => (measured, more),
-        ("each" | "all", Some(met)) if kind == Measured::OpenWait => {
-            (measured, if met { "yes".to_owned() } else { format!("no{not}") })
+            };
+            (about, format!("{}{missed_in}", in_runs()))
         }
+
+        // All other requirements are limits on measures. A limit may still be without a verdict.
+        (_, None) if expectation.needs.is_none() => (measured, "not judged".to_owned()),
+        (_, None) => (measured, needs_more),
+
+        // A wait that never ended has no count of runs.
+        ("each" | "all", Some(met)) if kind == Measured::OpenWait => {
+            (measured, if met { "yes".to_owned() } else { format!("no{missed_in}") })
+        }
+
+        // The limit applies to each run, or to all runs together.
         ("each", _) => (
             if kind == Measured::Runs { measured } else { format!("{measured} in each run") },
-            format!("{}{not}", of_runs(one.seeds.min(run), run)),
+            format!("{}{missed_in}", in_runs()),
         ),
         ("all", Some(true)) => (format!("{measured} in all runs together"), "yes".to_owned()),
         ("all", _) => (format!("{measured} in all runs together"), "no".to_owned()),
         (_, Some(true)) => (measured, "yes".to_owned()),
-        _ => (measured, format!("no{not}")),
+        _ => (measured, format!("no{missed_in}")),
     };
-    let style = match one.met {
+
+    let style = match expectation.met {
         Some(true) => GOOD,
         Some(false) => BAD,
         None => WARN,
     };
-    Row { cells: [one.text.clone(), about.trim_start().to_owned(), result], style }
+    Row { cells: [expectation.text.clone(), about.trim_start().to_owned(), result], style }
 }
 
 /// The meaning of `p99` and the like, where a requirement uses them.
 fn notes(expectations: &[Expectation]) -> Vec<String> {
     let is_used = |part: &str| {
-        let mut words = expectations.iter().flat_map(|one| one.text.split(['.', ' ']));
+        let mut words =
+            expectations.iter().flat_map(|expectation| expectation.text.split(['.', ' ']));
         words.any(|word| word == part)
     };
     let used = PARTS.iter().filter(|(part, _)| is_used(part));

@@ -63,10 +63,12 @@ pub(super) fn between(
     let names = join(contenders);
     let judgement = Judgement::between(expectations);
     let found = judgement.verdict;
-    let result = match (found, expectations.iter().find_map(|one| one.needs)) {
-        (Verdict::Broken, _)
-            if expectations.iter().all(|one| one.met != Some(false) || one.scope == "strict") =>
-        {
+
+    let only_strict_failed = expectations
+        .iter()
+        .all(|expectation| expectation.met != Some(false) || expectation.scope == "strict");
+    let result = match (found, expectations.iter().find_map(|expectation| expectation.needs)) {
+        (Verdict::Broken, _) if only_strict_failed => {
             "a requirement of --strict was not met".to_owned()
         }
         (Verdict::Broken, _) => format!("{names} do not compare as the scenario requires"),
@@ -105,6 +107,8 @@ pub(crate) fn verdict(
 ) -> String {
     let mut out = layout.colour.paint(style, word) + " ";
     let mut before = word.len() + 1;
+
+    // Break a long name into lines, before an `@` if there is one.
     let mut name = whole(name);
     while before + width(&name) >= layout.width {
         let fitting = cut(&name, layout.width - before).chars().count() - 1;
@@ -113,12 +117,14 @@ pub(crate) fn verdict(
         out += &format!("{}\n{:INDENT$}", layout.colour.paint(NAME, &name), "");
         (name, before) = (rest, INDENT);
     }
+
     // The result is wrapped behind a word that is as long as what stands before it.
     let start = "-".repeat(before + width(&name) + 1);
     let mut text = wrap(&format!("{start} {result}"), layout.width).into_iter();
     let first = text.next().unwrap_or_default();
     let end = first.get(start.len()..).unwrap_or_default();
     out += &format!("{}:{end}\n", layout.colour.paint(NAME, &name));
+
     let rest = text.collect::<Vec<_>>().join(" ");
     if !rest.is_empty() {
         lines(&mut out, &rest, layout);
@@ -138,22 +144,28 @@ fn lesson(summary: &Summary, meant: &[&Expectation], planted: &[String]) -> Stri
     if meant.is_empty() {
         return String::new();
     }
-    let names: Vec<String> = meant.iter().map(|one| crate::verdict::named(&one.text)).collect();
+
+    let names: Vec<String> =
+        meant.iter().map(|expectation| crate::verdict::named(&expectation.text)).collect();
     let names = match names.len() {
         many @ 5.. => format!("{many} properties"),
         _ => join(&names),
     };
     let mut text = format!("This scenario is meant to show a violation of {names}.");
+
+    // Collect the kinds of fault that have put the violations outside of a promise.
     let is_never_promised = |name: &str| {
-        summary.properties.iter().any(|one| one.property == name && one.is_never_promised)
+        summary.properties.iter().any(|tally| tally.property == name && tally.is_never_promised)
     };
     let kinds: VecSet<String> = tree(
         summary
             .broken
             .iter()
-            .filter(|breach| !breach.promised && !is_never_promised(&breach.property))
-            .flat_map(|breach| breach.beyond.iter().map(|kind| format!("`{kind}`"))),
+            .filter(|violation| !violation.promised && !is_never_promised(&violation.property))
+            .flat_map(|violation| violation.beyond.iter().map(|kind| format!("`{kind}`"))),
     );
+
+    // The reason is a planted bug, or a fault under which the property is not promised.
     if !planted.is_empty() {
         let word = if planted.len() == 1 { "bug" } else { "bugs" };
         text += &format!(" It plants the {word} {}.", join(planted));

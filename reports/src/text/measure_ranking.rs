@@ -80,9 +80,11 @@ static COMMON: LazyLock<Vec<OwnMeasure>> = LazyLock::new(|| {
 
 /// These measures and the common ones, the most important first.
 pub(crate) fn all(own: &[OwnMeasure]) -> Vec<&OwnMeasure> {
-    let is_new = |one: &&OwnMeasure| own.iter().all(|known| known.measure.name != one.measure.name);
+    let is_new = |declared: &&OwnMeasure| {
+        own.iter().all(|known| known.measure.name != declared.measure.name)
+    };
     let mut all = Vec::from_iter(own.iter().chain(COMMON.iter().filter(is_new)));
-    all.compact_sort_by_key(|one| stake(one));
+    all.compact_sort_by_key(|declared| stake(declared));
     all
 }
 
@@ -92,7 +94,7 @@ pub(crate) fn of<'a>(
     measure: &str,
 ) -> Option<&'a OwnMeasure> {
     let name = measure.split('.').next()?;
-    own.into_iter().chain(COMMON.iter()).find(|one| one.measure.name == name)
+    own.into_iter().chain(COMMON.iter()).find(|declared| declared.measure.name == name)
 }
 
 /// Whether reports leave a measure out unless it is asked for. In a small run, rates and totals consist mostly of
@@ -100,7 +102,7 @@ pub(crate) fn of<'a>(
 pub(crate) fn misleads(measure: &str, summary: &Summary) -> bool {
     const OF_A_LOAD: &str = "messages-per-op bytes-per-op syncs-per-op messages bytes syncs throughput unavailable \
         write-outage recovery start-up longest-idle busiest-share goodput client-outage";
-    let never = |name| summary.measure(name).is_none_or(|one| one.max == 0);
+    let never = |name| summary.measure(name).is_none_or(|measured| measured.max == 0);
     match measure {
         // A fixed coordinator returns without an election.
         "election-time" | "elections" => never("campaigns") && !never("transactions"),
@@ -115,8 +117,8 @@ pub(crate) fn misleads(measure: &str, summary: &Summary) -> bool {
 }
 
 /// The declared stake, or what the older ways to declare a measure imply.
-pub(crate) fn stake(one: &OwnMeasure) -> Stake {
-    one.stake.unwrap_or(match (&one.headline, one.question) {
+pub(crate) fn stake(declared: &OwnMeasure) -> Stake {
+    declared.stake.unwrap_or(match (&declared.headline, declared.question) {
         (Some(Headline::Harm { .. }), _) => Loss,
         (_, Some((_, Better::More))) => Work,
         (Some(_), _) | (_, Some(_)) => Cost,
@@ -125,8 +127,8 @@ pub(crate) fn stake(one: &OwnMeasure) -> Stake {
 }
 
 /// Which values are better.
-pub(crate) fn better(one: &OwnMeasure) -> Option<Better> {
-    match stake(one) {
+pub(crate) fn better(declared: &OwnMeasure) -> Option<Better> {
+    match stake(declared) {
         Work => Some(Better::More),
         Neutral => None,
         _ => Some(Better::Less),

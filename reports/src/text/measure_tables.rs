@@ -66,7 +66,7 @@ pub(crate) fn too_few(measure: &MeasureSummary, statistic: &str) -> Option<Strin
 
 /// Each loss, the protocol's own measures, and the main waits.
 pub(crate) fn main_table(summary: &Summary, layout: Layout) -> String {
-    let has_failover = summary.measure("failover").is_some_and(|one| one.max > 0);
+    let has_failover = summary.measure("failover").is_some_and(|failover| failover.max > 0);
     let main = [
         "unavailable",
         if has_failover { "failover" } else { "election-time" },
@@ -77,8 +77,9 @@ pub(crate) fn main_table(summary: &Summary, layout: Layout) -> String {
     let mut shown = wanted(summary, false);
     shown.retain(|(measure, meaning)| {
         main.contains(&measure.name.as_str())
-            || meaning.is_some_and(|it| {
-                measure_ranking::stake(it) == Stake::Loss || summary.own_measures.contains(it)
+            || meaning.is_some_and(|declared| {
+                measure_ranking::stake(declared) == Stake::Loss
+                    || summary.own_measures.contains(declared)
             })
     });
     table_of(summary, shown, layout)
@@ -90,16 +91,18 @@ fn by_site(summary: &Summary, layout: Layout) -> String {
     crate::small::tables::text(&crate::text::site_latency::tables(&summary.latencies), layout)
 }
 
+/// Two tables: one of the measures with many samples in a run, and one of those with a single number in each run.
 fn table_of(summary: &Summary, wanted: Vec<Shown<'_>>, layout: Layout) -> String {
-    let mut lines = Vec::new();
     // A few values have no percentiles.
     let is_small =
         summary.small.is_some() && (summary.listed.is_some() || summary.most_clients() == 0);
-    let (shown, of_runs): (Vec<_>, Vec<_>) = wanted
-        .into_iter()
-        .partition(|(_, meaning)| !is_small && meaning.is_none_or(|it| it.measure.distribution));
-    let numbers = 4 * NUMBER;
-    let room = layout.width - numbers;
+    let (shown, of_runs): (Vec<_>, Vec<_>) = wanted.into_iter().partition(|(_, meaning)| {
+        !is_small && meaning.is_none_or(|declared| declared.measure.distribution)
+    });
+
+    // The first table has the percentiles of all runs together.
+    let mut lines = Vec::new();
+    let room = layout.width - 4 * NUMBER;
     if !shown.is_empty() {
         let heads = ["median", "90 % ≤", "99 % ≤", "longest"];
         let heads = heads.map(|head| format!("{head:>NUMBER$}")).concat();
@@ -112,18 +115,22 @@ fn table_of(summary: &Summary, wanted: Vec<Shown<'_>>, layout: Layout) -> String
         if measure.samples <= 2 {
             values[1..3].fill(aligned(""));
         }
-        let about = meaning.and_then(|it| it.label).unwrap_or_default();
+        let about = meaning.and_then(|declared| declared.label).unwrap_or_default();
         lines.extend(labelled(name, about, layout, &values.concat()));
         lines.extend(never_ended(measure, layout));
     }
+
     let per_operation = per_operation(summary);
     if !per_operation.is_empty() && summary.chosen.is_empty() && summary.small.is_none() {
         let text = format!("Cost of each successful operation: {per_operation}.");
         lines.extend(wrap(&text, layout.width - 2).iter().map(|line| format!("  {line}")));
     }
+
+    // The second table comes first if it shows any harm.
     let mut numbers = numbers_of_runs(&of_runs, layout);
     let is_harm = |(measure, meaning): &Shown<'_>| {
-        measure.max > 0 && meaning.is_some_and(|it| measure_ranking::stake(it) <= Stake::Harm)
+        measure.max > 0
+            && meaning.is_some_and(|declared| measure_ranking::stake(declared) <= Stake::Harm)
     };
     if of_runs.iter().any(is_harm) {
         std::mem::swap(&mut lines, &mut numbers);
@@ -165,35 +172,41 @@ type Shown<'a> = (&'a MeasureSummary, Option<&'a OwnMeasure>);
 /// Each harm that occurred, and the measures with a label. The most important ones are first.
 fn wanted(summary: &Summary, verbose: bool) -> Vec<Shown<'_>> {
     let declared = measure_ranking::all(&summary.own_measures);
-    let place =
-        |measure: &MeasureSummary| declared.iter().position(|one| one.measure.name == measure.name);
-    let is_wanted = |(measure, meaning): &Shown<'_>| {
-        if !summary.chosen.is_empty() {
-            return summary.chosen.iter().any(|one| one.split('.').next() == Some(&measure.name));
-        }
-        let Some(meaning) = meaning else { return verbose };
-        let is_listed = verbose || meaning.label.is_some();
-        let is_cost = ["request-", "election-"].iter().any(|start| measure.name.starts_with(start))
-            && measure.unit == "count";
-        match measure.max {
-            _ if measure_ranking::misleads(&measure.name, summary) => verbose,
-            1.. if is_cost && summary.small.is_some() => true,
-            _ if measure.name == "recovery" && summary.fired.is_empty() => verbose,
-            // A common measure that is always 0 is about something that the protocol does not do.
-            0 => is_listed && summary.own_measures.contains(meaning),
-            _ => {
-                is_listed
-                    || meaning.is_first
-                    || measure_ranking::stake(meaning) <= Stake::Harm && meaning.follows.is_empty()
-            }
-        }
+    let place = |measure: &MeasureSummary| {
+        declared.iter().position(|known| known.measure.name == measure.name)
     };
-    let measured = summary.measures.iter().filter(|one| one.samples > 0);
-    let mut all = Vec::from_iter(
-        measured.map(|one| (one, place(one).map(|at| declared[at]))).filter(is_wanted),
-    );
-    all.compact_sort_by_key(|(one, _)| place(one).unwrap_or(usize::MAX));
+
+    let measured = summary.measures.iter().filter(|measure| measure.samples > 0);
+    let mut all =
+        Vec::from_iter(measured.map(|measure| (measure, place(measure).map(|at| declared[at]))));
+    all.retain(|shown| is_wanted(shown, summary, verbose));
+    all.compact_sort_by_key(|(measure, _)| place(measure).unwrap_or(usize::MAX));
     all
+}
+
+/// Whether a report shows a measure. `verbose` adds those that are otherwise hidden.
+fn is_wanted((measure, meaning): &Shown<'_>, summary: &Summary, verbose: bool) -> bool {
+    // The user's choice overrides all other rules.
+    if !summary.chosen.is_empty() {
+        return summary.chosen.iter().any(|name| name.split('.').next() == Some(&measure.name));
+    }
+
+    let Some(meaning) = meaning else { return verbose };
+    let is_listed = verbose || meaning.label.is_some();
+    let is_cost = ["request-", "election-"].iter().any(|start| measure.name.starts_with(start))
+        && measure.unit == "count";
+    match measure.max {
+        _ if measure_ranking::misleads(&measure.name, summary) => verbose,
+        1.. if is_cost && summary.small.is_some() => true,
+        _ if measure.name == "recovery" && summary.fired.is_empty() => verbose,
+        // A common measure that is always 0 is about something that the protocol does not do.
+        0 => is_listed && summary.own_measures.contains(meaning),
+        _ => {
+            is_listed
+                || meaning.is_first
+                || measure_ranking::stake(meaning) <= Stake::Harm && meaning.follows.is_empty()
+        }
+    }
 }
 
 /// Messages, syncs and bytes for each operation that succeeded.
@@ -203,6 +216,8 @@ fn per_operation(summary: &Summary) -> String {
     if ok == 0 && named("ok").is_some() {
         return String::new();
     }
+
+    // Divide the total by the successful operations. If that is not possible, take the mean of the measure for each.
     let rate = |total: &str, each: &str| match named(total) {
         Some(measure) if ok > 0 => {
             let thousandths = u128::from(measure.total) * 1_000 / u128::from(ok);
@@ -210,6 +225,7 @@ fn per_operation(summary: &Summary) -> String {
         }
         _ => named(each).and_then(|measure| measure.total.checked_div(measure.samples)),
     };
+
     let messages = rate("messages", "messages-per-op").map(words::thousandths);
     let syncs = rate("syncs", "syncs-per-op").filter(|syncs| *syncs > 0).map(words::thousandths);
     let bytes = rate("bytes", "bytes-per-op").filter(|bytes| *bytes > 0).map(words::bytes);
@@ -232,6 +248,7 @@ fn numbers_of_runs(shown: &[Shown<'_>], layout: Layout) -> Vec<String> {
                 layout.colour.paint(NAME, &pad(&cut("Measured in each run", room - 1), room));
             lines.push(format!("{title}{}", layout.colour.paint(DIM, &head.concat())));
         }
+
         let values = [measure.min, measure.p50, measure.max];
         let label = meaning.and_then(|own| own.label).unwrap_or_default();
         let values = values.map(|value| match SHARES.contains(&measure.name.as_str()) {
@@ -261,9 +278,10 @@ pub(crate) fn hardness(summary: &Summary) -> Option<String> {
 pub(crate) fn tested(summary: &Summary) -> Option<String> {
     let time = results::Span(summary.measure("fault-time")?.total).short();
     // Without any, the headline says so.
-    let faults = summary.measure("faults-struck").filter(|it| it.total > 0)?;
+    let faults = summary.measure("faults-struck").filter(|faults| faults.total > 0)?;
     let faults = words::counted(faults.total, "injected fault");
     let mut text = format!("Tested in all: {time} under faults, {faults}.");
+
     if let Some(MeasureSummary { total, min, samples, .. }) = summary.measure("drivers-passed") {
         text += &format!(
             " {} succeeded between the first fault and the recovery",

@@ -10,11 +10,11 @@ use std::collections::BTreeSet;
 pub(crate) struct Runs {
     /// In how many runs the property was checked.
     pub(crate) all: u64,
-    /// It held.
+    /// In how many it held.
     pub(crate) held: u64,
-    /// It failed although it was promised.
+    /// In how many it failed although it was promised.
     pub(crate) broken: u64,
-    /// It failed under faults under which it is not promised.
+    /// In how many it failed under faults under which it is not promised.
     pub(crate) unpromised: u64,
     /// A checker reached its limit.
     pub(crate) unknown: u64,
@@ -32,13 +32,19 @@ impl Runs {
         if checks <= run || run == 0 {
             return Runs { all: checks, held, broken, unpromised, unknown, not_judged };
         }
+
+        // There are more checks than runs. Count the failed seeds instead, if the list of violations is complete.
         let is_complete = summary.broken.len() < Summary::MAX_BREACHES;
         let failed = |promised: bool, checks: u64| {
-            let breaches = summary.broken.iter();
-            let ours = breaches.filter(|b| b.promised == promised && b.property == tally.property);
-            let seeds: BTreeSet<u64> = tree(ours.map(|breach| breach.seed));
+            let violations = summary.broken.iter();
+            let ours = violations.filter(|violation| {
+                violation.promised == promised && violation.property == tally.property
+            });
+            let seeds: BTreeSet<u64> = tree(ours.map(|violation| violation.seed));
             if is_complete { checks.min(seeds.len() as u64) } else { checks.min(run) }
         };
+
+        // Each run counts once, with its worst result.
         let broken = failed(true, broken);
         let unpromised = failed(false, unpromised).min(run - broken.min(run));
         let unknown = unknown.min(run - broken.min(run) - unpromised);

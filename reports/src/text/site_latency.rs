@@ -12,12 +12,13 @@ pub(crate) fn tables(all: &[SiteLatency]) -> Vec<Table> {
         .chunk_by(|a, b| (&a.site, &a.kind) == (&b.site, &b.kind))
         .filter(|row| !row[0].kind.is_empty())
     {
-        let cells = PHASES.map(|phase| match row.iter().find(|one| one.phase == phase) {
-            Some(one) => format!("{} ({})", brief(Span(one.p50)), brief(Span(one.p99))),
+        let cells = PHASES.map(|phase| match row.iter().find(|latency| latency.phase == phase) {
+            Some(latency) => format!("{} ({})", brief(Span(latency.p50)), brief(Span(latency.p99))),
             None => "-".to_owned(),
         });
         rows.push([&[format!("{} at {}", row[0].kind, row[0].site)][..], &cells].concat());
     }
+
     let heads = &["requests", "before any fault", "during faults", "after faults"];
     let notes = vec![
         "The median of the successful requests, and in brackets the time that 99 % do not exceed."

@@ -22,13 +22,13 @@ pub(crate) fn is_meant(summary: &Summary, property: &str) -> bool {
 pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
     let mut places = VecMap::new();
     let mut groups: Vec<Vec<&SeedViolation>> = Vec::new();
-    for breach in summary.failures() {
-        let key = (&breach.property, &breach.fingerprint);
+    for violation in summary.failures() {
+        let key = (&violation.property, &violation.fingerprint);
         let place = *places.entry(key).or_insert_with(|| {
             groups.push(Vec::new());
             groups.len() - 1
         });
-        groups[place].push(breach);
+        groups[place].push(violation);
     }
     groups
 }
@@ -58,72 +58,109 @@ pub(crate) fn in_lines(summary: &Summary, layout: Layout) -> String {
 /// violations are most likely consequences.
 pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
     let groups = fingerprints(summary);
-    let known =
+    let first_seeds =
         groups.first().map(|group| seeds_of(summary, &group[0].property)).unwrap_or_default();
+
     let mut sentences = Vec::new();
     for (place, group) in groups.iter().enumerate() {
-        let first = group[0];
-        let seeds: Vec<u64> = group.iter().map(|breach| breach.seed).collect();
-        if place == 0 && has_story {
-            let (run, seeds) = match summary.reduced {
-                Some(_) => (format!("seed {}", first.seed), &seeds[..]),
-                None => ("the same run".to_owned(), &seeds[1..]),
-            };
-            sentences.extend(followed(&groups, &run));
-            if !seeds.is_empty() && super::causes::of(summary, first).is_empty() {
-                let seeds = words::seeds(seeds);
-                let print = &first.fingerprint;
-                sentences.push(format!("Same failure in {seeds} (fingerprint {print})."));
-            }
-            continue;
+        if has_story && place == 0 {
+            sentences.extend(beside_story(summary, &groups));
+        } else if !(has_story && is_consequence(&groups, place, &first_seeds)) {
+            sentences.push(sentence(summary, group));
         }
-        let is_other = groups[0][0].property != first.property;
-        let is_explained = first.seed == groups[0][0].seed
-            || groups[..place].iter().any(|earlier| earlier[0].property == first.property);
-        if has_story && is_other && is_explained && seeds.iter().all(|seed| known.contains(seed)) {
-            continue;
-        }
-        let at = first.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        let mut why = stored_text::headline(&first.why).to_owned();
-        // Only these lines distinguish two exits.
-        for line in stored_text::exit_in(&first.why).map_or(Vec::new(), |(_, lines)| lines) {
-            why += &format!(", `{line}`");
-        }
-        let property = named(&first.property);
-        let print = &first.fingerprint;
-        let all = words::seeds(&seeds);
-        let seed = first.seed;
-        let how = if seeds.len() < seeds_of(summary, &first.property).len() {
-            " in this way"
-        } else {
-            ""
-        };
-        let first = if seeds.len() > 1 { format!("In seed {seed}{at}: ") } else { String::new() };
-        sentences
-            .push(format!("{property} failed{how} in {all} (fingerprint {print}). {first}{why}"));
     }
+
     if summary.broken.len() >= Summary::MAX_BREACHES {
-        let kept = count(summary.broken.len() as u64);
-        sentences.push(format!("Only the first {kept} violations are listed."));
+        let listed = count(summary.broken.len() as u64);
+        sentences.push(format!("Only the first {listed} violations are listed."));
     }
     sentences
 }
 
+/// What the story of the first violation leaves out: what else failed in its run, and the other seeds of its group.
+fn beside_story(summary: &Summary, groups: &[Vec<&SeedViolation>]) -> Vec<String> {
+    let first = groups[0][0];
+    let seeds: Vec<u64> = groups[0].iter().map(|violation| violation.seed).collect();
+
+    // The story of a reduced run is not that of the first seed, so this seed is listed, too.
+    let (run, seeds) = match summary.reduced {
+        Some(_) => (format!("seed {}", first.seed), &seeds[..]),
+        None => ("the same run".to_owned(), &seeds[1..]),
+    };
+    let mut sentences = followed(groups, &run);
+
+    // If the causes are known, their own list has the seeds.
+    if !seeds.is_empty() && super::causes::of(summary, first).is_empty() {
+        let seeds = words::seeds(seeds);
+        let fingerprint = &first.fingerprint;
+        sentences.push(format!("Same failure in {seeds} (fingerprint {fingerprint})."));
+    }
+    sentences
+}
+
+/// Whether the group at this place needs no sentence: it is about another property, which is already mentioned, and it
+/// has only seeds in which the first property failed. Those are the `first_seeds`.
+fn is_consequence(
+    groups: &[Vec<&SeedViolation>],
+    place: usize,
+    first_seeds: &BTreeSet<u64>,
+) -> bool {
+    let first = groups[0][0];
+    let own = groups[place][0];
+    let is_mentioned = own.seed == first.seed
+        || groups[..place].iter().any(|earlier| earlier[0].property == own.property);
+
+    own.property != first.property
+        && is_mentioned
+        && groups[place].iter().all(|violation| first_seeds.contains(&violation.seed))
+}
+
+/// The sentence of a group: "no-panic failed in seeds 3 and 8 (fingerprint 1a2b). In seed 3 at 1.2s: why".
+fn sentence(summary: &Summary, group: &[&SeedViolation]) -> String {
+    let first = group[0];
+    let seeds: Vec<u64> = group.iter().map(|violation| violation.seed).collect();
+
+    // Only the quoted lines of output distinguish two exits.
+    let mut why = stored_text::headline(&first.why).to_owned();
+    for line in stored_text::exit_in(&first.why).map_or(Vec::new(), |(_, lines)| lines) {
+        why += &format!(", `{line}`");
+    }
+
+    // The property may have failed in other ways in other seeds.
+    let has_other_ways = seeds.len() < seeds_of(summary, &first.property).len();
+    let how = if has_other_ways { " in this way" } else { "" };
+
+    let at = first.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
+    let example =
+        if seeds.len() > 1 { format!("In seed {}{at}: ", first.seed) } else { String::new() };
+    let property = named(&first.property);
+    let all = words::seeds(&seeds);
+    let fingerprint = &first.fingerprint;
+    format!("{property} failed{how} in {all} (fingerprint {fingerprint}). {example}{why}")
+}
+
 /// What else failed in the run of the first violation, and why. It is most likely a consequence.
 fn followed(groups: &[Vec<&SeedViolation>], run: &str) -> Vec<String> {
-    let later =
-        groups[1..].iter().map(|group| group[0]).filter(|one| one.seed == groups[0][0].seed);
-    let later = later.map(|breach| {
-        let at = breach.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        let why = stored_text::headline(&breach.why);
-        format!("Later in {run}, {} failed{at}: {}", named(&breach.property), why)
+    let later = groups[1..]
+        .iter()
+        .map(|group| group[0])
+        .filter(|violation| violation.seed == groups[0][0].seed);
+    let later = later.map(|violation| {
+        let at = violation.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
+        let why = stored_text::headline(&violation.why);
+        format!("Later in {run}, {} failed{at}: {}", named(&violation.property), why)
     });
     later.collect()
 }
 
 /// The seeds in which a promised property failed.
 fn seeds_of(summary: &Summary, property: &str) -> BTreeSet<u64> {
-    tree(summary.failures().filter(|one| one.property == property).map(|one| one.seed))
+    tree(
+        summary
+            .failures()
+            .filter(|violation| violation.property == property)
+            .map(|violation| violation.seed),
+    )
 }
 
 /// What held beside the first property that failed; none when nothing failed or nothing else is promised.
@@ -132,7 +169,9 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
     let first = groups.first()?[0];
     let seeds_of = |property: &str| seeds_of(summary, property);
     let known = seeds_of(&first.property);
-    let mut whole = 0;
+
+    // Sort the other promises: those that were never judged, those that held, and those that get a sentence.
+    let mut always_held = 0;
     let mut parts = Vec::new();
     let mut open = Vec::new();
     let mut runs_of_all = in_runs(summary.seeds.run, summary.seeds.run);
@@ -146,12 +185,14 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
             continue;
         }
         if runs.held + runs.not_judged == runs.all {
-            whole += 1;
+            always_held += 1;
             if runs.held < summary.seeds.run {
                 runs_of_all = "all runs with a verdict on them".to_owned();
             }
             continue;
         }
+
+        // The sentence reads "durability failed in 3 of 100 runs (the same seeds)."
         let seeds = seeds_of(&tally.property);
         let shared = match seeds.intersection(&known).count() {
             0 => String::new(),
@@ -164,10 +205,12 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
         };
         parts.push(format!("{} {verb} in {}{shared}.", tally.property, of_runs(some, runs.all)));
     }
-    match whole {
+
+    // The number of the promises that held comes first, and those without a verdict come last.
+    match always_held {
         0 => {}
         1 => parts.insert(0, format!("1 other promise held in {runs_of_all}.")),
-        _ => parts.insert(0, format!("The other {whole} promises held in {runs_of_all}.")),
+        _ => parts.insert(0, format!("The other {always_held} promises held in {runs_of_all}.")),
     }
     if !open.is_empty() {
         parts.push(format!("Not judged: {}.", join(&open)));
@@ -181,11 +224,11 @@ pub(crate) fn seen(summary: &Summary) -> Option<String> {
     let seen = summary
         .properties
         .iter()
-        .filter(|one| is_seen(one) && one.property != "no-panic" && one.rule.is_none());
+        .filter(|tally| is_seen(tally) && tally.property != "no-panic" && tally.rule.is_none());
     let mut held: Vec<&PropertyTally> =
-        seen.filter(|one| Runs::of(summary, one).held == summary.seeds.run).collect();
-    held.compact_sort_by_key(|one| !is_general(&one.property));
-    let names: Vec<String> = held.iter().map(|one| one.property.clone()).collect();
+        seen.filter(|tally| Runs::of(summary, tally).held == summary.seeds.run).collect();
+    held.compact_sort_by_key(|tally| !is_general(&tally.property));
+    let names: Vec<String> = held.iter().map(|tally| tally.property.clone()).collect();
     let runs = in_runs(summary.seeds.run, summary.seeds.run);
     (!names.is_empty()).then(|| format!("Held in {runs}: {}.", join(&names)))
 }

@@ -2,7 +2,7 @@
 
 use crate::collect_btree::tree;
 use crate::steps::fault_sentences;
-use crate::steps::node_states::{Lives, is_crash};
+use crate::steps::node_states::{Life, Lives, is_crash};
 use crate::steps::sentences::{Explainer, transaction};
 use crate::story::causal_past::facts;
 use crate::words::{brief, join};
@@ -52,7 +52,7 @@ const FAULT: u8 = 3;
 const CONSEQUENCE: u8 = 4;
 const DETAIL: u8 = 5;
 
-/// They are one kind, so that a story shows them without gaps.
+/// Grants and releases are one kind of event, so that a story shows them without gaps.
 const LOCK: &str = "grants and releases of the lock";
 
 /// Decisions are events only where there are at most this many: in a protocol that decides once.
@@ -67,7 +67,7 @@ const OUTAGE_FACTOR: u64 = 5;
 /// All events of a run, in the order of time. With `details`, attempts to become the leader and what happens to
 /// transactions are events, too.
 pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Event> {
-    let mut teller = Teller {
+    let mut collector = Collector {
         trace,
         explainer: Explainer::new(trace),
         announced: None,
@@ -75,32 +75,42 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         lives: Lives::default(),
         events: Vec::new(),
         changed: VecSet::new(),
-        reported: tree(crate::steps::fault_sentences::other_highlights(trace).map(|one| one.kind)),
+        reported: tree(
+            crate::steps::fault_sentences::other_highlights(trace).map(|event| event.kind),
+        ),
         details,
         faults_of_nodes: Vec::new(),
         heard: VecMap::new(),
         holders: VecMap::new(),
     };
+
     for place in 0..trace.steps.len() {
-        teller.step(place);
+        collector.step(place);
     }
-    for node in
-        Vec::from_iter(teller.candidates.keys().copied().filter(|it| !teller.lives.of(*it).is_down))
-    {
-        teller.end_candidacy(node, trace.steps.last().map_or(Time::ZERO, |step| step.at));
+
+    // A candidacy that has not ended yet ends with the run.
+    let end = trace.steps.last().map_or(Time::ZERO, |step| step.at);
+    let running =
+        collector.candidates.keys().copied().filter(|node| !collector.lives.of(*node).is_down);
+    for node in Vec::from_iter(running) {
+        collector.end_candidacy(node, end);
     }
-    crate::steps::fault_sentences::other_highlights(trace)
-        .for_each(|one| teller.add_subject(one.at, one.kind, one.text.clone()));
-    teller.outages(outcome);
-    teller.decisions();
-    teller.no_leader(outcome);
-    teller.violations(outcome);
-    let mut events = teller.events;
+
+    // These events need the whole run, and not a single step.
+    for event in crate::steps::fault_sentences::other_highlights(trace) {
+        collector.add_subject(event.at, event.kind, event.text.clone());
+    }
+    collector.outages(outcome);
+    collector.decisions();
+    collector.no_leader(outcome);
+    collector.violations(outcome);
+
+    let mut events = collector.events;
     events.compact_sort_by_key(|event| (event.at, event.place));
     events
 }
 
-struct Teller<'a> {
+struct Collector<'a> {
     trace: &'a Trace,
     explainer: Explainer<'a>,
     /// The last node that became the leader, until it steps down or a fault occurs.
@@ -122,7 +132,7 @@ struct Teller<'a> {
     holders: VecMap<NodeId, (Time, u64)>,
 }
 
-impl Teller<'_> {
+impl Collector<'_> {
     fn add(&mut self, at: Time, weight: u8, words: String) {
         let place = self.events.len();
         self.events.push(Event { at, weight, place, words, subject: None, is_cause: false });
@@ -156,20 +166,23 @@ impl Teller<'_> {
         self.lives.advance(step);
     }
 
+    /// Adds the start or the end of a fault.
     fn fault(&mut self, place: usize, step: &TraceStep) {
         let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause else { return };
         match *phase {
             "strikes" => {
                 let mut words =
                     format!("fault {id}: {}", fault_sentences::occurs(self.trace, place));
+
+                // Say if the fault hits a leader or the holder of the lock: "fault 2: n1 crashes; n1 was the leader".
                 let leads = |node: &&NodeId| self.lives.of(**node).role == Role::Leader;
                 let leaders: Vec<String> =
                     hit.iter().filter(leads).map(NodeId::to_string).collect();
                 if !leaders.is_empty() && leaders.len() < hit.len().max(2) {
                     let verb = if is_crash(kind) { "was" } else { "is" };
                     words += &match leaders.as_slice() {
-                        [one] => {
-                            format!("; {one} {verb} the {}", self.trace.details.wording.leader)
+                        [leader] => {
+                            format!("; {leader} {verb} the {}", self.trace.details.wording.leader)
                         }
                         _ => format!("; {} lead", join(&leaders)),
                     };
@@ -180,12 +193,15 @@ impl Teller<'_> {
                     words +=
                         &format!("; it holds the lock with token {token} since {}", since.short());
                 }
+
+                // A crash ends the hold on a lock. Only a fault that is not confined to clients can cause an outage.
                 self.holders.retain(|holder, _| !(is_crash(kind) && hit.contains(holder)));
                 if hit.is_empty() || hit.iter().any(|node| !node.is_client()) {
                     self.faults_of_nodes.push(self.events.len());
                 }
                 self.add(step.at, FAULT, words);
             }
+
             // Skip the end of a crash: the restart is already reported.
             "heals" if !is_crash(kind) => {
                 let words = format!("fault {id} ends: {}", fault_sentences::ends(kind, hit, text));
@@ -223,70 +239,91 @@ impl Teller<'_> {
         }
     }
 
+    /// Adds one event for all that a node does in a step, such as "n2 restarts and …".
     fn node(&mut self, node: NodeId, place: usize, step: &TraceStep) {
         let before = self.lives.of(node);
-        let wording = self.trace.details.wording;
         self.candidacy(node, step);
-        let mut says: Vec<(u8, String)> = Vec::new();
         if let TraceCause::Message { from, .. } = &step.cause
             && self.lives.of(*from).role == Role::Leader
         {
             self.heard.insert(node, step.at);
         }
+
+        let mut says: Vec<(u8, String)> = Vec::new();
         if step.cause == TraceCause::Boot && before.is_down {
             says.push((CONSEQUENCE, "restarts".to_owned()));
         }
         for fact in facts(step) {
-            says.extend(match fact {
-                Fact::Leads { epoch } if (before.role, before.epoch) != (Role::Leader, *epoch) => {
-                    let is_new =
-                        self.announced.replace(node) != Some(node) || wording.epoch.is_some();
-                    is_new.then(|| (LEADER, self.explainer.leads(*epoch, place)))
-                }
-                Fact::Campaigns { epoch } if self.details => {
-                    Some((DETAIL, self.campaign(node, *epoch, step)))
-                }
-                Fact::Begins { .. }
-                | Fact::Votes { .. }
-                | Fact::Concludes { .. }
-                | Fact::Does { .. }
-                | Fact::Declines { .. }
-                | Fact::Ends { .. }
-                    if self.details =>
-                {
-                    transaction(fact, &self.trace.details.wording).map(|words| (DETAIL, words))
-                }
-                Fact::Follows { .. } if before.role == Role::Leader => {
-                    self.announced.take_if(|leader| *leader == node);
-                    Some((CONSEQUENCE, format!("is no longer the {}", wording.leader)))
-                }
-                Fact::Truncates { slot } => {
-                    let log = format!(
-                        "removes its log from {} {slot} on: it differs from the leader's",
-                        wording.slot
-                    );
-                    Some((CONSEQUENCE, log))
-                }
-                Fact::Transfers { to, .. } => {
-                    Some((CONSEQUENCE, format!("transfers its leadership to {}", NodeId(*to))))
-                }
-                // A node that stays out of the epoch of the others does this all the time.
-                Fact::Installs { slot, .. } if before.role != Role::Candidate => {
-                    Some((DETAIL, format!("installs a snapshot up to {} {slot}", wording.slot)))
-                }
-                Fact::Reconfigures { slot, members }
-                    if !self.reported.contains("changes of the members")
-                        && self.changed.insert(*slot) =>
-                {
-                    Some((CONSEQUENCE, format!("knows a new configuration with {members} members")))
-                }
-                _ => None,
-            });
+            says.extend(self.clause(fact, node, place, before));
         }
+
+        // The event is as important as its most important clause.
         if let Some(weight) = says.iter().map(|(weight, _)| *weight).min() {
             let mut says: Vec<String> = says.into_iter().map(|(_, words)| words).collect();
             says.dedup();
             self.add(step.at, weight, format!("{node} {}", join(&says)));
+        }
+    }
+
+    /// The weight and the words of a fact that a node claims at this place. None if the fact is no news. `before` is the
+    /// state of the node before the step.
+    fn clause(
+        &mut self,
+        fact: &Fact,
+        node: NodeId,
+        place: usize,
+        before: Life,
+    ) -> Option<(u8, String)> {
+        let wording = self.trace.details.wording;
+        match fact {
+            // Without epochs, the same node as the leader again is no news.
+            Fact::Leads { epoch } if (before.role, before.epoch) != (Role::Leader, *epoch) => {
+                let is_new = self.announced.replace(node) != Some(node) || wording.epoch.is_some();
+                is_new.then(|| (LEADER, self.explainer.leads(*epoch, place)))
+            }
+            Fact::Follows { .. } if before.role == Role::Leader => {
+                self.announced.take_if(|leader| *leader == node);
+                Some((CONSEQUENCE, format!("is no longer the {}", wording.leader)))
+            }
+            Fact::Transfers { to, .. } => {
+                Some((CONSEQUENCE, format!("transfers its leadership to {}", NodeId(*to))))
+            }
+
+            // Campaigns and transactions are too many for a short report.
+            Fact::Campaigns { epoch } if self.details => {
+                Some((DETAIL, self.campaign(node, *epoch, &self.trace.steps[place])))
+            }
+            Fact::Begins { .. }
+            | Fact::Votes { .. }
+            | Fact::Concludes { .. }
+            | Fact::Does { .. }
+            | Fact::Declines { .. }
+            | Fact::Ends { .. }
+                if self.details =>
+            {
+                transaction(fact, &wording).map(|words| (DETAIL, words))
+            }
+
+            Fact::Truncates { slot } => {
+                let log = format!(
+                    "removes its log from {} {slot} on: it differs from the leader's",
+                    wording.slot
+                );
+                Some((CONSEQUENCE, log))
+            }
+            // A node that stays out of the epoch of the others does this all the time.
+            Fact::Installs { slot, .. } if before.role != Role::Candidate => {
+                Some((DETAIL, format!("installs a snapshot up to {} {slot}", wording.slot)))
+            }
+
+            // Only the first node that knows a configuration reports it.
+            Fact::Reconfigures { slot, members }
+                if !self.reported.contains("changes of the members")
+                    && self.changed.insert(*slot) =>
+            {
+                Some((CONSEQUENCE, format!("knows a new configuration with {members} members")))
+            }
+            _ => None,
         }
     }
 
@@ -343,6 +380,8 @@ impl Teller<'_> {
     /// The start of the cluster and its longest outage, if they took unusually long. The times are the measured ones.
     fn outages(&mut self, outcome: &Outcome) {
         let end = self.trace.steps.last().map_or(Time::ZERO, |step| step.at);
+
+        // A wait is unusual if it is long, both in itself and in relation to the median latency.
         let mut latencies = outcome.samples.get("latency").map_or(Vec::new(), |all| all.0.clone());
         latencies.compact_sort_by(Ord::cmp);
         let usual = latencies.get(latencies.len() / 2).filter(|_| answers(outcome) > 0);
@@ -352,12 +391,15 @@ impl Teller<'_> {
             let is_unusual = waited >= OUTAGE_FROM && waited.0 / OUTAGE_FACTOR >= usual;
             is_unusual.then(|| (waited, outcome.waits_ended.get(measure).copied()))
         };
+        // A slow start matters less if the run also has an outage.
+
         let outage = unusual("unavailable");
         if let Some((waited, Some(at))) = unusual("start-up") {
             let waited = brief(waited);
             let weight = if outage.is_some() { CONSEQUENCE } else { OUTAGE };
             self.add(at, weight, format!("clients receive their first answer, after {waited}"));
         }
+
         // Reads can go on while no write succeeds.
         let of_writes = unusual("write-outage")
             .filter(|(waited, _)| outage.is_none_or(|(any, _)| any * 2 < *waited));
@@ -368,12 +410,21 @@ impl Teller<'_> {
             };
             self.add(ended.unwrap_or(end), OUTAGE, words);
         }
-        let Some((waited, ended)) = outage else { return };
+
+        if let Some((waited, ended)) = outage {
+            self.longest_outage(outcome, waited, ended, end);
+        }
+    }
+
+    /// Adds the end of the longest outage. If it never `ended`, the event is at the `end` of the run.
+    fn longest_outage(&mut self, outcome: &Outcome, waited: Span, ended: Option<Time>, end: Time) {
+        // The fault that is nearest to the start of the outage counts as its cause.
         let start = ended.unwrap_or(end).0.saturating_sub(waited.0);
         let distance = |place: &&usize| self.events[**place].at.0.abs_diff(start);
         if let Some(&cause) = self.faults_of_nodes.iter().min_by_key(distance) {
             self.events[cause].is_cause = true;
         }
+
         let waited = brief(waited);
         let words = match ended {
             None if outcome.counts.get("aborted") > Some(&0) => {
@@ -401,6 +452,7 @@ impl Teller<'_> {
         if outcome.samples.get("election-time").is_some_and(|losses| !losses.0.is_empty()) {
             return None;
         }
+
         let mut lives = Lives::default();
         let mut asked = VecMap::new();
         // The clients go on waiting if the node restarts after the last request.
@@ -416,6 +468,7 @@ impl Teller<'_> {
                 }
             }
         }
+
         let node = was_down.or(lives.only_one_down())?;
         let is_awaited = !asked.is_empty() && asked.values().all(|(_, to)| *to == Some(node));
         (is_awaited && lives.has_leader()).then_some(node)
@@ -440,6 +493,7 @@ impl Teller<'_> {
 
     /// The first decision of each node, where there are few.
     fn decisions(&mut self) {
+        // Only a run with a single slot and few deciding nodes gets these events.
         let mut first: VecMap<NodeId, (Time, u64)> = VecMap::new();
         let mut slots = VecSet::new();
         for step in &self.trace.steps {
@@ -456,10 +510,11 @@ impl Teller<'_> {
         if first.len() > FEW_DECISIONS {
             return;
         }
+
         let details = &self.trace.details;
         let slot = details.wording.slot;
         let is_small = details.sequence.is_some();
-        let all_agree = first.values().all(|one| first.values().all(|other| one.1 == other.1));
+        let all_agree = first.values().all(|a| first.values().all(|b| a.1 == b.1));
         for (node, (at, value)) in first {
             // The tables of a small run have the requests. A hash adds nothing.
             let words = if is_small && all_agree && u32::try_from(value).is_err() {

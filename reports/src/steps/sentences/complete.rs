@@ -12,6 +12,7 @@ use results::trace::{TraceCause, TraceEffect};
 const LONGEST: usize = 400;
 
 impl Explainer<'_> {
+    /// The sentence of a row in which no effect is left out, with the new state of the node below it.
     pub(super) fn complete(&self, node: NodeId, row: &Row, lives: &Lives) -> String {
         let step = &self.trace.steps[row.step];
         let mut says = Vec::from_iter(match step.cause {
@@ -19,7 +20,9 @@ impl Explainer<'_> {
             TraceCause::Answer { .. } => None,
             _ => Some(cause(&step.cause)),
         });
-        let is_same = |one: &TraceEffect, other: &TraceEffect| match (one, other) {
+
+        // Each effect is a clause. Equal messages to several nodes share one: "sends vote to n2 and n3".
+        let is_same = |effect: &TraceEffect, next: &TraceEffect| match (effect, next) {
             (TraceEffect::Send { text: a, .. }, TraceEffect::Send { text: b, .. }) => a == b,
             _ => false,
         };
@@ -45,6 +48,7 @@ impl Explainer<'_> {
                 other => client_act(other),
             });
         }
+
         let state = step.state.as_ref().filter(|state| !state.is_empty());
         let state = state
             .map_or(String::new(), |state| format!("\nstate: {}", cut(&plain(state), LONGEST)));

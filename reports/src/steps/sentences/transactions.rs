@@ -11,13 +11,12 @@ pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
         let words = (*step as usize).checked_sub(1).and_then(|place| wording.steps.get(place));
         format!("step {step}{}", in_brackets(words.unwrap_or(&"")))
     };
+
     Some(match fact {
+        // These facts are about an atomic commit.
         Fact::Begins { transaction } => {
-            format!(
-                "{} {}",
-                if wording.steps.is_empty() { "coordinates" } else { "takes up" },
-                name(transaction)
-            )
+            let does = if wording.steps.is_empty() { "coordinates" } else { "takes up" };
+            format!("{does} {}", name(transaction))
         }
         Fact::Ends { transaction } => {
             format!("has finished {}", name(transaction))
@@ -32,6 +31,8 @@ pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
             let does = if *commits { "commits" } else { "aborts" };
             format!("{does} {}", name(transaction))
         }
+
+        // These facts are about the isolation of transactions.
         Fact::Waits { transaction } => {
             format!("makes {} wait for locks", name(transaction))
         }
@@ -41,6 +42,8 @@ pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
         Fact::Shows { transaction } => {
             format!("returns data of {}, which may not have ended", name(transaction))
         }
+
+        // These facts are about the steps of a saga.
         Fact::Does { transaction, step, .. } => {
             format!("executes {} of {}", named(step), name(transaction))
         }
@@ -53,12 +56,15 @@ pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
         Fact::DeadLetters { transaction, .. } => {
             format!("gives up an event of {} (dead letter)", name(transaction))
         }
+
+        // These facts are about a lock and its fencing tokens.
         Fact::Enters { lock, token } => {
             format!("believes that it holds lock {lock}, with token {token}")
         }
         Fact::Leaves { lock, .. } => format!("stops using lock {lock}"),
         Fact::Writes { token, .. } => format!("accepts a write with token {token}"),
         Fact::Rejects { token, .. } => format!("refuses a write with the old token {token}"),
+
         Fact::Pays { account, amount, .. } => {
             format!("receives {amount} from account {account}")
         }

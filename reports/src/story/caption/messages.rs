@@ -43,6 +43,8 @@ impl Captions<'_> {
     pub(super) fn receipt(&self, node: NodeId, row: &Row) -> Option<String> {
         let step = &self.acts.trace.steps[row.origin];
         let sent = self.acts.received(row.places[0]);
+
+        // Say what the network or a Byzantine sender has done to the message: "gets n2's late vote".
         let how = match &sent {
             Some(sent) if sent.forged.is_some() && !sent.arrives_in(step) => "false ",
             Some(sent) if sent.receipts[0] != row.origin => "duplicated ",
@@ -114,6 +116,7 @@ impl Captions<'_> {
         let is_foreign = self.acts.trace.details.causes.is_none();
         all.retain(|sent| sent.to != node || is_chosen(sent) || is_foreign);
 
+        // Equal messages to several receivers form a group, which gets one clause.
         let mut groups: Vec<Vec<Delivery<'_>>> = Vec::new();
         for sent in all {
             match groups
@@ -145,26 +148,7 @@ impl Captions<'_> {
             return (Vec::new(), self.incoming(node, row));
         };
 
-        let mut clauses = Vec::new();
-        for (place, group) in groups.iter().enumerate() {
-            let Delivery { kind, text, .. } = group[0];
-            let whole = self.send(node, row, group, &content(kind, text));
-            let is_needed = place == main || group.iter().any(|sent| sent.is_listed);
-
-            if is_needed && whole.split(' ').count() <= room {
-                clauses.push(Need::Always.clause(whole));
-                self.quoted.push((node, kind, text.to_owned()));
-            } else if is_needed {
-                clauses.push(Need::Always.clause(self.send(node, row, group, "")));
-            } else if kind != groups[main][0].kind && row.step == self.acts.end {
-                // Each kind of message may be the violation.
-                if groups[..place].iter().all(|earlier| earlier[0].kind != kind) {
-                    clauses.push(Need::Always.clause(self.send(node, row, group, "")));
-                }
-            } else if kind != groups[main][0].kind {
-                clauses.push(if kind == ANSWER { Need::High } else { Need::Low }.clause(whole));
-            }
-        }
+        let clauses = self.clauses_of_groups(node, row, &groups, main, room);
 
         let arrow = |sent: &Delivery<'_>| Arrow {
             from: node,
@@ -173,6 +157,41 @@ impl Captions<'_> {
             fate: self.fate(sent),
         };
         (clauses, groups[main].iter().filter(|sent| sent.to != node).map(arrow).collect())
+    }
+
+    /// The clauses for groups of equal messages. The `main` group and the disturbed ones always get one. Any other
+    /// group gets one only if it is of another kind than the main one.
+    fn clauses_of_groups(
+        &mut self,
+        node: NodeId,
+        row: &Row,
+        groups: &[Vec<Delivery<'_>>],
+        main: usize,
+        room: usize,
+    ) -> Vec<Clause> {
+        let mut clauses = Vec::new();
+        for (place, group) in groups.iter().enumerate() {
+            let Delivery { kind, text, .. } = group[0];
+            let whole = self.send(node, row, group, &content(kind, text));
+            let is_needed = place == main || group.iter().any(|sent| sent.is_listed);
+            let is_other_kind = kind != groups[main][0].kind;
+
+            if is_needed && whole.split(' ').count() <= room {
+                // The caption of the receiver then need not quote the content again.
+                clauses.push(Need::Always.clause(whole));
+                self.quoted.push((node, kind, text.to_owned()));
+            } else if is_needed {
+                clauses.push(Need::Always.clause(self.send(node, row, group, "")));
+            } else if is_other_kind && row.step == self.acts.end {
+                // Each kind of message may be the violation.
+                if groups[..place].iter().all(|earlier| earlier[0].kind != kind) {
+                    clauses.push(Need::Always.clause(self.send(node, row, group, "")));
+                }
+            } else if is_other_kind {
+                clauses.push(if kind == ANSWER { Need::High } else { Need::Low }.clause(whole));
+            }
+        }
+        clauses
     }
 
     /// The arrow of a row that sends nothing.
@@ -243,10 +262,12 @@ impl Captions<'_> {
         text
     }
 
+    /// What has gone wrong with a message, such as "cut off" or "40ms late". None if it has arrived normally.
     fn trouble(&self, sent: &Delivery<'_>) -> Option<String> {
         let late = delay(sent).map(|delay| format!("{} late", brief(delay)));
         Some(match self.fate(sent) {
             Fate::Arrives => return None,
+
             Fate::Lost if sent.loss.is_none() => "not received".to_owned(),
             Fate::Lost if late.is_some() => late? + ", then lost",
             Fate::Lost => match sent.loss?.why {
@@ -255,22 +276,26 @@ impl Captions<'_> {
                 "corrupt" => "damaged".to_owned(),
                 _ => "lost".to_owned(),
             },
+
             // Only a stream delivers a message that was lost.
             Fate::Late => late.unwrap_or_else(|| "lost, and sent again".to_owned()),
             Fate::Twice => late.map_or("duplicated".to_owned(), |late| late + ", duplicated"),
+
+            // A Byzantine sender has replaced the message, or has sent a false one beside it.
             Fate::Changed => {
                 let TraceCause::Message { kind, text, .. } =
                     &self.acts.trace.steps[sent.forged?].cause
                 else {
                     return None;
                 };
-                let other = if *kind == sent.kind { String::new() } else { format!("{kind} ") };
+                let false_kind =
+                    if *kind == sent.kind { String::new() } else { format!("{kind} ") };
                 let is_added = sent
                     .receipts
                     .iter()
                     .any(|place| sent.arrives_in(&self.acts.trace.steps[*place]));
                 let how = if is_added { "with a false" } else { "forged as" };
-                format!("{how} {other}{}", cut(&quote(kind, text), QUOTED))
+                format!("{how} {false_kind}{}", cut(&quote(kind, text), QUOTED))
             }
         })
     }

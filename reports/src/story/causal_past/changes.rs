@@ -14,6 +14,7 @@ impl Past<'_> {
         let suspects = named.iter().copied().chain(self.step(self.end).node);
         let Some(node) = suspects.into_iter().find(|node| !node.is_client()) else { return };
 
+        // Add the steps in which the node has received the messages of important acts.
         let important = self.weights.iter().filter(|(_, weight)| **weight <= Weight::Role);
         let sent = important.flat_map(|(act, _)| self.acts.sent(*act));
         let from_others =
@@ -24,6 +25,7 @@ impl Past<'_> {
             }
         }
 
+        // Add its last changes.
         let changes =
             self.before(node, self.acts.of_step(self.end)).filter(|act| self.is_change(*act));
         let mut last = Vec::from_iter(changes.take(LAST_CHANGES));

@@ -44,6 +44,7 @@ impl Past<'_> {
         RelevantSteps { rows, columns }
     }
 
+    /// Takes acts in the order of their rank while there is room, and returns them in the order of time.
     fn choose(&self, ranked: &[(Weight, usize)]) -> Vec<usize> {
         let mut chosen = self.needed();
         let most = MAX_ROWS.max(chosen.len() + MIN_ACTS);
@@ -69,6 +70,7 @@ impl Past<'_> {
                 continue;
             }
 
+            // Unless an act is among the most important, it must add something to the story.
             let is_repeat = |known: &usize| *known != self.end && self.is_repeat(*known, act);
             if weight <= Weight::Subject
                 || !chosen.iter().any(is_repeat)

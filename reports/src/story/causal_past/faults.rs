@@ -23,24 +23,27 @@ impl Past<'_> {
     /// In a reduced run also each message that the scenario disturbs, and its late or second arrival.
     pub(super) fn needed(&self) -> Vec<usize> {
         let mut all = Vec::new();
-        let mut struck = 0;
+        let mut injected = 0;
         for (place, step) in self.trace.steps[..=self.end].iter().enumerate() {
             match &step.cause {
+                // The end of a crash is left out, because the restart shows it.
                 TraceCause::Fault { kind, phase: "heals", .. }
                     if !crate::steps::node_states::is_crash(kind) =>
                 {
                     all.push(place)
                 }
                 TraceCause::Fault { phase: "strikes", .. } => {
-                    struck += 1;
+                    injected += 1;
                     all.push(place);
                 }
                 TraceCause::Boot if step.at > Time::ZERO => all.push(place),
                 _ => {}
             }
         }
+
+        // With many faults, none is needed as such. The weights decide which are shown.
         if !self.trace.details.is_reduced {
-            return if struck <= FEW { all } else { Vec::new() };
+            return if injected <= FEW { all } else { Vec::new() };
         }
 
         for sent in self.acts.listed() {
@@ -63,6 +66,7 @@ impl Past<'_> {
                 }
             }
 
+            // Group the harmed messages by their harm. Those that the scenario lists are shown anyway.
             for sent in self.acts.sent_in_step(place) {
                 let harm = match (sent.forged, sent.loss, sent.troubles.first()) {
                     _ if sent.is_listed => continue,
@@ -86,6 +90,8 @@ impl Past<'_> {
             if all.iter().any(has_changed) {
                 all.retain(has_changed);
             }
+
+            // Keep the first message of the group, and the last few.
             all.dedup_by_key(|sent| sent.act);
             all.drain(1..(all.len() + 1).saturating_sub(MAX_VICTIMS).max(1));
 
@@ -126,9 +132,11 @@ impl Past<'_> {
 
     /// Faults that hit the nodes of the story, the restarts after them, and the ends of the faults.
     pub(super) fn faults(&mut self) {
-        let mut struck = 0;
+        let mut injected = 0;
         let mut major = 0;
-        let mut booted = 0;
+        let mut restarts = 0;
+
+        // Walk backwards, so that the limits keep the latest faults and restarts.
         for place in (0..=self.end).rev() {
             let step = self.step(place);
             match &step.cause {
@@ -137,6 +145,8 @@ impl Past<'_> {
                     if !everywhere && !hit.iter().any(|node| self.about.contains(node)) {
                         continue;
                     }
+
+                    // The last major faults weigh most. Beyond its limit, a fault is only background.
                     if *phase == "strikes"
                         && crate::steps::fault_sentences::is_major(kind)
                         && major < MAX_MAJOR
@@ -144,15 +154,17 @@ impl Past<'_> {
                         major += 1;
                         self.weigh(place, Weight::Loss);
                     }
-                    struck += usize::from(*phase == "strikes");
-                    let counts = *phase == "strikes" && struck <= MAX_FAULTS;
+                    injected += usize::from(*phase == "strikes");
+                    let counts = *phase == "strikes" && injected <= MAX_FAULTS;
                     self.weigh(place, if counts { Weight::Struck } else { Weight::Besides });
                 }
+
                 TraceCause::Boot => {
                     let Some(node) = step.node else { continue };
+                    // The first start of a node is no restart.
                     if self.about.contains(&node) && self.before(node, place).next().is_some() {
-                        booted += 1;
-                        let counts = booted <= MAX_BOOTS;
+                        restarts += 1;
+                        let counts = restarts <= MAX_BOOTS;
                         self.weigh(place, if counts { Weight::Struck } else { Weight::Besides });
                     }
                 }

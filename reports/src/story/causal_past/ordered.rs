@@ -23,6 +23,7 @@ pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
     let mut number = 0;
     let mut later = Vec::new();
     for (place, step) in trace.steps.iter().enumerate() {
+        // Steps at the same time belong to one numbered event, and so does a restart that follows at once.
         let before = &trace.steps[place.saturating_sub(1)];
         number += u32::from(step.at != before.at && !restarts_at_once(before, step));
         let label = match step.at {
@@ -31,40 +32,49 @@ pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
             Time::ZERO => "start".to_owned(),
             at if at < until => number.to_string(),
             _ => {
+                // After the exact order, list only the first different steps in which a node does more than set timers.
                 let is_refusal = trace.details.refusals.contains(&place);
-                let acts = step.effects.iter().any(|it| !matches!(it, TraceEffect::Timer { .. }));
-                let what = (step.node, &step.cause, &step.effects);
-                if later.len() == MAX_LATER || is_refusal || !acts || later.contains(&what) {
+                let acts =
+                    step.effects.iter().any(|effect| !matches!(effect, TraceEffect::Timer { .. }));
+                let signature = (step.node, &step.cause, &step.effects);
+                if later.len() == MAX_LATER || is_refusal || !acts || later.contains(&signature) {
                     continue;
                 }
-                later.push(what);
+                later.push(signature);
                 "later".to_owned()
             }
         };
-        let received = match step.cause {
-            TraceCause::Message { from, kind, .. } => Some((from, kind)),
-            TraceCause::Request { client, .. } => Some((client, "request")),
-            TraceCause::Answer { from, .. } => Some((from, "answer")),
-            _ => None,
-        };
-        let event = Some(Event { label, received });
-        rows.push(Row {
-            step: place,
-            origin: place,
-            arrow: None,
-            places: vec![place],
-            whole: step.clone(),
-            repeats: 0,
-            part: Part::Whole,
-            event,
-        });
+
+        rows.push(row(place, step, label));
     }
+
+    // Each node that acts or has sent a shown message gets a column.
     let senders = rows.iter().filter_map(|row| Some(row.event.as_ref()?.received?.0));
     let mut columns =
         Vec::from_iter(rows.iter().filter_map(|row| trace.steps[row.step].node).chain(senders));
     columns.compact_sort_by(Ord::cmp);
     columns.dedup();
     RelevantSteps { rows, columns }
+}
+
+/// The row of the step at this place, as an event with this label.
+fn row(place: usize, step: &TraceStep, label: String) -> Row {
+    let received = match step.cause {
+        TraceCause::Message { from, kind, .. } => Some((from, kind)),
+        TraceCause::Request { client, .. } => Some((client, "request")),
+        TraceCause::Answer { from, .. } => Some((from, "answer")),
+        _ => None,
+    };
+    Row {
+        step: place,
+        origin: place,
+        arrow: None,
+        places: vec![place],
+        whole: step.clone(),
+        repeats: 0,
+        part: Part::Whole,
+        event: Some(Event { label, received }),
+    }
 }
 
 fn restarts_at_once(before: &TraceStep, step: &TraceStep) -> bool {

@@ -51,8 +51,8 @@ pub(crate) fn sends(step: &TraceStep, caused: &TraceStep) -> bool {
 }
 
 /// Whether two facts contradict each other. `by_two` says whether two different nodes claim them.
-pub(super) fn contradict(one: &Fact, other: &Fact, by_two: bool) -> bool {
-    match (one, other) {
+pub(super) fn contradict(fact: &Fact, other: &Fact, by_two: bool) -> bool {
+    match (fact, other) {
         (Fact::Leads { epoch: a }, Fact::Leads { epoch: b }) => by_two && a == b,
         (
             Fact::Decides { slot: a, value: x, state: s, .. },
@@ -75,13 +75,18 @@ pub(super) fn contradict(one: &Fact, other: &Fact, by_two: bool) -> bool {
 
 /// The requests that a violation names, as `c1#5` or as `c1's put x 2`. The latter means those that the checker blames,
 /// or else the last such request before the violation.
-pub(crate) fn involved(trace: &Trace, breach: &SeedViolation) -> Vec<String> {
-    let mut found = stored_text::requests(&breach.why);
-    let until = breach.at.unwrap_or(Time::NEVER);
-    let blame = trace.blame.iter().filter(|blame| blame.sentence == breach.why);
+pub(crate) fn involved(trace: &Trace, violation: &SeedViolation) -> Vec<String> {
+    let mut found = stored_text::requests(&violation.why);
+    let until = violation.at.unwrap_or(Time::NEVER);
+
+    // The checker's blame counts only if it is about this violation.
+    let blame = trace.blame.iter().filter(|blame| blame.sentence == violation.why);
     let blamed: Vec<String> =
         blame.flat_map(|blame| &blame.operations).map(ToString::to_string).collect();
-    let is_blamed = |request: &str| blamed.iter().any(|one| one == request);
+    let is_blamed = |request: &str| blamed.iter().any(|known| known == request);
+
+    // Find the requests that the violation names by their text. A later request replaces an earlier one, unless that
+    // one is blamed.
     let mut named: Vec<(String, &str)> = Vec::new();
     for step in trace.steps.iter().take_while(|step| step.at <= until) {
         for effect in &step.effects {
@@ -90,9 +95,10 @@ pub(crate) fn involved(trace: &Trace, breach: &SeedViolation) -> Vec<String> {
             };
             let Some((request, op)) = text.split_once(' ') else { continue };
             let phrase = format!("{client}'s {op}");
-            if !stored_text::mentions(&breach.why, &phrase) {
+            if !stored_text::mentions(&violation.why, &phrase) {
                 continue;
             }
+
             match named.iter_mut().find(|(known, _)| *known == phrase) {
                 Some((_, last)) if !is_blamed(last) => *last = request,
                 Some(_) if !is_blamed(request) => {}
@@ -100,6 +106,7 @@ pub(crate) fn involved(trace: &Trace, breach: &SeedViolation) -> Vec<String> {
             }
         }
     }
+
     for (_, request) in named {
         if !found.iter().any(|known| known == request) {
             found.push(request.to_owned());

@@ -34,7 +34,7 @@ impl Past<'_> {
         let is_counted = |earlier: &usize| {
             let cause = &self.step(*earlier).cause;
             let is_alike =
-                matches!(cause, TraceCause::Message { kind: other, .. } if other == kind);
+                matches!(cause, TraceCause::Message { kind: its_kind, .. } if its_kind == kind);
             *earlier < origin && is_alike && self.is_change(*earlier)
         };
         let shows_counts = voters.is_none() && recent.iter().any(is_counted);
@@ -47,11 +47,12 @@ impl Past<'_> {
             self.weigh(first, Weight::Role);
         }
 
+        // Walk back to the campaign, and quote the last message of each voter.
         let mut senders = Vec::new();
         for earlier in recent {
             let step = self.step(earlier);
-            if let TraceCause::Message { from, kind: other, .. } = &step.cause
-                && other == kind
+            if let TraceCause::Message { from, kind: its_kind, .. } = &step.cause
+                && its_kind == kind
                 && voters.is_none_or(|voters| voters.contains(from))
                 && (!shows_counts || earlier == origin || self.is_change(earlier))
                 && !senders.contains(from)
@@ -72,6 +73,7 @@ impl Past<'_> {
     pub(super) fn last_acts(&mut self, named: &[NodeId], is_own_step: bool) {
         let end = self.step(self.end);
         let is_timer = matches!(end.cause, TraceCause::Timer { .. });
+        // A step that claims something or starts a node explains itself, unless a timer has caused it.
         if is_own_step
             && !is_timer
             && (facts(end).next().is_some() || end.cause == TraceCause::Boot)
@@ -79,48 +81,64 @@ impl Past<'_> {
             return;
         }
 
-        // Without a name, it is about the cluster, and so about the nodes that clients have asked last.
-        let mut nodes = Vec::from_iter(named.iter().copied().filter(|node| !node.is_client()));
-        if named.is_empty() && !is_own_step {
-            let steps = self.trace.steps[..=self.end].iter().enumerate().rev();
-            let asked = steps.filter(|(_, step)| matches!(step.cause, TraceCause::Request { .. }));
-            for (place, step) in asked.take(MAX_RECENT) {
-                if let Some(node) =
-                    step.node.filter(|node| nodes.len() < MAX_SUSPECTS && !nodes.contains(node))
-                {
-                    nodes.push(node);
-                    self.weigh(place, Weight::Chain);
-                }
-            }
-        }
+        // A violation that names no node is about the cluster, and so about the nodes that clients have asked last.
+        let nodes = match named.is_empty() && !is_own_step {
+            true => self.last_asked(),
+            false => Vec::from_iter(named.iter().copied().filter(|node| !node.is_client())),
+        };
 
         for node in nodes.into_iter().take(MAX_SUSPECTS) {
+            // The last restart or claim shows how the node has got into its state.
             let is_turn = |place: &usize| {
                 self.step(*place).cause == TraceCause::Boot
                     || facts(self.step(*place)).next().is_some()
             };
             let turn = self.before(node, self.end).find(is_turn);
-            turn.into_iter().for_each(|place| self.weigh(place, Weight::Chain));
+            if let Some(place) = turn {
+                self.weigh(place, Weight::Chain);
+            }
 
-            // One act for each kind of cause shows the loop in which a node is stuck.
-            let most = if is_own_step && !is_timer { 1 } else { MAX_CAUSES };
-            let mut causes = Vec::new();
-            for place in Vec::from_iter(self.before(node, self.end).take(MAX_RECENT)) {
-                let cause = match &self.step(place).cause {
-                    TraceCause::Message { kind, .. } => *kind,
-                    TraceCause::Timer { text } => text,
-                    TraceCause::Request { .. } => "",
-                    TraceCause::Boot => break,
-                    _ => continue,
-                };
-                if causes.len() < most
-                    && !causes.contains(&cause)
-                    && (most > 1 || has_sent(&self.acts.whole(place)))
-                {
-                    causes.push(cause);
-                    self.concerns(node);
-                    self.weigh(place, Weight::Struck);
-                }
+            self.last_causes(node, if is_own_step && !is_timer { 1 } else { MAX_CAUSES });
+        }
+    }
+
+    /// Adds the last request that each of a few nodes has received, and returns these nodes.
+    fn last_asked(&mut self) -> Vec<NodeId> {
+        let mut nodes = Vec::new();
+        let steps = self.trace.steps[..=self.end].iter().enumerate().rev();
+        let asked = steps.filter(|(_, step)| matches!(step.cause, TraceCause::Request { .. }));
+        for (place, step) in asked.take(MAX_RECENT) {
+            if let Some(node) = step.node
+                && nodes.len() < MAX_SUSPECTS
+                && !nodes.contains(&node)
+            {
+                nodes.push(node);
+                self.weigh(place, Weight::Chain);
+            }
+        }
+        nodes
+    }
+
+    /// Adds the last act of a node for at most this many kinds of cause. They show the loop in which it is stuck.
+    fn last_causes(&mut self, node: NodeId, most: usize) {
+        let mut causes = Vec::new();
+        for place in Vec::from_iter(self.before(node, self.end).take(MAX_RECENT)) {
+            let cause = match &self.step(place).cause {
+                TraceCause::Message { kind, .. } => *kind,
+                TraceCause::Timer { text } => text,
+                TraceCause::Request { .. } => "",
+                TraceCause::Boot => break,
+                _ => continue,
+            };
+
+            // If there is room for only one act, it must have sent something.
+            if causes.len() < most
+                && !causes.contains(&cause)
+                && (most > 1 || has_sent(&self.acts.whole(place)))
+            {
+                causes.push(cause);
+                self.concerns(node);
+                self.weigh(place, Weight::Struck);
             }
         }
     }
@@ -128,14 +146,17 @@ impl Past<'_> {
     /// What the first node of a violation should have known: the last message from the second node, or before a
     /// restart its last write.
     pub(super) fn last_news(&mut self, named: &[NodeId]) {
-        let (Some(node), end) = (named.first().filter(|it| !it.is_client()), self.step(self.end))
+        let (Some(node), end) =
+            (named.first().filter(|node| !node.is_client()), self.step(self.end))
         else {
             return;
         };
         let is_news = |place: &usize| match (&self.step(*place).cause, named.get(1)) {
-            (_, None) if end.cause == TraceCause::Boot => {
-                self.step(*place).effects.iter().any(|it| matches!(it, TraceEffect::Write { .. }))
-            }
+            (_, None) if end.cause == TraceCause::Boot => self
+                .step(*place)
+                .effects
+                .iter()
+                .any(|effect| matches!(effect, TraceEffect::Write { .. })),
             (TraceCause::Message { from, .. }, Some(other)) => {
                 from == other && end.cause != TraceCause::Boot && facts(end).next().is_none()
             }
@@ -162,17 +183,22 @@ impl Past<'_> {
         let words = Vec::from_iter(stored_text::words(why));
         let is_named =
             |number: &u64| *number >> 32 > 0 && words.contains(&&*Number(*number).to_string());
+
         // A node that restarts claims its old work again.
         let steps = &self.trace.steps;
         let claims = |place: usize| {
             facts(&steps[place]).filter(move |_| steps[place].cause != TraceCause::Boot)
         };
         let of = |place: usize| claims(place).filter_map(transaction_of);
+
+        // Take the transactions that the violation names by their number.
         let mut wanted: BTreeSet<_> = tree((0..=self.end).flat_map(of));
         // Each transaction that shrinking has kept plays a part.
         if !self.trace.details.is_reduced || wanted.len() > MAX_KEPT {
             wanted.retain(is_named);
         }
+
+        // It may also name a transaction by the number that its node has given it.
         for (place, step) in steps[..=self.end].iter().enumerate() {
             for fact in claims(place) {
                 if let (
@@ -188,17 +214,19 @@ impl Past<'_> {
                 }
             }
         }
+
         if wanted.is_empty() {
             wanted.extend(of(self.end).take(1));
         }
-        for place in Vec::from_iter(
-            (0..=self.end).filter(|place| of(*place).any(|one| wanted.contains(&one))),
-        ) {
+
+        // Each step of these transactions is part of the subject.
+        let is_wanted = |place: &usize| of(*place).any(|transaction| wanted.contains(&transaction));
+        for place in Vec::from_iter((0..=self.end).filter(is_wanted)) {
             self.weigh(place, Weight::Subject);
         }
     }
 }
 
 fn has_sent(step: &TraceStep) -> bool {
-    step.effects.iter().any(|it| matches!(it, TraceEffect::Send { .. }))
+    step.effects.iter().any(|effect| matches!(effect, TraceEffect::Send { .. }))
 }
