@@ -13,7 +13,8 @@ use std::ops::Range;
 pub fn require(summary: &mut Summary, runner: &Runner<'_>) {
     // Real servers get few seeds. Whether a short fault meets one of their messages is then a matter of chance.
     let has_servers = runner.entry().adapter().services.is_some();
-    let is_sample = has_servers && runner.scenario.nemesis.as_ref().is_some_and(|it| it.swarm);
+    let is_sample =
+        has_servers && runner.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
     let never =
         if is_sample && !summary.fired.is_empty() { Vec::new() } else { summary.never.clone() };
     let open = open_requirements(&summary.judgement()).filter(|_| has_started(summary));
@@ -32,7 +33,7 @@ pub fn possible_faults(runner: &Runner<'_>, seeds: Range<u64>) -> Vec<FaultKind>
 
 /// Runs that never started are undecided. What they lack would only hide that.
 fn has_started(summary: &Summary) -> bool {
-    let unstarted = summary.undecided.iter().any(|one| one.property == "started");
+    let unstarted = summary.undecided.iter().any(|violation| violation.property == "started");
     summary.seeds.run > 0 && !(unstarted && summary.seeds.unknown == summary.seeds.run)
 }
 
@@ -41,28 +42,33 @@ fn require_with(summary: &mut Summary, never: &[FaultKind]) {
     if !has_started(summary) {
         return;
     }
+
     let found = [
         ("every fault has an effect", idle(summary, never)),
         ("every promise is judged", open(summary)),
     ];
-    let warnings =
-        Vec::from_iter(summary.warnings.iter().filter(|one| one.strict).map(ToString::to_string))
-            .join("; ");
+
+    // These requirements are listed only if they are not met.
+    let warnings = Vec::from_iter(
+        summary.warnings.iter().filter(|warning| warning.strict).map(ToString::to_string),
+    )
+    .join("; ");
     let settings = (!warnings.is_empty()).then_some(("every setting is used", warnings));
-    let form = summary.properties.iter().find(|one| one.property == "well-formed");
-    let form = form.filter(|one| one.unpromised > 0).map(|one| {
+    let form = summary.properties.iter().find(|tally| tally.property == "well-formed");
+    let form = form.filter(|tally| tally.unpromised > 0).map(|tally| {
         (
             "every reply is well-formed",
-            format!("not in {} of {} runs", one.unpromised, summary.seeds.run),
+            format!("not in {} of {} runs", tally.unpromised, summary.seeds.run),
         )
     });
     let points = reports::text::untried_crash_points(summary)
         .map(|left| ("every crash point is tried", left));
+
     let all = found.into_iter().chain(settings).chain(form).chain(points);
     summary.expectations.extend(all.map(requirement));
 }
 
-/// It is met if nothing is missing.
+/// A requirement of `--strict`. It is met if nothing is missing.
 fn requirement((text, missing): (&str, String)) -> Expectation {
     Expectation {
         scope: "strict".into(),
@@ -79,16 +85,15 @@ pub fn require_between(expectations: &mut Vec<Expectation>) {
 }
 
 fn open_requirements(judgement: &Judgement) -> Option<Expectation> {
-    let open = judgement
-        .claims
-        .iter()
-        .filter(|one| one.withholds() && one.source != Source::Test && one.name != Claim::PROMISES);
+    let open = judgement.claims.iter().filter(|claim| {
+        claim.withholds() && claim.source != Source::Test && claim.name != Claim::PROMISES
+    });
     Some(requirement(("every requirement is judged", reasons(open))))
-        .filter(|one| one.met == Some(false))
+        .filter(|requirement| requirement.met == Some(false))
 }
 
 fn reasons<'a>(claims: impl Iterator<Item = &'a Claim>) -> String {
-    Vec::from_iter(claims.map(|one| format!("{}: {}", one.name, one.why))).join("; ")
+    Vec::from_iter(claims.map(|claim| format!("{}: {}", claim.name, claim.why))).join("; ")
 }
 
 /// The same for `explore`, and that each bound has an effect. A search that has ended early cannot show this.
@@ -111,39 +116,47 @@ pub fn require_of_search(result: &mut Exploration) {
 /// The faults of the scenario that had no effect in any run, and the kinds that never occurred.
 fn idle(summary: &Summary, never: &[FaultKind]) -> String {
     let mut faults = BTreeMap::new();
-    for one in &summary.no_effect {
-        if let Some(number) = one.fault {
-            let (seeds, _) = faults.entry(number).or_insert((0, one));
-            *seeds += one.seeds;
+    for fault in &summary.no_effect {
+        if let Some(number) = fault.fault {
+            let (seeds, _) = faults.entry(number).or_insert((0, fault));
+            *seeds += fault.seeds;
         }
     }
+
     let in_no_run = faults.iter().filter(|(_, (seeds, _))| *seeds >= summary.seeds.run);
-    let mut told: Vec<String> = in_no_run
-        .map(|(number, (_, one))| format!("fault {number} ({}) had none: {}", one.kind, one.why))
+    let mut reasons: Vec<String> = in_no_run
+        .map(|(number, (_, fault))| {
+            format!("fault {number} ({}) had none: {}", fault.kind, fault.why)
+        })
         .collect();
+
+    // A kind that is already named above is not repeated.
     let is_new = |kind: &&FaultKind| {
-        !never.contains(kind) && faults.values().all(|(_, one)| one.kind != **kind)
+        !never.contains(kind) && faults.values().all(|(_, fault)| fault.kind != **kind)
     };
     let never = never.iter().chain(summary.missing_faults.iter().filter(is_new));
     let never: Vec<String> = never.map(ToString::to_string).collect();
     if !never.is_empty() {
-        told.push(format!("never occurred: {}", join(&never)));
+        reasons.push(format!("never occurred: {}", join(&never)));
     }
-    told.join("; ")
+    reasons.join("; ")
 }
 
 /// The promises that no run could judge, or why there are none. What a scenario requires itself replaces them: its
 /// properties, or also its bounds if at least `no-panic` is promised.
 fn open(summary: &Summary) -> String {
     let has_promise = summary.properties.iter().any(|tally| tally.promised);
-    let replaces = |one: &Expectation| has_promise || ["holds", "breaks"].contains(&&*one.scope);
+    let replaces = |expectation: &Expectation| {
+        has_promise || ["holds", "breaks"].contains(&&*expectation.scope)
+    };
     let is_replaced = summary.expectations.iter().any(replaces);
     if let Some(why) = reports::verdict::nothing_promised(summary).filter(|_| !is_replaced) {
         return why;
     }
-    let is_promise = |one: &&Claim| match one.source {
+
+    let is_promise = |claim: &&Claim| match claim.source {
         Source::Promise | Source::Test | Source::Coverage => true,
-        _ => summary.expects("holds", &one.name),
+        _ => summary.expects("holds", &claim.name),
     };
     reasons(summary.judgement().with(State::Open).filter(is_promise))
 }

@@ -3,9 +3,9 @@
 use scenarios::format::Scenario;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::FaultId;
-use sim_core::outcome::{Outcome, Verdict};
+use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use sim_core::{Fact, NodeId, VecSet};
+use sim_core::{Fact, NodeId, Time, VecSet};
 
 /// A text, and the event at which it appears.
 #[derive(Clone, Debug, Deserialize)]
@@ -77,32 +77,24 @@ fn find(
     trace: &Trace,
     outcome: &Outcome,
 ) -> Option<usize> {
+    // A violation is not counted: its finding names the step.
     if let Some(property) = &on.breaks {
-        let broken = outcome
-            .findings
-            .iter()
-            .find(|finding| finding.property == *property && finding.verdict == Verdict::Broken);
-        let step = broken?.step?;
-        return trace
-            .steps
-            .iter()
-            .position(|one| one.number == step)
-            .filter(|place| *place >= from);
+        let is_broken = |finding: &&Finding| {
+            finding.property == *property && finding.verdict == Verdict::Broken
+        };
+        let number = outcome.findings.iter().find(is_broken)?.step?;
+        let place = trace.steps.iter().position(|step| step.number == number)?;
+        return (place >= from).then_some(place);
     }
+
     let by = on.by.as_ref().map(|name| nodes(name, scenario, trace));
     let is_by = |step: &TraceStep| {
         by.as_ref().is_none_or(|nodes| step.node.is_some_and(|node| nodes.contains(&node)))
     };
+
+    // For a text in a status, count the moments at which a node starts to show it.
     if let Some(text) = &on.shows {
-        let mut showing = VecSet::new();
-        let mut starts = VecSet::new();
-        for change in trace.statuses() {
-            if !change.status.to_string().contains(text.as_str()) {
-                showing.remove(&change.node);
-            } else if showing.insert(change.node) {
-                starts.insert((change.at, Some(change.node)));
-            }
-        }
+        let mut starts = starts_of_showing(text, trace);
         // A node can take several steps at one time.
         let earlier = trace.steps.iter().take(from);
         earlier.for_each(|step| _ = starts.remove(&(step.at, step.node)));
@@ -111,12 +103,28 @@ fn find(
             steps.filter(|(_, step)| is_by(step) && starts.remove(&(step.at, step.node)));
         return found.nth(on.nth.saturating_sub(1)).map(|(place, _)| place);
     }
+
+    // For any other event, count down until it has happened often enough.
     let mut left = on.nth;
     let mut steps = trace.steps.iter().enumerate().skip(from);
     steps.find_map(|(place, step)| {
         left = left.saturating_sub(if is_by(step) { count(on, step) } else { 0 });
         (left == 0).then_some(place)
     })
+}
+
+/// The times and the nodes at which this text appears in a status.
+fn starts_of_showing(text: &str, trace: &Trace) -> VecSet<(Time, Option<NodeId>)> {
+    let mut showing = VecSet::new();
+    let mut starts = VecSet::new();
+    for change in trace.statuses() {
+        if !change.status.to_string().contains(text) {
+            showing.remove(&change.node);
+        } else if showing.insert(change.node) {
+            starts.insert((change.at, Some(change.node)));
+        }
+    }
+    starts
 }
 
 /// How often an event happens in a step.
@@ -127,16 +135,20 @@ fn count(on: &On, step: &TraceStep) -> usize {
         };
         return usize::from(is(on.fault, "strikes") || is(on.healed, "heals"));
     }
+
     let Some(event) = &on.event else { return 0 };
     let among =
         |test: &dyn Fn(&TraceEffect) -> bool| step.effects.iter().filter(|e| test(e)).count();
     match (event.split_once(' '), &step.cause) {
+        // An event of two words receives or sends a kind of message.
         (Some(("receives", name)), cause) => {
             usize::from(matches!(cause, TraceCause::Message { kind, .. } if *kind == name))
         }
         (Some((_, name)), _) => {
             among(&|e| matches!(e, TraceEffect::Send { kind, .. } if *kind == name))
         }
+
+        // An event of one word is a start, a result, a sync, or else the name of a fact.
         (None, cause) if event == "boots" => usize::from(*cause == TraceCause::Boot),
         (None, _) if event == "returns" => among(&|e| matches!(e, TraceEffect::Return { .. })),
         (None, _) if event == "syncs" => among(&|e| *e == TraceEffect::Sync),

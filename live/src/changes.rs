@@ -87,7 +87,9 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
         without.contains(&id)
     };
     scenario.faults.retain(|line| !is_left_out(line));
-    let own = scenario.clients.count;
+
+    // Each act becomes a fault, a disturbed message or a request.
+    let own_client = scenario.clients.count;
     let mut asks = Vec::new();
     for Act { id, at, until, deed } in acts {
         let id = last.saturating_add(*id);
@@ -99,7 +101,9 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
             let Single { from, to, nth } = *message;
             Disturbance { from, to, at, nth, what }
         };
+
         match deed {
+            // These acts are faults of nodes and links.
             Deed::Crash { nodes } => fault(crash(nodes, DiskLoss::default())),
             Deed::Wipe { nodes } => fault(crash(nodes, DiskLoss::Wiped)),
             Deed::Restart { nodes } => fault(Fault::Restart { nodes: targets(nodes) }),
@@ -113,21 +117,31 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
                 of: Links::Between(groups(sides)).into(),
                 by: SpanRange::exactly(*by),
             }),
-            Deed::Lose(one) => scenario.messages.push(message(one, Trouble::Lost)),
-            Deed::Delay { message: one, by } => {
-                scenario.messages.push(message(one, Trouble::Late(*by)));
+
+            // These disturb a single message.
+            Deed::Lose(single) => scenario.messages.push(message(single, Trouble::Lost)),
+            Deed::Delay { message: single, by } => {
+                scenario.messages.push(message(single, Trouble::Late(*by)));
             }
-            Deed::Repeat { message: one, by } => {
-                scenario.messages.push(message(one, Trouble::Again(*by)));
+            Deed::Repeat { message: single, by } => {
+                scenario.messages.push(message(single, Trouble::Again(*by)));
             }
+
             Deed::Ask { request } => {
-                asks.push(ScriptedOperation { at, client: own, op: request.clone(), draws: None });
+                asks.push(ScriptedOperation {
+                    at,
+                    client: own_client,
+                    op: request.clone(),
+                    draws: None,
+                });
             }
         }
     }
+
+    // Add the user's client. If the scenario has no written operations, its other clients keep their random ones.
     if !asks.is_empty() {
         let clients = &mut scenario.clients;
-        (clients.count, clients.guests) = (own + 1, clients.guests + 1);
+        (clients.count, clients.guests) = (own_client + 1, clients.guests + 1);
         clients.others_random |= scenario.operations.is_none();
         scenario.operations.get_or_insert_default().append(&mut asks);
     }

@@ -42,10 +42,12 @@ pub struct Example {
 pub fn examples(catalogue: Catalogue) -> Vec<Example> {
     let mut all = Vec::from_iter(FIRST.map(|(name, text)| ("Start here", name, text)));
     for group in TOPICS.iter().map(|topic| topic.question) {
-        let own =
-            LIBRARY.iter().filter(|one| topic(one.name).is_some_and(|it| it.question == group));
-        all.extend(own.map(|one| (group, one.name, one.text)));
+        let own = LIBRARY
+            .iter()
+            .filter(|shipped| topic(shipped.name).is_some_and(|topic| topic.question == group));
+        all.extend(own.map(|shipped| (group, shipped.name, shipped.text)));
     }
+
     let read = |(group, name, text): (_, _, &'static str)| {
         let scenario = format::read(text.as_bytes(), name, &catalogue).ok()?;
         let protocols = scenario.members().map(|(_, subject)| subject.protocol.as_str());

@@ -30,7 +30,7 @@ pub static SHIPPED: [Shipped; 14] = shipped! {
     "forgotten-vote" "pbft-liar" "two-phase-blocks" "saga-undo" "bully" "ring"
 };
 
-/// They stand apart because the length of `SHIPPED` is part of its type.
+/// The other lessons. They stand apart because the length of `SHIPPED` is part of its type.
 static OTHERS: [Shipped; 6] = shipped! {
     "rival-proposers" "chosen-stays" "one-prepare" "expired-lock" "stale-read" "false-suspicion"
 };

@@ -90,6 +90,8 @@ pub fn answer(
 ) -> Result<Vec<u8>, String> {
     let asked: Asked = serde_json::from_slice(asked)
         .map_err(|why| format!("this is not a request of the live page: {why}"))?;
+
+    // The page has started with the scenario of a lesson, or with one of its own.
     let lesson = match &asked.lesson {
         Some(name) => {
             Some(lessons::named(name).ok_or_else(|| format!("there is no lesson `{name}`"))?)
@@ -100,12 +102,16 @@ pub fn answer(
         Some(lesson) => lesson.scenario(asked.next),
         None => asked.scenario.clone(),
     };
+
+    // Apply the user's changes to it.
     let mut scenario = read(catalogue, &start)?;
     scenario.seed = asked.seed.or(scenario.seed);
     let last_id = changes::apply(&mut scenario, &asked.without, &asked.acts);
     let text = written(catalogue, &scenario, &asked.bugs)?;
     // The text is read again, so that the saved file gives this run whatever it contains.
     let scenario = read(catalogue, &text)?;
+
+    // Run one seed with a full trace, until the time that the page asks for.
     let runner = runner(catalogue, &scenario, &[])?;
     let case = runner.case(scenario.own_seeds().start);
     check_size(&case)?;
@@ -114,9 +120,12 @@ pub fn answer(
     let until = asked.until.map_or(Time::NEVER, Time);
     let mut ran = runner.entry().run_while(&job, &|now| now < until && go_on());
     let trace = ran.trace.take().unwrap_or_default();
+
+    // As in `run`, a control run decides whether a fault excuses a failure. Only a whole run is judged in this way.
     let is_whole = asked.until.is_none() && go_on();
-    // As in `run`, a control run decides whether a fault excuses a failure.
     let RunOutput { outcome, .. } = if is_whole { runner.complete(&case, ran) } else { ran };
+
+    // The answer has the run, and beside it what the page needs for the next change.
     let about = About {
         scenario: "scenario.toml",
         title: &scenario.title,

@@ -14,6 +14,7 @@ pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
     if crate::storage::write_in_memory(path, text) {
         return Ok(());
     }
+
     let failed = |e: io::Error| format!("cannot write {}: {e}", path.display());
     match fs::metadata(path) {
         Ok(known) if known.is_dir() => {
@@ -26,6 +27,7 @@ pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
         }
         _ => {}
     }
+
     // A symbolic link stays, and the file that it points to is replaced.
     let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
     replace(&target, text).map_err(failed)
@@ -37,11 +39,13 @@ fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
     if let Some(folder) = folder {
         fs::create_dir_all(folder)?;
     }
-    let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
+
     // Several processes may write to one directory: each has a temporary file of its own.
+    let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
     let name = name.unwrap_or_default();
     let id = std::process::id();
     let temporary = path.with_file_name(format!(".{name}.{id}.new"));
+
     let written = fs::File::create(&temporary)
         .and_then(|mut file| file.write_all(text).and_then(|()| file.sync_all()))
         .and_then(|()| fs::rename(&temporary, path));
@@ -50,6 +54,7 @@ fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
         let _ = fs::remove_file(&temporary);
         return written;
     }
+
     // The new name must survive a power failure, too. Some systems cannot open a directory; there, this is left out.
     let folder = folder.unwrap_or(Path::new("."));
     let _ = fs::File::open(folder).and_then(|folder| folder.sync_all());

@@ -55,14 +55,15 @@ pub struct FailureStore<'a> {
     /// Whether the seed alone determines a run.
     pub by_seed: bool,
     stop: Option<&'a AtomicBool>,
-    kept: Mutex<Kept>,
+    stored: Mutex<StoredFailures>,
     /// The runs from which the typical one is chosen, by seed, with their numbers of steps and of written faults
     /// without an effect.
     candidates: Mutex<BTreeMap<u64, (Candidate, u64, usize)>>,
 }
 
+/// The failures of a store, and the state of their files.
 #[derive(Default)]
-struct Kept {
+struct StoredFailures {
     /// The failure with the lowest seed, for each kind.
     failures: BTreeMap<Shape, Find>,
     /// The earlier content of each file that was written.
@@ -81,7 +82,7 @@ struct Earlier {
     strikes: Option<usize>,
 }
 
-impl Kept {
+impl StoredFailures {
     /// When there are too many kinds of failure, drops the one with the highest seed. The result therefore does not
     /// depend on the order in which they were found.
     fn drop_highest(&mut self) -> Option<Shape> {
@@ -106,7 +107,7 @@ impl<'a> FailureStore<'a> {
             corpus: None,
             by_seed: true,
             stop: None,
-            kept: Mutex::default(),
+            stored: Mutex::default(),
             candidates: Mutex::default(),
         }
     }
@@ -121,19 +122,24 @@ impl<'a> FailureStore<'a> {
         let expect = &self.runner.scenario.expect;
         if let Ok(mut candidates) = self.candidates.lock() {
             let is_written = |id| case.scenario.faults.iter().any(|line| line.id == id);
-            let idle = outcome.no_effect.iter().filter(|one| is_written(one.id.fault)).count();
+            let idle = outcome.no_effect.iter().filter(|fault| is_written(fault.id.fault)).count();
             candidates.insert(
                 outcome.seed,
                 (Candidate::of(outcome, &expect.breaks), outcome.steps, idle),
             );
+
             if self.runner.entry().adapter().services.is_some() {
                 // Only the first run and the first violation of real servers can be shown without executing them again.
-                let shown = candidates.values().map(|(it, ..)| (it.violations == 0, it.seed)).min();
-                candidates.retain(|seed, _| shown.is_some_and(|it| it.1 == *seed));
+                let shown = candidates
+                    .values()
+                    .map(|(candidate, ..)| (candidate.violations == 0, candidate.seed))
+                    .min();
+                candidates.retain(|seed, _| shown.is_some_and(|(_, shown)| shown == *seed));
             } else if candidates.len() > MOST_CANDIDATES {
                 candidates.pop_last();
             }
         }
+
         self.keep_all(case, outcome, Verdict::Broken);
     }
 
@@ -143,7 +149,9 @@ impl<'a> FailureStore<'a> {
     }
 
     fn keep_all(&self, case: &Case<'_>, outcome: &Outcome, verdict: Verdict) {
-        for finding in self.runner.failures(outcome).iter().filter(|one| one.verdict == verdict) {
+        for finding in
+            self.runner.failures(outcome).iter().filter(|finding| finding.verdict == verdict)
+        {
             let failure = Failure::of(self.runner, case, self.text, outcome, finding);
             self.keep(Find { seed: outcome.seed, failure });
         }
@@ -151,14 +159,17 @@ impl<'a> FailureStore<'a> {
 
     /// Writes the failures of a run that is about to be repeated, in case the process is killed. It starts no run.
     pub fn save_unconfirmed(&self, case: &Case<'_>, outcome: &Outcome) {
-        for finding in
-            self.runner.failures(outcome).iter().filter(|one| one.verdict == Verdict::Broken)
+        for finding in self
+            .runner
+            .failures(outcome)
+            .iter()
+            .filter(|finding| finding.verdict == Verdict::Broken)
         {
             let mut failure = Failure::of(self.runner, case, self.text, outcome, finding);
             let path = self.folder.join(failure.file_stem() + ".json");
-            let Ok(mut kept) = self.kept.lock() else { return };
-            if !storage::exists(&path) && kept.failures.len() < MOST_SHAPES {
-                kept.earlier.insert(path, None);
+            let Ok(mut stored) = self.stored.lock() else { return };
+            if !storage::exists(&path) && stored.failures.len() < MOST_SHAPES {
+                stored.earlier.insert(path, None);
                 // `keep` writes it again, and reports an error.
                 let _ = write_alone(&mut failure, self.folder, self.program);
             }
@@ -172,7 +183,8 @@ impl<'a> FailureStore<'a> {
 
     /// After a signal, no program starts again.
     pub fn may_run(&self) -> bool {
-        self.runner.external().is_none() || !self.stop.is_some_and(|it| it.load(Ordering::Relaxed))
+        self.runner.external().is_none()
+            || !self.stop.is_some_and(|stop| stop.load(Ordering::Relaxed))
     }
 
     /// Keeps a failure, unless there is one of the same kind with a lower seed.
@@ -180,39 +192,42 @@ impl<'a> FailureStore<'a> {
         let verdict = &find.failure.verdict;
         let shape = (verdict.property.clone(), verdict.fingerprint.clone());
         find.failure.replay = replay_command(self.program, &self.path(&shape));
-        let Ok(mut kept) = self.kept.lock() else { return };
-        if kept.failures.get(&shape).is_some_and(|known| known.seed <= find.seed) {
+        let Ok(mut stored) = self.stored.lock() else { return };
+        if stored.failures.get(&shape).is_some_and(|known| known.seed <= find.seed) {
             return;
         }
-        kept.failures.insert(shape.clone(), find);
-        let dropped = kept.drop_highest();
+        stored.failures.insert(shape.clone(), find);
+        let dropped = stored.drop_highest();
         if let Some(dropped) = dropped.as_ref().filter(|dropped| **dropped != shape) {
-            self.take_back(&kept, dropped);
+            self.take_back(&stored, dropped);
         }
         if dropped.as_ref() != Some(&shape) {
-            self.write(&mut kept, &shape);
+            self.write(&mut stored, &shape);
         }
     }
 
     /// Writes the failure of a kind, unless the file of an earlier campaign is better.
-    fn write(&self, kept: &mut Kept, shape: &Shape) {
-        let Some(Find { failure, .. }) = kept.failures.get(shape) else { return };
+    fn write(&self, stored: &mut StoredFailures, shape: &Shape) {
+        let Some(Find { failure, .. }) = stored.failures.get(shape) else { return };
         let strikes = failure.plan.strikes.len();
         let text = serde_json::to_string_pretty(failure).unwrap_or_default() + "\n";
+
         for path in self.paths(shape) {
-            let earlier = kept.earlier.entry(path.clone()).or_insert_with(|| self.earlier(&path));
+            // An earlier file is better if it still replays, and has no more faults than this failure.
+            let earlier = stored.earlier.entry(path.clone()).or_insert_with(|| self.earlier(&path));
             let better = earlier.as_ref().filter(|e| e.strikes.is_some_and(|few| few <= strikes));
             let is_left = better.is_some();
             let text = better.map_or(text.as_bytes(), |earlier| &earlier.text);
             if path == self.path(shape) {
                 match is_left {
-                    true => kept.left.insert(shape.clone()),
-                    false => kept.left.remove(shape),
+                    true => stored.left.insert(shape.clone()),
+                    false => stored.left.remove(shape),
                 };
             }
+
             if let Err(problem) = write_whole(&path, text) {
-                kept.unwritten.insert(shape.clone());
-                kept.problem.get_or_insert(problem);
+                stored.unwritten.insert(shape.clone());
+                stored.problem.get_or_insert(problem);
             }
         }
     }
@@ -222,6 +237,8 @@ impl<'a> FailureStore<'a> {
         let (mut file, _) = storage::open(path).ok().filter(|file| file.1 <= LARGEST as u64)?;
         let mut text = Vec::new();
         file.read_to_end(&mut text).ok()?;
+
+        // Its number of faults counts only if it is from the same setting, and still fails in the same way.
         let failure = Failure::read(&text).ok().filter(|failure| {
             failure.scenario == self.text
                 && self.may_run()
@@ -240,10 +257,10 @@ impl<'a> FailureStore<'a> {
     }
 
     /// Restores the earlier files of a kind.
-    fn take_back(&self, kept: &Kept, shape: &Shape) {
+    fn take_back(&self, stored: &StoredFailures, shape: &Shape) {
         for path in self.paths(shape) {
             // An error does no harm: the file is not needed.
-            let _ = match kept.earlier.get(&path) {
+            let _ = match stored.earlier.get(&path) {
                 Some(Some(earlier)) => write_whole(&path, &earlier.text),
                 _ => storage::remove(&path).map_err(|e| e.to_string()),
             };
@@ -252,12 +269,12 @@ impl<'a> FailureStore<'a> {
 
     /// The failures, by kind.
     pub fn all(&self) -> BTreeMap<Shape, Find> {
-        self.kept.lock().map(|kept| kept.failures.clone()).unwrap_or_default()
+        self.stored.lock().map(|stored| stored.failures.clone()).unwrap_or_default()
     }
 
     /// The first error when a file could not be written.
     pub fn problem(&self) -> Option<String> {
-        self.kept.lock().ok().and_then(|kept| kept.problem.clone())
+        self.stored.lock().ok().and_then(|stored| stored.problem.clone())
     }
 
     /// The seed of a typical run among those in which the written faults acted. None if there were no runs.
@@ -267,7 +284,7 @@ impl<'a> FailureStore<'a> {
 
     /// The first seed among those in which the written faults acted.
     pub fn first_seed(&self) -> Option<u64> {
-        self.with_faults().first().map(|one| one.seed)
+        self.with_faults().first().map(|candidate| candidate.seed)
     }
 
     fn with_faults(&self) -> Vec<Candidate> {
@@ -282,59 +299,67 @@ impl<'a> FailureStore<'a> {
     }
 
     /// The story of a failure, for files and for other formats.
-    pub fn story_of(&self, breach: &SeedViolation, find: &Find) -> String {
+    pub fn story_of(&self, violation: &SeedViolation, find: &Find) -> String {
         let trace = if self.may_run() {
             story::trace(self.runner, &find.failure)
         } else {
             Trace::default()
         };
-        story::for_file(self.runner, breach, &trace)
+        story::for_file(self.runner, violation, &trace)
     }
 
     /// Writes the story of a failure beside its file. The file of an earlier campaign has a story already.
-    pub fn write_story(&self, breach: &SeedViolation, trace: &Trace) {
-        let shape = shape_of(breach);
-        if !self.kept.lock().is_ok_and(|kept| kept.left.contains(&shape)) {
-            let story = story::for_file(self.runner, breach, trace);
+    pub fn write_story(&self, violation: &SeedViolation, trace: &Trace) {
+        let shape = shape_of(violation);
+        if !self.stored.lock().is_ok_and(|stored| stored.left.contains(&shape)) {
+            let story = story::for_file(self.runner, violation, trace);
             let _ = write_whole(&self.path(&shape).with_extension("txt"), story.as_bytes());
-            self.write_log(breach, trace);
+            self.write_log(violation, trace);
         }
     }
 
     /// Writes the merged logs of real servers beside the file of a failure.
-    pub fn write_log(&self, breach: &SeedViolation, trace: &Trace) {
+    pub fn write_log(&self, violation: &SeedViolation, trace: &Trace) {
         if trace.is_of_servers {
             let lines = reports::steps::log(
                 trace,
                 reports::steps::Logged { received: false, written: true, sent: false },
             );
             let text = String::from_iter(lines.map(|line| line + "\n"));
-            let _ =
-                write_whole(&self.path(&shape_of(breach)).with_extension("log"), text.as_bytes());
+            let _ = write_whole(
+                &self.path(&shape_of(violation)).with_extension("log"),
+                text.as_bytes(),
+            );
         }
     }
 
     /// Runs a seed again whose failure follows another error than the first one of its kind, and writes its
     /// files. Returns its failure file.
-    pub fn keep_cause(&self, breach: &SeedViolation, cause: &str) -> Option<PathBuf> {
+    pub fn keep_cause(&self, violation: &SeedViolation, cause: &str) -> Option<PathBuf> {
         if !self.by_seed || !self.may_run() {
             return None;
         }
-        let case = self.runner.case(breach.seed);
+
+        let case = self.runner.case(violation.seed);
         let ran = self.runner.run_case(&case, Extras { trace: true, ..Extras::default() });
-        let finding =
-            ran.outcome.finding(&breach.property).filter(|one| one.verdict == Verdict::Broken)?;
+        let finding = ran
+            .outcome
+            .finding(&violation.property)
+            .filter(|finding| finding.verdict == Verdict::Broken)?;
         let mut failure = Failure::of(self.runner, &case, self.text, &ran.outcome, finding);
+
+        // The cause becomes part of the fingerprint, so this failure gets files of its own.
         let mut own = SeedViolation {
-            fingerprint: format!("{}-{cause}", breach.fingerprint),
-            ..breach.clone()
+            fingerprint: format!("{}-{cause}", violation.fingerprint),
+            ..violation.clone()
         };
         own.replay = replay_command(self.program, &self.path(&shape_of(&own)));
         failure.replay.clone_from(&own.replay);
+
         let text = serde_json::to_string_pretty(&failure).ok()? + "\n";
         for path in self.paths(&shape_of(&own)) {
             if let Err(problem) = write_whole(&path, text.as_bytes()) {
-                self.kept.lock().ok()?.problem.get_or_insert(problem);
+                self.stored.lock().ok()?.problem.get_or_insert(problem);
                 return None;
             }
         }
@@ -343,11 +368,11 @@ impl<'a> FailureStore<'a> {
     }
 
     /// The file that contains this failure. None if another one of its kind was kept, or the file was not written.
-    pub fn file_of(&self, breach: &SeedViolation) -> Option<PathBuf> {
-        let shape = shape_of(breach);
-        let kept = self.kept.lock().ok()?;
-        let is_kept = kept.failures.get(&shape).is_some_and(|find| find.seed == breach.seed);
-        (is_kept && !kept.unwritten.contains(&shape)).then(|| self.path(&shape))
+    pub fn file_of(&self, violation: &SeedViolation) -> Option<PathBuf> {
+        let shape = shape_of(violation);
+        let stored = self.stored.lock().ok()?;
+        let is_stored = stored.failures.get(&shape).is_some_and(|find| find.seed == violation.seed);
+        (is_stored && !stored.unwritten.contains(&shape)).then(|| self.path(&shape))
     }
 
     /// The file for a kind of failure.
@@ -367,8 +392,8 @@ impl<'a> FailureStore<'a> {
 }
 
 /// The kind of a failure.
-pub fn shape_of(breach: &SeedViolation) -> Shape {
-    (breach.property.clone(), breach.fingerprint.clone())
+pub fn shape_of(violation: &SeedViolation) -> Shape {
+    (violation.property.clone(), violation.fingerprint.clone())
 }
 
 /// Whether the scenario itself plants bugs, and none of these. Such a regression only documents its own bugs.

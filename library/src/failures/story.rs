@@ -83,7 +83,7 @@ pub fn at_step(
         runner.run_once(case, Extras { trace: true, show: true, ..Extras::default() }, Some(step));
     let outcome = ran.outcome;
     let trace = ran.trace.unwrap_or_default();
-    let Some(place) = trace.steps.iter().position(|one| one.number == step) else {
+    let Some(place) = trace.steps.iter().position(|traced| traced.number == step) else {
         return Err(format!("this run has the steps 1 to {}; write one of them", outcome.steps));
     };
     let text = reports::steps::states_before(&trace, place, case.nodes, layout);
@@ -91,9 +91,9 @@ pub fn at_step(
 }
 
 /// A story for a file. It starts with the planted bugs, because a file has no headline.
-pub fn for_file(runner: &Runner<'_>, breach: &SeedViolation, trace: &Trace) -> String {
-    let about = about_property(runner, &breach.property);
-    let story = reports::story::story(breach, about, trace, reports::Colour::Never);
+pub fn for_file(runner: &Runner<'_>, violation: &SeedViolation, trace: &Trace) -> String {
+    let about = about_property(runner, &violation.property);
+    let story = reports::story::story(violation, about, trace, reports::Colour::Never);
     match runner.planted.as_slice() {
         [] => story,
         [bug] => format!("The bug {bug} was planted in this run.\n\n{story}"),

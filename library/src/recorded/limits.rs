@@ -33,19 +33,24 @@ impl Limits {
     pub fn start(self) -> impl Fn() -> Option<String> {
         let begun = Instant::now();
         let measured = Cell::new(Duration::ZERO);
+
         // A table that grows needs its old and its new memory at once, which is three times its size.
         let space = address_space().and_then(|limit| {
             let used = memory_stats::memory_stats()?.virtual_mem as u64;
             Some((limit, used + limit.saturating_sub(used) / 3))
         });
+
         move || {
             let now = begun.elapsed();
             if now >= self.time {
                 return Some(format!("the time limit of {:?} was reached (--max-time)", self.time));
             }
+
+            // Measure the memory only at intervals.
             if now < measured.get() + INTERVAL {
                 return None;
             }
+
             let used = memory_stats::memory_stats()?;
             if used.physical_mem as u64 > self.memory {
                 return Some(format!(
@@ -59,6 +64,7 @@ impl Limits {
                     limit / 1_000_000
                 ));
             }
+
             measured.set(now);
             None
         }

@@ -165,23 +165,29 @@ where
         }
     }
 
+    /// Runs the search. Returns the report of a violation, or none if all holds. Any other verdict is an error.
     fn search(&self) -> Result<Option<String>, String> {
         let places = Places::new();
         let Explore { base, keys, time } = self;
         if let Ok(path) = std::env::var("SPLITBRAIN_REPLAY") {
             return Ok(base.replay(&places, Path::new(&path)).err());
         }
+
         let (text, scenario) = base.written()?;
         let subject = &scenario.subjects[0];
         let runner =
             Runner::new(base.catalogue, &subject.protocol, &scenario, subject, &base.bugs)?;
+
+        // The search stops at the limit of time or of states.
         let begun = Instant::now();
         let mut stops = |stage: &Stage| {
-            let is_late =
-                (Span::from(begun.elapsed()) > *time).then(|| format!("`max_time` is {time}"));
-            is_late
-                .or((stage.states > MOST_STATES)
-                    .then(|| "a test has at most 50 million states".into()))
+            if Span::from(begun.elapsed()) > *time {
+                Some(format!("`max_time` is {time}"))
+            } else if stage.states > MOST_STATES {
+                Some("a test has at most 50 million states".into())
+            } else {
+                None
+            }
         };
         let (result, failure) = scenarios::explore::explore(
             &runner,
@@ -189,6 +195,7 @@ where
             &text,
             &mut stops,
         );
+
         let report = |story: &str| reports::explored::text(&result, story, Colour::Never);
         let Some(mut failure) = failure else {
             if result.verdict != Verdict::Holds {
@@ -197,10 +204,12 @@ where
             println!("{}", report(""));
             return Ok(None);
         };
-        let mut breach = breach_of(&failure, 0);
+
+        // The story has a replay command only if the failure file could be written.
+        let mut violation = breach_of(&failure, 0);
         if let Ok(path) = write_alone(&mut failure, &places.failures, "splitbrain") {
-            breach.replay = places.replay_command(&path);
+            violation.replay = places.replay_command(&path);
         }
-        Ok(Some(report(&story::for_file(&runner, &breach, &story::trace(&runner, &failure)))))
+        Ok(Some(report(&story::for_file(&runner, &violation, &story::trace(&runner, &failure)))))
     }
 }

@@ -79,9 +79,11 @@ where
     // An adapter has the name of the code that it runs.
     let inner = name.split_once('<').filter(|_| is_foreign::<P>());
     let name = kebab(inner.map_or(name, |(_, inner)| inner));
+
     // A catalogue lives as long as the program, and a test creates only one or two.
     let name: &'static str = Box::leak(name.into_boxed_str());
     let entry: &'static dyn Entry = Box::leak(Box::new(Named::<P>::new(name)));
+
     Fuzz {
         catalogue: only(entry),
         scenario: first_scenario(entry),
@@ -281,6 +283,7 @@ where
         self.hunt().err()
     }
 
+    /// Runs the regressions, and then the seeds. The error is the story of the first failure.
     fn hunt(&self) -> Result<(), String> {
         let name = self.scenario.subjects[0].protocol.clone();
         let (text, scenario) = self.written().unwrap_or_else(|problems| panic!("\n{problems}"));
@@ -290,18 +293,25 @@ where
                 "nothing checks the promise `{promise}`; give it a deadline, or list it in `PROPERTIES` of an invariant"
             );
         }
+
         let mut places = Places::new();
         if let Some(folder) = &self.regressions {
             (places.regressions, places.keeps) = (folder.clone(), true);
         }
+
+        // `SPLITBRAIN_REPLAY` replaces the whole search by one run.
         if let Ok(path) = std::env::var("SPLITBRAIN_REPLAY") {
             return self.replay(&places, Path::new(&path));
         }
+
+        // A test that expects a failure neither runs nor writes regressions.
         if self.is_meant {
             places.keeps = false;
         } else {
-            self.play_kept(&places)?;
+            self.play_regressions(&places)?;
         }
+
+        // Run the seeds. `SPLITBRAIN_SEEDS` replaces those of the test.
         let seeds = std::env::var("SPLITBRAIN_SEEDS").ok().map(|text| text.parse::<Seeds>());
         let seeds = seeds.transpose()?.map_or(self.seeds.clone(), |seeds| seeds.0);
         let runner =
@@ -312,24 +322,26 @@ where
         let store = FailureStore::new(runner, &text, &places.failures);
         let watch = Watching { store: &store, felt: Mutex::default() };
         let results = campaign::run(&targets, self.search, &watch, &mut |_, _| ());
-        let Some(find) = first_run(&store).into_iter().next() else {
-            let collected = &results[0].collected;
-            let mut summary = collected.sum_up(runner, targets[0].portion.seeds.start);
-            if self.is_strict {
-                assert!(summary.seeds.run > 0, "no seed ran; give the search at least one seed");
-                let possible = strict::possible_faults(runner, 0..u64::MAX);
-                summary.never = collected.hunted(&possible).never;
-                strict::require(&mut summary, runner);
-            }
+        if let Some(find) = first_run(&store).into_iter().next() {
+            return Err(self.story(&places, runner, &store, &find));
+        }
 
-            // `find` must not take this for the failure that its caller expects.
-            if let Some(why) = objection(&places.test, &summary) {
-                panic!("{why}");
-            }
-            watch.require_effect(&summary, &self.faults);
-            return Ok(());
-        };
-        Err(self.story(&places, runner, &store, &find))
+        // No run has failed, but the runs may have tested too little.
+        let collected = &results[0].collected;
+        let mut summary = collected.sum_up(runner, targets[0].portion.seeds.start);
+        if self.is_strict {
+            assert!(summary.seeds.run > 0, "no seed ran; give the search at least one seed");
+            let possible = strict::possible_faults(runner, 0..u64::MAX);
+            summary.never = collected.hunted(&possible).never;
+            strict::require(&mut summary, runner);
+        }
+
+        // This panics, because `find` must not take it for the failure that its caller expects.
+        if let Some(why) = objection(&places.test, &summary) {
+            panic!("{why}");
+        }
+        watch.require_effect(&summary, &self.faults);
+        Ok(())
     }
 
     /// The text of the scenario. Failure files contain it, so the search uses the scenario as it is read from it.
@@ -342,6 +354,8 @@ where
             scenario.duration =
                 default_duration(&scenario, &ClusterInfo::of(&scenario, entry, options, nodes));
         }
+
+        // The faults of the test are already text, so they are put before the rest.
         let mut text = format::write(&scenario, &self.catalogue, &[])?;
         if !self.faults.is_empty() {
             if !scenario.faults.is_empty() {
@@ -353,8 +367,9 @@ where
         }
         let scenario = format::read(text.as_bytes(), "the settings of `fuzz`", &self.catalogue)
             .map_err(|e| e.to_string())?;
+
+        // Refuse a fault that would heal early, and so be gentler than the test says.
         for (line, text) in scenario.faults.iter().zip(&self.faults) {
-            // It would heal early, and so be gentler than the test says.
             if matches!(line.lasts, LineLasts::For(lasts) if line.at.to + lasts.to > scenario.duration)
             {
                 let end = scenario.duration;
@@ -363,6 +378,8 @@ where
                 ));
             }
         }
+
+        // Refuse a fault that no promise covers.
         let promises = entry.promises(options);
         for kind in scenario.faults[..self.faults.len()].iter().map(|line| line.what.kind()) {
             if !promises.is_empty() && promises.iter().all(|promise| !promise.under.contains(&kind))
@@ -386,23 +403,21 @@ where
         let runner =
             Runner::new(self.catalogue, &first.name, &scenario, &scenario.subjects[0], &self.bugs)
                 .ok()?;
+
+        // Run it, and find the same property among its failures.
         let case = runner.case(scenario.own_seeds().start);
         let outcome = runner.run_case(&case, Extras::default()).outcome;
         let finding = runner
             .failures(&outcome)
             .into_iter()
-            .find(|one| one.property == first.verdict.property)?;
+            .find(|finding| finding.property == first.verdict.property)?;
+
         let mut failure = Failure::of(&runner, &case, text, &outcome, &finding);
         let file =
             write_alone(&mut failure, &places.failures.join("reduced"), "splitbrain").ok()?;
-        Some((
-            story::for_file(
-                &runner,
-                &breach_of(&failure, case.seed),
-                &story::trace(&runner, &failure),
-            ),
-            file,
-        ))
+        let violation = breach_of(&failure, case.seed);
+        let story = story::for_file(&runner, &violation, &story::trace(&runner, &failure));
+        Some((story, file))
     }
 
     /// The story of a failure, the small scenario that it is reduced to, and how to replay it.
@@ -418,30 +433,10 @@ where
         if self.is_meant {
             return story;
         }
-        let case = failure.case(runner);
-        let task = Task {
-            catalogue: self.catalogue,
-            course: runner,
-            case: &case,
-            property: &failure.verdict.property,
-            budget: 2_000,
-        };
-        let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ());
-        let written = shrunk.and_then(|shrunk| {
-            let mut scenario = shrunk.scenario;
-            scenario.title = format!("{} fails", failure.verdict.property);
-            let search = nearby::Search::new(
-                self.catalogue,
-                runner,
-                &scenario,
-                task.property,
-                shrunk.outcome.steps,
-            );
-            scenario.keys.regression = search.measure(super::known::number("SPLITBRAIN_NEARBY")?);
-            format::write(&scenario, &self.catalogue, std::slice::from_ref(&failure.verdict.why))
-        });
+
+        // If shrinking works, the story and the replay command are those of the reduced run.
         let mut path = places.failures.join(format!("{}.json", failure.file_stem()));
-        if let Ok(text) = written {
+        if let Ok(text) = self.shrunk_scenario(runner, failure) {
             if let Some((reduced, file)) = self.reduced_run(places, failure, &text) {
                 let Broke { property, why, .. } = &failure.verdict;
                 story = format!(
@@ -451,14 +446,38 @@ where
                 );
                 path = file;
             }
+
+            // Show the small scenario, and store it as a regression.
             story.push_str(&format!("\nThe smallest scenario that fails in this way:\n\n{text}\n"));
-            let kept = places.regressions.join(format!("{}.toml", failure.file_stem()));
-            if places.keeps && write_whole(&kept, text.as_bytes()).is_ok() {
-                story.push_str(&format!("Commit this regression test: {}\n", kept.display()));
+            let regression = places.regressions.join(format!("{}.toml", failure.file_stem()));
+            if places.keeps && write_whole(&regression, text.as_bytes()).is_ok() {
+                story.push_str(&format!("Commit this regression test: {}\n", regression.display()));
             }
         }
+
         story.push_str(&format!("\nReplay it:  {}\n", places.replay_command(&path)));
         story
+    }
+
+    /// Shrinks a failure, and returns the text of the small scenario. The text also records how the runs with similar
+    /// timing behave.
+    fn shrunk_scenario(&self, runner: &Runner<'_>, failure: &Failure) -> Result<String, String> {
+        let case = failure.case(runner);
+        let task = Task {
+            catalogue: self.catalogue,
+            course: runner,
+            case: &case,
+            property: &failure.verdict.property,
+            budget: 2_000,
+        };
+        let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ())?;
+
+        let mut scenario = shrunk.scenario;
+        scenario.title = format!("{} fails", failure.verdict.property);
+        let steps = shrunk.outcome.steps;
+        let search = nearby::Search::new(self.catalogue, runner, &scenario, task.property, steps);
+        scenario.keys.regression = search.measure(super::known::number("SPLITBRAIN_NEARBY")?);
+        format::write(&scenario, &self.catalogue, std::slice::from_ref(&failure.verdict.why))
     }
 }
 

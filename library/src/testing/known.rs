@@ -34,11 +34,12 @@ where
     P::Config: Send + Sync,
 {
     /// Runs the regression scenarios. One that plants another bug than this test documents that bug, and is left out.
-    pub(super) fn play_kept(&self, places: &Places) -> Result<(), String> {
+    pub(super) fn play_regressions(&self, places: &Places) -> Result<(), String> {
         let entries = std::fs::read_dir(&places.regressions).into_iter().flatten().flatten();
         let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
         files.retain(|path| path.extension().is_some_and(|ending| ending == "toml"));
         files.sort();
+
         for path in files {
             let text =
                 std::fs::read_to_string(&path).map_err(|e| format!("{}: {e}", path.display()))?;
@@ -59,24 +60,26 @@ where
     fn play_one(&self, runner: &Runner<'_>, text: &str, places: &Places) -> Result<(), String> {
         let store = FailureStore::new(runner, text, &places.failures);
         let seeds = runner.scenario.own_seeds();
-        let summary =
-            runner.run_all(seeds.clone(), &AtomicBool::new(false), &|case, it| store.see(case, it));
+        let summary = runner.run_all(seeds.clone(), &AtomicBool::new(false), &|case, outcome| {
+            store.see(case, outcome)
+        });
         let steps = store.steps_of(seeds.start).unwrap_or_default();
-        let what = format!("the regression {}", runner.name);
+
+        let subject = format!("the regression {}", runner.name);
         match (stories(&store), runner.regression()) {
-            (Some(story), _) => Err(format!("{what} fails again\n\n{story}")),
+            (Some(story), _) => Err(format!("{subject} fails again\n\n{story}")),
             _ if summary.verdict() >= Verdict::Unknown => {
-                Err(format!("{what}: {}", objection(&places.test, &summary).unwrap_or_default()))
+                Err(format!("{subject}: {}", objection(&places.test, &summary).unwrap_or_default()))
             }
-            (None, Some(property)) => self.try_nearby(&what, runner, property, steps, places),
+            (None, Some(property)) => self.try_nearby(&subject, runner, property, steps, places),
             (None, None) => Ok(()),
         }
     }
 
-    /// After the run of a known failure has passed in this many steps.
+    /// Tries runs with similar timing, after the run of a known failure has passed in this many steps.
     fn try_nearby(
         &self,
-        what: &str,
+        subject: &str,
         runner: &Runner<'_>,
         property: &str,
         steps: u64,
@@ -87,21 +90,23 @@ where
         let counts = found.counts(&runner.scenario.keys.regression);
         let Some(mut failure) = found.failure else {
             if found.runs > 0 {
-                note(&format!("{what} passes, and {counts}"));
+                note(&format!("{subject} passes, and {counts}"));
             }
             return Ok(());
         };
+
         let path = write_alone(&mut failure, &places.failures.join("nearby"), "splitbrain")?;
         let story = self.replay(places, &path).err().unwrap_or_default();
         let replay = places.replay_command(&path);
         Err(format!(
-            "{what} fails again: its own run passes, but {counts}\n\n{story}\n\
+            "{subject} fails again: its own run passes, but {counts}\n\n{story}\n\
              Replay it:  {replay}\n"
         ))
     }
 
     /// Replays one failure file.
     pub(super) fn replay(&self, places: &Places, path: &Path) -> Result<(), String> {
+        // The file has its own scenario and planted bugs.
         let failed = |why: String| format!("SPLITBRAIN_REPLAY={}: {why}", path.display());
         let bytes = std::fs::read(path).map_err(|e| failed(e.to_string()))?;
         let failure = Failure::read(&bytes).map_err(failed)?;
@@ -111,6 +116,8 @@ where
         let bugs = &failure.overrides.bugs;
         let runner = Runner::new(self.catalogue, name, &scenario, &scenario.subjects[0], bugs)?;
         let case = failure.case(&runner);
+
+        // With `SPLITBRAIN_STEP`, show the nodes before that step instead of a story.
         if let Some(step) = number("SPLITBRAIN_STEP")? {
             let (outcome, nodes) =
                 story::at_step(&runner, &case, step, reports::Colour::Never.into())
@@ -120,10 +127,13 @@ where
                 "{nodes}\nThis {verb} the recorded run. With SPLITBRAIN_STEP, a test always fails."
             ));
         }
+
+        // A recorded order of events may no longer fit the code.
         let outcome = runner.run_case(&case, Extras::default()).outcome;
         if let Some(misfit) = outcome.finding(DETERMINISTIC).filter(|_| failure.order.is_some()) {
             return Err(failed(format!("{}; run the test without this variable", misfit.why)));
         }
+
         let store = FailureStore::new(&runner, &failure.scenario, &places.failures);
         store.see(&case, &outcome);
         let Some(story) = stories(&store) else {

@@ -19,6 +19,7 @@ impl FromStr for Seeds {
                 format!("`{digits}` is not a number; write 100, 5..10, 5..=9 or 5..+5")
             })
         };
+
         let range = match text.split_once("..") {
             None => 0..number(text)?,
             Some((from, to)) => {
@@ -31,6 +32,7 @@ impl FromStr for Seeds {
                 from..to
             }
         };
+
         if range.is_empty() {
             return Err(format!("`{text}` contains no seed; the end of A..B is not included"));
         }

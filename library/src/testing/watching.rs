@@ -44,7 +44,7 @@ impl Watching<'_> {
     pub fn require_effect(self, summary: &Summary, faults: &[String]) {
         let felt = self.felt.into_inner().unwrap_or_default();
         for (number, fault) in (1..).zip(faults).filter(|(number, _)| !felt.contains(number)) {
-            if let Some(idle) = summary.no_effect.iter().find(|one| one.fault == Some(number)) {
+            if let Some(idle) = summary.no_effect.iter().find(|idle| idle.fault == Some(number)) {
                 panic!("the fault `{fault}` had no effect in any run: {}", idle.why);
             }
         }
