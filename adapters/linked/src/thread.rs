@@ -81,32 +81,41 @@ pub fn isolated(
     on_new_thread((job, trace), watchdog, go_on, simulate)
 }
 
+/// Runs a job on a new thread, while this thread asks `go_on` and watches for a step that hangs.
 fn on_new_thread(
     (job, trace): (&Job<'_>, Option<Trace>),
     mut watchdog: Watchdog,
     go_on: &dyn Fn(Time) -> bool,
     simulate: Simulate<'_>,
 ) -> RunOutput {
+    // The run publishes its virtual time, and learns whether it must stop.
     let now = &AtomicU64::new(0);
     let is_stopped = &AtomicBool::new(!go_on(Time::ZERO));
     let (running, ended) = mpsc::channel();
+
     let run = move || {
         let _ = running.send(STEP.with(Arc::clone));
         IS_TRACING.set(trace.as_ref().is_some_and(|trace| !trace.is_outline()));
+
+        // With the shims, the seed of the job decides the keys of the hash maps of this thread.
         if has_shims() {
             shims::print_with(print);
             let answers =
                 shims::Virtual { seed: Rng::named(job.seed, 1).bits(), ..Default::default() };
             std::hint::black_box(shims::inside(answers, std::hash::RandomState::new));
         }
+
         simulate(job, trace, &|at: Time| {
             now.store(at.0, Relaxed);
             !is_stopped.load(Relaxed)
         })
     };
+
     std::thread::scope(|scope| {
         let thread = std::thread::Builder::new().stack_size(STACK).spawn_scoped(scope, run);
         let thread = thread.expect("a thread for the run");
+
+        // The run sends its current step once. The channel closes when the run ends.
         let step = ended.recv().unwrap_or_default();
         while let Err(RecvTimeoutError::Timeout) = ended.recv_timeout(POLL) {
             is_stopped.fetch_or(!go_on(Time(now.load(Relaxed))), Relaxed);
@@ -134,6 +143,7 @@ impl Watchdog {
                 .and_then(|text| text.parse().ok())
                 .unwrap_or(20)
         });
+
         let is_same = std::mem::replace(&mut self.step, step) == step && step != 0;
         self.waited = if is_same { self.waited + POLL } else { Duration::ZERO };
         if *SECONDS > 0 && self.waited.as_secs() >= *SECONDS {

@@ -69,7 +69,7 @@ impl<L: Library> Process for SansIo<L> {
 
     const KINDS: &'static [&'static str] = L::KINDS;
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
-        .election_messages(|sent| sent.get().is_some_and(|it| L::elects(&it)));
+        .election_messages(|sent| sent.get().is_some_and(|message| L::elects(&message)));
     const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
 
     fn boot(config: &L::Config, disk: &[Self::Record], ctx: &mut Context<Self>) -> Self {

@@ -99,7 +99,8 @@ unsafe extern "C" fn getrandom(out: *mut u8, length: usize, flags: c_uint) -> is
     length as isize
 }
 
-/// Version 0.2 of the crate `getrandom` makes the system call itself.
+/// Answers the system calls `futex` and `getrandom`, which some code makes itself, such as version 0.2 of the crate
+/// `getrandom`.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn syscall(
     number: c_long,
@@ -116,6 +117,8 @@ unsafe extern "C" fn syscall(
     {
         return result;
     }
+
+    // All other calls go to glibc, and so does `getrandom` outside of a simulation.
     let Some(answers) = CURRENT.get().filter(|_| number == libc::SYS_getrandom) else {
         return real!(
             c"syscall" as unsafe extern "C" fn(c_long, ...) -> c_long,
@@ -128,6 +131,7 @@ unsafe extern "C" fn syscall(
             f
         );
     };
+
     // SAFETY: The first two arguments of this system call are a buffer and its length.
     unsafe { draw(answers, a as *mut u8, b as usize) };
     b

@@ -74,7 +74,7 @@ pub enum Scope {
     DualStack,
     /// Another loopback address, or that of a group.
     Only(IpAddr),
-    /// It gets a part of what arrives at a shared port.
+    /// One of the sockets that share a port. It gets a part of what arrives there.
     #[doc(hidden)]
     Member(u64),
 }
@@ -117,15 +117,15 @@ impl Binding {
             && (self.scope.contains(other.scope) || other.scope.contains(self.scope))
     }
 
-    /// The same if it is not in use. For the port 0, a free one from the range that systems keep for this.
+    /// This binding, unless it is in use. For the port 0, a free one from the range that systems keep for this.
     pub fn or_free(self, rng: &mut Rng, is_used: &dyn Fn(Binding) -> bool) -> io::Result<Binding> {
         const FIRST: u16 = 49_152;
         let found = if self.port == 0 {
             let start = FIRST + rng.below(u64::from(u16::MAX - FIRST)) as u16;
             let ports = (start..=u16::MAX).chain(FIRST..start);
-            ports.map(|port| Binding { port, ..self }).find(|it| !is_used(*it))
+            ports.map(|port| Binding { port, ..self }).find(|binding| !is_used(*binding))
         } else {
-            Some(self).filter(|it| !is_used(*it))
+            Some(self).filter(|binding| !is_used(*binding))
         };
         found.ok_or(ErrorKind::AddrInUse.into())
     }
@@ -151,14 +151,16 @@ pub(crate) fn receiver<'a, T>(
     rank: impl Fn(&T) -> u8,
 ) -> Option<&'a mut T> {
     let scopes =
-        [reached, Scope::Any, Scope::DualStack].into_iter().filter(|it| it.contains(reached));
+        [reached, Scope::Any, Scope::DualStack].into_iter().filter(|scope| scope.contains(reached));
     let binding = scopes.map(|scope| Binding { port, scope }).find_map(|wanted| {
         if sockets.contains_key(&wanted) {
             return Some(wanted);
         }
+
+        // Of several sockets that share the port, the port of the sender selects one.
         let mut rng = Rng::named(from.into(), 0);
-        let all = members.iter().filter(|it| it.0 == wanted);
-        all.map(|it| it.1).max_by_key(|own| (rank(&sockets[own]), rng.bits()))
+        let all = members.iter().filter(|member| member.0 == wanted);
+        all.map(|member| member.1).max_by_key(|own| (rank(&sockets[own]), rng.bits()))
     })?;
     sockets.get_mut(&binding)
 }

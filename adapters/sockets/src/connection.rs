@@ -108,29 +108,27 @@ struct Incoming {
 }
 
 impl Connection {
-    /// Sends the first segment of this end.
+    /// Creates one end of a connection, and sends its first segment.
     pub(crate) fn new(ends: Ends, is_buffered: bool, wire: &mut Wire<'_>) -> Connection {
+        // A server has already received the first segment of its client.
         let incoming = Incoming {
             received: u32::from(ends.is_server),
             heard: wire.now,
             ..Incoming::default()
         };
-        let outgoing = Outgoing::default();
-        let is_open = !ends.is_server;
-        let queued = Time::NEVER;
-        let timeouts = Timeouts { patience: PATIENCE, keepalive: None };
         let mut connection = Connection {
             ends,
-            outgoing,
+            outgoing: Outgoing::default(),
             incoming,
             buffer: is_buffered.then(Box::default),
             has_closed_first: false,
             error: None,
             has_reported: Cell::new(false),
-            timeouts,
-            is_open,
-            queued,
+            timeouts: Timeouts { patience: PATIENCE, keepalive: None },
+            is_open: !ends.is_server,
+            queued: Time::NEVER,
         };
+
         let first = if ends.is_server {
             Body::Accept
         } else {
@@ -173,7 +171,7 @@ impl Connection {
         self.timeouts
             .keepalive
             .filter(|_| is_probing && !self.has_unsent())
-            .map_or(self.timeouts.patience, |it| it.patience)
+            .map_or(self.timeouts.patience, |keepalive| keepalive.patience)
     }
 
     pub fn error(&self) -> Option<ErrorKind> {
@@ -239,13 +237,17 @@ impl Connection {
         self.error.is_none() && [0, segment.from].contains(&self.ends.peer_id)
     }
 
+    /// Processes a segment from the other end.
     pub(crate) fn receive(&mut self, segment: &Segment, wire: &mut Wire<'_>) {
+        // A reset before any other segment of the peer refuses the connection.
         if segment.body == Body::Reset {
             let is_refused = self.ends.peer_id == 0;
             let why =
                 if is_refused { ErrorKind::ConnectionRefused } else { ErrorKind::ConnectionReset };
             return self.fail(why, wire);
         }
+
+        // The first segment of the peer completes a connect, and an acknowledgement may make room for a write.
         if self.ends.peer_id == 0 || !self.is_writable() {
             self.outgoing.writers.wake(wire);
         }
@@ -254,6 +256,8 @@ impl Connection {
         if segment.body == Body::Ack {
             return self.flush(false, wire);
         }
+
+        // Deliver the segments in order. An early one waits for those before it, and a duplicate is dropped.
         if segment.number > self.incoming.received {
             self.incoming.early.insert(segment.number, segment.body.clone());
         } else if segment.number == self.incoming.received {
@@ -262,12 +266,16 @@ impl Connection {
                 self.deliver(&next, wire);
             }
         }
+
+        // Acknowledge the segment, at once or after a delay.
         let incoming = &mut self.incoming;
         let is_urgent = segment.body == Body::Accept
             || incoming.received - incoming.acknowledged >= ACK_EVERY
-            || self.buffer.as_ref().is_some_and(|it| it.must_acknowledge());
+            || self.buffer.as_ref().is_some_and(|buffer| buffer.must_acknowledge());
         let due = if is_urgent { wire.now } else { wire.now + ACK_DELAY };
         incoming.ack_at = Some(incoming.ack_at.map_or(due, |earlier| earlier.min(due)));
+
+        // Data that no application will read resets the connection.
         if self.outgoing.is_closed && !self.is_open && !self.incoming.bytes.is_empty() {
             self.reset(wire);
         }
@@ -306,13 +314,16 @@ impl Connection {
         self.incoming.readers.wake(wire);
     }
 
+    /// Sends what is due: repetitions, a keepalive probe and a delayed acknowledgement.
     pub(crate) fn send_due(&mut self, wire: &mut Wire<'_>) {
+        // Repeat all unacknowledged segments. The wait doubles up to three times, until the patience ends.
         if self.outgoing.resend_at.is_some_and(|due| due <= wire.now) {
             self.outgoing.waited += RESEND * (1 << self.outgoing.tries.min(3));
             self.outgoing.tries += 1;
             if self.outgoing.waited >= self.patience() {
                 return self.fail(ErrorKind::TimedOut, wire);
             }
+
             let left = Span(self.patience().0 - self.outgoing.waited.0);
             self.outgoing.resend_at =
                 Some(wire.now + left.min(RESEND * (1 << self.outgoing.tries.min(3))));
@@ -321,9 +332,11 @@ impl Connection {
                 self.transmit(number, body, wire);
             }
         }
+
         if self.probe_at().is_some_and(|due| due <= wire.now) {
             self.send(PROBE, wire);
         }
+
         if self.incoming.ack_at.is_some_and(|due| due <= wire.now) {
             if let Some(buffer) = &mut self.buffer {
                 // Otherwise the acknowledgement has waited in vain.

@@ -46,7 +46,9 @@ impl Ports {
             let new = Usage { binding, ..wanted };
             self.on(binding.port).any(|old| old.excludes(&new, wanted.binding.port != 0))
         };
-        let best = wanted.binding.or_free(rng, &|it| self.recent.contains(&it.port) || is_used(it));
+        let best = wanted
+            .binding
+            .or_free(rng, &|binding| self.recent.contains(&binding.port) || is_used(binding));
         Ok(best.or_else(|_| wanted.binding.or_free(rng, &is_used))?.port)
     }
 
@@ -69,7 +71,7 @@ impl Ports {
     }
 
     pub fn has_listener(&self, binding: Binding) -> bool {
-        self.on(binding.port).any(|it| it.listens && it.binding == binding)
+        self.on(binding.port).any(|usage| usage.listens && usage.binding == binding)
     }
 
     fn on(&self, port: u16) -> impl Iterator<Item = &Usage> {

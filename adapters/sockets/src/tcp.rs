@@ -35,7 +35,7 @@ pub struct Tcp {
 #[derive(Clone, Default)]
 pub struct Listener {
     pub backlog: VecDeque<Ends>,
-    /// It ignores new connections while its backlog is longer than this. Their clients try again.
+    /// The listener ignores new connections while its backlog is longer than this. Their clients try again.
     limit: Option<usize>,
     pub waiters: Waiters,
 }
@@ -77,12 +77,12 @@ impl Tcp {
         Ok(())
     }
 
-    /// The same if the caller has checked the other sockets of the port. The most specific listener gets a connection.
+    /// Listens on a port whose other sockets the caller has checked. The most specific listener gets a connection.
     pub fn listen_beside_others(&mut self, binding: Binding) {
         self.listeners.entry(binding).or_default();
     }
 
-    /// The same with `SO_REUSEPORT`. Returns the binding of the queue of the socket with this id.
+    /// Listens with `SO_REUSEPORT`. Returns the binding of the queue of the socket with this id.
     #[doc(hidden)]
     pub fn share_port(&mut self, binding: Binding, id: u64) -> Binding {
         let own = Binding { scope: Scope::Member(id), ..binding };
@@ -101,13 +101,14 @@ impl Tcp {
 
     /// Whether a connection already has these addresses.
     pub fn has_connection(&self, port: u16, peer: Endpoint, route: Option<Route>) -> bool {
-        let mut alive =
-            self.connections.values().filter(|it| it.error().is_none()).map(|it| it.ends);
-        alive.any(|it| (it.port, (it.peer, it.peer_port), it.route) == (port, peer, route))
+        let alive = self.connections.values().filter(|connection| connection.error().is_none());
+        alive
+            .map(|connection| connection.ends)
+            .any(|ends| (ends.port, (ends.peer, ends.peer_port), ends.route) == (port, peer, route))
     }
 
     pub fn stop_listening(&mut self, binding: Binding, wire: &mut Wire<'_>) {
-        self.members.retain(|it| it.1 != binding);
+        self.members.retain(|member| member.1 != binding);
         for ends in self.listeners.remove(&binding).unwrap_or_default().backlog {
             let _ = self.with(ends.id, wire, |connection, wire| {
                 connection.is_open = false;
@@ -174,13 +175,15 @@ impl Tcp {
             }
             _ => self.pass_on(is_local, segment, wire),
         };
+
         // A reset in either direction ends TIME_WAIT.
         if !self.waiting.is_empty()
             && matches!(segment.body, Body::Data(_) | Body::Reset)
             && !self.connections.contains_key(&segment.to)
         {
-            self.waiting.retain(|it| it.id != segment.to);
+            self.waiting.retain(|closed| closed.id != segment.to);
         }
+
         if !is_known && let Some(reset) = segment.reset() {
             wire.output.send(from, reset);
         }
@@ -194,15 +197,19 @@ impl Tcp {
         &Segment { from: peer_id, port, .. }: &Segment,
         wire: &mut Wire<'_>,
     ) -> bool {
+        // A repeated request to connect gets no second connection.
         if self.accepted.contains_key(&(peer, peer_id)) {
             return true;
         }
+
         let reached = Scope::reached(route, is_local);
         let Some(listener) =
             receiver((&mut self.listeners, &self.members), [peer_port, port], reached, |_| 0)
         else {
             return false;
         };
+
+        // A full backlog ignores the request, so the client repeats it.
         if listener.limit.is_none_or(|limit| listener.backlog.len() <= limit) {
             let ends = self
                 .add(Ends { id: 0, port, peer, peer_id, peer_port, is_server: true, route }, wire);
@@ -217,6 +224,7 @@ impl Tcp {
         if !connection.expects(segment) {
             return false;
         }
+
         let was_established = connection.is_established();
         connection.receive(segment, wire);
         if connection.ends.is_server && !was_established && connection.is_established() {
@@ -231,6 +239,7 @@ impl Tcp {
                 }
             }
         }
+
         self.with(segment.to, wire, |_, _| ()).is_ok()
     }
 

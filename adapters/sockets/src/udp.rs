@@ -38,8 +38,8 @@ pub struct Socket {
 
 impl Socket {
     fn has_room_for(&self, new: &Datagram) -> bool {
-        let all = self.waiting.iter().map(|(_, it)| it).chain([new]);
-        let sizes = all.map(|it| it.bytes.0.len() + OVERHEAD);
+        let all = self.waiting.iter().map(|(_, datagram)| datagram).chain([new]);
+        let sizes = all.map(|datagram| datagram.bytes.0.len() + OVERHEAD);
         self.waiting.len() < WAITING
             && self.buffer.is_none_or(|buffer| sizes.sum::<usize>() <= buffer)
     }
@@ -58,12 +58,12 @@ impl Udp {
         Ok(binding.port)
     }
 
-    /// The same if the caller has checked the other sockets of the port.
+    /// Binds a port whose other sockets the caller has checked.
     pub fn bind_beside_others(&mut self, binding: Binding) {
         self.0.entry(binding).or_default();
     }
 
-    /// The same with `SO_REUSEPORT`. Returns the binding of the queue of the socket with this id.
+    /// Binds a port with `SO_REUSEPORT`. Returns the binding of the queue of the socket with this id.
     #[doc(hidden)]
     pub fn share_port(&mut self, binding: Binding, id: u64) -> Binding {
         let own = Binding { scope: Scope::Member(id), ..binding };
@@ -82,7 +82,7 @@ impl Udp {
 
     pub fn close(&mut self, binding: Binding) {
         self.0.remove(&binding);
-        self.1.retain(|it| it.1 != binding);
+        self.1.retain(|member| member.1 != binding);
     }
 
     /// Whether a socket on this port takes datagrams from this sender.
@@ -92,15 +92,15 @@ impl Udp {
 
     fn receiver(&mut self, from: SocketAddr, port: u16, reached: Scope) -> Option<&mut Socket> {
         // A connected socket comes first for its peer, and last for all others.
-        let rank = |it: &Socket| it.peer.map_or(1, |peer| 2 * u8::from(peer == from));
+        let rank = |socket: &Socket| socket.peer.map_or(1, |peer| 2 * u8::from(peer == from));
         receiver((&mut self.0, &self.1), [from.port(), port], reached, rank)
-            .filter(|it| it.peer.is_none_or(|peer| peer == from))
+            .filter(|socket| socket.peer.is_none_or(|peer| peer == from))
     }
 
     /// One socket joins for the whole machine; see `IP_MULTICAST_ALL` in ip(7).
     fn has_joined(&self, route: Route) -> bool {
         let interface = Scope::reached(None, route.from.is_loopback());
-        self.0.values().any(|it| it.groups.contains(&(route.to, interface)))
+        self.0.values().any(|socket| socket.groups.contains(&(route.to, interface)))
     }
 
     pub fn receive(
@@ -114,6 +114,8 @@ impl Udp {
         if route.is_some_and(|route| route.to.is_multicast() && !self.has_joined(route)) {
             return;
         }
+
+        // A full socket drops the datagram. Without a socket, the sender may get a refusal.
         match self.receiver(
             datagram.sender(from),
             datagram.to_port,
@@ -124,7 +126,9 @@ impl Udp {
                 socket.wake(wire);
             }
             Some(_) => {}
-            None => datagram.refusal().into_iter().for_each(|it| wire.output.send(from, it)),
+            None => {
+                datagram.refusal().into_iter().for_each(|refusal| wire.output.send(from, refusal))
+            }
         }
     }
 

@@ -93,20 +93,25 @@ impl Blocking {
     /// Gives a turn to each thread that may be able to continue. Returns whether any did.
     pub fn run(&mut self, clocks: Virtual) -> bool {
         let draw = |below| kernel::with(|kernel| kernel.rng.below(below)).unwrap_or_default();
+        // A new thread starts after a random delay.
         for thread in lock(&self.starting).threads.drain(..) {
             let due = Some(clocks.monotonic + Duration::from_nanos(draw(START)));
             self.threads.push(Thread { due, ..thread });
         }
+
         let mut has_continued = false;
         self.threads.retain_mut(|thread| {
             if !thread.waits_for_others && thread.due > Some(clocks.monotonic) {
                 return true;
             }
+
+            // Let the thread run, and block until it waits again or has ended.
             *lock(&thread.turn.clocks) = Some(Virtual { seed: draw(u64::MAX), ..clocks });
             thread.turn.starts.notify_one();
             let Report { wait, failure, printed } = thread.reports.recv().unwrap_or_default();
             String::from_utf8_lossy(&printed).lines().for_each(|line| log::line(|| line.into()));
             failure.into_iter().for_each(kernel::fail);
+
             has_continued |= wait.is_none_or(|wait| !wait.is_repeated);
             let Some(wait) = wait else { return false };
             (thread.due, thread.waits_for_others) = (wait.until, wait.is_for_others);
@@ -165,8 +170,8 @@ pub(crate) fn is_helper() -> bool {
 }
 
 /// [`kernel::fail`] for such a thread.
-pub(crate) fn fail(what: String) {
-    with_helper(|helper| _ = helper.report.failure.get_or_insert(what));
+pub(crate) fn fail(why: String) {
+    with_helper(|helper| _ = helper.report.failure.get_or_insert(why));
 }
 
 fn end_turn(wait: Option<Wait>) {

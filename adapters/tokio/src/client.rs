@@ -57,6 +57,7 @@ impl<A: App> Client<A> {
                 None => self.receive().await,
             };
             let Some(request) = Request::admit::<A>(request) else { continue };
+
             let call = Call { node, id: request.id, op: request.op.clone() };
             tokio::select! {
                 biased;

@@ -54,27 +54,28 @@ impl Finishes {
 
     pub fn applies(&self) -> bool {
         self.is_required
-            || self.has_only_assertions && self.nodes.values().any(|it| !it.runs_forever)
+            || self.has_only_assertions && self.nodes.values().any(|node| !node.runs_forever)
     }
 
     /// The names of these nodes. None if there is no such node.
     fn names(&self, is_meant: fn(&Progress) -> bool) -> Option<String> {
-        let nodes = self.nodes.iter().filter(|(_, it)| is_meant(it));
+        let nodes = self.nodes.iter().filter(|(_, progress)| is_meant(progress));
         nodes.map(|(node, _)| node.to_string()).reduce(|names, name| format!("{names}, {name}"))
     }
 
     fn late(&self) -> Option<String> {
-        self.names(|it| it.must_finish && !it.has_returned)
+        self.names(|node| node.must_finish && !node.has_returned)
     }
 
     /// The nodes with tasks that may serve, or may hang.
     fn unclear(&self) -> Option<String> {
-        self.names(|it| it.has_tasks && !it.runs_forever)
+        self.names(|node| node.has_tasks && !node.runs_forever)
     }
 
     /// An entry without the name of the property only keeps the run going.
     pub fn unfinished(&self, nodes: usize) -> Option<(&'static str, String)> {
-        let hangs = !self.has_traffic && self.nodes.values().all(|it| it.is_idle || !it.has_tasks);
+        let hangs =
+            !self.has_traffic && self.nodes.values().all(|node| node.is_idle || !node.has_tasks);
         Some(match (self.late(), self.unclear()) {
             (None, None) => return None,
             // They may wait for a node that stays down.
@@ -101,7 +102,7 @@ impl Finishes {
             Some(format!("tasks of {nodes} did not finish, and may not have reached their assertions; {ADVICE}"))
         })
         .or_else(|| {
-            let nodes = self.names(|it| it.had_real_threads && !it.runs_forever)?;
+            let nodes = self.names(|node| node.had_real_threads && !node.runs_forever)?;
             Some(format!("`spawn_blocking` of {nodes} may not have finished; it needs the shims, and Linux with glibc"))
         })
     }

@@ -156,14 +156,17 @@ pub(crate) fn is_lent() -> bool {
 }
 
 /// Ends the run after this step. The text continues a sentence that starts with the name of the node.
-pub(crate) fn fail(what: String) {
-    FAILURE.set(FAILURE.take().or(Some(what)));
+pub(crate) fn fail(why: String) {
+    FAILURE.set(FAILURE.take().or(Some(why)));
 }
 
 /// Calls the kernel of the machine whose code is running.
 pub(crate) fn with<R>(code: impl FnOnce(&mut Kernel) -> R) -> io::Result<R> {
-    let result =
-        if is_lent() { KERNEL.with_borrow_mut(|it| it.as_deref_mut().map(code)) } else { None };
+    let result = if is_lent() {
+        KERNEL.with_borrow_mut(|kernel| kernel.as_deref_mut().map(code))
+    } else {
+        None
+    };
     result.ok_or_else(outside)
 }
 
@@ -179,7 +182,7 @@ fn outside() -> io::Error {
     io::Error::other("simulated sockets and files work only inside a node or client")
 }
 
-/// The same for an operation that can wait. Like tokio's own I/O, it lets other tasks run from time to time.
+/// Calls the kernel for an operation that can wait. Like tokio's own I/O, it lets other tasks run from time to time.
 pub(crate) fn poll<R>(
     context: &mut Context<'_>,
     code: impl FnOnce(&mut Kernel, &Waker) -> Poll<io::Result<R>>,
@@ -190,7 +193,7 @@ pub(crate) fn poll<R>(
     Poll::Ready(result)
 }
 
-/// The same for an operation that fails if it would have to wait.
+/// Calls the kernel for an operation that fails if it would have to wait.
 pub(crate) fn attempt<R>(
     code: impl FnOnce(&mut Kernel, &Waker) -> Poll<io::Result<R>>,
 ) -> io::Result<R> {

@@ -61,6 +61,7 @@ impl Machine {
         let now = self.kernel().now;
         let (before, _) = std::mem::replace(&mut self.clocks, (now, wall));
         let passed = if self.runtime.is_some() { now.since(before) } else { Span::ZERO };
+
         let seed = self.seeds.bits();
         let mut sleep = None;
         self.kernel().woken.reverse();
@@ -73,6 +74,7 @@ impl Machine {
                 event();
             });
         });
+
         let sleep = sleep.and_then(|sleep| u64::try_from(sleep.as_nanos()).ok());
         self.due = sleep.map_or(Time::NEVER, |sleep| Time(now.0.saturating_add(sleep)));
         failure
@@ -103,21 +105,22 @@ impl Machine {
         };
         let (((), escape), failure) =
             kernel::lend(&mut self.kernel, || linked::inside(id, clocks, code));
+
         if linked::is_tracing() {
             self.kernel().output.extend(linked::printed().into_iter().map(Output::Log));
         }
+
         // After an escape, a panic or an error is only its result.
-        escape
-            .map(|escape| advice(escape).to_owned())
-            .or(failure)
-            .map(|what| format!("{id} {what}"))
+        escape.map(|escape| advice(escape).to_owned()).or(failure).map(|why| format!("{id} {why}"))
     }
 }
 
 /// A crash. Destructors run, but the files are gone, and nothing that they send leaves the machine.
 impl Drop for Machine {
     fn drop(&mut self) {
-        self.enter(|runtime, clocks| runtime.take().into_iter().for_each(|it| it.stop(clocks)));
+        self.enter(|runtime, clocks| {
+            runtime.take().into_iter().for_each(|runtime| runtime.stop(clocks))
+        });
         let id = self.kernel().id;
         run::with(|run| {
             run.finishes.nodes.remove(&id);

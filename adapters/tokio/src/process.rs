@@ -46,6 +46,7 @@ impl<A: App> Tokio<A> {
         self.0.get().machine.kernel().id
     }
 
+    /// Starts a machine, and runs `main` as its first task.
     fn start<F: Future<Output = Result> + 'static>(
         ctx: &mut Context<Self>,
         main: impl FnOnce(UnboundedReceiver<Asked<A::Service>>) -> F,
@@ -54,10 +55,13 @@ impl<A: App> Tokio<A> {
         let mut machine = Machine::new(ctx.id(), ctx.nodes(), ctx.rng());
         ctx.files().follow(A::DISK);
         machine.kernel().host_names = A::host_names;
+
         let id = ctx.id();
         let is_watched = run::with(|run| run.finishes.has_only_assertions);
         let process =
             Tokio(Shared::new(Running { machine, requests, alarm: Time::NEVER, is_watched }));
+
+        // An error of `main` fails the run. Its return is recorded for the property `finishes`.
         let spawn = || {
             let main = Box::pin(main(received));
             tokio::task::spawn_local(async move {
@@ -65,10 +69,11 @@ impl<A: App> Tokio<A> {
                     kernel::fail(format!("ended with an error: {}", log::with_causes(&*error)));
                 }
                 run::with(|run| {
-                    _ = run.finishes.nodes.entry(id).and_modify(|it| it.has_returned = true)
+                    _ = run.finishes.nodes.entry(id).and_modify(|node| node.has_returned = true)
                 });
             });
         };
+
         process.step(ctx, |_| (), Some(Box::new(spawn)));
         process
     }
@@ -84,11 +89,14 @@ impl<A: App> Tokio<A> {
         self.step(ctx, |_| (), Some(Box::new(send)));
     }
 
+    /// One step of the process. `receive` gives its input to the kernel, and `event` runs inside the runtime.
     fn step(&self, ctx: &mut Context<Self>, receive: impl FnOnce(&mut Kernel), event: Event<'_>) {
         let Running { machine, alarm, is_watched, .. } = &mut *self.0.get();
         let now = ctx.now();
         machine.kernel().now = now;
         receive(machine.kernel());
+
+        // The machine has the files of the node for the time of the step.
         std::mem::swap(&mut machine.kernel().files, ctx.files());
         let mut failure = event.and_then(|event| machine.run(ctx.wall(), event));
         // TCP can end a connection, and tasks can wake each other through the kernel.
@@ -103,12 +111,15 @@ impl<A: App> Tokio<A> {
             machine.note_progress();
         }
         std::mem::swap(&mut machine.kernel().files, ctx.files());
+
         let due = machine.next_due();
         // A timer that is too early costs one step. Moving it would cost an effect in each step.
         if due < *alarm {
             *alarm = due;
             ctx.set_timer(Wake, due.since(now));
         }
+
+        // What the tasks have produced becomes the effects of the step.
         machine.kernel().output.drain(..).for_each(|output| Self::apply(output, ctx));
         if let Some(why) = failure {
             ctx.abort(why);
@@ -231,19 +242,23 @@ impl<A: App> Protocol for Tokio<A> {
         A::ABOUT
     }
 
+    /// Adds the properties and the hooks of the adapter to what the app declares.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let promises = A::promises(options.config);
-        // Random faults that aim at a leader would be wasted on a service without one.
-        let elects = A::Safety::properties().contains(&SINGLE_LEADER.name);
-        // A promise with fewer kinds than the app's own would take these from the random faults.
+
+        // The faults under which the deadline of `finishes` is promised. A promise with fewer kinds than the app's own
+        // would take these from the random faults.
         let mut faults = [&FaultKind::ALL[..], &[FaultKind::IoError]].concat();
         faults.retain(|kind| {
             A::FAULTS.contains(kind)
                 || (!kind.is_for_servers() || !promises.is_empty())
-                    && promises.iter().all(|one| one.under.contains(kind))
+                    && promises.iter().all(|promise| promise.under.contains(kind))
         });
+
+        // Random faults that aim at a leader would be wasted on a service without one.
+        let elects = A::Safety::properties().contains(&SINGLE_LEADER.name);
         let usual = Description::<Self>::new()
-            .only_if(promises.iter().any(|one| one.property == CATCH_UP.name), &[CATCH_UP])
+            .only_if(promises.iter().any(|promise| promise.property == CATCH_UP.name), &[CATCH_UP])
             .promises(promises)
             .roles(&if elects { common::protocol::election_roles() } else { Vec::new() })
             .nodes(A::NODES)
@@ -252,6 +267,9 @@ impl<A: App> Protocol for Tokio<A> {
             .recovery_time(|_| A::RECOVERY)
             .validate(|_| runtime::COMPLAINT.map(str::to_owned))
             .bugs_by_hand(A::bugs(), A::plant, |config, _| has_bug::<A>(config));
+
+        // The app may change the usual description. The adapter then adds its deadlines: the tasks finish, and the
+        // clients are served.
         A::describe(options.config, usual)
             .deadlines(&[FINISHES], |_, nodes, _| {
                 Vec::from_iter(run::with(|run| run.finishes.unfinished(nodes.len())))

@@ -47,8 +47,7 @@ pub fn difference<T: PartialEq + Debug + 'static>(
 /// The parts of two texts around their first difference.
 fn excerpts(texts: [String; 2]) -> [String; 2] {
     const AROUND: usize = 80;
-    let same =
-        texts[0].chars().zip(texts[1].chars()).take_while(|(one, other)| one == other).count();
+    let same = texts[0].chars().zip(texts[1].chars()).take_while(|(a, b)| a == b).count();
     let skipped = same.saturating_sub(AROUND);
     let dots = |is_cut| if is_cut { "…" } else { "" };
     texts.map(|text| {

@@ -54,6 +54,7 @@ pub(crate) fn isolated<A: crate::App>(
     static WITH_DRIVER: Mutex<BTreeSet<TypeId>> = Mutex::new(BTreeSet::new());
     let with_driver = || WITH_DRIVER.lock().unwrap_or_else(PoisonError::into_inner);
     let app = TypeId::of::<A>();
+
     loop {
         let has_driver = with_driver().contains(&app);
         // With the driver, the app gets further, so it must warm up again.
@@ -70,6 +71,8 @@ pub(crate) fn isolated<A: crate::App>(
                 }
                 output
             });
+
+        // Repeat the run if the app has got the driver in the meantime.
         if has_driver == with_driver().contains(&app) {
             return output;
         }

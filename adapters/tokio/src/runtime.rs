@@ -27,6 +27,7 @@ pub(crate) struct Runtime {
 
 impl Runtime {
     pub fn new(seed: u64) -> Runtime {
+        // Without the shims, tokio's own paused clock provides the virtual time.
         let is_paused = !linked::has_shims();
         let mut builder = Builder::new_current_thread();
         builder.enable_time().start_paused(is_paused);
@@ -37,10 +38,12 @@ impl Runtime {
         if run::with(|run| run.has_driver) {
             builder.enable_all();
         }
+
         let blocking = Blocking::default();
         if !is_paused {
             blocking.control(&mut builder);
         }
+
         let tasks = builder.build_local_event_loop(Default::default());
         let tasks = tasks.expect("the limit of open files allows a runtime");
         let holds_clock = is_paused.then(|| {
@@ -82,6 +85,8 @@ impl Runtime {
             }
             event();
         });
+
+        // Run the ready tasks, and then the blocking threads, until nothing can continue.
         for _ in 0..TURNS {
             match self.tasks.next_sleep() {
                 Some(Duration::ZERO) => self.tasks.tick(TASKS),
@@ -93,6 +98,7 @@ impl Runtime {
                 }
             };
         }
+
         kernel::fail("has a task that always yields and never waits, so time cannot pass".into());
         None
     }

@@ -48,11 +48,11 @@ struct Limits {
 
 impl Limits {
     fn allows_memory(&mut self, desired: usize, declared: Option<usize>) -> Option<bool> {
-        self.allows(desired, declared.map_or(1 << 32, |it| it as u64), MOST_MEMORY)
+        self.allows(desired, declared.map_or(1 << 32, |most| most as u64), MOST_MEMORY)
     }
 
     fn allows_table(&mut self, desired: usize, declared: Option<usize>) -> Option<bool> {
-        let declared = declared.map_or(u32::MAX.into(), |it| it as u64);
+        let declared = declared.map_or(u32::MAX.into(), |most| most as u64);
         self.allows(desired, declared, MOST_TABLE_ENTRIES as u64)
     }
 

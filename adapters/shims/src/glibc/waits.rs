@@ -43,12 +43,15 @@ pub(super) unsafe fn futex(
     expected: u32,
     time: *const timespec,
 ) -> Option<c_long> {
+    // The timeout of `FUTEX_WAIT` is relative, and that of `FUTEX_WAIT_BITSET` is absolute.
     let from = match (now()?, op & !libc::FUTEX_PRIVATE_FLAG) {
         (now, libc::FUTEX_WAIT) => now,
         (_, libc::FUTEX_WAIT_BITSET) => Duration::ZERO,
         _ => return None,
     };
-    // Other runs can hold a global lock, such as that of standard output. This must not change the run.
+
+    // Other runs can hold a global lock, such as that of standard output. This must not change the run, so a wait for a
+    // lock first takes up to 100 ms of real time.
     if expected == CONTENDED && time.is_null() {
         let op = libc::FUTEX_WAIT | libc::FUTEX_PRIVATE_FLAG;
         let brief = timespec { tv_sec: 0, tv_nsec: 100_000_000 };
@@ -64,8 +67,10 @@ pub(super) unsafe fn futex(
             return Some(0);
         }
     }
+
     // SAFETY: The word of a futex is aligned, is accessed only atomically, and outlives the wait. The time can be null.
     let (word, time) = unsafe { (AtomicU32::from_ptr(word), time.as_ref()) };
+
     // Locks and channels change the word before they wake a thread.
     let has_changed = || word.load(Ordering::Relaxed) != expected;
     if wait(time.map(|time| from.saturating_add(duration(time))), Some(&has_changed)) {

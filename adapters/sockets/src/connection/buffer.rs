@@ -90,26 +90,26 @@ impl Buffer {
 impl Connection {
     /// Whether `poll` reports room. Linux waits until a third of the buffer is free.
     pub fn is_writable(&self) -> bool {
-        self.buffer.as_ref().map_or(self.room() > 0, |it| it.is_writable())
+        self.buffer.as_ref().map_or(self.room() > 0, |buffer| buffer.is_writable())
     }
 
     /// The bytes that were written and not acknowledged.
     pub fn queued(&self) -> usize {
-        self.buffer.as_ref().map_or(0, |it| it.queued())
+        self.buffer.as_ref().map_or(0, |buffer| buffer.queued())
     }
 
     /// The bytes that were written, and that the other application may not have read.
     pub fn unread(&self) -> usize {
-        self.outgoing.unread + self.buffer.as_ref().map_or(0, |it| it.unsent.len())
+        self.outgoing.unread + self.buffer.as_ref().map_or(0, |buffer| buffer.unsent.len())
     }
 
     pub(super) fn has_unsent(&self) -> bool {
-        self.error.is_none() && self.buffer.as_ref().is_some_and(|it| !it.unsent.is_empty())
+        self.error.is_none() && self.buffer.as_ref().is_some_and(|buffer| !buffer.unsent.is_empty())
     }
 
     pub fn tune(&mut self, tuning: Tuning, wire: &mut Wire<'_>) {
         let was_writable = self.is_writable();
-        self.buffer.iter_mut().for_each(|it| it.tuning = tuning);
+        self.buffer.iter_mut().for_each(|buffer| buffer.tuning = tuning);
         self.flush(false, wire);
         if !was_writable && self.is_writable() {
             self.outgoing.writers.wake(wire);
@@ -118,13 +118,13 @@ impl Connection {
 
     /// Adds bytes to the buffer, which must have room for them.
     pub fn push(&mut self, bytes: &[u8], wire: &mut Wire<'_>) {
-        self.buffer.iter_mut().for_each(|it| it.unsent.extend(bytes));
+        self.buffer.iter_mut().for_each(|buffer| buffer.unsent.extend(bytes));
         self.flush(false, wire);
     }
 
     /// `TCP_QUICKACK`
     pub fn acknowledge_quickly(&mut self, wire: &mut Wire<'_>) {
-        self.buffer.iter_mut().for_each(|it| it.is_interactive = false);
+        self.buffer.iter_mut().for_each(|buffer| buffer.is_interactive = false);
         if self.incoming.ack_at.is_some() {
             self.transmit(0, Body::Ack, wire);
         }
@@ -137,12 +137,17 @@ impl Connection {
         {
             let Tuning { has_small_segments, has_nagle, .. } = buffer.tuning;
             let outgoing = &mut self.outgoing;
+
+            // Choose the size of the next segment.
             let largest = match has_small_segments {
                 true if buffer.in_flight < UNMERGED => MSS,
                 true => LARGEST / MSS * MSS,
                 false => LARGEST,
             };
             let count = buffer.unsent.len().min(largest);
+
+            // Nagle's algorithm holds back a small segment while an earlier small one is unacknowledged. Any segment
+            // also waits if too many are unacknowledged, or if the window is full.
             let is_small = has_nagle && count < MSS && !outgoing.is_closed;
             let acknowledged = outgoing.sent - outgoing.unacknowledged.len() as u32;
             let must_wait = is_small && acknowledged < buffer.up_to_small
@@ -151,6 +156,8 @@ impl Connection {
             if must_wait && !everything {
                 return;
             }
+
+            // Move the bytes from the buffer into a segment.
             if is_small {
                 buffer.up_to_small = outgoing.sent + 1;
             }
@@ -160,6 +167,7 @@ impl Connection {
             let bytes = Bytes(buffer.unsent.make_contiguous()[..count].into());
             buffer.unsent.drain(..count);
             self.send(Body::Data(bytes), wire);
+
             if self.outgoing.is_closed && !self.has_unsent() {
                 self.send(Body::Close, wire);
             }

@@ -35,7 +35,7 @@ impl Tcp {
 
     /// Whether a connection in TIME_WAIT keeps a new socket from its port.
     pub fn is_in_time_wait(&self, new: &Usage, now: Time) -> bool {
-        self.waiting.iter().any(|it| now < it.until && it.usage.excludes(new, true))
+        self.waiting.iter().any(|closed| now < closed.until && closed.usage.excludes(new, true))
     }
 
     /// Ends all that is still open after a kill. Nothing runs until the restart, so all buffers are sent at once.

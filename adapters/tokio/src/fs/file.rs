@@ -172,6 +172,7 @@ impl AsyncRead for File {
             if !self.handle.reads {
                 return Poll::Ready(Err(not_open(ErrorKind::Other, "reading")));
             }
+
             let position =
                 usize::try_from(self.handle.position.load(Relaxed)).unwrap_or(usize::MAX);
             let rest = kernel.files.read(self.handle.id)?.get(position..).unwrap_or_default();
@@ -228,6 +229,7 @@ impl AsyncSeek for File {
         if self.is_busy.swap(true, Relaxed) {
             return Err(io::Error::other("a write or seek is running; wait with `poll_complete`"));
         }
+
         let Handle { id, position, .. } = &*self.handle;
         let (base, offset) = match to {
             SeekFrom::Start(position) => (position, 0),
@@ -236,7 +238,9 @@ impl AsyncSeek for File {
                 (kernel::with(|kernel| Metadata::of(&kernel.files, *id))?.len(), offset)
             }
         };
-        let target = base.checked_add_signed(offset).filter(|it| i64::try_from(*it).is_ok());
+
+        let target =
+            base.checked_add_signed(offset).filter(|target| i64::try_from(*target).is_ok());
         self.has_bad_seek = target.map(|target| position.store(target, Relaxed)).is_none();
         Ok(())
     }

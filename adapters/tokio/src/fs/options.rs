@@ -100,6 +100,7 @@ impl OpenOptions {
     }
 
     pub(super) fn find(&self, files: &mut FileSystem, path: &str) -> files::Result<FileId> {
+        // Refuse options that contradict each other before looking at the disk.
         let creates = self.create || self.create_new;
         let is_valid = match self.writes() {
             true => !(self.append && self.truncate) || self.create_new,
@@ -111,6 +112,7 @@ impl OpenOptions {
         if self.flags.has_unknown {
             return Err(ErrorKind::Unsupported);
         }
+
         let found = if creates { resolve_new(files, path) } else { resolve(files, path) }?;
         match found.entry {
             _ if creates && found.has_slash => Err(ErrorKind::IsADirectory),

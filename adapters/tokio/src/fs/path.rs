@@ -36,6 +36,6 @@ pub(super) fn find(files: &FileSystem, path: &str) -> Result<FileId> {
 
 /// Resolves a name that a call wants to create. A final slash then does not ask for an existing directory.
 pub(super) fn resolve_new(files: &FileSystem, path: &str) -> Result<path::Found<FileId>> {
-    let bare = Some(path.trim_end_matches('/')).filter(|it| !it.is_empty()).unwrap_or(path);
+    let bare = Some(path.trim_end_matches('/')).filter(|bare| !bare.is_empty()).unwrap_or(path);
     Ok(path::Found { has_slash: bare != path, ..resolve(files, bare)? })
 }

@@ -11,7 +11,8 @@ use std::task::{Poll, Waker};
 
 /// The maximum time of a usual write.
 const USUAL: Span = Span::micros(20);
-/// The same on a busy machine. It is longer than a sync, so that a rename and its sync can overtake a write.
+/// The maximum time of a write on a busy machine. It is longer than a sync, so that a rename and its sync can overtake
+/// a write.
 const STALLED: Span = Span::millis(50);
 
 /// An open file. Its clones and its running writes share it.
@@ -77,16 +78,19 @@ impl Handle {
 
 impl Kernel {
     pub fn start_write(&mut self, file: Arc<Handle>, bytes: Vec<u8>) -> Arc<Ticket> {
+        // A quarter of the writes finish at once, and a quarter stall.
         let usual = self.now + self.rng.within(Span::micros(1), USUAL);
         let due = match self.rng.below(4) {
             0 => self.now,
             1 => self.now + self.rng.within(USUAL, STALLED),
             _ => usual,
         };
+
         self.writes.started += 1;
         let number = self.writes.started;
         let awaited_due = due.min(usual);
         let ticket = Arc::new(Ticket { number, due, awaited_due, outcome: OnceLock::new() });
+
         // The file can be dropped and removed before the write is due.
         self.files.open(file.id);
         let write = Write { file, bytes, ticket: ticket.clone(), waiters: Waiters::default() };

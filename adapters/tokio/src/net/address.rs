@@ -54,13 +54,13 @@ impl<T: ToSocketAddrs + ?Sized> ToSocketAddrs for &T {
 }
 
 macro_rules! resolves {
-    ($type:ty, |$it:ident| $all:expr) => {
+    ($type:ty, |$this:ident| $all:expr) => {
         impl ToSocketAddrs for $type {
             fn resolve(&self) -> io::Result<SocketAddr> {
                 self.resolve_all()?.first().copied().ok_or_else(no_address)
             }
             fn resolve_all(&self) -> io::Result<Vec<SocketAddr>> {
-                let $it = self;
+                let $this = self;
                 $all
             }
         }
@@ -76,7 +76,7 @@ fn parse(text: &str) -> io::Result<Vec<SocketAddr>> {
     let parts = text.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
     let wrong = || format!("`{text}` is no address; write a host and a port, such as `n1:7000`");
     let (host, port) = parts.ok_or_else(|| io::Error::new(ErrorKind::InvalidInput, wrong()))?;
-    text.parse().map(|one| vec![one]).or_else(|_| look_up(host, port))
+    text.parse().map(|address| vec![address]).or_else(|_| look_up(host, port))
 }
 
 fn look_up(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
@@ -130,11 +130,14 @@ pub(super) fn seen_by(socket: SocketAddr, address: SocketAddr) -> SocketAddr {
 pub(super) fn route(local: IpAddr, to: IpAddr) -> io::Result<(Option<NodeId>, Route)> {
     let (own, nodes) = kernel::with(|kernel| (kernel.id, kernel.nodes))?;
     let bound = Some(local.to_canonical()).filter(|ip| !ip.is_unspecified() && !is_group(*ip));
+
+    // An unspecified destination means this machine.
     let (to, loopback) = match to.to_canonical() {
         to @ IpAddr::V4(_) => (to, Ipv4Addr::LOCALHOST.into()),
         to => (to, Ipv6Addr::LOCALHOST.into()),
     };
     let to = if to.is_unspecified() { bound.unwrap_or(loopback) } else { to };
+
     let unreachable = || {
         let why = format!("no simulated machine has the address {to}");
         io::Error::new(ErrorKind::HostUnreachable, why)
@@ -145,6 +148,8 @@ pub(super) fn route(local: IpAddr, to: IpAddr) -> io::Result<(Option<NodeId>, Ro
         IpAddr::V4(ip) => Some(machine_at(ip, nodes).ok_or_else(unreachable)?),
         IpAddr::V6(_) => return Err(unreachable()),
     };
+
+    // Both addresses must be of one family, and a loopback address reaches no other machine.
     let from = bound.unwrap_or(if to.is_loopback() { loopback } else { ip_of(own).into() });
     let kind = match machine {
         _ if from.is_ipv4() != to.is_ipv4() => ErrorKind::NetworkUnreachable,

@@ -40,12 +40,17 @@ impl TcpStream {
                 None => (ip_of(kernel.id).into(), ip_of(ends.peer).into()),
             };
             options.local = address::seen_by(options.local, (own, ends.port).into());
+
             let (tcp, mut wire) = kernel.tcp();
             tcp.with(ends.id, &mut wire, |connection, _| {
                 connection.timeouts.keepalive = options.keepalive.then_some(KEEPALIVE);
                 // tokio takes an accepted stream to be ready.
-                connection.waiters().into_iter().for_each(|it| it.is_ready = ends.is_server);
+                connection
+                    .waiters()
+                    .into_iter()
+                    .for_each(|waiters| waiters.is_ready = ends.is_server);
             })?;
+
             Ok(TcpStream {
                 id: ends.id,
                 peer: address::seen_by(options.local, (peer, ends.peer_port).into()),
@@ -71,7 +76,7 @@ impl TcpStream {
 
     pub(super) async fn connected(self) -> io::Result<TcpStream> {
         let poll = |kernel: &mut Kernel, waker: &Waker| {
-            self.with(kernel, |it, _| it.poll_connected(waker))?
+            self.with(kernel, |connection, _| connection.poll_connected(waker))?
         };
         poll_fn(|cx| kernel::poll(cx, poll)).await?;
         Ok(self)
@@ -84,7 +89,7 @@ impl TcpStream {
 
     /// The address of the other end. It fails after a reset, and after both ends have shut down.
     pub fn peer_addr(&self) -> io::Result<SocketAddr> {
-        match kernel::with(|kernel| self.with(kernel, |it, _| it.is_hung_up()))?? {
+        match kernel::with(|kernel| self.with(kernel, |connection, _| connection.is_hung_up()))?? {
             true => Err(ErrorKind::NotConnected.into()),
             false => Ok(self.peer),
         }
@@ -92,7 +97,9 @@ impl TcpStream {
 
     /// The error of the connection, unless a call has already reported it.
     pub fn take_error(&self) -> io::Result<Option<io::Error>> {
-        kernel::with(|kernel| self.with(kernel, |it, _| it.take_error().map(io::Error::from)))?
+        kernel::with(|kernel| {
+            self.with(kernel, |connection, _| connection.take_error().map(io::Error::from))
+        })?
     }
 
     option!(nodelay);
@@ -131,7 +138,8 @@ impl TcpStream {
     }
 
     fn try_take(&self, most: usize) -> io::Result<Vec<u8>> {
-        let available = kernel::with(|kernel| self.with(kernel, |it, _| it.available()))??;
+        let available =
+            kernel::with(|kernel| self.with(kernel, |connection, _| connection.available()))??;
         let mut bytes = vec![0; most.min(available)];
         let count = self.try_read(&mut bytes)?;
         bytes.truncate(count);
@@ -182,6 +190,7 @@ impl TcpStream {
         kernel::with(|kernel| self.with(kernel, Connection::shut_down))?
     }
 
+    /// Copies the bytes that have arrived into `buf`. After an error that was already reported, it reads 0 bytes.
     fn read(
         &self,
         kernel: &mut Kernel,
@@ -193,13 +202,18 @@ impl TcpStream {
         let split = (self.splits_reads && kernel.rng.below(8) == 0).then(|| kernel.rng.bits());
         self.with(kernel, |connection, wire| {
             let Ok(bytes) = ready!(connection.poll_peek(waker)) else {
-                return Poll::Ready(connection.take_error().map_or(Ok(0), |it| Err(it.into())));
+                return Poll::Ready(
+                    connection.take_error().map_or(Ok(0), |error| Err(error.into())),
+                );
             };
+
             let most = bytes.len().min(buf.remaining());
             let count = split
                 .and_then(|draw| draw.checked_rem(most as u64))
                 .map_or(most, |n| n as usize + 1);
             buf.put_slice(&bytes[..count]);
+
+            // A short read tells tokio that nothing more is ready.
             if reading == Reading::Poll && count == bytes.len() && buf.remaining() > 0 {
                 connection.waiters()[0].is_ready = false;
             }
@@ -239,10 +253,10 @@ enum Reading {
 
 impl Source for TcpStream {
     fn state<R>(&self, kernel: &mut Kernel, look: impl FnOnce(State<'_>) -> R) -> io::Result<R> {
-        self.with(kernel, |it, _| {
-            let is_closed = [it.has_ended(), it.is_hung_up()];
-            let has_error = it.has_new_error();
-            look(State { waiters: it.waiters(), is_closed, has_error })
+        self.with(kernel, |connection, _| {
+            let is_closed = [connection.has_ended(), connection.is_hung_up()];
+            let has_error = connection.has_new_error();
+            look(State { waiters: connection.waiters(), is_closed, has_error })
         })
     }
 }

@@ -113,15 +113,19 @@ impl UdpSocket {
         if target.port() == 0 {
             return Err(io::Error::new(ErrorKind::InvalidInput, "cannot send to the port 0"));
         }
+
         let (machine, route) = self.route(target)?;
         kernel::with(|kernel| {
             let socket = kernel.udp.socket(self.binding)?;
+
+            // A header is needed only for an unusual route, or if a connected socket wants to learn of a refusal.
             let wants_refusal =
                 machine.is_some() && socket.peer == Some((route.to, target.port()).into());
             let is_usual =
                 machine.is_some_and(|to| address::unusual(route, kernel.id, to).is_none());
             let header = (wants_refusal || !is_usual).then_some(Header { route, wants_refusal });
             let packet = udp::packet(self.binding.port, target.port(), header, buf)?;
+
             report_refusal(socket)?;
             match machine {
                 Some(to) => kernel.output.push(Output::Send(to, packet)),

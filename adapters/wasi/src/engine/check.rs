@@ -18,13 +18,17 @@ pub(super) fn load(engine: &Engine, bytes: &[u8]) -> Result<Module, String> {
         [0, b'a', b's', b'm', ..] => {}
         _ => return Err(format!("is not a WebAssembly module. {REBUILD}")),
     }
+
     let module = translate(engine, bytes).map_err(|error| {
         format!(
             "is damaged or uses an unsupported feature: {error}. Build it again, with one 32-bit memory \
              and without SIMD, threads, exceptions or a start section"
         )
     })?;
+
     module.imports().try_for_each(|import| check_import(&import))?;
+
+    // A command exports its entry point and its memory.
     match module.get_export("_start") {
         Some(ExternType::Func(ty)) if ty.params().is_empty() && ty.results().is_empty() => {}
         Some(_) => return Err(format!("exports `_start` with the wrong type. {AS_COMMAND}")),
@@ -39,10 +43,10 @@ pub(super) fn load(engine: &Engine, bytes: &[u8]) -> Result<Module, String> {
 fn translate(engine: &Engine, bytes: &[u8]) -> Result<Module, String> {
     let rewritten = add_checkpoints(bytes).map_err(|error| error.to_string());
     let module =
-        rewritten.and_then(|it| Module::new(engine, it).map_err(|error| error.to_string()));
+        rewritten.and_then(|bytes| Module::new(engine, bytes).map_err(|error| error.to_string()));
     // An error in the original module has the right position.
     module.map_err(|error| {
-        Module::validate(engine, bytes).map_or_else(|it| it.to_string(), |()| error)
+        Module::validate(engine, bytes).map_or_else(|original| original.to_string(), |()| error)
     })
 }
 
@@ -54,17 +58,19 @@ fn check_import(import: &ImportType<'_>) -> Result<(), String> {
             "imports `{name}` from `{from}`, but only the functions of `{WASI}` are available. {REBUILD}"
         ));
     };
+
     let expected = match Function::named(import.name()) {
         Some(function) => FuncType::new(
             function
                 .parameters
                 .bytes()
-                .map(|it| if it == b'i' { ValType::I32 } else { ValType::I64 }),
+                .map(|letter| if letter == b'i' { ValType::I32 } else { ValType::I64 }),
             if function.returns() { &[ValType::I32][..] } else { &[] }.iter().copied(),
         ),
         // An unknown function only needs to return an error number.
         None => FuncType::new(found.params().iter().copied(), [ValType::I32]),
     };
+
     if *found == expected {
         return Ok(());
     }

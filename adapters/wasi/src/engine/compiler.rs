@@ -121,12 +121,14 @@ async fn instantiate(store: &mut Store<State>, module: &Module) -> Result<Func> 
     Ok(instance.get_func(store, "_start").expect("`load` has checked the exports"))
 }
 
+/// Calls a function of the host for the module. A call that must wait is repeated in the next turn.
 async fn call(
     mut caller: Caller<'_, State>,
     function: &'static Function,
     values: &[Val],
     results: &mut [Val],
 ) -> Result<()> {
+    // The host takes each argument as an unsigned 64-bit number.
     let mut arguments = Arguments::default();
     for (argument, value) in arguments.iter_mut().zip(values) {
         *argument = match value {
@@ -135,6 +137,7 @@ async fn call(
             _ => 0,
         };
     }
+
     let memory = caller.data().memory.expect("`load` has checked the exports");
     loop {
         let (bytes, state) = memory.data_and_store_mut(&mut caller);
@@ -144,10 +147,12 @@ async fn call(
                 results.fill(Val::I32(errno));
                 return Ok(());
             }
+            // Only an error unwinds the module. The state keeps the real reason.
             Err(Stop::End(end)) => {
                 state.end = Some(end);
                 return Err(Error::msg("the process has ended"));
             }
+            // Each turn starts with new fuel.
             Err(Stop::Wait) => {
                 next_turn().await;
                 caller.set_fuel(caller.data().host.fuel())?;

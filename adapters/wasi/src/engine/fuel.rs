@@ -77,13 +77,16 @@ struct Distances {
 }
 
 impl Distances {
+    /// Updates the distances from the last checkpoint for one instruction.
     fn pass(&mut self, instruction: &Operator<'_>) -> Result<()> {
         match instruction {
+            // Each open block records the longest distance with which a branch reaches its end. A loop is a checkpoint.
             Operator::Block { .. } => self.at_ends.push(0),
             Operator::Loop { .. } => {
                 self.at_ends.push(0);
                 self.here = 0;
             }
+
             // An `if` with a constant condition is not a checkpoint.
             Operator::If { .. } => {
                 self.here += 1;
@@ -94,6 +97,9 @@ impl Distances {
                 self.here = self.at_ends.last().copied().unwrap_or(0);
             }
             Operator::End => self.here = self.here.max(self.at_ends.pop().unwrap_or(0)),
+
+            // A branch carries the distance to its target. The code behind an unconditional one is not reached from
+            // here.
             Operator::BrIf { relative_depth } => {
                 self.branch(*relative_depth);
                 self.here += 1;
@@ -110,6 +116,7 @@ impl Distances {
                 self.here = 0;
             }
             Operator::Return | Operator::Unreachable => self.here = 0,
+
             // The function may return just before it needs a checkpoint.
             Operator::Call { .. } | Operator::CallIndirect { .. } => self.here = FARTHEST,
             _ => self.here += 1,
@@ -146,6 +153,8 @@ pub(super) fn free_instructions() -> OperatorCost {
     macro_rules! free {
         ($($instruction:ident)*) => { $(cost.$instruction = 0;)* };
     }
+
+    // wasmi has one field for each instruction, so all of them are listed.
     free! {
         if_ br br_if br_table call call_indirect select local_get local_set local_tee global_get global_set i32_load
         i64_load f32_load f64_load i32_load8_s i32_load8_u i32_load16_s i32_load16_u i64_load8_s i64_load8_u

@@ -102,16 +102,22 @@ impl Interpreted {
         }
     }
 
+    /// Runs the module until it waits or ends.
     fn run(&mut self) -> Result<Stop, Error> {
         let mut fuel_left = self.host.most_work() / WORK_PER_FUEL;
         self.store.set_fuel(SLICE)?;
+
+        // Repeat the call of the host in which the module has waited, or else start the module.
         let mut state = match self.suspended.take() {
             Some(suspended) => ResumableCall::HostTrap(suspended),
             None => self.main.call_resumable(&mut self.store, &[], &mut [])?,
         };
+
         loop {
             state = match state {
                 ResumableCall::Finished => return Ok(Stop::End(End::Exited(0))),
+
+                // Give the next slice of fuel, unless the module has used up the work of this turn.
                 ResumableCall::OutOfFuel(suspended) => {
                     let fuel = SLICE + suspended.required_fuel();
                     if fuel > fuel_left {
@@ -121,6 +127,8 @@ impl Interpreted {
                     self.store.set_fuel(fuel)?;
                     suspended.resume(&mut self.store, &mut [])?
                 }
+
+                // The module has called the host. If the call must wait, the module stays suspended in it.
                 ResumableCall::HostTrap(suspended) => {
                     let (memory, state) = self.memory.data_and_store_mut(&mut self.store);
                     match self.host.call(state.call.0, state.call.1, memory) {

@@ -39,11 +39,14 @@ impl Host {
             return Err(Errno::NameTooLong.into());
         }
         self.work.add((path.length + base.path.len() as u64) * PATH_WORK)?;
+
         let given = str::from_utf8(memory.get(path.at, path.length)?).or(Err(Errno::NotUtf8))?;
         let is_base_removed = self.disk.files.find(&format!("{}/", base.path)) != Ok(base.id);
         if given.is_empty() || is_base_removed {
             return Err(Errno::NotFound.into());
         }
+
+        // Resolve `.` and `..` in the text alone.
         let mut text = if given.starts_with('/') { String::new() } else { base.path.clone() };
         for name in given.split('/') {
             match name {
@@ -56,6 +59,7 @@ impl Host {
                 _ => text.extend(["/", name]),
             }
         }
+
         if is_in_tmp(&text) {
             self.disk.provide_tmp();
         }
@@ -74,6 +78,8 @@ impl Host {
     pub(super) fn open(&mut self, path: Path, how: u64, rights: u64, flags: u64) -> Outcome<u64> {
         let number = self.descriptors.free_number()?;
         let wants_directory = how & ONLY_DIRECTORY != 0 || path.ends_with_slash;
+
+        // Find the file, or create it.
         let id = match self.find(&path) {
             Ok(_) if how & CREATE != 0 && how & EXCLUSIVE != 0 => return Err(Errno::Exists.into()),
             Err(Errno::NotFound) if how & CREATE != 0 && !wants_directory => {
@@ -84,6 +90,8 @@ impl Host {
             }
             found => found?,
         };
+
+        // A directory cannot be opened for writing, and a file not as a directory.
         let target = if self.disk.files.is_directory(id) {
             // Some libraries ask for all rights when they open a directory as such.
             if how & (CREATE | TRUNCATE) != 0 || (rights & MAY_WRITE != 0 && !wants_directory) {
@@ -100,6 +108,7 @@ impl Host {
             self.disk.files.open(id);
             Target::File { id, position: 0 }
         };
+
         self.descriptors.replace(number, Some(Descriptor::new(target, rights, flags)));
         Ok(number)
     }
@@ -141,12 +150,15 @@ impl Host {
         if from.text.is_empty() {
             return Err(Errno::Invalid.into());
         }
+
         self.work.add(NAME_WORK)?;
         self.disk.files.rename(&from.text, &to.text)?;
         self.disk.note_name(&to.text, replaced);
+
+        // Open directories at or below the old name move with it.
         for directory in self.descriptors.directories() {
             let rest = directory.path.strip_prefix(&from.text);
-            let Some(rest) = rest.filter(|it| it.is_empty() || it.starts_with('/')) else {
+            let Some(rest) = rest.filter(|rest| rest.is_empty() || rest.starts_with('/')) else {
                 continue;
             };
             // With a longer path, it counts as removed.
@@ -171,13 +183,18 @@ impl Host {
         if directory.path.is_empty() {
             self.disk.provide_tmp();
         }
+
         // A listing continues after the last name. By number, it would skip entries if the process removes some.
         let entries: Vec<_> = self.disk.files.list(directory.id)?.collect();
         let first = match &directory.listed {
-            Some((next, last)) if *next == cookie => entries.partition_point(|it| it.0 <= &**last),
+            Some((next, last)) if *next == cookie => {
+                entries.partition_point(|entry| entry.0 <= &**last)
+            }
             _ => cookie.min(entries.len() as u64) as usize,
         };
         self.work.add(entries.len() as u64 * ENTRY_WORK)?;
+
+        // Each entry is a header and its name. The last one may be cut off, so only a whole one counts as listed.
         let entries = entries[first..].iter().take(buffer.length.div_ceil(ENTRY_HEADER) as usize);
         let entries: Vec<_> = entries.map(|(name, id)| (name.to_string(), *id)).collect();
         let mut bytes = Vec::new();
@@ -189,6 +206,7 @@ impl Host {
                 self.descriptors.directory(number)?.listed = Some((next, name));
             }
         }
+
         self.work.add(bytes.len() as u64 * ENTRY_WORK)?;
         bytes.truncate(buffer.length as usize);
         memory.put(buffer.at, &bytes)?;

@@ -91,6 +91,7 @@ enum Readiness {
 }
 
 impl Host {
+    /// The call `poll_oneoff`: reports the subscriptions that are ready, or waits if there are none.
     pub(super) fn poll(
         &mut self,
         memory: &mut Memory<'_>,
@@ -99,12 +100,15 @@ impl Host {
         count: u64,
         count_at: u64,
     ) -> Outcome {
+        // Check both lists before the call has any effect.
         if !(1..=MOST_SUBSCRIPTIONS).contains(&count) {
             return Err(Errno::Invalid.into());
         }
         memory.get(subscriptions_at, count * SUBSCRIPTION_SIZE)?;
         memory.get(events_at, count * EVENT_SIZE)?;
         self.work.add(count * (SUBSCRIPTION_SIZE + EVENT_SIZE))?;
+
+        // A subscription that is ready or invalid gives an event.
         let mut events = Vec::new();
         let mut soonest = u64::MAX;
         for at in (0..count).map(|index| subscriptions_at + index * SUBSCRIPTION_SIZE) {
@@ -116,9 +120,12 @@ impl Host {
                 Err(errno) => events.push([user_data, kind << 16 | errno as u64, 0, 0]),
             }
         }
+
+        // Without an event, wait until the first timeout.
         if events.is_empty() {
             return self.time.wait(soonest);
         }
+
         self.time.waits_since = None;
         memory.put_u64s(events_at, events.as_flattened())?;
         Ok(memory.put_u32(count_at, events.len() as u64)?)
@@ -137,6 +144,7 @@ impl Host {
                 };
                 Ok(if left == 0 { Readiness::Ready(0) } else { Readiness::Pending(left) })
             }
+
             READABLE | WRITABLE => Ok(match &self.descriptors.get(subject)?.target {
                 Target::Stdin if kind == READABLE => match self.streams.unread() {
                     0 => Readiness::Pending(u64::MAX),
@@ -157,7 +165,8 @@ impl Host {
         // After `signal.Notify`, Go yields forever and never looks at its input again. If it slept, it would only seem
         // to be slow. Without sleep, it ends as an endless loop.
         let ignores_input =
-            self.streams.unread() > 0 && self.descriptors.get(0).is_ok_and(|it| !it.blocks());
+            self.streams.unread() > 0 && self.descriptors.get(0).is_ok_and(|stdin| !stdin.blocks());
+
         let time = &mut self.time;
         time.yields = time.yields.saturating_add(1);
         let left = time.until_timeout(YIELD_SLEEP);
@@ -165,6 +174,7 @@ impl Host {
             Some(_) => left > 0 && !time.has_new_line,
             None => time.yields >= MOST_YIELDS && !ignores_input,
         };
+
         if sleeps {
             return time.wait(left);
         }

@@ -24,10 +24,13 @@ impl Host {
         let buffers = self.buffers(memory, list, count_at)?;
         let descriptor = self.descriptors.get_mut(number)?;
         let blocks = descriptor.blocks();
+
         let mut count = 0;
         match &mut descriptor.target {
             Target::Directory(_) => return Err(Errno::IsDirectory.into()),
             _ if descriptor.rights & MAY_READ == 0 => return Err(Errno::BadDescriptor.into()),
+
+            // Fill the buffers from the file, one after the other. A read at an offset does not move the position.
             Target::File { id, position } => {
                 let file = self.disk.files.read(*id)?;
                 let mut rest = &file[offset.unwrap_or(*position).min(file.len() as u64) as usize..];
@@ -41,8 +44,11 @@ impl Host {
                     *position += count;
                 }
             }
+
+            // What remains is the standard input. Without any input, the call waits, unless the descriptor does not
+            // block.
             _ if offset.is_some() => return Err(Errno::NotSeekable.into()),
-            _ if self.streams.unread() == 0 && buffers.iter().any(|it| it.length > 0) => {
+            _ if self.streams.unread() == 0 && buffers.iter().any(|buffer| buffer.length > 0) => {
                 return if blocks { WAIT } else { Err(Errno::Again.into()) };
             }
             _ => {
@@ -51,6 +57,7 @@ impl Host {
                 }
             }
         }
+
         self.work.add(count)?;
         Ok(memory.put_u32(count_at, count)?)
     }
@@ -70,10 +77,13 @@ impl Host {
         let parts = parts.collect::<Result<Vec<_>, _>>()?;
         let descriptor = self.descriptors.get(number)?;
         let flags = descriptor.flags;
+
         match descriptor.target {
             _ if descriptor.rights & MAY_WRITE == 0 => return Err(Errno::BadDescriptor.into()),
             Target::Stdin | Target::Directory(_) => return Err(Errno::BadDescriptor.into()),
             _ if count > u32::MAX.into() => return Err(Errno::Invalid.into()),
+
+            // A write at an offset does not move the position. The flags may ask to append, and to sync each write.
             Target::File { .. } if count == 0 => {}
             Target::File { id, position } => {
                 let position = if flags & APPENDS != 0 { self.disk.size(id) } else { position };
@@ -86,6 +96,8 @@ impl Host {
                     self.disk.sync(id);
                 }
             }
+
+            // The output streams have no offsets.
             _ if offset.is_some() => return Err(Errno::NotSeekable.into()),
             Target::Stdout => parts.iter().try_for_each(|part| self.streams.write_stdout(part))?,
             Target::Stderr => {
@@ -93,6 +105,7 @@ impl Host {
                 parts.iter().for_each(|part| self.streams.write_stderr(part));
             }
         }
+
         Ok(memory.put_u32(count_at, count)?)
     }
 

@@ -46,14 +46,16 @@ impl UdpSocket {
                 format!("{} is no multicast address", group.0),
             ));
         }
-        let joined =
-            self.with(|it| (!it.groups.contains(&group)).then(|| it.groups.push(group)))?;
+        let joined = self
+            .with(|socket| (!socket.groups.contains(&group)).then(|| socket.groups.push(group)))?;
         joined.ok_or(ErrorKind::AddrInUse.into())
     }
 
     fn leave(&self, group: (IpAddr, Scope)) -> io::Result<()> {
-        let left = self
-            .with(|it| it.groups.contains(&group).then(|| it.groups.retain(|it| *it != group)))?;
+        let left = self.with(|socket| {
+            let has_joined = socket.groups.contains(&group);
+            has_joined.then(|| socket.groups.retain(|joined| *joined != group))
+        })?;
         left.ok_or(ErrorKind::AddrNotAvailable.into())
     }
 

@@ -148,6 +148,8 @@ impl UdpSocket {
         let Some((machine, datagram)) = socket.waiting.front() else {
             return socket.readers.wait(waker);
         };
+
+        // What does not fit into the buffer is cut off.
         let from = address::seen_by(self.local_addr()?, datagram.sender(*machine));
         let count = datagram.bytes.0.len().min(buf.chunk_mut().len());
         buf.put_slice(&datagram.bytes.0[..count]);
