@@ -110,7 +110,7 @@ impl<'a> Captions<'a> {
         let room = if has_result { most.saturating_sub(used) } else { usize::MAX };
         let (sends, arrows) = self.sends(node, row, room);
 
-        // In the last step, an answer that leaves before the claims is also named before them.
+        // In the last step, an answer that leaves before a transaction is decided is also named before that.
         match is_last && answers_first(row) {
             true => drop(results.splice(first_claim..first_claim, sends)),
             false => results.extend(sends),

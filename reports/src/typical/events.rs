@@ -265,8 +265,8 @@ impl Collector<'_> {
         }
     }
 
-    /// The weight and the words of a fact that a node claims at this place. None if the fact is no news. `before` is the
-    /// state of the node before the step.
+    /// The weight and the words of a fact that a node claims at this place. None if the fact is no news. `before` is
+    /// the state of the node before the step.
     fn clause(
         &mut self,
         fact: &Fact,
