@@ -76,8 +76,8 @@ impl Books {
 
     /// A transfer ends.
     pub fn end(&mut self, id: RequestId, at: Time, fate: Fate) {
-        if let Some(one) = self.transfers.iter_mut().rfind(|one| one.id == id) {
-            (one.ended, one.fate) = (at, fate);
+        if let Some(transfer) = self.transfers.iter_mut().rfind(|transfer| transfer.id == id) {
+            (transfer.ended, transfer.fate) = (at, fate);
         }
     }
 
@@ -89,9 +89,12 @@ impl Books {
     /// The balances of this many accounts after the transfers that were acknowledged before this time.
     fn acknowledged(&self, accounts: usize, before: Time) -> Vec<i64> {
         let mut all = vec![self.opening; accounts];
-        for one in self.transfers.iter().filter(|one| one.fate == Fate::Done && one.ended < before)
+        for transfer in self
+            .transfers
+            .iter()
+            .filter(|transfer| transfer.fate == Fate::Done && transfer.ended < before)
         {
-            one.money.apply(&mut all);
+            transfer.money.apply(&mut all);
         }
         all
     }
@@ -116,15 +119,16 @@ impl Books {
         let mut work = WORK;
         let mut audits = self.audits.iter();
         let mut last = Time::ZERO;
-        for one in self
+        for transfer in self
             .transfers
             .iter()
-            .filter(|one| one.fate == Fate::Unknown && one.ended != Time::NEVER)
+            .filter(|transfer| transfer.fate == Fate::Unknown && transfer.ended != Time::NEVER)
         {
-            if one.ended >= last
+            if transfer.ended >= last
                 && work > 0
-                && let Some(audit) =
-                    audits.find(|it| it.called > one.ended && it.balances.len() >= self.accounts)
+                && let Some(audit) = audits.find(|audit| {
+                    audit.called > transfer.ended && audit.balances.len() >= self.accounts
+                })
             {
                 let mut search = self.search(audit, &guessed);
                 search.run(GUESS);
@@ -147,7 +151,8 @@ impl Books {
     /// The verdicts on the last read, with their reasons.
     pub fn judge(&self) -> [FinalVerdict; 2] {
         let verdict = self.verdict();
-        let unknown = self.transfers.iter().filter(|one| one.fate == Fate::Unknown).count();
+        let unknown =
+            self.transfers.iter().filter(|transfer| transfer.fate == Fate::Unknown).count();
         let why = match (verdict, self.audits.last()) {
             (Verdict::Broken, Some(last)) => return self.explain(last, unknown),
             (Verdict::Holds, _) => String::new(),
@@ -162,7 +167,9 @@ impl Books {
         [truth, FinalVerdict::new(RUNS_ONCE, verdict, &why)]
     }
 
+    /// The verdicts for a last read that no choice of the unknown transfers explains.
     fn explain(&self, last: &Audit, unknown: usize) -> [FinalVerdict; 2] {
+        // Show the balances that the acknowledged transfers lead to.
         let expected = self.acknowledged(last.balances.len(), last.called);
         let more = if unknown == 0 {
             String::new()
@@ -174,24 +181,29 @@ impl Books {
              {EXPECTED}{expected:?}{more}\nActual: {:?}",
             last.balances
         );
+
+        // If a single transfer explains the difference, name it. `runs-once` fails only if that transfer took effect
+        // twice.
         let mut once =
             FinalVerdict::new(RUNS_ONCE, Verdict::NotJudged, "the final balances were wrong");
         let suspect = self.only_suspect(last);
         if let Some((Transfer { id, money, fate, .. }, is_again)) = suspect {
             let from = money.from as i64 + self.first_account;
             let to = money.to as i64 + self.first_account;
-            let what = match fate {
+            let mistake = match fate {
                 Fate::Refused => "took effect, although it was refused",
                 _ if is_again => "took effect twice",
                 _ => "had no effect, although it was acknowledged",
             };
-            why += &format!("\nThey fit if `transfer {from} {to} {}` ({id}) {what}.", money.amount);
+            why +=
+                &format!("\nThey fit if `transfer {from} {to} {}` ({id}) {mistake}.", money.amount);
             if is_again && *fate != Fate::Refused {
                 once = FinalVerdict::new(RUNS_ONCE, Verdict::Broken, &why);
             }
         }
+
         let mut truth = FinalVerdict::new(TOLD_THE_TRUTH, Verdict::Broken, &why);
-        truth.suspect = suspect.map(|(one, _)| one.id);
+        truth.suspect = suspect.map(|(transfer, _)| transfer.id);
         [truth, once]
     }
 
@@ -200,11 +212,11 @@ impl Books {
         let mut search = self.search(last, &self.guess());
         let mut found = None;
         let work = GUESS.min(WORK / (1 + self.transfers.len() as u64));
-        for one in self.transfers.iter().filter(|one| one.called <= last.ended) {
-            for (money, is_again) in [(one.money, true), (one.money.reversed(), false)] {
-                if (is_again || one.fate == Fate::Done)
+        for transfer in self.transfers.iter().filter(|transfer| transfer.called <= last.ended) {
+            for (money, is_again) in [(transfer.money, true), (transfer.money.reversed(), false)] {
+                if (is_again || transfer.fate == Fate::Done)
                     && search.fits_after(money, work)
-                    && found.replace((one, is_again)).is_some()
+                    && found.replace((transfer, is_again)).is_some()
                 {
                     return None;
                 }
@@ -217,15 +229,19 @@ impl Books {
     pub fn has_unordered_reads(&self) -> bool {
         let mut ordered = 0;
         let mut unordered = 0;
-        for audit in self.audits.iter().filter(|it| it.balances.len() >= self.accounts).take(200) {
+        for audit in
+            self.audits.iter().filter(|audit| audit.balances.len() >= self.accounts).take(200)
+        {
             let expected = self.acknowledged(audit.balances.len(), audit.called);
-            let count = |all: &[i64], value: &i64| all.iter().filter(|one| *one == value).count();
+            let count =
+                |all: &[i64], value: &i64| all.iter().filter(|balance| *balance == value).count();
             if expected == audit.balances {
                 ordered += usize::from(count(&expected, &self.opening) < expected.len());
             } else {
-                unordered += usize::from(
-                    expected.iter().all(|it| count(&expected, it) == count(&audit.balances, it)),
-                );
+                unordered +=
+                    usize::from(expected.iter().all(|balance| {
+                        count(&expected, balance) == count(&audit.balances, balance)
+                    }));
             }
         }
         unordered > ordered

@@ -121,8 +121,12 @@ impl Exam {
         cluster: &mut dyn Cluster<S>,
         reads: bool,
     ) -> bool {
-        let is_starved = |one: &&Operation<S>| S::is_read(&one.op) == reads && !has_succeeded(one);
-        let Some(op) = cluster.history().iter().rfind(is_starved).map(|one| one.op.clone()) else {
+        let is_starved = |operation: &&Operation<S>| {
+            S::is_read(&operation.op) == reads && !has_succeeded(operation)
+        };
+        let Some(op) =
+            cluster.history().iter().rfind(is_starved).map(|operation| operation.op.clone())
+        else {
             return false;
         };
         self.begin(cluster);
@@ -138,9 +142,10 @@ impl Exam {
         for client in 0..std::mem::take(&mut self.clients) {
             cluster.direct(client, None);
         }
+
         // A server may rely on a client having only one open request.
         if let Some(last) =
-            cluster.history().iter().rposition(|one| one.id.client == NodeId::client(0))
+            cluster.history().iter().rposition(|operation| operation.id.client == NodeId::client(0))
         {
             while cluster.history()[last].returned.is_none() && self.pause(cluster) {}
         }
@@ -174,8 +179,8 @@ impl Exam {
                 self.pause(cluster).then_some(())?;
                 let asked = cluster.history()[known..]
                     .iter()
-                    .find(|one| one.id.client == NodeId::client(0));
-                match asked.and_then(|one| one.returned.as_ref()) {
+                    .find(|operation| operation.id.client == NodeId::client(0));
+                match asked.and_then(|operation| operation.returned.as_ref()) {
                     Some((_, Ending::Ok(reply))) => return Some(reply.clone()),
                     Some(_) => break,
                     None => {}
@@ -186,6 +191,6 @@ impl Exam {
     }
 }
 
-fn has_succeeded<S: Service>(one: &Operation<S>) -> bool {
-    matches!(one.returned, Some((_, Ending::Ok(_))))
+fn has_succeeded<S: Service>(operation: &Operation<S>) -> bool {
+    matches!(operation.returned, Some((_, Ending::Ok(_))))
 }

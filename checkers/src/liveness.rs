@@ -3,6 +3,9 @@
 //! Safety properties also hold in a cluster that does nothing. So all faults heal at the end of every run. From then
 //! on, the cluster must serve clients again, and every node must catch up with all earlier decisions, within a time
 //! that the protocol defines. Reports print this time.
+//!
+//! Two observers record what must happen by then: [`CatchUp`] the decisions that each node needs, and [`AllEnd`] the
+//! transactions that must end. Their caller decides when the time is over.
 
 use sim_core::fact::Number;
 use sim_core::{Cause, Fact, Machine, NodeId, NodeSet, Nodes, Observer, Process, Step, Time};
@@ -67,6 +70,7 @@ impl CatchUp {
     pub fn lagging_among(&self, nodes: &[NodeId]) -> Option<String> {
         let mut live = nodes.iter().map(|node| node.0);
         match &self.decided {
+            // The node with the lowest slot lags if that slot is below the goal.
             Decided::InOrder { goal, by } => {
                 let reached = |machine: Machine| by.get(machine as usize).copied().flatten();
                 let behind = live.map(|machine| (machine, reached(machine)));
@@ -80,6 +84,8 @@ impl CatchUp {
                     )),
                 }
             }
+
+            // Any node lags that lacks a slot of the goal.
             Decided::Apart { goal, by } => live.find_map(|machine| {
                 let lacked = match by.get(machine as usize) {
                     None => goal.first(),
@@ -102,6 +108,7 @@ impl CatchUp {
         nodes.iter().map(|node| self.lacks(node.0)).max().unwrap_or(0)
     }
 
+    /// How many slots of the goal a machine has not decided.
     fn lacks(&self, machine: Machine) -> u64 {
         match &self.decided {
             Decided::InOrder { goal, by } => match by.get(machine as usize).copied().flatten() {
@@ -115,11 +122,12 @@ impl CatchUp {
         }
     }
 
-    /// A machine has decided a slot.
+    /// Records that a machine has decided a slot. A slot that is decided before all faults have healed joins the goal.
     #[doc(hidden)]
     pub fn reach(&mut self, machine: Machine, slot: u64, at: Time) {
         let place = machine as usize;
         let is_due = at <= self.healed;
+
         match &mut self.decided {
             Decided::InOrder { goal, by } => {
                 if by.len() <= place {
@@ -176,6 +184,7 @@ impl<P: Process> Observer<P> for CatchUp {
         if let Cause::Boot = step.cause {
             self.reboot(step.machine);
         }
+
         for fact in step.facts() {
             match *fact {
                 Fact::Decides { slot, .. } => self.reach(step.machine, slot, step.at),
@@ -223,8 +232,8 @@ impl AllEnd {
     /// [`open`](AllEnd::open) for some nodes.
     #[doc(hidden)]
     pub fn open_at(&self, counts: &dyn Fn(NodeId) -> bool) -> Option<String> {
-        let is_due = |((node, ..), (since, told)): &(&(NodeId, _, _), &(Time, bool))| {
-            *told && *since <= self.healed && counts(*node)
+        let is_due = |((node, ..), (since, is_claimed)): &(&(NodeId, _, _), &(Time, bool))| {
+            *is_claimed && *since <= self.healed && counts(*node)
         };
         let ((node, transaction, share), (since, _)) = self.open.iter().find(is_due)?;
         let number = Number(*transaction);
@@ -235,6 +244,7 @@ impl AllEnd {
         Some(format!("transaction {number}, {role} since {since}, had not ended"))
     }
 
+    /// Opens or ends the share of a node in a transaction, as a fact demands.
     fn note(&mut self, node: NodeId, at: Time, fact: &Fact) {
         let (transaction, share, is_open) = match *fact {
             Fact::Begins { transaction } => (transaction, Share::Charge, true),
@@ -250,17 +260,20 @@ impl AllEnd {
             }
             _ => return,
         };
-        match is_open {
-            true => self.open.entry((node, transaction, share)).or_insert((at, true)).1 = true,
-            false => {
-                self.open.remove(&(node, transaction, share));
-            }
+
+        // A repeated claim keeps the time of the first one.
+        if is_open {
+            let (_, is_claimed) = self.open.entry((node, transaction, share)).or_insert((at, true));
+            *is_claimed = true;
+        } else {
+            self.open.remove(&(node, transaction, share));
         }
     }
 
+    /// After a restart, the transactions of a node count only if it claims them again.
     fn reboot(&mut self, node: NodeId) {
-        let its = (node, 0, Share::Charge)..=(node, u64::MAX, Share::Part);
-        self.open.range_mut(its).for_each(|(_, (_, told))| *told = false);
+        let of_node = (node, 0, Share::Charge)..=(node, u64::MAX, Share::Part);
+        self.open.range_mut(of_node).for_each(|(_, (_, is_claimed))| *is_claimed = false);
     }
 }
 
@@ -273,6 +286,7 @@ impl<P: Process> Observer<P> for AllEnd {
         if let Cause::Boot = step.cause {
             self.reboot(step.node);
         }
+
         for fact in step.facts() {
             self.note(step.node, step.at, fact);
         }

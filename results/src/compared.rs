@@ -82,9 +82,9 @@ pub struct Survival {
 /// The measures that the protocols of these contenders declare, each once.
 pub fn own_measures(contenders: &[Contender]) -> Vec<OwnMeasure> {
     let mut all: Vec<OwnMeasure> = Vec::new();
-    for one in contenders.iter().flat_map(|contender| &contender.summary.own_measures) {
-        if all.iter().all(|known| known.measure.name != one.measure.name) {
-            all.push(one.clone());
+    for own in contenders.iter().flat_map(|contender| &contender.summary.own_measures) {
+        if all.iter().all(|known| known.measure.name != own.measure.name) {
+            all.push(own.clone());
         }
     }
     all
@@ -162,7 +162,10 @@ impl Contender {
     pub fn compares_with(&self, other: &Contender, measure: &str) -> bool {
         self.summary.duration == other.summary.duration
             || !self.summary.within_duration.contains_key(measure)
-            || self.summary.measure(measure).is_some_and(|one| one.unit == Unit::Ratio.name())
+            || self
+                .summary
+                .measure(measure)
+                .is_some_and(|measured| measured.unit == Unit::Ratio.name())
     }
 }
 

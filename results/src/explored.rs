@@ -170,20 +170,27 @@ impl Exploration {
                 .summary
                 .expectations
                 .iter()
-                .all(|one| one.met.is_none() || one.scope == "strict")
+                .all(|expectation| expectation.met.is_none() || expectation.scope == "strict")
     }
 
     /// Takes the verdict and the requirements from the summary.
     #[doc(hidden)]
     pub fn conclude(&mut self) {
         let all = &self.summary.expectations;
-        self.requirements =
-            all.iter().map(|one| (format!("{} {}", one.scope, one.text), one.met)).collect();
+        self.requirements = all
+            .iter()
+            .map(|expectation| {
+                (format!("{} {}", expectation.scope, expectation.text), expectation.met)
+            })
+            .collect();
+
         let mut claims = self.summary.judgement().claims;
         // A search measures nothing.
-        claims.retain(|one| {
-            !self.summary.expects("each", &one.name) && !self.summary.expects("all", &one.name)
+        claims.retain(|claim| {
+            !self.summary.expects("each", &claim.name) && !self.summary.expects("all", &claim.name)
         });
+
+        // The search is a claim of its own. It is met only if it was complete and has checked something.
         let mut search = Claim::open(Source::Runs, "search", "");
         if self.stopped.is_some() {
             search.state = State::Undecided;

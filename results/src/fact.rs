@@ -297,9 +297,12 @@ impl Fact {
     #[inline]
     pub fn event(&self) -> usize {
         match self {
+            // Roles.
             Fact::Campaigns { .. } => 0,
             Fact::Leads { .. } => 1,
             Fact::Follows { .. } => 2,
+
+            // The log, and the requests of clients.
             Fact::Decides { .. } | Fact::Recovers { .. } => 3,
             Fact::Installs { .. } => 4,
             Fact::Truncates { .. } => 5,
@@ -312,6 +315,8 @@ impl Fact {
             Fact::Pays { .. } => 12,
             Fact::Reconfigures { .. } => 13,
             Fact::Overtakes { .. } => 14,
+
+            // Transactions.
             Fact::Begins { .. } => 15,
             Fact::Ends { .. } => 16,
             Fact::Votes { .. } => 17,
@@ -323,6 +328,8 @@ impl Fact {
             Fact::Undoes { .. } => 23,
             Fact::Declines { .. } => 24,
             Fact::DeadLetters { .. } => 25,
+
+            // Locks.
             Fact::Enters { .. } => 26,
             Fact::Leaves { .. } => 27,
             Fact::Writes { .. } => 28,
@@ -335,8 +342,10 @@ impl Fact {
 impl fmt::Display for Fact {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let request = |client: u32, number| RequestId { client: NodeId::client(client), number };
+        // The text is the name of the fact, followed by its details.
         f.write_str(self.name())?;
         match *self {
+            // Roles and the log.
             Fact::Campaigns { epoch } | Fact::Leads { epoch } | Fact::Follows { epoch } => {
                 write!(f, " in epoch {epoch}")
             }
@@ -346,23 +355,31 @@ impl fmt::Display for Fact {
             }
             Fact::Truncates { slot } => write!(f, " from slot {slot}"),
             Fact::Overtakes { slot } => write!(f, " the slots before {slot}"),
+
+            // Reads and other requests of clients.
             Fact::Reads { by } => write!(f, " by {by:?}"),
             Fact::Leases { until } => write!(f, " until {}", Time(until)),
             Fact::Deduplicates { client, number } => write!(f, " {}", request(client, number)),
             Fact::Executes { slot, client, number } => {
                 write!(f, " {} at slot {slot}", request(client, number))
             }
+
             Fact::Transfers { epoch, to } => write!(f, " epoch {epoch} to {}", NodeId(to)),
             Fact::Pays { account, amount, .. } => write!(f, " {amount} from {account}"),
+
+            // Locks.
             Fact::Enters { lock, token } | Fact::Leaves { lock, token } => {
                 write!(f, " lock {lock} with token {token}")
             }
             Fact::Writes { lock, token } | Fact::Rejects { lock, token } => {
                 write!(f, " a write with token {token} of lock {lock}")
             }
+
             Fact::Reconfigures { slot, members } => {
                 write!(f, " at slot {slot} to {members} members")
             }
+
+            // Transactions.
             Fact::Begins { transaction }
             | Fact::Ends { transaction }
             | Fact::Waits { transaction }

@@ -104,8 +104,9 @@ impl fmt::Display for NodeId {
             return f.write_str(name);
         }
         // A thread that ends may still print names.
-        let label = LABELS
-            .try_with(|all| Some(f.write_str(&all.borrow().iter().find(|it| it.0 == *self)?.1)));
+        let label = LABELS.try_with(|all| {
+            Some(f.write_str(&all.borrow().iter().find(|entry| entry.0 == *self)?.1))
+        });
         if let Ok(Some(written)) = label {
             return written;
         }

@@ -1,6 +1,9 @@
 //! The claims of a result, and the one function that turns them into a verdict.
 //!
 //! A claim starts open, and only evidence meets it. Reports and exit codes only show the [`Judgement`].
+//!
+//! Read this file first: it has the states of a claim, and [`judge`]. `claims` then derives the claims from the results
+//! of runs, and `excuse` lists the reasons why a promise may fail without a bug.
 
 mod claims;
 mod excuse;
@@ -92,7 +95,8 @@ impl Claim {
         }
     }
 
-    /// A scenario need not test every promise or reach every place. It must test all else that its user has written.
+    /// Whether this claim is open and keeps the verdict from being "holds". A scenario need not test every promise or
+    /// reach every place, but it must test all else that its user has written.
     pub fn withholds(&self) -> bool {
         self.state == State::Open && !matches!(self.source, Source::Promise | Source::Coverage)
     }
@@ -107,15 +111,19 @@ pub struct Judgement {
 }
 
 impl Judgement {
+    /// The claims in this state.
     pub fn with(&self, state: State) -> impl Iterator<Item = &Claim> {
         self.claims.iter().filter(move |claim| claim.state == state)
     }
 }
 
-/// The first condition that applies gives the verdict.
+/// Turns claims into a verdict. A failed claim outweighs an undecided one, and that outweighs a lack of evidence.
 pub fn judge(claims: Vec<Claim>) -> Judgement {
     let has = |state| claims.iter().any(|claim| claim.state == state);
+
+    // `--strict` checks only how the runs went, so meeting it is no evidence about the protocol.
     let is_evidence = |claim: &Claim| claim.state == State::Met && claim.source != Source::Strict;
+
     let verdict = if has(State::Failed) {
         Verdict::Broken
     } else if has(State::Undecided) {

@@ -74,7 +74,7 @@ pub fn weight(line: &str) -> Weight {
 
 /// Whether a line has this value, and not only in a time, an address or a version. It can be a part of a key.
 pub fn has_value(line: &str, value: &str) -> bool {
-    let mut words = line.split(|it: char| !it.is_alphanumeric() && !".:-_".contains(it));
+    let mut words = line.split(|c: char| !c.is_alphanumeric() && !".:-_".contains(c));
     words.any(|word| {
         let is_key = value.len() >= 4 && word.starts_with(char::is_alphabetic);
         word.trim_matches(['.', ':']) == value

@@ -83,7 +83,8 @@ pub fn with_own(own: &[OwnMeasure]) -> Vec<&'static Measure> {
 impl Measure {
     /// The measure with this name: one of these declared ones, or one of [`MEASURES`].
     pub fn find(name: &str, own: &[OwnMeasure]) -> Option<&'static Measure> {
-        let declared = own.iter().map(|one| one.measure).rfind(|measure| measure.name == name);
+        let declared =
+            own.iter().map(|declared| declared.measure).rfind(|measure| measure.name == name);
         common::LIST
             .iter()
             .find(|measure| measure.name == name)

@@ -48,7 +48,7 @@ impl Notes {
     /// Adds a sentence without its full stop. With nodes, it continues a sentence that starts with their names.
     pub fn add(&mut self, text: &str, nodes: impl IntoIterator<Item = String>) {
         self.0.entry(text.to_owned()).or_default().extend(nodes);
-        if self.0.len() > MOST_NOTES + self.0.keys().filter(|it| is_list(it)).count() {
+        if self.0.len() > MOST_NOTES + self.0.keys().filter(|text| is_list(text)).count() {
             self.0.pop_last();
         }
     }
@@ -81,7 +81,7 @@ impl Notes {
     /// Says in which periods a service has sent a kind of request: before, during and after the time for faults.
     #[doc(hidden)]
     pub fn add_periods(&mut self, request: &str, has_occurred: [bool; 3]) {
-        for (period, _) in PERIODS.iter().zip(has_occurred).filter(|it| it.1) {
+        for (period, _) in PERIODS.iter().zip(has_occurred).filter(|pair| pair.1) {
             self.add(period, Some(request.to_owned()));
         }
     }
@@ -91,7 +91,8 @@ impl Notes {
         let none = BTreeSet::new();
         let [before, during, after] = PERIODS.map(|period| self.0.get(period).unwrap_or(&none));
         let late = Vec::from_iter(after.difference(during));
-        let early = Vec::from_iter(before.difference(during).filter(|it| !after.contains(*it)));
+        let early = Vec::from_iter(before.difference(during).filter(|kind| !after.contains(*kind)));
+
         let mut sentences = Vec::new();
         for (kinds, when) in [(late, "after"), (early, "before")] {
             if kinds.is_empty() || !self.0.contains_key(POSSIBLE_PAIRS) {
@@ -127,7 +128,7 @@ impl Notes {
         let all = pairs.len();
         let tried = pairs.iter().filter(|pair| pair.2).count();
         let percent = (100 * tried).checked_div(all)?;
-        let kinds = pairs.chunk_by(|one, next| one.0 == next.0).count();
+        let kinds = pairs.chunk_by(|pair, next| pair.0 == next.0).count();
         let s = if kinds == 1 { "" } else { "s" };
         Some(format!(
             "{tried} of {all} possible faults ({percent}%) were tried at {kinds} kind{s} of request; \
@@ -151,7 +152,7 @@ impl Notes {
     fn crash_points(&self) -> Option<String> {
         let reached = self.0.get(REACHED)?;
         let tried = self.0.get(TRIED)?;
-        let left = reached.iter().filter(|it| !tried.contains(*it));
+        let left = reached.iter().filter(|point| !tried.contains(*point));
         let left = Vec::from_iter(left.take(MOST_NODES).map(|name| format!("`{name}`")));
         let reached = reached.len();
         let tried = tried.len();

@@ -49,8 +49,8 @@ fn every_short_list_is_sorted_as_by_the_standard_library() {
     for digits in 0..50_000 {
         let mut ours: Vec<(usize, char)> = digits.to_string().char_indices().collect();
         let mut std = ours.clone();
-        ours.compact_sort_by_key(|one| one.1);
-        std.sort_by_key(|one| one.1);
+        ours.compact_sort_by_key(|digit| digit.1);
+        std.sort_by_key(|digit| digit.1);
         assert_eq!(ours, std);
     }
 }

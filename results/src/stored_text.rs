@@ -232,6 +232,7 @@ const REMARKS: [&str; 2] = [" is overloaded: ", " with its old token, "];
 /// The plainest sentence for a violation. Sentences that differ only in their circumstances have the same one.
 #[doc(hidden)]
 pub fn statement(property: &str, why: &str) -> String {
+    // Replace each circumstance, with all that follows it, by its plain form.
     let mut statement = why.to_owned();
     for (start, plain) in CIRCUMSTANCES {
         if let Some((what, _)) = statement.split_once(start) {
@@ -239,12 +240,14 @@ pub fn statement(property: &str, why: &str) -> String {
         }
     }
 
+    // Cut off the first clause that has a remark, and all later ones.
     for remark in REMARKS {
         if let Some(end) = statement.find(remark).and_then(|at| statement[..at].rfind("; ")) {
             statement.truncate(end);
         }
     }
 
+    // Some properties have further sentences that mean the same.
     match property {
         "leaders-agree" if statement != why => {
             // Their order follows from the numbers of the nodes.
@@ -327,6 +330,7 @@ pub fn with_requests(why: &str, has_transactions: bool, requests: &[RequestId]) 
     let why = why.replace("--allow-negative", "clients.allow-negative = true");
     let why = why.replace("`drain → []`", "`final dequeue → nil`");
     let lines = why.lines().filter(|line| !line.starts_with("The history holds"));
+
     let rename = |text: String, prefix: &str, [before, after]: [&str; 2]| {
         let mut parts = text.split(prefix);
         let start = parts.next().unwrap_or_default().to_owned();
@@ -334,11 +338,12 @@ pub fn with_requests(why: &str, has_transactions: bool, requests: &[RequestId]) 
             let rest = part.trim_start_matches(|c: char| c.is_ascii_digit());
             let number = part[..part.len() - rest.len()].parse::<usize>().ok();
             match number.and_then(|number| requests.get(number.wrapping_sub(1))) {
-                Some(one) => format!("{text}{before}{one}{after}{rest}"),
+                Some(request) => format!("{text}{before}{request}{after}{rest}"),
                 None => format!("{text}{prefix}{part}"),
             }
         })
     };
+
     let why = rename(Vec::from_iter(lines).join("\n"), "on line ", ["(", ")"]);
     let why = rename(why, "(line ", ["(", ""]);
     if has_transactions { rename(why, "T", ["", ""]) } else { why }

@@ -145,6 +145,7 @@ impl Span {
             HOUR..DAY => ("h", HOUR),
             _ => return Span(ns).to_string(),
         };
+
         let whole = ns / scale;
         let text = match whole {
             0..10 => format!("{whole}.{:02}", ns % scale * 100 / scale),
@@ -305,6 +306,7 @@ impl FromStr for Span {
         if rest.is_empty() {
             return Err("an empty length of time; write it like \"250ms\" or \"1m30s\"".into());
         }
+
         let mut total = 0u128;
         while !rest.is_empty() {
             let (number, tail) = split_where(rest, |c| !c.is_ascii_digit() && c != '.');

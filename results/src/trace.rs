@@ -289,7 +289,7 @@ impl Trace {
     /// The index of the step that created an event; none for events of the fault plan.
     pub fn maker(&self, event: u64) -> Option<usize> {
         let late = &self.details.late_sends;
-        if let Ok(found) = late.binary_search_by_key(&event, |one| one.0) {
+        if let Ok(found) = late.binary_search_by_key(&event, |send| send.0) {
             return self.steps.partition_point(|step| step.number <= late[found].1).checked_sub(1);
         }
         self.steps.partition_point(|step| step.next_event <= event).checked_sub(1)

@@ -159,6 +159,7 @@ impl<P: Process> Effect<P> {
     pub(crate) fn add_to(&self, fold: &mut Fold) {
         let mut word = |variant: u64, small: u64| fold.write_u64(variant << 60 ^ small);
         match self {
+            // Messages and replies.
             Effect::Send { to, message } => {
                 word(1, to.word());
                 add(message, fold);
@@ -167,6 +168,8 @@ impl<P: Process> Effect<P> {
                 word(2, u64::from(id.client.0) << 32 ^ u64::from(id.number));
                 add(answer, fold);
             }
+
+            // Timers.
             Effect::SetTimer { timer, after } => {
                 word(3, after.0);
                 add(timer, fold);
@@ -175,6 +178,8 @@ impl<P: Process> Effect<P> {
                 word(4, 0);
                 add(timer, fold);
             }
+
+            // The disk.
             Effect::Append { file, record } => {
                 word(5, u64::from(*file));
                 add(record, fold);
@@ -184,6 +189,8 @@ impl<P: Process> Effect<P> {
                 add(records, fold);
             }
             Effect::Sync => word(7, 0),
+
+            // Effects that only observers use.
             Effect::Claim(claim) => {
                 word(8, 0);
                 add(claim, fold);
@@ -192,7 +199,8 @@ impl<P: Process> Effect<P> {
                 word(9, u64::from(id.client.0) << 32 ^ u64::from(id.number));
                 add(op, fold);
             }
-            // Log lines and the text of a panic can contain paths and addresses.
+
+            // Only changes of files count, because log lines and the text of a panic can contain paths and addresses.
             Effect::Foreign(effect) => {
                 if const { is_foreign::<P>() }
                     && let ForeignEffect::File(change) = &**effect
@@ -208,8 +216,11 @@ impl<P: Process> Effect<P> {
 impl<P: Process> Hash for Effect<P> {
     #[inline]
     fn hash<H: Hasher>(&self, state: &mut H) {
+        // The variant and a small value share one word, as in `add_to`.
         let mut word = |variant: u64, small: u64| state.write_u64(variant << 60 ^ small);
+
         match self {
+            // Messages and replies.
             Effect::Send { to, message } => {
                 word(1, to.word());
                 message.hash(state);
@@ -218,6 +229,8 @@ impl<P: Process> Hash for Effect<P> {
                 word(2, u64::from(id.client.0) << 32 ^ u64::from(id.number));
                 answer.hash(state);
             }
+
+            // Timers.
             Effect::SetTimer { timer, after } => {
                 word(3, after.0);
                 timer.hash(state);
@@ -226,6 +239,8 @@ impl<P: Process> Hash for Effect<P> {
                 word(4, 0);
                 timer.hash(state);
             }
+
+            // The disk.
             Effect::Append { file, record } => {
                 word(5, u64::from(*file));
                 record.hash(state);
@@ -235,6 +250,8 @@ impl<P: Process> Hash for Effect<P> {
                 records.hash(state);
             }
             Effect::Sync => word(7, 0),
+
+            // Effects that only observers use.
             Effect::Claim(claim) => {
                 word(8, 0);
                 claim.hash(state);
@@ -243,6 +260,7 @@ impl<P: Process> Hash for Effect<P> {
                 word(9, u64::from(id.client.0) << 32 ^ u64::from(id.number));
                 op.hash(state);
             }
+
             Effect::Foreign(effect) => effect.hash(state),
         }
     }
@@ -427,6 +445,7 @@ impl<P: Process> Context<P> {
             epoch: Span::ZERO,
             added: std::mem::take(&mut self.added),
         };
+
         let result = inner(&mut lent);
         (self.rng, self.added) = (lent.rng, lent.added);
         self.effects.extend(lent.effects.into_iter().flat_map(translate));

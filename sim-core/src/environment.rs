@@ -75,6 +75,8 @@ fn epoch(settings: &Settings, plan: &Plan) -> Span {
             _ => {}
         }
     }
+
+    // Find the furthest that a clock can be behind: the skew plus all jumps back, minus the time that has passed.
     jumps.sort_unstable();
     let mut behind = settings.clocks.skew.0;
     let mut sum = settings.clocks.skew.0;
@@ -83,43 +85,52 @@ fn epoch(settings: &Settings, plan: &Plan) -> Span {
         // The slowest clock has a tenth of the correct speed.
         behind = behind.max(sum.saturating_sub(if drifts { at / 10 } else { at }));
     }
+
     // Whole seconds keep the rounding of timestamps as it is.
     Span(behind.min(u64::MAX / 4).next_multiple_of(Span::secs(1).0))
 }
 
 impl Environment {
+    /// Creates the environment at time zero. All of its random numbers follow from `seed`.
     pub(crate) fn new(settings: Settings, mut plan: Plan, seed: u64, kinds: KindNames) -> Self {
+        // The network takes over the recorded disturbances of single messages, and the schedule the rest of the plan.
         let messages = std::mem::take(&mut plan.messages);
+        let epoch = epoch(&settings, &plan);
+        let faults = Schedule::new(plan, seed, kinds, &settings);
+        let network = Network::new(&settings, seed)
+            .with_kinds(&settings.network.delay, kinds)
+            .disturbed_by(&messages)
+            .healing_at(faults.heal());
+
+        // Each node, client and disk has its own stream of random numbers.
         let streams = |stream, count: u32| {
             let key = key(seed, stream);
             (0..u64::from(count)).map(|i| Rng::named(key, i)).collect()
         };
-        let epoch = epoch(&settings, &plan);
-        let faults = Schedule::new(plan, seed, kinds, &settings);
+
         Environment {
-            network: Network::new(&settings, seed)
-                .with_kinds(&settings.network.delay, kinds)
-                .disturbed_by(&messages)
-                .healing_at(faults.heal()),
-            panicked: None,
+            network,
             node_streams: streams(Stream::Node, settings.nodes),
             client_streams: streams(Stream::Client, settings.clients),
             disk_streams: streams(Stream::Disk, settings.nodes),
             clients: vec![ClientMachine::default(); settings.clients as usize],
+            epoch,
+            faults,
+            kinds,
+            settings,
+
+            // Nothing has happened yet.
+            now: Time::ZERO,
+            steps: 0,
+            event_id: 0,
+            drift: 0,
             client_drift: 0,
             earlier_drifts: Vec::new(),
             fired: Fired::default(),
             liars: Liars::default(),
-            drift: 0,
-            now: Time::ZERO,
-            epoch,
             backlog: None,
             slowest_sync: Longest::default(),
-            steps: 0,
-            event_id: 0,
-            faults,
-            kinds,
-            settings,
+            panicked: None,
         }
     }
 
@@ -170,7 +181,7 @@ impl Environment {
     pub fn holdups(&self, after_faults: bool) -> Vec<Holdup> {
         [self.slowest_sync, self.network.slowest]
             .iter()
-            .filter_map(|it| it.get(after_faults))
+            .filter_map(|longest| longest.get(after_faults))
             .collect()
     }
     /// The kinds of message that have their own delay and were never sent.

@@ -283,6 +283,8 @@ impl FileSystem {
         if self.find(to) == Ok(id) {
             return Ok(());
         }
+
+        // A directory cannot move into itself. It can replace only an empty directory, and a file only a file.
         if parts(to).starts_with(&parts(from)) {
             return Err(ErrorKind::InvalidInput);
         }
@@ -293,9 +295,11 @@ impl FileSystem {
                 _ => self.check_empty(replaced)?,
             }
         }
+
         self.paths.insert(id, normal(to));
         let change = Change::Rename { from: normal(from), to: normal(to) };
         self.relink(Some(old), Some((new, id)), change);
+        // The paths of everything inside a directory change with it.
         if self.is_directory(id) {
             self.name_all();
         }
@@ -319,7 +323,7 @@ impl FileSystem {
         if let Some(file) = self.files.get(&id) {
             return file.links as usize;
         }
-        let names = self.directories.values().flat_map(|it| it.visible.values());
+        let names = self.directories.values().flat_map(|directory| directory.visible.values());
         names.filter(|named| **named == id).count()
     }
 

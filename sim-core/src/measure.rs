@@ -213,9 +213,11 @@ impl Measures {
         Vec::from_iter(self.transactions.long_doubt(end))
     }
 
+    /// Passes a fact that a node has claimed to the measures that use it.
     fn note(&mut self, me: NodeId, at: Time, fact: &Fact) {
         self.counts.facts[fact.event()] += 1;
         match fact {
+            // Changes of role.
             Fact::Campaigns { epoch } => {
                 self.elections.campaigns(*epoch);
                 self.counts.campaigns_after_heal += u64::from(at > self.healed);
@@ -236,6 +238,8 @@ impl Measures {
                 };
                 self.leaders.follows(me, *epoch, at, cluster);
             }
+
+            // Progress of the log.
             Fact::Decides { slot, epoch, value, .. } => {
                 self.counts.conflicts += u64::from(self.slots.conflicts(me, *slot, *value));
                 self.decides(me, at, *slot);
@@ -246,6 +250,8 @@ impl Measures {
                 self.catch_up.reach(me, *slot, at);
             }
             Fact::Recovers { slot, .. } => self.catch_up.reach(me, *slot, at),
+
+            // These facts are only counted.
             Fact::Truncates { .. } => self.counts.truncated += 1,
             Fact::Compacts { .. } => self.counts.compactions += 1,
             Fact::Transfers { .. } => self.counts.transfers += 1,
@@ -256,6 +262,8 @@ impl Measures {
             Fact::Reads { by } => self.counts.reads[*by as usize] += 1,
             Fact::Deduplicates { .. } => self.counts.deduplicated += 1,
             Fact::Leases { .. } | Fact::Executes { .. } | Fact::Pays { .. } => {}
+
+            // The rest concerns transactions and locks.
             _ => {
                 self.transactions.note(me, at, fact);
                 self.locks.note(me, at, fact);
@@ -263,9 +271,11 @@ impl Measures {
         }
     }
 
+    /// Passes the start or the end of a fault to the measures that use it.
     fn note_fault(&mut self, step: &FaultStep<'_>) {
         let at = step.at;
         let starts = step.phase == FaultPhase::Strikes;
+
         self.clients.fault(step);
         match step.phase {
             FaultPhase::Strikes => self.beats.strikes(step.id, step.kind, at),
@@ -273,6 +283,8 @@ impl Measures {
             FaultPhase::Idle => {}
         }
         self.counts.struck += u64::from(starts);
+
+        // Find out which nodes have stopped or resumed. The rest needs only these changes.
         let Some(changes) = self.faults.note(step) else { return };
         if starts && step.kind.is_crash() {
             self.transactions.crash(step.hit, at);
@@ -281,11 +293,13 @@ impl Measures {
                 self.catch_up.crashes(*node);
             }
         }
+
         self.clients.see_stops(&changes, at);
         self.locks.fault(step, &changes, self.healed);
         self.outages.see_faults(&self.faults, &changes, at);
         self.write_outages.see_faults(&self.faults, &changes, at);
         self.elections.see_fault();
+
         // Large clusters have neither leaders nor a log.
         if self.elections.has_any() || self.catch_up.decided > 0 {
             let servers = &self.slots.servers(self.nodes);
@@ -383,16 +397,20 @@ impl Measures {
         let counts = &self.counts;
         let clients = &self.clients;
         let per_op = |n: u64| (n * 1_000).checked_div(clients.ok).unwrap_or(0);
+
         let own = [
+            // The log.
             ("commits", self.catch_up.decided),
             ("compactions", counts.compactions),
             ("overtakes", counts.overtakes),
+            // The paths that reads took, and repeated requests.
             ("log-reads", counts.reads[ReadPath::Log as usize]),
             ("read-index-reads", counts.reads[ReadPath::ReadIndex as usize]),
             ("follower-reads", counts.reads[ReadPath::FollowerReadIndex as usize]),
             ("lease-reads", counts.reads[ReadPath::Lease as usize]),
             ("local-reads", counts.reads[ReadPath::Local as usize]),
             ("deduplicated", counts.deduplicated),
+            // What the clients saw.
             ("operations", clients.invoked),
             ("ok", clients.ok),
             ("reads", clients.reads),
@@ -401,6 +419,7 @@ impl Measures {
             ("unknown", clients.unknown),
             ("retries", clients.retries),
             ("refused", clients.refused),
+            // The costs, in total and for 1000 successful operations.
             ("messages", counts.messages),
             ("bytes", counts.bytes),
             ("syncs", counts.syncs),
@@ -409,6 +428,7 @@ impl Measures {
             ("syncs-per-op", per_op(counts.syncs)),
             ("throughput", rate(clients.ok, now)),
         ];
+
         [&own[..], &self.leaders.totals(now), &self.transactions.totals()].concat()
     }
 
@@ -416,9 +436,10 @@ impl Measures {
         let any = self.outages.longest(end, &self.faults);
         // While clients wait for reads, they send no write.
         let writes = self.write_outages.longest(end, &self.faults);
-        let own = writes.as_ref().map_or(Span::ZERO, |it| it.length);
+        let own = writes.as_ref().map_or(Span::ZERO, |wait| wait.length);
         let writes =
             writes.map(|own| any.clone().filter(|any| any.length > own.length).unwrap_or(own));
+
         for (name, wait) in [("unavailable", any), ("write-outage", writes)] {
             if let Some(wait) = &wait {
                 let mut outage = self.explain(name, wait);
@@ -427,7 +448,7 @@ impl Measures {
             }
             outages::add_wait(
                 name,
-                wait.map(|it| (it.length, it.has_ended.then_some(it.until))),
+                wait.map(|wait| (wait.length, wait.has_ended.then_some(wait.until))),
                 outcome,
             );
         }
@@ -439,6 +460,8 @@ impl Measures {
         let is_unserved =
             !self.recovered() && self.wanting(end) > Span(end.since(self.healed).0 / 2);
         self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);
+
+        // Add the plain counts. The share of the busiest node is in thousandths.
         let most = self.counts.handled.most();
         let counts = &self.counts;
         let clients = &self.clients;
@@ -458,6 +481,8 @@ impl Measures {
         outcome.counts.extend(
             numbers.into_iter().chain(self.totals(end)).map(|(name, n)| (name.to_owned(), n)),
         );
+
+        // Add what the clients saw, and then the measures of each topic.
         self.clients.add_latencies(end, outcome);
         outcome.requests = self.clients.take_requests(end);
         self.add_outages(end, outcome);
@@ -474,7 +499,10 @@ impl Measures {
 }
 
 fn asks_a_client<S: Service>(effects: &[ClientEffect<S>], id: RequestId) -> bool {
-    effects.iter().any(|one| matches!(one, ClientEffect::Ask { to, request } if to.is_client() && request.id == id))
+    effects.iter().any(|effect| match effect {
+        ClientEffect::Ask { to, request } => to.is_client() && request.id == id,
+        _ => false,
+    })
 }
 
 /// Events per second, in thousandths.
@@ -483,6 +511,7 @@ fn rate(things: u64, time: Time) -> u64 {
 }
 
 impl<P: Process> Observer<P> for Measures {
+    /// Measures one step of a node.
     #[inline]
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
         match step.cause {
@@ -490,21 +519,26 @@ impl<P: Process> Observer<P> for Measures {
             Cause::Message { from, .. } if from != step.node => self.leaders.hears(from, step.at),
             _ => {}
         }
+
+        // A fault of a disk has an effect only if the node uses the disk while the fault lasts.
         if self.disks.has_any()
             && (step.kinds.any_of(Kinds::WRITES.and(Kinds::SYNCS))
                 || matches!(step.cause, Cause::Synced))
         {
             self.disks.uses(step.node);
         }
+
         for effect in step.effects {
             match effect {
-                // As for other protocols, what clients get does not count as a message.
+                // Foreign code answers clients with messages. Like the answers of other protocols, they do not count.
                 Effect::Send { to: Target::One(to), .. }
                     if const { is_foreign::<P>() } && to.is_client() => {}
                 Effect::Foreign(effect) if const { is_foreign::<P>() } => {
                     let syncs = matches!(**effect, ForeignEffect::File(Change::Sync { .. }));
                     self.counts.syncs += u64::from(syncs);
                 }
+
+                // A broadcast counts once for each receiver. A message of a node to itself does not count.
                 Effect::Send { to, message } => {
                     let copies = match to {
                         Target::One(to) => u64::from(*to != step.node),
@@ -512,16 +546,15 @@ impl<P: Process> Observer<P> for Measures {
                     };
                     self.counts.messages += copies;
                     if P::elects(message) {
-                        self.elections.sends(
-                            step.node,
-                            copies,
-                            matches!(step.cause, Cause::Timer(_)),
-                        );
+                        let is_timeout = matches!(step.cause, Cause::Timer(_));
+                        self.elections.sends(step.node, copies, is_timeout);
                     }
                     self.counts.handled.carry(step.node, *to, nodes.len());
                     self.counts.bytes += copies * u64::from(P::size(message));
                 }
+
                 Effect::Sync => self.counts.syncs += 1,
+
                 // Claims of Byzantine nodes do not count, except that they no longer lead.
                 Effect::Claim(Claim { fact, .. }) if !nodes.is_liar(step.machine) => {
                     self.note(step.node, step.at, fact);
@@ -532,6 +565,7 @@ impl<P: Process> Observer<P> for Measures {
                 }) => {
                     self.leaders.resigns(step.node, step.at);
                 }
+
                 Effect::Reply { answer: Answer::Refused(_), .. } => {
                     self.clients.refused += 1;
                 }
@@ -540,12 +574,14 @@ impl<P: Process> Observer<P> for Measures {
         }
     }
 
+    /// Measures one step of a client.
     fn client(&mut self, step: &ClientStep<'_, P>) {
         if let (Some((from, id)), ClientCause::Answer(Answer::Done(_) | Answer::Expired)) =
             (step.answered, step.cause)
         {
             self.answers(from, id, step.at);
         }
+
         for effect in step.effects {
             match effect {
                 // A request to a system outside the cluster, such as a database, is no service of the cluster.
@@ -553,10 +589,12 @@ impl<P: Process> Observer<P> for Measures {
                 ClientEffect::Invoke { id, op } => {
                     self.invokes(*id, step.at, P::Service::is_read(op))
                 }
+
                 ClientEffect::Ask { request, to } => {
                     let has_session = P::Service::session(&request.op).is_some();
                     self.asks((request.id, *to), step.at, has_session, step.answered.is_some());
                 }
+
                 ClientEffect::Return { id, ending } => {
                     // A read that is given up has had no effect, so it ends as a failure.
                     let is_silent = step.answered.is_none() && !is_foreign::<P>();
@@ -568,6 +606,7 @@ impl<P: Process> Observer<P> for Measures {
                     };
                     self.returns(*id, step.at, ending, fate);
                 }
+
                 ClientEffect::Claim(fact) => {
                     self.payments.note(fact);
                     self.locks.note(step.client, step.at, fact);

@@ -166,6 +166,7 @@ impl Reach {
                 }
             }
         }
+
         let mut roles = (0..nodes.len() as u32).filter_map(|node| nodes.role(node));
         let lags = roles.any(|(_, epoch)| epoch < newest);
         self.together =

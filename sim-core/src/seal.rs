@@ -75,19 +75,19 @@ impl Seal {
 fn changed_places(length: usize, draw: u64) -> Vec<usize> {
     let mut places = Vec::from_iter(0..length);
     let mut rng = crate::random::Rng::named(draw, 0);
-    let one = rng.index(length);
-    let other = rng.index(length);
+    let first = rng.index(length);
+    let second = rng.index(length);
     match rng.below(9) {
         _ if length == 0 => {}
-        0 => places.insert(other, one),
-        1 => places[other] = one,
-        2 => places = vec![one; length + rng.index(4)],
-        3 => _ = places.remove(one),
-        4 => places.truncate(one),
-        5 => places.swap(one, other),
+        0 => places.insert(second, first),
+        1 => places[second] = first,
+        2 => places = vec![first; length + rng.index(4)],
+        3 => _ = places.remove(first),
+        4 => places.truncate(first),
+        5 => places.swap(first, second),
         6 => places.reverse(),
         // Several lies at the same time must not multiply the length without end.
-        _ if length > 64 => places.push(one),
+        _ if length > 64 => places.push(first),
         _ => places = places.repeat(2 + rng.index(4)),
     }
     places

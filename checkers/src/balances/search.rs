@@ -60,7 +60,8 @@ impl Search {
     pub fn run(&mut self, limit: u64) -> Verdict {
         (self.work, self.limit) = (0, limit);
         let mut depth = 1;
-        let is_total_right = self.excess.iter().fold(0, |sum: i64, it| sum.wrapping_add(*it)) == 0;
+        let is_total_right =
+            self.excess.iter().fold(0, |sum: i64, excess| sum.wrapping_add(*excess)) == 0;
         while self.work < limit {
             self.is_cut = false;
             if is_total_right && self.close(0, depth) {
@@ -93,6 +94,8 @@ impl Search {
 
     /// Whether at most `depth` of the offers from `first` on close the gap. It may reorder these offers.
     fn close(&mut self, mut first: usize, depth: usize) -> bool {
+        // A transfer corrects at most two accounts. Cut the search off if the depth cannot suffice or the work is used
+        // up.
         let wrong = self.excess.iter().filter(|excess| **excess != 0).count();
         self.work += self.excess.len() as u64 + 1;
         if wrong > 2 * depth || self.work > self.limit {
@@ -100,13 +103,15 @@ impl Search {
             return false;
         }
         self.work += (2 * wrong * (self.offers.len() - first)) as u64;
+
         // Each wrong account needs one of its helpers, so the one with the fewest has the fewest branches.
         let mut narrowest = None;
         for account in (0..self.excess.len()).filter(|account| self.excess[*account] != 0) {
             let mut count = 0;
             let mut sum = 0;
             for place in self.helpers(first, account) {
-                (count, sum) = (count + 1, sum + self.offers[place].1.amount);
+                count += 1;
+                sum += self.offers[place].1.amount;
             }
             if sum < self.excess[account].abs() {
                 return false;
@@ -116,12 +121,15 @@ impl Search {
             }
         }
         let Some((_, account)) = narrowest else { return true };
+
+        // Try each helper of this account. A tried offer moves before `first`, so that later branches leave it out.
         loop {
             let Some(place) = self.helpers(first, account).next() else { return false };
             self.work += (place - first) as u64;
             self.offers.swap(first, place);
             let (name, money) = self.offers[first];
             first += 1;
+
             money.apply(&mut self.excess);
             let is_closed = self.close(first, depth - 1);
             money.reversed().apply(&mut self.excess);

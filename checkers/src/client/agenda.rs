@@ -30,10 +30,11 @@ struct Item<O> {
 
 /// The written operations of a client. Those with the same time are taken in the order in which they are listed.
 fn latest_first(all: &[ScriptedOperation], client: u32) -> Option<Vec<&ScriptedOperation>> {
-    let mut own: Vec<&ScriptedOperation> = all.iter().filter(|one| one.client == client).collect();
-    own.sort_by_cached_key(|one| one.at.0);
+    let mut own: Vec<&ScriptedOperation> =
+        all.iter().filter(|operation| operation.client == client).collect();
+    own.sort_by_cached_key(|operation| operation.at.0);
     own.reverse();
-    (!own.iter().any(|one| one.is_random())).then_some(own)
+    (!own.iter().any(|operation| operation.is_random())).then_some(own)
 }
 
 impl<S: Service> Agenda<S> {

@@ -15,7 +15,8 @@ const PAUSES: usize = 10;
 
 pub(crate) fn check(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
     try_items(cluster, exam);
-    let accounts = cluster.history().iter().map(|one| one.op.highest_account()).max().unwrap_or(0);
+    let accounts =
+        cluster.history().iter().map(|operation| operation.op.highest_account()).max().unwrap_or(0);
     match exam.obstacle {
         _ if accounts == 0 => {}
         Some(obstacle) => exam.skip(PROPERTIES, obstacle),
@@ -27,25 +28,27 @@ pub(crate) fn check(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
     }
 }
 
-/// Tries only the kinds of operation that the protocol has served.
+/// Tries each account and list that has not worked since all faults healed. It uses only the kinds of operation that
+/// the protocol has served.
 fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
+    // Find the items that were used, and those that have worked again.
     let mut accounts = Used::default();
     let mut lists = Used::default();
     let mut last_transfer = None;
     let mut has_lists = false;
-    for one in cluster.history().iter().filter(|_| exam.tries_keys) {
-        let works = one.invoked >= exam.healed && has_succeeded(one);
-        match one.op {
+    for operation in cluster.history().iter().filter(|_| exam.tries_keys) {
+        let works = operation.invoked >= exam.healed && has_succeeded(operation);
+        match operation.op {
             BankOp::Transfer { from, to, .. } => {
                 accounts.see(from.into(), works);
                 accounts.see(
                     to.into(),
-                    works && matches!(one.returned, Some((_, Ending::Ok(BankReply::Done)))),
+                    works && matches!(operation.returned, Some((_, Ending::Ok(BankReply::Done)))),
                 );
-                last_transfer = has_succeeded(one).then_some((from, to)).or(last_transfer);
+                last_transfer = has_succeeded(operation).then_some((from, to)).or(last_transfer);
             }
             BankOp::Lists(ref steps) => {
-                has_lists |= has_succeeded(one);
+                has_lists |= has_succeeded(operation);
                 for step in steps {
                     let (Item::List(key) | Item::Account(key)) = step.item();
                     lists.see(key.into(), works);
@@ -54,16 +57,17 @@ fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
             BankOp::Audit { .. } => {}
         }
     }
+
+    // Read each doubtful list.
     for key in lists.doubtful().into_iter().filter(|_| has_lists) {
         keys::demand(cluster, exam, &BankOp::Lists(vec![Step::Read { key }]));
     }
-    let Some((one, other)) = last_transfer else { return };
+
+    // Transfer from each doubtful account to another one, which the last successful transfer has used.
+    let Some((first, second)) = last_transfer else { return };
     for from in accounts.doubtful() {
-        keys::demand(
-            cluster,
-            exam,
-            &BankOp::Transfer { from, to: if from == one { other } else { one }, amount: 1 },
-        );
+        let to = if from == first { second } else { first };
+        keys::demand(cluster, exam, &BankOp::Transfer { from, to, amount: 1 });
     }
 }
 
@@ -74,7 +78,8 @@ fn audit(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam, accounts: u32) {
     exam.is_new_question = !cluster
         .history()
         .iter()
-        .any(|one| matches!(one.op, BankOp::Audit { .. }) && has_succeeded(one));
+        .any(|operation| matches!(operation.op, BankOp::Audit { .. }) && has_succeeded(operation));
+
     exam.begin(cluster);
     while let Some(BankReply::Balances(_)) = exam.ask(cluster, &op, None) {
         if last.insert(books(cluster.history())).verdict() == Verdict::Holds {
@@ -82,6 +87,7 @@ fn audit(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam, accounts: u32) {
         }
         (0..PAUSES).for_each(|_| _ = exam.pause(cluster));
     }
+
     match (last, exam.obstacle) {
         (_, Some(obstacle)) => exam.skip(PROPERTIES, obstacle),
         (Some(books), _) => exam.verdicts.extend(books.judge()),
@@ -94,27 +100,28 @@ fn audit(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam, accounts: u32) {
     }
 }
 
+/// Enters the transfers and the audits of a history into the books.
 fn books(history: &[Operation<Bank>]) -> Books {
     let mut books = Books::new(1, OPENING as i64);
-    for one in history {
-        match (&one.op, &one.returned) {
+    for Operation { id, op, invoked, returned, .. } in history {
+        match (op, returned) {
+            // Each transfer counts from its call, because it may take effect without an answer.
             (&BankOp::Transfer { from, to, amount }, returned) => {
-                books.call(
-                    one.id,
-                    one.invoked,
-                    [from.into(), to.into(), amount.min(u32::MAX.into()) as i64],
-                );
+                let amount = amount.min(u32::MAX.into()) as i64;
+                books.call(*id, *invoked, [from.into(), to.into(), amount]);
                 match returned {
-                    Some((at, Ending::Ok(BankReply::Done))) => books.end(one.id, *at, Fate::Done),
+                    Some((at, Ending::Ok(BankReply::Done))) => books.end(*id, *at, Fate::Done),
                     Some((at, Ending::Ok(BankReply::Declined) | Ending::Fail)) => {
-                        books.end(one.id, *at, Fate::Refused)
+                        books.end(*id, *at, Fate::Refused)
                     }
-                    Some((at, _)) => books.end(one.id, *at, Fate::Unknown),
+                    Some((at, _)) => books.end(*id, *at, Fate::Unknown),
                     None => {}
                 }
             }
+
+            // An audit counts only if it has returned balances.
             (_, Some((at, Ending::Ok(BankReply::Balances(all))))) => {
-                books.read(one.invoked, *at, all.iter().map(|balance| *balance as i64).collect());
+                books.read(*invoked, *at, all.iter().map(|balance| *balance as i64).collect());
             }
             _ => {}
         }

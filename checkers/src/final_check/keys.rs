@@ -28,13 +28,20 @@ pub(crate) fn check<S: Service>(
     read: fn(u32) -> Option<S::Op>,
 ) {
     if !exam.tries_keys
-        || !cluster.history().iter().any(|one| S::is_read(&one.op) && has_succeeded(one))
+        || !cluster
+            .history()
+            .iter()
+            .any(|operation| S::is_read(&operation.op) && has_succeeded(operation))
     {
         return;
     }
+
     let mut used = Used::default();
-    for one in cluster.history() {
-        used.see(S::key(&one.op), one.invoked >= exam.healed && has_succeeded(one));
+    for operation in cluster.history() {
+        used.see(
+            S::key(&operation.op),
+            operation.invoked >= exam.healed && has_succeeded(operation),
+        );
     }
     for op in used.doubtful().into_iter().filter_map(read) {
         demand(cluster, exam, &op);

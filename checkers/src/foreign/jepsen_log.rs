@@ -38,6 +38,8 @@ pub fn columns(line: &str) -> Option<[&str; 4]> {
         let text = text.trim_ascii_start();
         text.split_at(text.as_bytes().iter().position(|byte| *byte <= b' ').unwrap_or(text.len()))
     }
+
+    // A line of `history.txt` starts with the process. In a console log, skip all up to the name of the logger.
     let (mut process, mut rest) = word(line);
     if !matches!(word(rest).0, ":invoke" | ":ok" | ":fail" | ":info") {
         while !matches!(
@@ -51,6 +53,7 @@ pub fn columns(line: &str) -> Option<[&str; 4]> {
             (process, rest) = word(rest);
         }
     }
+
     let (kind, rest) = word(rest);
     let (f, rest) = word(rest);
     let is_process = process.starts_with(|c: char| c == ':' || c.is_ascii_digit());

@@ -18,20 +18,25 @@ pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
     let mut transactions: Vec<Transaction> = Vec::new();
     let mut open = BTreeMap::<Option<u32>, usize>::new();
     let maps = maps(text)?;
+
     // Each transaction without a process gets a process number of its own, above all numbers in the history.
     let given = maps.iter().filter_map(|map| process(map).ok().flatten());
     let mut alone = given.max().map_or(0, |last| last + 1);
+
     for (place, map) in (1..).zip(maps) {
-        let process = match map.get("process").map(|one| &one.value) {
+        // Skip processes without a number, such as `:nemesis`. An event without a time takes its place as its time.
+        let process = match map.get("process").map(|field| &field.value) {
             None | Some(Value::Nil) => None,
             Some(Value::Int(_)) => process(&map)?,
             Some(_) => continue,
         };
-        let time = match map.get("time").map(|one| &one.value) {
+        let time = match map.get("time").map(|field| &field.value) {
             Some(Value::Int(time)) => u64::try_from(*time).unwrap_or(place),
             _ => place,
         };
+
         let kind = kind(&map)?;
+        // A call starts a transaction, whose end is unknown so far.
         if kind == Kind::Invoke {
             if open.insert(process, transactions.len()).is_some() {
                 return Err(Error::new(
@@ -52,6 +57,8 @@ pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
             });
             continue;
         }
+
+        // Any other event ends the open transaction of its process. Only `:ok` has the results of the reads.
         let Some(began) = open.remove(&process) else {
             return Err(Error::new(map.line, "a transaction ends without having started"));
         };
@@ -70,7 +77,7 @@ pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
 }
 
 fn micros(map: &Edn) -> Result<Vec<Micro>, Error> {
-    match map.get("value").map(|one| &one.value) {
+    match map.get("value").map(|field| &field.value) {
         Some(Value::List(items)) => items.iter().map(micro).collect(),
         _ => Err(Error::new(map.line, "the `:value` of a transaction must be a list of its steps")),
     }
@@ -79,7 +86,7 @@ fn micros(map: &Edn) -> Result<Vec<Micro>, Error> {
 fn micro(step: &Edn) -> Result<Micro, Error> {
     let wrong = || Error::new(step.line, "a step must be `[:append key value]` or `[:r key list]`");
     let Value::List(parts) = &step.value else { return Err(wrong()) };
-    let [what, key, value] = parts.as_slice() else { return Err(wrong()) };
+    let [function, key, value] = parts.as_slice() else { return Err(wrong()) };
     let key = match &key.value {
         Value::Int(key) => key.to_string(),
         Value::Keyword(key) | Value::Text(key) | Value::Word(key) => key.clone(),
@@ -89,7 +96,8 @@ fn micro(step: &Edn) -> Result<Micro, Error> {
         Value::Int(value) => Ok(value),
         _ => Err(wrong()),
     };
-    match (what.keyword(), &value.value) {
+
+    match (function.keyword(), &value.value) {
         (Some("append"), _) => Ok(Micro::Append { key, value: number(value)? }),
         (Some("r"), Value::Nil) => Ok(Micro::List { key, seen: Vec::new() }),
         (Some("r"), Value::List(items)) => {

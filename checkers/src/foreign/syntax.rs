@@ -222,8 +222,10 @@ impl<'t> Parser<'t> {
         let line = self.line;
         let before = self.tokens.len();
         let bytes = text.as_bytes();
+
         let mut at = self.at;
         while let Some(&first) = bytes.get(at) {
+            // The first byte gives the kind. Brackets and tags are left to the general parser.
             let (kind, start) = match (classes[usize::from(first)], first) {
                 (SPACE, _) => {
                     at += 1;
@@ -234,21 +236,27 @@ impl<'t> Parser<'t> {
                 (MARK, _) | (_, b'#') => break,
                 _ => (Kind::Word, at),
             };
-            // A window of a fixed size needs no check of bounds for each byte.
+
+            // Find the end. A window of a fixed size needs no check of bounds for each byte.
             let Some(window) = bytes[start..].first_chunk::<24>() else { break };
             let ends = |byte: &u8| classes[usize::from(*byte)] != LETTER;
             let Some(length) = window.iter().position(ends) else { break };
+
+            // Escapes, and texts with more than a word, are left to the general parser too.
             let last = window[length];
             if last == b'\\' || (kind == Kind::Text) != (last == b'"') {
                 break;
             }
+
             self.tokens.push(Token { kind, line, size: 1, text: &text[start..start + length] });
             at = start + length + usize::from(last == b' ' || last == b',' || last == b'"');
         }
+
         self.at = at;
         self.tokens.len() - before
     }
 
+    /// Adds a list, a map or a set with all its items, or else a tagged value.
     fn push_nested(&mut self, depth: usize) -> Result<bool, Error> {
         let line = self.line;
         let first = self.tokens.len();
@@ -261,12 +269,17 @@ impl<'t> Parser<'t> {
             [b'#', b'{', ..] => (Kind::Set, 2, '}'),
             _ => return self.push_tagged(depth),
         };
+
+        // The token of the collection comes before its items. It gets its size when the collection ends.
         self.at += open;
         self.tokens.push(Token { kind, line, size: 0, text: "" });
+
         let mut items = self.push_simple_values();
         while self.push_value(depth)? {
             items += 1 + self.push_simple_values();
         }
+
+        // The items end at any closing bracket or at the end of the text, so check that the right bracket follows.
         if self.peek() != Some(close as u8) {
             return error(&format!("the collection that starts here has no closing `{close}`"));
         }
@@ -338,6 +351,7 @@ fn unescape(raw: &str) -> String {
             chars = rest.chars();
             continue;
         }
+
         let plain = match escaped {
             Some('n') => '\n',
             Some('t') => '\t',

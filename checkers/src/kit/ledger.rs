@@ -89,7 +89,7 @@ impl Ledger {
 
     /// The first violation of the property with this name.
     pub fn violation(&self, name: &str) -> Option<&TimedViolation> {
-        self.found.iter().find(|one| one.violation.property == name)
+        self.found.iter().find(|found| found.violation.property == name)
     }
 
     /// The first violation of each property, the earliest first.

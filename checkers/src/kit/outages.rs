@@ -45,16 +45,19 @@ impl Outages {
     pub fn see(&mut self, step: &FaultStep<'_>) {
         let starts = step.phase == FaultPhase::Strikes;
         let is_crash = step.kind.is_crash();
+
+        // An outage ends when its fault heals, or when the process restarts.
         self.open.retain(|Outage { fault, process, .. }| {
             let restarts = starts && step.kind == FaultKind::Restart && step.hit.contains(process);
             let ends = restarts || step.phase == FaultPhase::Heals && *fault == step.id;
             self.ended.extend(ends.then_some((*process, step.at)));
             !ends
         });
+
         if starts && is_crash {
             // A crash ends a pause: the process runs again when it restarts.
-            for one in self.open.iter_mut().filter(|one| step.hit.contains(&one.process)) {
-                (one.fault, one.is_crash) = (step.id, true);
+            for outage in self.open.iter_mut().filter(|outage| step.hit.contains(&outage.process)) {
+                (outage.fault, outage.is_crash) = (step.id, true);
             }
         }
         if starts && (is_crash || step.kind == FaultKind::Pause) {
@@ -65,7 +68,7 @@ impl Outages {
 
     /// Since when a process is down or paused. None if it runs.
     pub fn since(&self, process: NodeId) -> Option<Time> {
-        self.open.iter().find(|one| one.process == process).map(|one| one.since)
+        self.open.iter().find(|outage| outage.process == process).map(|outage| outage.since)
     }
 
     /// Whether a process is down or paused.
@@ -75,7 +78,7 @@ impl Outages {
 
     /// Whether a process has crashed and not restarted.
     pub fn is_down(&self, process: NodeId) -> bool {
-        self.open.iter().any(|one| one.process == process && one.is_crash)
+        self.open.iter().any(|outage| outage.process == process && outage.is_crash)
     }
 
     /// Whether a process is up, but paused.

@@ -82,6 +82,7 @@ impl<'a, P: Process, S: Safety<P>> Tampered<'a, P, S> {
             };
             clients = (0..3).map(|index| Client::new(&settings, index, 3)).collect();
         }
+
         let settings = Settings { nodes: 5, clients: clients.len() as u32, ..Settings::default() };
         let mut world = World::<P>::new(settings, config.clone(), clients, Default::default(), 1);
         world.start(&mut self);
@@ -103,10 +104,12 @@ impl<P: Process, S: Safety<P>> Observer<P> for Tampered<'_, P, S> {
             Cause::Killed => Cause::Killed,
         };
         let step = Step { cause, effects: &effects, ..*step };
-        self.safety.check(nodes, &step, &mut |one| _ = self.violated.insert(one.property));
+        self.safety
+            .check(nodes, &step, &mut |violation| _ = self.violated.insert(violation.property));
     }
 
     fn client(&mut self, step: &ClientStep<'_, P>) {
-        self.safety.check_client(step, &mut |one| _ = self.violated.insert(one.property));
+        self.safety
+            .check_client(step, &mut |violation| _ = self.violated.insert(violation.property));
     }
 }

@@ -52,6 +52,7 @@ const NONE: u32 = u32::MAX;
 impl<'t> Dfs<'t> {
     /// A new search.
     pub fn new(timeline: &'t Timeline, space: &mut Space<'_>) -> Dfs<'t> {
+        // Find the two nodes of each operation, so that executing it can take both out of the list.
         let count = timeline.points.len() as u32;
         let mut nodes = vec![(0, 0); timeline.required.len()];
         for (node, (_, point)) in (1..).zip(&timeline.points) {
@@ -60,6 +61,8 @@ impl<'t> Dfs<'t> {
                 Point::Return(number) => nodes[number as usize].1 = node,
             }
         }
+
+        // At first, the list has all points in order, and no operation is executed.
         let mut dfs = Dfs {
             timeline,
             next: (1..=count).chain([0]).collect(),
@@ -67,6 +70,8 @@ impl<'t> Dfs<'t> {
             nodes,
             used: smallvec::smallvec![0; timeline.classes.len()],
             state: START,
+
+            // The search has visited nothing yet.
             frames: Vec::new(),
             choices: Vec::new(),
             seen: Antichains::default(),
@@ -84,10 +89,13 @@ impl<'t> Dfs<'t> {
 
     /// Continues until it is known whether an order exists, or until `limit` configurations were visited in total.
     pub fn run(&mut self, space: &mut Space<'_>, limit: u64) -> Option<bool> {
+        // An order is found when no call or return is left in the list.
         while self.next[0] != 0 {
             if self.spent >= limit {
                 return None;
             }
+
+            // Try the next choice of the current configuration, or turn back if it has none left.
             let Some(frame) = self.frames.last_mut() else { return Some(false) };
             if frame.at == self.choices.len() {
                 self.leave();
@@ -142,6 +150,7 @@ impl<'t> Dfs<'t> {
                 self.used[class] += 1;
             }
         }
+
         self.enter(choice, before, space);
     }
 
@@ -149,6 +158,8 @@ impl<'t> Dfs<'t> {
     /// choice is undone instead.
     fn enter(&mut self, made: u32, before: u32, space: &mut Space<'_>) {
         self.spent += 1;
+
+        // The choices are the required operations that were called before the first remaining return.
         let first = self.choices.len();
         let mut bits = self.timeline.no_bits();
         let mut node = self.next[0];
@@ -160,8 +171,10 @@ impl<'t> Dfs<'t> {
                 front = place;
                 break;
             };
+
             let required = self.timeline.required[number as usize];
             set(&mut bits, required.slot);
+
             // An operation that is possible now and changes nothing can be executed now. No order needs it later.
             if required.inert && certain.is_none() && space.step(self.state, required.act).is_some()
             {
@@ -171,11 +184,15 @@ impl<'t> Dfs<'t> {
             node = self.next[node as usize];
         }
         self.front = self.front.max(front);
+
+        // The first remaining return, the state and the open operations identify the configuration.
         if !self.seen.add((node, self.state, bits), &self.used) {
             self.choices.truncate(first);
             self.undo(made, before);
             return;
         }
+
+        // Try a certain choice alone. Otherwise try the required operations first, and then the optional ones.
         match certain {
             Some(number) => {
                 self.choices.truncate(first);
@@ -186,6 +203,7 @@ impl<'t> Dfs<'t> {
                 self.offer_optional(front);
             }
         }
+
         self.frames.push(Frame { first, at: first, made, before });
     }
 
@@ -195,10 +213,11 @@ impl<'t> Dfs<'t> {
         self.choices[first..].sort_unstable_by_key(|number| nodes[*number as usize].1);
     }
 
+    /// Adds a choice for each class that has an unused operation which was called before `front`.
     fn offer_optional(&mut self, front: u64) {
         let required = self.timeline.required.len();
-        for (class, (one, used)) in self.timeline.classes.iter().zip(&self.used).enumerate() {
-            if one.calls.get(*used as usize).is_some_and(|(call, _)| *call < front) {
+        for (class, (optional, used)) in self.timeline.classes.iter().zip(&self.used).enumerate() {
+            if optional.calls.get(*used as usize).is_some_and(|(call, _)| *call < front) {
                 self.choices.push((required + class) as u32);
             }
         }
@@ -206,18 +225,21 @@ impl<'t> Dfs<'t> {
 
     /// Returns to the previous configuration.
     fn leave(&mut self) {
+        // Keep the path if it is the longest so far. Only the part that differs from the last such path is copied.
         if self.remember && self.frames.len() > self.deepest.len() + 1 {
             self.deepest.truncate(self.shared);
             self.deepest.extend(self.frames[self.shared + 1..].iter().map(|frame| frame.made));
             self.shared = self.deepest.len();
         }
         self.shared = self.shared.min(self.frames.len().saturating_sub(2));
+
         if let Some(frame) = self.frames.pop() {
             self.choices.truncate(frame.first);
             self.undo(frame.made, frame.before);
         }
     }
 
+    /// Takes back a choice, and returns to the state before it.
     fn undo(&mut self, made: u32, before: u32) {
         self.state = before;
         match made as usize {
@@ -227,6 +249,7 @@ impl<'t> Dfs<'t> {
         }
     }
 
+    /// Takes the call and the return of an operation out of the list.
     fn lift(&mut self, number: usize) {
         self.ordered += 1;
         self.most_ordered = self.most_ordered.max(self.ordered);
@@ -239,6 +262,7 @@ impl<'t> Dfs<'t> {
         }
     }
 
+    /// Puts them back, in reverse order. A lifted node still knows its neighbours.
     fn unlift(&mut self, number: usize) {
         self.ordered -= 1;
         let (call, ret) = self.nodes[number];

@@ -47,16 +47,17 @@ pub(super) fn first<S: Model>(
     history: &[Operation<S>],
     broken: &[&[KeyOp<'_, S>]],
 ) -> Option<Explanation> {
-    let cuts = broken.iter().filter_map(|seen| Some((first_unexplained(initial, seen)?, *seen)));
-    let (place, seen) = cuts.min_by_key(|(place, _)| *place)?;
-    let last = seen.iter().find(|one| one.ret == place)?;
+    let cuts = broken.iter().filter_map(|ops| Some((first_unexplained(initial, ops)?, *ops)));
+    let (place, ops) = cuts.min_by_key(|(place, _)| *place)?;
+    let last = ops.iter().find(|op| op.ret == place)?;
+
     let at = history[last.index].returned.as_ref()?.0;
     let name = |index: usize| history[index].id;
-    let (fewest, sentence) = conflict(initial, history, seen, place);
+    let (fewest, sentence) = conflict(initial, history, ops, place);
     Some(Explanation {
         key: S::key(&history[last.index].op),
-        operations: fewest.iter().map(|one| name(one.index)).collect(),
-        prefix: order(initial, &until(seen, place.saturating_sub(1)))
+        operations: fewest.iter().map(|op| name(op.index)).collect(),
+        prefix: order(initial, &until(ops, place.saturating_sub(1)))
             .into_iter()
             .map(name)
             .collect(),
@@ -69,13 +70,13 @@ pub(super) fn first<S: Model>(
 pub(super) fn conflict<'a, S: Model>(
     initial: &S,
     history: &[Operation<S>],
-    seen: &[KeyOp<'a, S>],
+    ops: &[KeyOp<'a, S>],
     place: u64,
 ) -> (Vec<KeyOp<'a, S>>, String) {
-    if let Some(Conflict { operations, sentence }) = lists::conflict(history, seen, place) {
-        return (operations.into_iter().map(|position| seen[position]).collect(), sentence);
+    if let Some(Conflict { operations, sentence }) = lists::conflict(history, ops, place) {
+        return (operations.into_iter().map(|position| ops[position]).collect(), sentence);
     }
-    let fewest = shrink(initial, until(seen, place));
+    let fewest = shrink(initial, until(ops, place));
     let sentence = Describer { initial, history, fewest: &fewest }.sentence(place);
     (fewest, sentence)
 }
@@ -84,43 +85,46 @@ pub(super) fn conflict<'a, S: Model>(
 pub(super) fn plain_conflict<'a, S: Model>(
     initial: &S,
     history: &[Operation<S>],
-    seen: &[KeyOp<'a, S>],
+    ops: &[KeyOp<'a, S>],
     place: u64,
 ) -> (Vec<KeyOp<'a, S>>, String) {
-    let fewest = shrink(initial, until(seen, place));
+    let fewest = shrink(initial, until(ops, place));
     let sentence = Describer { initial, history, fewest: &fewest }.of_all(place);
     (fewest, sentence)
 }
 
-pub(super) fn is_broken<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> bool {
-    decide(initial, seen, ATTEMPT.into()).0 == Verdict::Broken
+pub(super) fn is_broken<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> bool {
+    decide(initial, ops, ATTEMPT.into()).0 == Verdict::Broken
 }
 
 /// The position of the earliest return that no order explains, as far as a few attempts can find it.
-pub(super) fn first_unexplained<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<u64> {
-    bisect(&intervals(seen), blamed(initial, seen), &|ret| is_broken(initial, &until(seen, ret)))
+pub(super) fn first_unexplained<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Option<u64> {
+    bisect(&intervals(ops), blamed(initial, ops), &|ret| is_broken(initial, &until(ops, ret)))
 }
 
+/// Finds the earliest return up to which the operations are not linearizable. `blamed` has known culprits.
 fn bisect(
-    seen: &[Interval],
+    ops: &[Interval],
     blamed: Option<Vec<usize>>,
     is_broken_until: &dyn Fn(u64) -> bool,
 ) -> Option<u64> {
     let mut returns: Vec<u64> =
-        seen.iter().map(|one| one.ret).filter(|ret| *ret != u64::MAX).collect();
+        ops.iter().map(|op| op.ret).filter(|ret| *ret != u64::MAX).collect();
     returns.sort_unstable();
+
     let mut low = 0;
     let mut high = returns.len().checked_sub(1)?;
     if let Some(blamed) = blamed {
         // The known culprits suffice for a violation, so it has occurred by the time when the last of them has
         // returned.
-        let last = blamed.iter().map(|position| seen[*position].ret).filter(|ret| *ret != u64::MAX);
+        let last = blamed.iter().map(|position| ops[*position].ret).filter(|ret| *ret != u64::MAX);
         let last = last.max().unwrap_or(u64::MAX);
         high = high.min(returns.partition_point(|ret| *ret < last));
-        if seen.len() > LONG {
+        if ops.len() > LONG {
             low = high;
         }
     }
+
     while low < high {
         let middle = (low + high) / 2;
         if is_broken_until(returns[middle]) {
@@ -133,50 +137,54 @@ fn bisect(
 }
 
 /// Keeps only the required operations that are needed for the violation.
-fn shrink<'a, S: Model>(initial: &S, mut seen: Vec<KeyOp<'a, S>>) -> Vec<KeyOp<'a, S>> {
-    if let Some(blamed) = blamed(initial, &seen) {
+fn shrink<'a, S: Model>(initial: &S, mut ops: Vec<KeyOp<'a, S>>) -> Vec<KeyOp<'a, S>> {
+    if let Some(blamed) = blamed(initial, &ops) {
         // These operations suffice for a violation, whatever else was written.
-        seen = blamed.into_iter().map(|position| seen[position]).collect();
+        ops = blamed.into_iter().map(|position| ops[position]).collect();
     }
+
+    // Relax chunks of operations, and keep each attempt that is still a violation. The chunks halve in size.
     let mut effort = 0;
-    let mut size = seen.len().div_ceil(2);
+    let mut size = ops.len().div_ceil(2);
     while size > 0 {
         let mut from = 0;
-        while from < seen.len() {
-            let chunk = from..(from + size).min(seen.len());
+        while from < ops.len() {
+            let chunk = from..(from + size).min(ops.len());
             from = chunk.end;
-            if effort > EFFORT || !seen[chunk.clone()].iter().any(|one| one.required()) {
+            if effort > EFFORT || !ops[chunk.clone()].iter().any(|op| op.required()) {
                 continue;
             }
-            let attempt = relax(&seen, &|position| chunk.contains(&position));
+
+            let attempt = relax(&ops, &|position| chunk.contains(&position));
             let (verdict, spent) = decide(initial, &attempt, ATTEMPT.into());
             effort += (1 + spent) * attempt.len() as u64;
             if verdict == Verdict::Broken {
                 // Relaxed operations that limit nothing are missing from the attempt, so positions have moved.
-                from -= seen.len() - attempt.len();
-                seen = attempt;
+                from -= ops.len() - attempt.len();
+                ops = attempt;
             }
         }
         size = if size == 1 { 0 } else { size.div_ceil(2) };
     }
-    seen.retain(|one| one.required());
-    seen
+
+    ops.retain(|op| op.required());
+    ops
 }
 
 /// The operations that cause the violation, if one of the fast techniques can name them.
-fn blamed<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Vec<usize>> {
-    necessary::violation(initial, seen).or_else(|| match zones::judge(initial, seen) {
+fn blamed<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Option<Vec<usize>> {
+    necessary::violation(initial, ops).or_else(|| match zones::judge(initial, ops) {
         Zones::Broken(operations) => Some(operations),
         _ => None,
     })
 }
 
 /// An order that explains as many operations as were found. Empty if there are more than 20 000.
-pub(super) fn order<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Vec<usize> {
-    if seen.len() > LONG {
+pub(super) fn order<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Vec<usize> {
+    if ops.len() > LONG {
         return Vec::new();
     }
-    order_within(Space::new(initial, seen), 1, &|| true)
+    order_within(Space::new(initial, ops), 1, &|| true)
 }
 
 /// The longest order that is found with `effort` configurations for each call and return, while `go_on` allows it.
@@ -196,20 +204,24 @@ pub(super) fn order_within(
     dfs.order()
 }
 
-/// `text` gives the name and the reply of an operation.
+/// A sentence about the operation that returns at `place`, and the others that contradict it. `text` gives the name and
+/// the reply of an operation.
 fn general_sentence(
     fewest: &[Interval],
     place: u64,
     text: &dyn Fn(usize) -> (String, String),
 ) -> String {
-    let last = fewest.iter().position(|one| one.ret == place).or(fewest.len().checked_sub(1));
+    // The sentence is about the operation that returns at `place`, or about the last one if it is not among them.
+    let last = fewest.iter().position(|op| op.ret == place).or(fewest.len().checked_sub(1));
     let Some(last) = last else { return "no order of the operations explains the replies".into() };
     let (who, reply) = text(last);
-    let others = (0..fewest.len()).filter(|one| *one != last).map(text);
+
+    // Name the other operations if they are few.
+    let others = (0..fewest.len()).filter(|position| *position != last).map(text);
     let others: Vec<_> = others.map(|(name, reply)| format!("{name} = {reply}")).collect();
     match others.as_slice() {
         [] => format!("{who} returned {reply}, which the operations before it cannot lead to"),
-        [other] if fewest.iter().any(|one| one.ret < fewest[last].call) => format!(
+        [other] if fewest.iter().any(|op| op.ret < fewest[last].call) => format!(
             "{who} returned {reply}, which no order can explain: {other} had finished before"
         ),
         [..] if others.len() <= 6 => {
@@ -236,14 +248,13 @@ struct Describer<'e, 'a, S: Model> {
 
 impl<S: Model> Describer<'_, '_, S> {
     fn sentence(&self, place: u64) -> String {
-        let reads = self.fewest.iter().filter_map(|one| Some((one, self.value_read(one)?)));
+        let reads = self.fewest.iter().filter_map(|op| Some((op, self.value_read(op)?)));
         let mut sentences = reads.filter_map(|(read, value)| self.of_read(read, value));
         sentences.next().unwrap_or_else(|| self.of_all(place))
     }
 
     /// A sentence for a read of a register, if its mistake is a common one.
     fn of_read(&self, read: &KeyOp<'_, S>, value: &S::Reply) -> Option<String> {
-        let only = self.fewest.iter().all(|one| S::access(one.act.op) != Access::Other);
         let who = self.name(read);
         let text = S::show_reply(value);
         if S::has_siblings(value) {
@@ -251,46 +262,59 @@ impl<S: Model> Describer<'_, '_, S> {
                 "{who} returned the siblings {text}, but a single copy has only one value"
             ));
         }
-        let initial = self.initial.clone().apply(read.act.op) == *value;
-        let write = self.fewest.iter().find(|one| self.value_written(one).as_ref() == Some(value));
-        // With several sources of the value, it is not known which of them the read saw.
-        let writes_it = |one: &&Operation<S>| {
-            S::key(&one.op) == S::key(read.act.op)
-                && one.call < read.ret
-                && !matches!(one.returned, Some((_, Ending::Fail)))
-                && matches!(S::access(&one.op), Access::Write(own) | Access::MayWrite(own) if own == *value)
-        };
+
+        // The sentences below name the source of the value. They need a register, and a value with only one source.
+        let is_register = self.fewest.iter().all(|op| S::access(op.act.op) != Access::Other);
+        let is_initial = self.initial.clone().apply(read.act.op) == *value;
+        let write = self.fewest.iter().find(|op| self.value_written(op).as_ref() == Some(value));
         let is_later = write.is_some_and(|write| read.ret < write.call);
-        let sources = self.history.iter().filter(writes_it).count()
-            + usize::from(initial)
-            + usize::from(is_later);
-        if !only || sources > 1 {
+        let sources =
+            self.count_writers(read, value) + usize::from(is_initial) + usize::from(is_later);
+        if !is_register || sources > 1 {
             return None;
         }
+
+        // Without a write, the value is either the initial one and outdated, or was never written.
         let Some(write) = write else {
             let later = self
                 .fewest
                 .iter()
-                .find(|one| one.ret < read.call && self.value_written(one).is_some());
+                .find(|op| op.ret < read.call && self.value_written(op).is_some());
             return match later {
-                Some(later) if initial => Some(self.overwritten(&who, &text, later)),
-                None if initial => self.went_back(read, &text, value),
+                Some(later) if is_initial => Some(self.overwritten(&who, &text, later)),
+                None if is_initial => self.went_back(read, &text, value),
                 _ => self.unwritten(&who, &text, value),
             };
         };
+
+        // The read came too early for the write.
         if read.ret < write.call {
             let writer = self.name(write);
             return Some(format!("{who} returned {text} before {writer} had started"));
         }
-        let between = self.fewest.iter().find(|one| {
-            write.ret < one.call
-                && one.ret < read.call
-                && self.value_written(one).is_some_and(|other| other != *value)
+
+        // The read came too late: another write or another read shows that the value had been replaced.
+        let between = self.fewest.iter().find(|op| {
+            write.ret < op.call
+                && op.ret < read.call
+                && self.value_written(op).is_some_and(|written| written != *value)
         });
         if let Some(between) = between {
             return Some(self.overwritten(&who, &text, between));
         }
         self.went_back(read, &text, value)
+    }
+
+    /// How many operations of the whole history may have written this value before the read returned.
+    #[inline(always)]
+    fn count_writers(&self, read: &KeyOp<'_, S>, value: &S::Reply) -> usize {
+        let may_write = |operation: &&Operation<S>| {
+            S::key(&operation.op) == S::key(read.act.op)
+                && operation.call < read.ret
+                && !matches!(operation.returned, Some((_, Ending::Fail)))
+                && matches!(S::access(&operation.op), Access::Write(own) | Access::MayWrite(own) if own == *value)
+        };
+        self.history.iter().filter(may_write).count()
     }
 
     fn overwritten(&self, who: &str, text: &str, by: &KeyOp<'_, S>) -> String {
@@ -300,13 +324,15 @@ impl<S: Model> Describer<'_, '_, S> {
 
     /// Two reads: the first returned a newer value, and the second returned an older one.
     fn went_back(&self, read: &KeyOp<'_, S>, text: &str, value: &S::Reply) -> Option<String> {
-        let newer = self.fewest.iter().find(|one| {
-            one.ret < read.call && self.value_read(one).is_some_and(|other| other != value)
+        let newer = self.fewest.iter().find(|op| {
+            op.ret < read.call && self.value_read(op).is_some_and(|other| other != value)
         })?;
-        let older = self.fewest.iter().find(|one| {
-            one.ret < newer.call
-                && (self.value_read(one) == Some(value)
-                    || self.value_written(one).as_ref() == Some(value))
+
+        // The value is known to be older if it was read or written before the newer read, or if it is the initial one.
+        let older = self.fewest.iter().find(|op| {
+            op.ret < newer.call
+                && (self.value_read(op) == Some(value)
+                    || self.value_written(op).as_ref() == Some(value))
         });
         let known = match older {
             Some(older) => format!("{} had finished before that", self.name(older)),
@@ -315,6 +341,7 @@ impl<S: Model> Describer<'_, '_, S> {
             }
             None => return None,
         };
+
         let who = self.name(read);
         let other = self.name(newer);
         let answer = S::show_reply(self.value_read(newer)?);
@@ -325,7 +352,9 @@ impl<S: Model> Describer<'_, '_, S> {
 
     /// A sentence that fits every violation.
     fn of_all(&self, place: u64) -> String {
-        let text = |one: usize| (self.name(&self.fewest[one]), self.reply(&self.fewest[one]));
+        let text = |position: usize| {
+            (self.name(&self.fewest[position]), self.reply(&self.fewest[position]))
+        };
         general_sentence(&intervals(self.fewest), place, &text)
     }
 
@@ -335,44 +364,47 @@ impl<S: Model> Describer<'_, '_, S> {
             return None;
         }
         let read = self.fewest.first()?;
+
+        // All writes of the value must have failed. Name the last one that the read could have seen.
         let mut failed = None;
-        for one in self.history {
-            match S::access(&one.op) {
+        for operation in self.history {
+            match S::access(&operation.op) {
                 Access::Other => return None,
                 Access::Write(other) | Access::MayWrite(other) if other == *value => {
-                    let Some((_, Ending::Fail)) = one.returned else { return None };
-                    if one.call < read.ret && S::key(&one.op) == S::key(read.act.op) {
-                        failed = Some(S::cite(one));
+                    let Some((_, Ending::Fail)) = operation.returned else { return None };
+                    if operation.call < read.ret && S::key(&operation.op) == S::key(read.act.op) {
+                        failed = Some(S::cite(operation));
                     }
                 }
                 _ => {}
             }
         }
+
         Some(match failed {
             None => format!("{who} returned {text}, but no client ever wrote {text}"),
             Some(failed) => format!("{who} returned {text}, but {failed} had failed"),
         })
     }
 
-    /// The value that it returned.
-    fn value_read<'s>(&self, one: &KeyOp<'s, S>) -> Option<&'s S::Reply> {
-        one.act.reply.filter(|_| S::access(one.act.op) == Access::Read)
+    /// The value that an operation returned, if it is a read.
+    fn value_read<'s>(&self, op: &KeyOp<'s, S>) -> Option<&'s S::Reply> {
+        op.act.reply.filter(|_| S::access(op.act.op) == Access::Read)
     }
 
-    /// The value that it certainly wrote.
-    fn value_written(&self, one: &KeyOp<'_, S>) -> Option<S::Reply> {
-        match S::access(one.act.op) {
+    /// The value that an operation certainly wrote.
+    fn value_written(&self, op: &KeyOp<'_, S>) -> Option<S::Reply> {
+        match S::access(op.act.op) {
             Access::Write(value) => Some(value),
-            Access::MayWrite(value) if !S::inert(one.act) => Some(value),
+            Access::MayWrite(value) if !S::inert(op.act) => Some(value),
             _ => None,
         }
     }
 
-    fn name(&self, one: &KeyOp<'_, S>) -> String {
-        S::cite(&self.history[one.index])
+    fn name(&self, op: &KeyOp<'_, S>) -> String {
+        S::cite(&self.history[op.index])
     }
 
-    fn reply(&self, one: &KeyOp<'_, S>) -> String {
-        one.act.reply.map(S::show_reply).unwrap_or_else(|| "?".into())
+    fn reply(&self, op: &KeyOp<'_, S>) -> String {
+        op.act.reply.map(S::show_reply).unwrap_or_else(|| "?".into())
     }
 }

@@ -36,8 +36,8 @@ impl<'a, S: Model> KeyOp<'a, S> {
         };
         let act = Act { op: &operation.op, reply };
         let ret = if reply.is_some() { operation.ret } else { u64::MAX };
-        let seen = KeyOp { act, call: operation.call, ret, index };
-        (reply.is_some() || !S::inert(act)).then_some(seen)
+        let key_op = KeyOp { act, call: operation.call, ret, index };
+        (reply.is_some() || !S::inert(act)).then_some(key_op)
     }
 
     /// Whether every order must contain it.
@@ -56,14 +56,14 @@ impl<'a, S: Model> KeyOp<'a, S> {
 
 /// The operations on each key, by call. Failed operations and reads without a known end are left out.
 pub fn by_key<S: Model>(history: &[Operation<S>]) -> Vec<Vec<KeyOp<'_, S>>> {
-    let place = |index| KeyOp::of(index, &history[index]).map(|one| (S::key(one.act.op), one.call));
+    let place = |index| KeyOp::of(index, &history[index]).map(|op| (S::key(op.act.op), op.call));
     let mut keys = Vec::new();
     for indices in &group(history.len(), &place) {
-        let mut seen = Vec::with_capacity(indices.len());
+        let mut ops = Vec::with_capacity(indices.len());
         for &(_, index) in indices {
-            seen.push(KeyOp::of(index, &history[index]).expect("it has a place"));
+            ops.push(KeyOp::of(index, &history[index]).expect("it has a place"));
         }
-        keys.push(seen);
+        keys.push(ops);
     }
     keys
 }
@@ -89,28 +89,28 @@ pub struct Interval {
 
 /// The intervals of these operations.
 #[inline(never)]
-pub fn intervals<S: Model>(seen: &[KeyOp<'_, S>]) -> Vec<Interval> {
-    seen.iter().map(|one| Interval { call: one.call, ret: one.ret }).collect()
+pub fn intervals<S: Model>(ops: &[KeyOp<'_, S>]) -> Vec<Interval> {
+    ops.iter().map(|op| Interval { call: op.call, ret: op.ret }).collect()
 }
 
 /// The same operations, of which those at some positions are relaxed.
 #[inline(never)]
 pub fn relax<'a, S: Model>(
-    seen: &[KeyOp<'a, S>],
+    ops: &[KeyOp<'a, S>],
     which: &dyn Fn(usize) -> bool,
 ) -> Vec<KeyOp<'a, S>> {
-    let mut kept = Vec::new();
-    for (position, one) in seen.iter().enumerate() {
-        if let Some(one) = if which(position) { one.relaxed() } else { Some(*one) } {
-            kept.push(one);
+    let mut result = Vec::new();
+    for (position, op) in ops.iter().enumerate() {
+        if let Some(op) = if which(position) { op.relaxed() } else { Some(*op) } {
+            result.push(op);
         }
     }
-    kept
+    result
 }
 
 /// The operations up to a position. Those that returned later are relaxed, and those that were called later are left
 /// out.
-pub fn until<'a, S: Model>(seen: &[KeyOp<'a, S>], place: u64) -> Vec<KeyOp<'a, S>> {
-    let begun = seen.iter().take_while(|seen| seen.call <= place).count();
-    relax(&seen[..begun], &|position| seen[position].ret > place)
+pub fn until<'a, S: Model>(ops: &[KeyOp<'a, S>], place: u64) -> Vec<KeyOp<'a, S>> {
+    let begun = ops.iter().take_while(|op| op.call <= place).count();
+    relax(&ops[..begun], &|position| ops[position].ret > place)
 }

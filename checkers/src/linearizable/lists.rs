@@ -27,29 +27,30 @@ const PRINTED: usize = 8;
 /// applies.
 pub(super) fn conflict<S: Model>(
     history: &[Operation<S>],
-    seen: &[KeyOp<'_, S>],
+    ops: &[KeyOp<'_, S>],
     place: u64,
 ) -> Option<Conflict> {
     let mut acts = Vec::new();
-    for one in seen {
-        acts.push(S::list(one.act)?);
+    for op in ops {
+        acts.push(S::list(op.act)?);
     }
+
     let texts = Texts {
-        name: &|one| S::cite(&history[seen[one].index]),
-        reply: &|one| seen[one].act.reply.map(S::show_reply).unwrap_or_default(),
-        is_read: &|one| S::is_read(seen[one].act.op),
+        name: &|position| S::cite(&history[ops[position].index]),
+        reply: &|position| ops[position].act.reply.map(S::show_reply).unwrap_or_default(),
+        is_read: &|position| S::is_read(ops[position].act.op),
         failed: &|number| {
-            let is_it = |one: &&Operation<S>| {
-                let act = S::list(Act { op: &one.op, reply: None });
-                matches!(one.returned, Some((_, Ending::Fail)))
-                    && one.call < place
-                    && S::key(&one.op) == S::key(seen[0].act.op)
+            let is_failed_write = |operation: &&Operation<S>| {
+                let act = S::list(Act { op: &operation.op, reply: None });
+                matches!(operation.returned, Some((_, Ending::Fail)))
+                    && operation.call < place
+                    && S::key(&operation.op) == S::key(ops[0].act.op)
                     && act.is_some_and(|act| act.wrote == Some(number))
             };
-            history.iter().find(is_it).map(S::cite)
+            history.iter().find(is_failed_write).map(S::cite)
         },
     };
-    find(&intervals(seen), acts, texts, place)
+    find(&intervals(ops), acts, texts, place)
 }
 
 /// What only the service can say about the operation at a position. The rules themselves are compiled once.
@@ -61,20 +62,25 @@ struct Texts<'a> {
     failed: &'a dyn Fn(u64) -> Option<String>,
 }
 
+/// Indexes the operations, and applies the rules to the one that returns at `place`.
 fn find(
-    seen: &[Interval],
+    ops: &[Interval],
     acts: Vec<ListAct<'_>>,
     texts: Texts<'_>,
     place: u64,
 ) -> Option<Conflict> {
+    // Find the writer of each number. A number with several writers has none that can be named.
     let mut writers = FxHashMap::<u64, Option<usize>>::default();
     for (position, act) in acts.iter().enumerate() {
         if let Some(number) = act.wrote {
             writers.entry(number).and_modify(|writer| *writer = None).or_insert(Some(position));
         }
     }
-    let mut over: Vec<usize> = (0..seen.len()).filter(|one| seen[*one].ret <= place).collect();
-    over.compact_sort_by_key(|one| seen[*one].ret);
+
+    // Find the first finished operation that shows each number.
+    let mut over: Vec<usize> =
+        (0..ops.len()).filter(|position| ops[*position].ret <= place).collect();
+    over.compact_sort_by_key(|position| ops[*position].ret);
     let mut born = FxHashMap::<u64, usize>::default();
     for position in &over {
         let act = &acts[*position];
@@ -82,9 +88,10 @@ fn find(
             born.entry(*number).or_insert(*position);
         }
     }
-    let read = seen.iter().position(|one| one.ret == place)?;
+
+    let read = ops.iter().position(|op| op.ret == place)?;
     let saw = acts[read].saw.unwrap_or_default();
-    let lists = Lists { texts, seen, acts, writers, over, born, read, saw };
+    let lists = Lists { texts, ops, acts, writers, over, born, read, saw };
     match lists.acts[read].saw {
         Some(_) => lists.conflict(),
         None => lists.denied(),
@@ -106,7 +113,7 @@ pub struct ListAct<'a> {
 
 struct Lists<'a> {
     texts: Texts<'a>,
-    seen: &'a [Interval],
+    ops: &'a [Interval],
     acts: Vec<ListAct<'a>>,
     /// Who wrote each number. None if there are several.
     writers: FxHashMap<u64, Option<usize>>,
@@ -120,6 +127,7 @@ struct Lists<'a> {
 }
 
 impl Lists<'_> {
+    /// Applies the rules in turn. The first that finds a conflict describes it.
     fn conflict(&self) -> Option<Conflict> {
         None.or_else(|| self.twice())
             .or_else(|| self.unwritten())
@@ -135,15 +143,15 @@ impl Lists<'_> {
     /// Another client saw a number that this operation says it did not write.
     fn denied(&self) -> Option<Conflict> {
         let number = self.acts[self.read].denied?;
-        let seen = *self.born.get(&number).filter(|_| !self.writers.contains_key(&number))?;
+        let reader = *self.born.get(&number).filter(|_| !self.writers.contains_key(&number))?;
         let reply = (self.texts.reply)(self.read);
         let sentence = format!(
             "{} returned {reply}, but {} {}: no other operation writes {number}",
             self.name(self.read),
-            self.name(seen),
-            self.list(seen)
+            self.name(reader),
+            self.list(reader)
         );
-        Some(self.found(&[seen], sentence))
+        Some(self.found(&[reader], sentence))
     }
 
     /// The only operation that wrote a number.
@@ -154,7 +162,7 @@ impl Lists<'_> {
     /// A number is in the list twice.
     fn twice(&self) -> Option<Conflict> {
         let again = |(place, number): (usize, &u64)| self.saw[..place].contains(number);
-        let (_, number) = self.saw.iter().enumerate().find(|one| again(*one))?;
+        let (_, number) = self.saw.iter().enumerate().find(|element| again(*element))?;
         let writer = self.writer(*number)?;
         let sentence = format!(
             "{} returned {number} twice, but it was written once, by {}",
@@ -170,12 +178,14 @@ impl Lists<'_> {
         let text = self.list(self.read);
         for number in self.saw {
             match self.writers.get(number) {
-                Some(Some(writer)) if self.seen[*writer].call > self.seen[self.read].ret => {
+                // The only writer of the number started after the read had returned.
+                Some(Some(writer)) if self.ops[*writer].call > self.ops[self.read].ret => {
                     let by = self.name(*writer);
                     let sentence = format!("{who} {text} before {by} had started");
                     return Some(self.found(&[*writer], sentence));
                 }
                 Some(_) => {}
+                // No operation that may have had an effect wrote the number. Name the one that tried, if there is one.
                 None => {
                     let denied = |act: &ListAct<'_>| act.denied == Some(*number);
                     if let Some(denied) = self.acts.iter().position(denied) {
@@ -183,6 +193,7 @@ impl Lists<'_> {
                         let sentence = format!("{who} {text}, but {by} had not changed anything");
                         return Some(self.found(&[denied], sentence));
                     }
+
                     let sentence = match (self.texts.failed)(*number) {
                         Some(failed) => format!("{who} {text}, but {failed} had failed"),
                         None => format!("{who} {text}, but no client ever wrote {number}"),
@@ -196,6 +207,7 @@ impl Lists<'_> {
 
     /// The list had been replaced before the read started.
     fn replaced(&self) -> Option<Conflict> {
+        // The first number identifies the list, if it has only one writer. The empty list is the initial value.
         let first = self.saw.first();
         if first.is_some_and(|first| self.writer(*first).is_none()) {
             return None;
@@ -203,63 +215,75 @@ impl Lists<'_> {
         let born = first.map(|first| self.born.get(first)).unwrap_or_default();
         let since = match (first, born) {
             (None, _) => 0,
-            (Some(_), Some(born)) => self.seen[*born].ret,
+            (Some(_), Some(born)) => self.ops[*born].ret,
             (Some(_), None) => return None,
         };
-        let shows = |one: usize| {
-            let act = &self.acts[one];
+
+        // Look for an operation between the start of the list and the read that wrote or saw another list.
+        let shows_another = |position: usize| {
+            let act = &self.acts[position];
             let is_other = |list: &[u64]| first.is_none_or(|first| !list.contains(first));
             let replaces = act.wrote.is_some() && act.wrote.as_ref() != first;
             replaces && (!act.adds || first.is_none())
                 || act.saw.is_some_and(|list| !list.is_empty() && is_other(list))
         };
-        let mut before = self.over.iter().copied().filter(|one| {
-            self.seen[*one].call > since && self.seen[*one].ret < self.seen[self.read].call
+        let mut between = self.over.iter().copied().filter(|position| {
+            let Interval { call, ret } = self.ops[*position];
+            call > since && ret < self.ops[self.read].call
         });
-        let by = before.find(|one| shows(*one))?;
+        let by = between.find(|position| shows_another(*position))?;
+
+        let sentence = self.describe_replaced(born.copied(), by);
+        let others: Vec<usize> = born.into_iter().copied().chain([by]).collect();
+        Some(self.found(&others, sentence))
+    }
+
+    /// The sentence for a list that `born` shows first, and that `by` shows to be replaced.
+    fn describe_replaced(&self, born: Option<usize>, by: usize) -> String {
         let who = self.name(self.read);
         let text = self.text(self.saw);
         let other = self.name(by);
         let verb = self.verb(self.read);
+
+        // If the list has a number that was written after the replacement, the old list has come back.
         let started_later = |number: &u64| {
-            self.writer(*number).is_some_and(|writer| self.seen[writer].call > self.seen[by].ret)
+            self.writer(*number).is_some_and(|writer| self.ops[writer].call > self.ops[by].ret)
         };
-        let sentence = if self.saw.iter().any(started_later) {
-            let first = first.copied().unwrap_or_default();
-            format!(
+        if self.saw.iter().any(started_later) {
+            let first = self.saw.first().copied().unwrap_or_default();
+            return format!(
                 "{who} {}: {first} was there again, although it was written once and had been \
                  replaced, as {other} shows",
                 self.list(self.read)
-            )
-        } else if self.acts[by].wrote.is_some() {
+            );
+        }
+
+        // Otherwise the read is stale, which a write or an earlier read shows.
+        if self.acts[by].wrote.is_some() {
             let how = if self.acts[by].adds { "changed" } else { "replaced" };
-            format!(
+            return format!(
                 "{who} {verb} the old value {text}: {other} had {how} it before the read started"
-            )
-        } else {
-            let known = match born {
-                None => format!("{text} is the initial value"),
-                Some(born) => format!("{} had finished before that", self.name(*born)),
-            };
-            let answer = self.text(self.acts[by].saw.unwrap_or_default());
-            format!(
-                "{who} {verb} the old value {text} after {other} had returned {answer}: {known}"
-            )
+            );
+        }
+        let known = match born {
+            None => format!("{text} is the initial value"),
+            Some(born) => format!("{} had finished before that", self.name(born)),
         };
-        let born: Vec<usize> = born.into_iter().copied().chain([by]).collect();
-        Some(self.found(&born, sentence))
+        let answer = self.text(self.acts[by].saw.unwrap_or_default());
+        format!("{who} {verb} the old value {text} after {other} had returned {answer}: {known}")
     }
 
     /// Another client had already seen more numbers.
     fn shorter(&self) -> Option<Conflict> {
-        let is_longer = |one: &usize| {
-            let list = self.acts[*one].saw.unwrap_or_default();
-            self.seen[*one].ret < self.seen[self.read].call
+        let is_longer = |position: &usize| {
+            let list = self.acts[*position].saw.unwrap_or_default();
+            self.ops[*position].ret < self.ops[self.read].call
                 && list.len() > self.saw.len()
                 && list.starts_with(self.saw)
         };
         self.writer(*self.saw.first()?)?;
         let longer = self.over.iter().copied().find(is_longer)?;
+
         let text = self.text(self.saw);
         let other = self.name(longer);
         let sentence = format!(
@@ -273,29 +297,34 @@ impl Lists<'_> {
 
     /// A number had been added to this list before the read started, and is missing.
     fn missing(&self) -> Option<Conflict> {
+        // The first number identifies the list, if it has only one writer.
         let first = self.saw.first()?;
         self.writer(*first)?;
         let born = *self.born.get(first)?;
-        let is_missing = |one: &usize| {
-            let act = &self.acts[*one];
-            self.seen[*one].ret < self.seen[self.read].call
+
+        // The candidates are the appends that had finished before the read started, and that it lacks.
+        let is_missing = |position: &usize| {
+            let act = &self.acts[*position];
+            self.ops[*position].ret < self.ops[self.read].call
                 && act.adds
                 && act.wrote.is_some_and(|number| !self.saw.contains(&number))
         };
+
         // The number was added to this list if its operation started later, or if another client saw both.
         let shows_both = |number: u64| {
-            let with = |one: &&usize| {
-                let list = self.acts[**one].saw.unwrap_or_default();
+            let with = |position: &&usize| {
+                let list = self.acts[**position].saw.unwrap_or_default();
                 list.contains(first) && list.contains(&number)
             };
             self.over.iter().find(with).copied()
         };
         let mut missing = self.over.iter().copied().filter(is_missing);
         let (added, born) = missing.find_map(|added| {
-            let is_later = self.seen[added].call > self.seen[born].ret;
+            let is_later = self.ops[added].call > self.ops[born].ret;
             let born = if is_later { Some(born) } else { shows_both(self.acts[added].wrote?) };
             Some((added, born?))
         })?;
+
         let number = self.acts[added].wrote?;
         let sentence = format!(
             "{} {} without {number}: {} had finished before the read started",
@@ -311,9 +340,9 @@ impl Lists<'_> {
         let (first, rest) = self.saw.split_first()?;
         for number in rest {
             let Some(writer) = self.writer(*number) else { continue };
-            let lacks = |one: &&usize| {
-                let list = self.acts[**one].saw.unwrap_or_default();
-                self.seen[**one].call > self.seen[writer].ret
+            let lacks = |position: &&usize| {
+                let list = self.acts[**position].saw.unwrap_or_default();
+                self.ops[**position].call > self.ops[writer].ret
                     && list.contains(first)
                     && !list.contains(number)
             };
@@ -339,7 +368,7 @@ impl Lists<'_> {
             else {
                 continue;
             };
-            if *later != self.read && self.seen[earlier].call > self.seen[*later].ret {
+            if *later != self.read && self.ops[earlier].call > self.ops[*later].ret {
                 let how = match self.acts[*later].saw {
                     Some(list) if list.contains(&pair[1]) => format!("returned {}", pair[1]),
                     _ => "finished".to_owned(),
@@ -363,11 +392,12 @@ impl Lists<'_> {
         for other in self.over.iter().copied().filter(|other| *other != self.read) {
             let list = self.acts[other].saw.unwrap_or_default();
             for (place, number) in list.iter().enumerate() {
-                let Some(here) = self.saw.iter().position(|one| one == number) else { continue };
+                let Some(here) = self.saw.iter().position(|own| own == number) else { continue };
                 if list[..place] == self.saw[..here] {
                     continue;
                 }
                 let Some(writer) = self.writer(*number) else { continue };
+
                 let sentence = format!(
                     "{} returned {number} after {}, and {} returned it after {}, but it was written \
                      once, by {}",
@@ -389,7 +419,7 @@ impl Lists<'_> {
         self.writer(*first)?;
         for other in self.over.iter().copied().filter(|other| *other != self.read) {
             let list = self.acts[other].saw.unwrap_or_default();
-            let common = list.iter().zip(self.saw).take_while(|(one, other)| one == other).count();
+            let common = list.iter().zip(self.saw).take_while(|(a, b)| a == b).count();
             if let (1.., Some(here), Some(there)) = (common, self.saw.get(common), list.get(common))
             {
                 let last = self.saw[common - 1];
@@ -411,17 +441,21 @@ impl Lists<'_> {
         Conflict { operations, sentence }
     }
 
-    fn name(&self, one: usize) -> String {
-        (self.texts.name)(one)
+    fn name(&self, position: usize) -> String {
+        (self.texts.name)(position)
     }
 
     /// `returned 3 4`, or `succeeded on 3` for an operation that only compares the list.
-    fn list(&self, one: usize) -> String {
-        format!("{} {}", self.verb(one), self.text(self.acts[one].saw.unwrap_or_default()))
+    fn list(&self, position: usize) -> String {
+        format!(
+            "{} {}",
+            self.verb(position),
+            self.text(self.acts[position].saw.unwrap_or_default())
+        )
     }
 
-    fn verb(&self, one: usize) -> &'static str {
-        if (self.texts.is_read)(one) { "returned" } else { "succeeded on" }
+    fn verb(&self, position: usize) -> &'static str {
+        if (self.texts.is_read)(position) { "returned" } else { "succeeded on" }
     }
 
     fn text(&self, list: &[u64]) -> String {

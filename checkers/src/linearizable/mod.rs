@@ -25,6 +25,19 @@
 //!
 //! A search stops when its budget is used up. The budget counts configurations, not seconds, so the verdict depends
 //! on the history alone. Violations are [explained](explain::Explanation).
+//!
+//! Read the files in this order:
+//!
+//! | module | what it contains |
+//! |---|---|
+//! | this file | the entry points, and `decide`, which chooses the technique for a key |
+//! | `key_op` | the operations on one key, which are the input of all techniques |
+//! | `witness`, `zones`, `necessary` | the techniques without a search |
+//! | `space`, `timeline` | states and operations as numbers, for both searches |
+//! | `dfs`, `sweep` | the two searches |
+//! | [`explain`], [`lists`] | the fewest operations that show a violation, and a sentence about them |
+//! | `specified` | the comparison of a service with its specification |
+//! | [`watched`] | the check of a history of any length, with reports of its progress |
 
 mod dfs;
 pub mod explain;
@@ -141,7 +154,8 @@ pub fn judge_told<S: Model>(
     judge_specified(history, order, budget.into()).0
 }
 
-/// Also returns the first reply of the service that its specification forbids.
+/// Checks a history with the help of a witness. Also returns the first reply of the service that its specification
+/// forbids.
 fn judge_specified<S: Model>(
     history: &[Operation<S>],
     order: &[RequestId],
@@ -149,16 +163,19 @@ fn judge_specified<S: Model>(
 ) -> (Judgement, Option<Explanation>) {
     let initial = S::default();
     let witness = Witness::of(order);
+
+    // For each key, try the witness, and keep the earliest reply that the specification forbids.
     let mut wrong: Option<Explanation> = None;
-    let mut explained = |seen: &[KeyOp<'_, S>]| {
-        let order = witness.linearization(&initial, history, seen);
-        if let Some(found) = specified::violation(history, seen, order.as_deref(), &witness)
+    let mut explained = |ops: &[KeyOp<'_, S>]| {
+        let order = witness.linearization(&initial, history, ops);
+        if let Some(found) = specified::violation(history, ops, order.as_deref(), &witness)
             && wrong.as_ref().is_none_or(|known| found.at < known.at)
         {
             wrong = Some(found);
         }
         order.is_some()
     };
+
     let mut judgement = judge_keys(&initial, &key_op::by_key(history), budget, &mut explained).0;
     if wrong.is_some() {
         judgement.verdict = Verdict::Broken;
@@ -185,9 +202,9 @@ pub fn judge_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) 
 /// first one that cannot be explained.
 pub fn points<S: Model>(history: &[Operation<S>]) -> Vec<Option<Time>> {
     let mut points = vec![None; history.len()];
-    for seen in &key_op::by_key(history) {
+    for ops in &key_op::by_key(history) {
         let mut now = Time::ZERO;
-        for index in explain::order(&S::default(), seen) {
+        for index in explain::order(&S::default(), ops) {
             now = now.max(history[index].invoked);
             points[index] = Some(now);
         }
@@ -195,6 +212,8 @@ pub fn points<S: Model>(history: &[Operation<S>]) -> Vec<Option<Time>> {
     points
 }
 
+/// Decides each key, and returns the judgement with the keys that are not linearizable. `explained` says whether a
+/// witness has already shown that a key is.
 fn judge_keys<'k, 'a: 'k, S: Model>(
     initial: &S,
     keys: &'k [Vec<KeyOp<'a, S>>],
@@ -210,19 +229,19 @@ fn judge_keys<'k, 'a: 'k, S: Model>(
         budget: budget.most,
         explanation: None,
     };
+
+    // The worst verdict of any key is that of the history. Each key has the whole budget.
     let mut broken = Vec::new();
-    for seen in keys {
-        let (verdict, spent) = match explained(seen) {
-            true => (Verdict::Holds, 0),
-            false => decide(initial, seen, budget),
-        };
+    for ops in keys {
+        let (verdict, spent) =
+            if explained(ops) { (Verdict::Holds, 0) } else { decide(initial, ops, budget) };
         judgement.verdict = judgement.verdict.max(verdict);
-        judgement.operations += seen.len() as u64;
+        judgement.operations += ops.len() as u64;
         judgement.spent += spent;
         match verdict {
             Verdict::Holds | Verdict::NotJudged => {}
             Verdict::Unknown => judgement.undecided += 1,
-            Verdict::Broken => broken.push(seen.as_slice()),
+            Verdict::Broken => broken.push(ops.as_slice()),
         }
     }
     (judgement, broken)
@@ -230,17 +249,19 @@ fn judge_keys<'k, 'a: 'k, S: Model>(
 
 /// Decides one key with the cheapest technique that can. Returns the verdict and the number of configurations
 /// visited.
-fn decide<S: Model>(initial: &S, seen: &[KeyOp<'_, S>], budget: Budget<'_>) -> (Verdict, u64) {
-    without_search(initial, seen)
-        .map_or_else(|| search(Space::new(initial, seen), budget), |found| (found, 0))
+fn decide<S: Model>(initial: &S, ops: &[KeyOp<'_, S>], budget: Budget<'_>) -> (Verdict, u64) {
+    match without_search(initial, ops) {
+        Some(verdict) => (verdict, 0),
+        None => search(Space::new(initial, ops), budget),
+    }
 }
 
 /// The verdict of the techniques that need no search, if they have one.
-fn without_search<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Verdict> {
-    match zones::judge(initial, seen) {
+fn without_search<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Option<Verdict> {
+    match zones::judge(initial, ops) {
         Zones::Linearizable => Some(Verdict::Holds),
         Zones::Broken(_) => Some(Verdict::Broken),
-        Zones::DoNotApply => necessary::violation(initial, seen).map(|_| Verdict::Broken),
+        Zones::DoNotApply => necessary::violation(initial, ops).map(|_| Verdict::Broken),
     }
 }
 
@@ -248,9 +269,12 @@ fn without_search<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Verdic
 fn search((mut space, timeline): (Space<'_>, Timeline), budget: Budget<'_>) -> (Verdict, u64) {
     const FIRST_TURN: u64 = 64;
     const LONGEST_TURN: u64 = 1 << 14;
+
     let Budget { most: budget, go_on } = budget;
     let mut dfs = Dfs::new(&timeline, &mut space);
     let mut sweep = Sweep::new(&timeline);
+
+    // `turn` is the total that each search may have visited after its turn. Both share the budget.
     let mut turn = FIRST_TURN;
     loop {
         let limit = turn.min(budget.saturating_sub(sweep.spent));
@@ -261,6 +285,7 @@ fn search((mut space, timeline): (Space<'_>, Timeline), budget: Budget<'_>) -> (
         if let Some(found) = sweep.run(&mut space, limit) {
             return (verdict(found), dfs.spent + sweep.spent);
         }
+
         if dfs.spent + sweep.spent >= budget || !go_on() {
             return (Verdict::Unknown, dfs.spent + sweep.spent);
         }
@@ -290,20 +315,20 @@ impl Technique {
     /// budget was used up.
     pub fn judge<S: Model>(self, initial: &S, history: &[Operation<S>], budget: u64) -> Verdict {
         let keys = key_op::by_key(history);
-        let verdicts = keys.iter().map(|seen| self.judge_key(initial, seen, budget));
+        let verdicts = keys.iter().map(|ops| self.judge_key(initial, ops, budget));
         verdicts.max().unwrap_or_default()
     }
 
-    fn judge_key<S: Model>(self, initial: &S, seen: &[KeyOp<'_, S>], budget: u64) -> Verdict {
+    fn judge_key<S: Model>(self, initial: &S, ops: &[KeyOp<'_, S>], budget: u64) -> Verdict {
         let found = match self {
-            Technique::Necessary => necessary::violation(initial, seen).map(|_| false),
-            Technique::Zones => match zones::judge(initial, seen) {
+            Technique::Necessary => necessary::violation(initial, ops).map(|_| false),
+            Technique::Zones => match zones::judge(initial, ops) {
                 Zones::Linearizable => Some(true),
                 Zones::Broken(_) => Some(false),
                 Zones::DoNotApply => None,
             },
             Technique::Dfs | Technique::Sweep => {
-                let (mut space, timeline) = Space::new(initial, seen);
+                let (mut space, timeline) = Space::new(initial, ops);
                 match self {
                     Technique::Dfs => Dfs::new(&timeline, &mut space).run(&mut space, budget),
                     _ => Sweep::new(&timeline).run(&mut space, budget),

@@ -4,24 +4,25 @@ use crate::linearizable::key_op::KeyOp;
 use crate::model::{Access, Model};
 use rustc_hash::FxHashMap;
 
-/// The positions in `seen` of operations that violate a necessary condition. None if no violation was found, which
+/// The positions in `ops` of operations that violate a necessary condition. None if no violation was found, which
 /// does not prove that the history is linearizable.
 ///
 /// The conditions apply to keys whose operations only read and write whole values. Every value that was read must be
 /// the initial value or must have been written, and its write must not have started after the read had returned.
-pub fn violation<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Vec<usize>> {
+pub fn violation<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Option<Vec<usize>> {
     let mut writers = FxHashMap::<S::Reply, usize>::default();
-    for (position, one) in seen.iter().enumerate() {
-        match S::access(one.act.op) {
+    for (position, op) in ops.iter().enumerate() {
+        match S::access(op.act.op) {
             Access::Read => {}
-            // `seen` is sorted by call, so the first writer found is the first that was called.
+            // `ops` is sorted by call, so the first writer found is the first that was called.
             Access::Write(value) | Access::MayWrite(value) => {
                 writers.entry(value).or_insert(position);
             }
             Access::Other => return None,
         }
     }
-    let reads = seen.iter().enumerate().filter(|(_, one)| S::access(one.act.op) == Access::Read);
+
+    let reads = ops.iter().enumerate().filter(|(_, op)| S::access(op.act.op) == Access::Read);
     let mut first = None;
     for (position, read) in reads {
         let Some(value) = read.act.reply else { continue };
@@ -31,7 +32,7 @@ pub fn violation<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Vec<usi
         }
         match writers.get(value) {
             None => return Some(vec![position]),
-            Some(writer) if seen[*writer].call > read.ret => return Some(vec![*writer, position]),
+            Some(writer) if ops[*writer].call > read.ret => return Some(vec![*writer, position]),
             Some(_) => {}
         }
     }

@@ -22,21 +22,25 @@ impl<'a> Space<'a> {
     /// The space that starts at `initial`, and the timeline of these operations in it. States are merged if the
     /// operations, relaxed or not, cannot distinguish them.
     #[inline(never)]
-    pub fn new<S: Model>(initial: &S, seen: &[KeyOp<'a, S>]) -> (Self, Timeline) {
+    pub fn new<S: Model>(initial: &S, ops: &[KeyOp<'a, S>]) -> (Self, Timeline) {
         let mut all = Vec::new();
         let mut acts = Numbers::new();
         let mut timeline = Timeline::default();
-        for one in seen {
-            all.push(one.act);
-            timeline.add(acts.number(one.act), S::inert(one.act), (one.call, one.ret), one.index);
+        for op in ops {
+            all.push(op.act);
+            timeline.add(acts.number(op.act), S::inert(op.act), (op.call, op.ret), op.index);
         }
         timeline.give_slots();
-        for one in seen {
-            if let Some(relaxed) = one.relaxed() {
+
+        // The merged states must also be right if operations are relaxed, so the quotient sees those acts too.
+        for op in ops {
+            if let Some(relaxed) = op.relaxed() {
                 all.push(relaxed.act);
             }
         }
         let quotient = S::quotient(&all).unwrap_or_else(|| Box::new(|state| state));
+
+        // The initial state gets the number `START`. Other states are numbered when a step first reaches them.
         let mut states = Numbers::new();
         states.number(quotient(initial.clone()));
         let compute = Box::new(move |state: u32, act: u32| {
@@ -78,8 +82,8 @@ impl<T: Eq + Hash> Numbers<T> {
     }
 
     fn number(&mut self, value: T) -> u32 {
-        let is_it = |number: u32| self.values[number as usize] == value;
-        let number = find_or_add(&mut self.by_hash, hash_of(&value), &is_it);
+        let is_equal = |number: u32| self.values[number as usize] == value;
+        let number = find_or_add(&mut self.by_hash, hash_of(&value), &is_equal);
         if number as usize == self.values.len() {
             self.values.push(value);
         }
@@ -91,12 +95,12 @@ impl<T: Eq + Hash> Numbers<T> {
 fn find_or_add(
     by_hash: &mut FxHashMap<u64, u32>,
     mut hash: u64,
-    is_it: &dyn Fn(u32) -> bool,
+    is_equal: &dyn Fn(u32) -> bool,
 ) -> u32 {
     let next = by_hash.len() as u32;
     loop {
         let number = *by_hash.entry(hash).or_insert(next);
-        if number == next || is_it(number) {
+        if number == next || is_equal(number) {
             return number;
         }
         hash = hash.wrapping_add(1);

@@ -10,26 +10,32 @@ use crate::model::Model;
 use sim_core::Ending;
 use sim_core::history::Operation;
 
-/// The first reply on one key that the specification forbids. `witnessed` is a linearization, as positions in `seen`.
+/// The first reply on one key that the specification forbids. `witnessed` is a linearization, as positions in `ops`.
 pub(super) fn violation<S: Model>(
     history: &[Operation<S>],
-    seen: &[KeyOp<'_, S>],
+    ops: &[KeyOp<'_, S>],
     witnessed: Option<&[usize]>,
     witness: &Witness,
 ) -> Option<Explanation> {
     let mut specification = S::specification()?;
     let mut service = S::default();
+
+    // Without a witness, search for an order, and append the operations that it lacks.
     let order: Vec<usize> = match witnessed {
-        Some(order) => order.iter().map(|one| seen[*one].index).collect(),
+        Some(order) => order.iter().map(|position| ops[*position].index).collect(),
         None => {
-            let place = |one: &KeyOp<'_, S>| (witness.place(history[one.index].id), one.index);
-            completed(explain::order(&service, seen), seen.iter().map(place).collect())
+            let place = |op: &KeyOp<'_, S>| (witness.place(history[op.index].id), op.index);
+            completed(explain::order(&service, ops), ops.iter().map(place).collect())
         }
     };
+
+    // Execute the operations in this order, until the specification rejects a reply of the service.
     for (place, index) in order.iter().enumerate() {
         let operation = &history[*index];
         let reply = service.apply(&operation.op);
         let Err(required) = specification.check(&operation.op, &reply) else { continue };
+
+        // The client may not have received this reply. The sentence then says what the service would return.
         let (at, returned) = match &operation.returned {
             Some((at, Ending::Ok(received))) if *received == reply => (*at, "returned"),
             _ => (operation.invoked, "makes the service return"),

@@ -77,6 +77,7 @@ impl<'t> Sweep<'t> {
             match point {
                 Point::Call(number) => self.live.push(number),
                 Point::Return(number) => {
+                    // An interrupted search continues with the same return.
                     if !self.closing {
                         self.open_levels();
                     }
@@ -85,6 +86,8 @@ impl<'t> Sweep<'t> {
                         return None;
                     }
                     self.closing = false;
+
+                    // If no configuration could execute the operation, no order explains this return.
                     if self.configurations.is_empty() {
                         return Some(false);
                     }
@@ -101,6 +104,7 @@ impl<'t> Sweep<'t> {
         self.timeline.points.get(self.at).map_or(u64::MAX, |(place, _)| *place)
     }
 
+    /// Starts the work for a return: sorts the configurations into their levels.
     fn open_levels(&mut self) {
         self.closing = true;
         self.level = 0;
@@ -128,61 +132,74 @@ impl<'t> Sweep<'t> {
         limit: u64,
     ) -> bool {
         while self.level < self.levels.len() {
-            let Some(mut one) = self.levels[self.level].pop() else {
+            let Some(mut configuration) = self.levels[self.level].pop() else {
                 self.level += 1;
                 continue;
             };
             if self.spent >= limit {
-                self.levels[self.level].push(one);
+                self.levels[self.level].push(configuration);
                 return false;
             }
             self.spent += 1;
-            self.absorb(&mut one, space);
-            if has(&one.done, returning.slot) {
-                clear(&mut one.done, returning.slot);
-                if self.done.add((one.state, Bits::from_slice(&one.done)), &one.used) {
-                    self.configurations.push(one);
+
+            // A configuration that has executed the operation survives the return, and frees the slot. The others
+            // advance. In both cases, redundant ones are dropped.
+            self.absorb(&mut configuration, space);
+            if has(&configuration.done, returning.slot) {
+                clear(&mut configuration.done, returning.slot);
+                if self.done.add(
+                    (configuration.state, Bits::from_slice(&configuration.done)),
+                    &configuration.used,
+                ) {
+                    self.configurations.push(configuration);
                 }
-            } else if self.met.add((one.state, Bits::from_slice(&one.done)), &one.used) {
-                self.advance(place, &one, space);
+            } else if self.met.add(
+                (configuration.state, Bits::from_slice(&configuration.done)),
+                &configuration.used,
+            ) {
+                self.advance(place, &configuration, space);
             }
         }
         true
     }
 
     /// Executes all open operations that are possible now and change nothing. No order needs them later.
-    fn absorb(&self, one: &mut Configuration, space: &mut Space<'_>) {
+    fn absorb(&self, configuration: &mut Configuration, space: &mut Space<'_>) {
         for number in &self.live {
             let required = self.timeline.required[*number as usize];
             if required.inert
-                && !has(&one.done, required.slot)
-                && space.step(one.state, required.act).is_some()
+                && !has(&configuration.done, required.slot)
+                && space.step(configuration.state, required.act).is_some()
             {
-                set(&mut one.done, required.slot);
+                set(&mut configuration.done, required.slot);
             }
         }
     }
 
-    fn advance(&mut self, place: u64, one: &Configuration, space: &mut Space<'_>) {
+    /// Adds each configuration that follows from this one by one more operation.
+    fn advance(&mut self, place: u64, configuration: &Configuration, space: &mut Space<'_>) {
+        // Try each open required operation.
         for i in 0..self.live.len() {
             let required = self.timeline.required[self.live[i] as usize];
-            if has(&one.done, required.slot) {
+            if has(&configuration.done, required.slot) {
                 continue;
             }
-            if let Some(state) = space.step(one.state, required.act) {
-                let mut next = one.in_state(state);
+            if let Some(state) = space.step(configuration.state, required.act) {
+                let mut next = configuration.in_state(state);
                 set(&mut next.done, required.slot);
                 self.push(next);
             }
         }
+
+        // Try one optional operation of each class, if it was called by now and changes the state.
         for (class, optional) in self.timeline.classes.iter().enumerate() {
-            let call = optional.calls.get(one.used[class] as usize);
+            let call = optional.calls.get(configuration.used[class] as usize);
             if call.is_none_or(|(call, _)| *call > place) {
                 continue;
             }
-            let step = space.step(one.state, optional.act);
-            if let Some(state) = step.filter(|state| *state != one.state) {
-                let mut next = one.in_state(state);
+            let step = space.step(configuration.state, optional.act);
+            if let Some(state) = step.filter(|state| *state != configuration.state) {
+                let mut next = configuration.in_state(state);
                 next.used[class] += 1;
                 self.push(next);
             }

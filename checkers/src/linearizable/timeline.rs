@@ -61,6 +61,7 @@ impl Timeline {
             self.required.push(Required { act, inert, slot: 0, index });
             return self.points.extend([(call, Point::Call(number)), (ret, Point::Return(number))]);
         }
+
         let class = *self.class_of.entry(act).or_insert_with(|| {
             self.classes.push(Class { act, calls: Vec::new() });
             self.classes.len() - 1
@@ -71,6 +72,7 @@ impl Timeline {
     /// Sorts the calls and returns by time, and gives operations that overlap different slots.
     pub fn give_slots(&mut self) {
         self.points.sort_by_key(|(place, _)| *place);
+
         let mut free = Vec::new();
         let mut slots = 0;
         for (_, point) in &self.points {
@@ -84,6 +86,7 @@ impl Timeline {
                 Point::Return(number) => free.push(self.required[number as usize].slot),
             }
         }
+
         self.words = (slots as usize).div_ceil(64).max(1);
     }
 
@@ -99,11 +102,13 @@ impl Timeline {
 pub fn set(bits: &mut Bits, slot: u32) {
     bits[slot as usize / 64] |= 1 << (slot % 64);
 }
+
 /// Removes a slot from a set.
 #[inline]
 pub fn clear(bits: &mut Bits, slot: u32) {
     bits[slot as usize / 64] &= !(1 << (slot % 64));
 }
+
 /// Whether a slot is in a set.
 #[inline]
 pub fn has(bits: &Bits, slot: u32) -> bool {

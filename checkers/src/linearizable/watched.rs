@@ -27,7 +27,7 @@ pub struct Watched {
 
 /// The operations on one key, and what is known about them.
 struct Key<'a, S: Model> {
-    seen: Vec<KeyOp<'a, S>>,
+    ops: Vec<KeyOp<'a, S>>,
     verdict: Verdict,
     /// The position of the first return that a search could not pass. None if there was no search.
     front: Option<u64>,
@@ -49,9 +49,10 @@ pub fn check<S: Model>(
     explains: bool,
     go_on: &dyn Fn(u64) -> bool,
 ) -> Watched {
-    let new = |seen| Key { seen, verdict: Verdict::Unknown, front: None, ordered: 0 };
+    let new = |ops| Key { ops, verdict: Verdict::Unknown, front: None, ordered: 0 };
     let mut keys: Vec<Key<'_, S>> = key_op::by_key(history).into_iter().map(new).collect();
     let mut watched = Watched::default();
+
     // Budgets grow in rounds, so that a hard key does not hide a violation on an easy one.
     for budget in [1 << 14, 1 << 20, u64::MAX / 2] {
         for key in keys.iter_mut().filter(|key| key.verdict == Verdict::Unknown) {
@@ -67,13 +68,15 @@ pub fn check<S: Model>(
             break;
         }
     }
+
+    // Explain the violation that shows first, and find an order for the operations before it.
     let broken = keys.iter().filter(|key| explains && key.verdict == Verdict::Broken);
     let cuts = broken.filter_map(|key| Some((key.cut(initial)?, key)));
     if let Some((place, key)) = cuts.min_by_key(|(place, _)| *place) {
         let (conflict, sentence) = key.conflict(initial, history, place);
-        watched.conflict = conflict.iter().map(|one| one.index).collect();
+        watched.conflict = conflict.iter().map(|op| op.index).collect();
         watched.sentence = sentence;
-        let before = until(&key.seen, place.saturating_sub(1));
+        let before = until(&key.ops, place.saturating_sub(1));
         watched.order =
             explain::order_within(Space::new(initial, &before), 8, &|| go_on(watched.ordered));
     }
@@ -81,29 +84,34 @@ pub fn check<S: Model>(
 }
 
 impl<'a, S: Model> Key<'a, S> {
+    /// Decides the key with the cheapest technique that can, within the budget.
     fn decide(&mut self, initial: &S, budget: u64, go_on: &dyn Fn(u64) -> bool) {
-        match without_search(initial, &self.seen) {
+        match without_search(initial, &self.ops) {
             Some(verdict) => self.verdict = verdict,
             None if go_on(self.ordered) => self.search(initial, budget, go_on),
             None => {}
         }
         if self.verdict == Verdict::Holds {
-            self.ordered = self.seen.iter().filter(|one| one.required()).count() as u64;
+            self.ordered = self.ops.iter().filter(|op| op.required()).count() as u64;
         }
     }
 
+    /// Runs both searches in turns, until one has a verdict, the budget is used up, or the caller stops them.
     fn search(&mut self, initial: &S, budget: u64, go_on: &dyn Fn(u64) -> bool) {
-        let (mut space, timeline) = Space::new(initial, &self.seen);
+        let (mut space, timeline) = Space::new(initial, &self.ops);
         let mut dfs = Dfs::new(&timeline, &mut space);
         let mut sweep = Sweep::new(&timeline);
-        let budget = budget + 64 * self.seen.len() as u64;
+        let budget = budget + 64 * self.ops.len() as u64;
+
         // Looking at a window takes linear time, so it waits until the search has stalled for about as long.
         let mut stalled = 0;
-        let patience = 4 + self.seen.len() as u64 / (16 * TURN);
+        let patience = 4 + self.ops.len() as u64 / (16 * TURN);
+
         loop {
             let turn = dfs.spent.clamp(64, TURN);
             let before = dfs.most_ordered;
             let mut found = dfs.run(&mut space, dfs.spent + turn);
+
             // While the depth-first search advances quickly, the sweep would only repeat its work.
             if found.is_none() && (dfs.most_ordered - before) * 16 < turn {
                 found = sweep.run(&mut space, sweep.spent + turn);
@@ -111,10 +119,13 @@ impl<'a, S: Model> Key<'a, S> {
                 dfs.forget();
             }
             self.front = Some(dfs.front.max(sweep.front()));
+
+            // If the search stalls on a long key, the operations just before the front may already prove a violation.
             stalled = if dfs.most_ordered == before { stalled + 1 } else { 0 };
             if stalled == patience && self.is_long() && self.broken_window(initial).is_some() {
                 found = Some(false);
             }
+
             self.ordered = self.ordered.max(dfs.most_ordered);
             self.verdict = found.map_or(Verdict::Unknown, verdict);
             if found.is_some() || dfs.spent + sweep.spent >= budget || !go_on(self.ordered) {
@@ -126,15 +137,14 @@ impl<'a, S: Model> Key<'a, S> {
     /// A write shortly before the front, the state after it, and the operations from there to the front, if these alone
     /// have no order. The write replaces the whole value, so what ended before it does not matter.
     fn broken_window(&self, initial: &S) -> Option<(KeyOp<'a, S>, S, Vec<KeyOp<'a, S>>)> {
-        let seen = until(&self.seen, self.front?);
-        let writes = |one: &&KeyOp<'a, S>| {
-            one.required() && matches!(S::access(one.act.op), Access::Write(_))
-        };
+        let ops = until(&self.ops, self.front?);
+        let writes =
+            |op: &&KeyOp<'a, S>| op.required() && matches!(S::access(op.act.op), Access::Write(_));
         [1, 16, 256].into_iter().find_map(|distance| {
-            let write = *seen.iter().rev().skip(distance).find(writes)?;
-            let later = seen.iter().filter(|one| one.ret > write.call && one.index != write.index);
-            let later = later
-                .filter_map(|one| if one.call > write.ret { Some(*one) } else { one.relaxed() });
+            let write = *ops.iter().rev().skip(distance).find(writes)?;
+            let later = ops.iter().filter(|op| op.ret > write.call && op.index != write.index);
+            let later =
+                later.filter_map(|op| if op.call > write.ret { Some(*op) } else { op.relaxed() });
             let later = later.collect::<Vec<_>>();
             let mut state = initial.clone();
             state.apply(write.act.op);
@@ -143,30 +153,35 @@ impl<'a, S: Model> Key<'a, S> {
     }
 
     fn is_long(&self) -> bool {
-        self.front.is_some() && self.seen.len() > LONG
+        self.front.is_some() && self.ops.len() > LONG
     }
 
     /// The position of the first return that no order explains.
     fn cut(&self, initial: &S) -> Option<u64> {
         let shows =
-            |front: &u64| self.is_long() || explain::is_broken(initial, &until(&self.seen, *front));
-        self.front.filter(shows).or_else(|| explain::first_unexplained(initial, &self.seen))
+            |front: &u64| self.is_long() || explain::is_broken(initial, &until(&self.ops, *front));
+        self.front.filter(shows).or_else(|| explain::first_unexplained(initial, &self.ops))
     }
 
+    /// The operations that show the violation at `place`, and a sentence about them.
     fn conflict(&self, initial: &S, history: &[Operation<S>], place: u64) -> Blamed<'a, S> {
-        let seen = &self.seen;
+        // With unique values, the sentence can say which write a read saw.
+        let ops = &self.ops;
         let is_unique = self.writes_unique_values(initial, place);
-        if is_unique && (!self.is_long() || lists::conflict(history, seen, place).is_some()) {
-            return explain::conflict(initial, history, seen, place);
+        if is_unique && (!self.is_long() || lists::conflict(history, ops, place).is_some()) {
+            return explain::conflict(initial, history, ops, place);
         }
-        if let Some(stale) = stale_read(history, seen, place) {
+
+        if let Some(stale) = stale_read(history, ops, place) {
             return stale;
         }
         if !self.is_long() {
-            return explain::plain_conflict(initial, history, seen, place);
+            return explain::plain_conflict(initial, history, ops, place);
         }
+
+        // A long key cannot be shrunk as a whole. Shrink only the window before the front, if that shows the violation.
         let Some((write, state, later)) = self.broken_window(initial) else {
-            return open(history, seen, place);
+            return open(history, ops, place);
         };
         let (mut fewest, sentence) = explain::plain_conflict(&state, history, &later, place);
         fewest.insert(0, write);
@@ -175,11 +190,11 @@ impl<'a, S: Model> Key<'a, S> {
 
     /// Whether each value has one writer until `place`. Only then can a sentence say which write a read saw.
     fn writes_unique_values(&self, initial: &S, place: u64) -> bool {
-        let read = self.seen.iter().find(|one| S::access(one.act.op) == Access::Read);
+        let read = self.ops.iter().find(|op| S::access(op.act.op) == Access::Read);
         let mut values = FxHashSet::from_iter(read.map(|read| initial.clone().apply(read.act.op)));
         let mut numbers = FxHashSet::default();
-        self.seen.iter().take_while(|one| one.call < place).all(|one| {
-            match (S::list(one.act).and_then(|list| list.wrote), S::access(one.act.op)) {
+        self.ops.iter().take_while(|op| op.call < place).all(|op| {
+            match (S::list(op.act).and_then(|list| list.wrote), S::access(op.act.op)) {
                 (Some(number), _) if !numbers.insert(number) => false,
                 (_, Access::Write(value) | Access::MayWrite(value)) => values.insert(value),
                 _ => true,
@@ -195,30 +210,34 @@ type Blamed<'a, S> = (Vec<KeyOp<'a, S>>, String);
 /// all earlier writes of this value, too.
 fn stale_read<'a, S: Model>(
     history: &[Operation<S>],
-    seen: &[KeyOp<'a, S>],
+    ops: &[KeyOp<'a, S>],
     place: u64,
 ) -> Option<Blamed<'a, S>> {
-    let read = seen.iter().find(|one| one.ret == place)?;
+    let read = ops.iter().find(|op| op.ret == place)?;
     let value = read.act.reply.filter(|_| S::access(read.act.op) == Access::Read)?;
+
+    // Collect the writes of the value, and the last operation that shows another value and ended before the read.
     let mut writes = Vec::<&KeyOp<'a, S>>::new();
     let mut newer = None;
-    for one in seen.iter().take_while(|one| one.call < place) {
-        let differs = match S::access(one.act.op) {
+    for op in ops.iter().take_while(|op| op.call < place) {
+        let differs = match S::access(op.act.op) {
             Access::Other => return None,
-            Access::Read => one.act.reply != Some(value),
-            _ if S::inert(one.act) => false,
+            Access::Read => op.act.reply != Some(value),
+            _ if S::inert(op.act) => false,
             Access::Write(written) | Access::MayWrite(written) => {
-                writes.extend((written == *value).then_some(one));
+                writes.extend((written == *value).then_some(op));
                 written != *value
             }
         };
-        if differs && one.ret < read.call {
-            newer = Some(one);
+        if differs && op.ret < read.call {
+            newer = Some(op);
         }
     }
-    let last = writes.into_iter().max_by_key(|one| one.ret)?;
+
+    // The read is stale if that operation started after all writes of the value had ended.
+    let last = writes.into_iter().max_by_key(|op| op.ret)?;
     let newer = newer.filter(|newer| last.ret < newer.call)?;
-    let [reader, writer, other] = [read, last, newer].map(|one| S::cite(&history[one.index]));
+    let [reader, writer, other] = [read, last, newer].map(|op| S::cite(&history[op.index]));
     let sentence = format!(
         "{reader} returned the old value {}: its last writer was {writer}, and {other} shows \
          another value between the two",
@@ -228,19 +247,15 @@ fn stale_read<'a, S: Model>(
 }
 
 /// The operation that returns at `place`, and the finished operations that overlap it.
-fn open<'a, S: Model>(
-    history: &[Operation<S>],
-    seen: &[KeyOp<'a, S>],
-    place: u64,
-) -> Blamed<'a, S> {
-    let Some(last) = seen.iter().find(|one| one.ret == place) else { return Blamed::default() };
-    let overlaps = |one: &&KeyOp<'a, S>| one.required() && one.call < place && one.ret > last.call;
+fn open<'a, S: Model>(history: &[Operation<S>], ops: &[KeyOp<'a, S>], place: u64) -> Blamed<'a, S> {
+    let Some(last) = ops.iter().find(|op| op.ret == place) else { return Blamed::default() };
+    let overlaps = |op: &&KeyOp<'a, S>| op.required() && op.call < place && op.ret > last.call;
     let sentence = format!(
         "no order of the earlier operations explains {}; the history is too long to shrink, so \
          the operations that overlap it are listed",
         S::cite(&history[last.index])
     );
-    (seen.iter().filter(overlaps).copied().collect(), sentence)
+    (ops.iter().filter(overlaps).copied().collect(), sentence)
 }
 
 #[cfg(test)]
@@ -281,16 +296,16 @@ mod tests {
     fn no_window_and_no_read_of_a_linearizable_history_is_blamed() {
         for seed in 0..200 {
             let history = linearizable(&mut Rng::named(0, seed)).operations;
-            let seen = key_op::by_key(&history).remove(0);
-            for place in seen.iter().filter(|one| one.required()).map(|one| one.ret) {
+            let ops = key_op::by_key(&history).remove(0);
+            for place in ops.iter().filter(|one| one.required()).map(|one| one.ret) {
                 let key = Key {
-                    seen: seen.clone(),
+                    ops: ops.clone(),
                     verdict: Verdict::Unknown,
                     front: Some(place),
                     ordered: 0,
                 };
                 assert!(key.broken_window(&CasRegister(None)).is_none(), "seed {seed}");
-                assert!(stale_read(&history, &seen, place).is_none(), "seed {seed}");
+                assert!(stale_read(&history, &ops, place).is_none(), "seed {seed}");
             }
         }
     }

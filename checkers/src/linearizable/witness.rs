@@ -32,25 +32,30 @@ impl Witness {
         self.0.get(&id).copied()
     }
 
-    /// If the order explains the operations on one key: their positions in `seen` in this order, with the reads.
+    /// If the order explains the operations on one key: their positions in `ops` in this order, with the reads.
     pub fn linearization<S: Model>(
         &self,
         initial: &S,
         history: &[Operation<S>],
-        seen: &[KeyOp<'_, S>],
+        ops: &[KeyOp<'_, S>],
     ) -> Option<Vec<usize>> {
-        let request = |one: usize| (history[seen[one].index].id, S::is_read(seen[one].act.op));
-        let (placed, reads) = self.order(&intervals(seen), &request)?;
-        let explains = |state: &mut S, one: usize| {
-            let reply = state.apply(seen[one].act.op);
-            seen[one].act.reply.is_none_or(|expected| *expected == reply)
+        let request =
+            |position: usize| (history[ops[position].index].id, S::is_read(ops[position].act.op));
+        let (placed, reads) = self.order(&intervals(ops), &request)?;
+
+        // Execute the order, and put in each missing read where it gets its reply.
+        let explains = |state: &mut S, position: usize| {
+            let reply = state.apply(ops[position].act.op);
+            ops[position].act.reply.is_none_or(|expected| *expected == reply)
         };
         let mut state = initial.clone();
-        let order = with_reads(&placed, &reads, &mut |one| explains(&mut state, one))?;
+        let order = with_reads(&placed, &reads, &mut |position| explains(&mut state, position))?;
+
         // Reads were tried on the state itself. That proves nothing if a service calls a write a read.
         let mut written = initial.clone();
         let is_sound = reads.is_empty()
-            || placed.iter().all(|(one, _)| explains(&mut written, *one)) && written == state;
+            || placed.iter().all(|(position, _)| explains(&mut written, *position))
+                && written == state;
         is_sound.then_some(order)
     }
 
@@ -58,25 +63,27 @@ impl Witness {
     /// time. `request` identifies an operation, and says whether it is a read.
     fn order(
         &self,
-        seen: &[Interval],
+        ops: &[Interval],
         request: &dyn Fn(usize) -> (RequestId, bool),
     ) -> Option<(Vec<Numbered>, Vec<Numbered>)> {
         let mut placed = Vec::new();
         let mut reads = Vec::new();
-        for (one, interval) in seen.iter().enumerate() {
-            let (id, is_read) = request(one);
+        for (position, interval) in ops.iter().enumerate() {
+            let (id, is_read) = request(position);
             match self.0.get(&id) {
-                Some(place) => placed.push((*place, one)),
+                Some(place) => placed.push((*place, position)),
                 None if interval.ret == u64::MAX => {}
-                None if is_read => reads.push((one, *interval)),
+                None if is_read => reads.push((position, *interval)),
                 None => return None,
             }
         }
         placed.sort_unstable();
+
+        // The order respects real time if no operation had returned before one that precedes it was called.
         let mut latest_call = 0;
-        let in_time = |&(_, one): &(u64, usize)| {
-            latest_call = seen[one].call.max(latest_call);
-            (seen[one].ret >= latest_call).then_some((one, seen[one]))
+        let in_time = |&(_, position): &(u64, usize)| {
+            latest_call = ops[position].call.max(latest_call);
+            (ops[position].ret >= latest_call).then_some((position, ops[position]))
         };
         Some((placed.iter().map(in_time).collect::<Option<_>>()?, reads))
     }
@@ -95,36 +102,43 @@ struct Bounds {
 
 impl Bounds {
     fn of(placed: &[Numbered]) -> Bounds {
-        let places = || placed.iter().map(|(_, seen)| seen).enumerate();
-        let mut after: Vec<(u64, usize)> = places().map(|(i, seen)| (seen.ret, i + 1)).collect();
+        let places = || placed.iter().map(|(_, interval)| interval).enumerate();
+        let mut after: Vec<(u64, usize)> =
+            places().map(|(i, interval)| (interval.ret, i + 1)).collect();
         after.sort_unstable();
         let mut most = 0;
         for (_, place) in &mut after {
             most = most.max(*place);
             *place = most;
         }
-        let mut before: Vec<(u64, usize)> = places().map(|(i, seen)| (seen.call, i)).collect();
+
+        let mut before: Vec<(u64, usize)> =
+            places().map(|(i, interval)| (interval.call, i)).collect();
         before.sort_unstable();
         let mut least = placed.len();
         for (_, place) in before.iter_mut().rev() {
             least = least.min(*place);
             *place = least;
         }
+
         Bounds { after, before }
     }
 
+    /// The first place for a read with this call: after all operations that had returned before it.
     fn earliest(&self, call: u64) -> usize {
         let returned = self.after.partition_point(|(ret, _)| *ret < call);
         returned.checked_sub(1).map_or(0, |last| self.after[last].1)
     }
 
+    /// The last place for a read with this return: before all operations that were called after it.
     fn latest(&self, ret: u64) -> usize {
         let begun = self.before.partition_point(|(call, _)| *call < ret);
         self.before.get(begun).map_or(self.before.len(), |(_, place)| *place)
     }
 }
 
-/// Goes through the order once. `explains` executes an operation, and says whether it gives the recorded reply.
+/// Executes the order once, and puts each read at the earliest place that explains it. `explains` executes an
+/// operation, and says whether it gives the recorded reply.
 fn with_reads(
     placed: &[Numbered],
     reads: &[Numbered],
@@ -132,30 +146,36 @@ fn with_reads(
 ) -> Option<Vec<usize>> {
     let bounds = Bounds::of(placed);
     let mut order = Vec::new();
-    let mut take = |one| {
-        let fits = explains(one);
-        order.extend(fits.then_some(one));
+    let mut take = |position| {
+        let fits = explains(position);
+        order.extend(fits.then_some(position));
         fits
     };
+
+    // `open` has the reads that may take effect by now, but that no state has explained yet.
     let mut reads = reads.iter().peekable();
     let mut open = Vec::<Numbered>::new();
     for place in 0..=placed.len() {
-        open.retain(|(one, _)| !take(*one));
-        // A read comes after those that returned before its call.
+        // The last operation of the order has changed the state, so try the open reads again.
+        open.retain(|(position, _)| !take(*position));
+
+        // Begin the next reads. A read comes after those that returned before its call.
         let mut first_return = open.iter().map(|(_, read)| read.ret).min().unwrap_or(u64::MAX);
-        while let Some(&(one, read)) = reads
+        while let Some(&(position, read)) = reads
             .next_if(|(_, read)| read.call < first_return && bounds.earliest(read.call) <= place)
         {
             if bounds.latest(read.ret) < place {
                 return None;
             }
-            if !take(one) {
-                open.push((one, read));
+            if !take(position) {
+                open.push((position, read));
                 first_return = first_return.min(read.ret);
             }
         }
+
+        // Execute the next operation of the order, unless an open read would have to come before it.
         let is_late = !open.is_empty() && bounds.latest(first_return) <= place;
-        if is_late || placed.get(place).is_some_and(|(one, _)| !take(*one)) {
+        if is_late || placed.get(place).is_some_and(|(position, _)| !take(*position)) {
             return None;
         }
     }

@@ -141,10 +141,12 @@ impl Model for TextKv {
                 read.entry(act.op.key.clone()).or_default().push(text.clone());
             }
         }
+
         let mut unseen = String::from("\u{0}");
         while read.values().flatten().any(|text| text.starts_with(&unseen)) {
             unseen.push('\u{0}');
         }
+
         read.values_mut().for_each(|texts| texts.compact_sort_by(Ord::cmp));
         Some(Box::new(move |mut state| {
             for (key, text) in &mut state.0 {

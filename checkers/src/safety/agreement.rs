@@ -34,7 +34,7 @@ fn name_of(epoch: u64, wording: &Wording) -> String {
 }
 
 impl Agreement {
-    /// None if it is forgotten.
+    /// The entry of a slot. None if the slot is so old that it is forgotten.
     #[inline(never)]
     fn slot(&mut self, slot: u64) -> Option<&mut Slot> {
         let continues_log = (1..=self.last_of_log + LONGEST_STEP).contains(&slot);
@@ -43,6 +43,7 @@ impl Agreement {
             return self.log.at(slot);
         }
 
+        // Slots outside the log have a table of their own, which is limited too.
         if self.others.len() > SLOTS {
             self.others.pop_first();
         }
@@ -72,14 +73,16 @@ impl Agreement {
     ) -> Result<(), String> {
         self.checked += 1;
         let Some(known) = self.slot(slot) else { return Ok(()) };
+
+        // The first decision fixes the value of the slot. All later ones must repeat it.
         match known.value {
             None => known.value = Some((node, epoch, value)),
-            Some((first, before, other)) if other != value => {
+            Some((first, before, first_value)) if first_value != value => {
                 let epoch = name_of(epoch, wording);
                 let before = name_of(before, wording);
                 return Err(format!(
                     "{node} decided {value:016x} for slot {slot} in {epoch}, \
-                     but {first} had decided {other:016x} in {before}"
+                     but {first} had decided {first_value:016x} in {before}"
                 ));
             }
             Some(_) => {}
@@ -92,9 +95,9 @@ impl Agreement {
         let Some(known) = self.slot(slot) else { return Ok(()) };
         match known.state {
             None => known.state = Some((node, state)),
-            Some((first, other)) if other != state => {
+            Some((first, first_state)) if first_state != state => {
                 return Err(format!(
-                    "{node} has state {state:016x} after slot {slot}, but {first} had {other:016x}"
+                    "{node} has state {state:016x} after slot {slot}, but {first} had {first_state:016x}"
                 ));
             }
             Some(_) => {}
@@ -114,6 +117,7 @@ impl Agreement {
                         (slot, epoch),
                         value,
                     )?;
+                    // A state of 0 means that the node reports none.
                     if state != 0 {
                         self.reach(step.node, slot, state)?;
                     }

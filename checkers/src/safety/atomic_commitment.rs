@@ -31,13 +31,13 @@ impl AtomicCommitment {
         self.violations(node, transaction, commits).into_iter().next()
     }
 
-    /// The same with a violation for each property that fails.
+    /// Like [`conclude`](Self::conclude), but returns a violation for each property that fails.
     #[doc(hidden)]
     pub fn violations(&mut self, node: NodeId, transaction: u64, commits: bool) -> Vec<Violation> {
         self.violations_named(node, (transaction, &Number(transaction)), commits)
     }
 
-    /// The same for a transaction that has a name.
+    /// Like [`violations`](Self::violations), for a transaction that has a name.
     #[doc(hidden)]
     pub fn violations_named(
         &mut self,
@@ -46,21 +46,26 @@ impl AtomicCommitment {
         commits: bool,
     ) -> Vec<Violation> {
         self.checked += 1;
+
+        // Each opposite outcome is a violation: of `outcome-stands` at the same node, and of `outcomes-agree` at
+        // another.
         let all = (transaction, NodeId(0))..=(transaction, NodeId(u32::MAX));
         let mut found: Vec<Violation> = Vec::new();
         for ((_, other), _) in self.concluded.range(all).filter(|(_, other)| **other != commits) {
             let before = outcome(!commits);
             let now = outcome(commits);
-            let what = format!("{node} {now} transaction {name}");
+            let decision = format!("{node} {now} transaction {name}");
             let violation = if *other == node {
-                OUTCOME_STANDS.violation(format!("{what}, but it had {before} it earlier"))
+                OUTCOME_STANDS.violation(format!("{decision}, but it had {before} it earlier"))
             } else {
-                OUTCOMES_AGREE.violation(format!("{what}, but {other} had {before} it"))
+                OUTCOMES_AGREE.violation(format!("{decision}, but {other} had {before} it"))
             };
             if found.iter().all(|known| known.property != violation.property) {
                 found.push(violation);
             }
         }
+
+        // Remember the first outcome of each node, for a limited number of transactions.
         self.concluded.entry((transaction, node)).or_insert(commits);
         if self.concluded.len() > CONCLUSIONS {
             self.concluded.pop_first();

@@ -3,6 +3,8 @@
 //!
 //! Nodes may disagree while a leader is replaced. So the first two properties fail only if this takes longer than the
 //! protocol needs for an election. The beliefs are read from the processes themselves, with [`Elects`].
+//!
+//! Each of these two checkers defines a bad state of the beliefs. `stopwatch` decides when it has lasted too long.
 
 mod stopwatch;
 
@@ -40,8 +42,8 @@ impl<P: Elects> Invariant<P> for LeadersAgree {
         if !self.0.is_overdue(nodes, step, disagree) {
             return Ok(());
         }
-        let what = disagreement(&self.0.beliefs);
-        Err(LEADERS_AGREE.violation(format!("{what}, {}", self.0.circumstances(step.at))))
+        let conflict = disagreement(&self.0.beliefs);
+        Err(LEADERS_AGREE.violation(format!("{conflict}, {}", self.0.circumstances(step.at))))
     }
 
     fn doubt(&self, property: &str) -> Option<&'static str> {
@@ -57,19 +59,21 @@ impl<P: Elects> Invariant<P> for LeadersAgree {
     }
 }
 
+/// Whether the live nodes name different leaders, or none of them is the leader that they name.
 fn disagree(beliefs: &Beliefs) -> bool {
     let Some((_, leader)) = beliefs.first() else { return false };
     beliefs.iter().any(|(_, other)| other != leader)
         || beliefs.iter().all(|(node, _)| Some(*node) != *leader)
 }
 
+/// Describes beliefs that `disagree`.
 fn disagreement(beliefs: &Beliefs) -> String {
     let (first, leader) = beliefs[0];
-    let one = belief(first, leader);
+    let first_belief = belief(first, leader);
     match beliefs.iter().find(|(_, other)| *other != leader) {
-        Some(&(second, other)) => format!("{one}, but {}", belief(second, other)),
-        None if leader.is_some() => format!("{one}, which is down"),
-        None => one,
+        Some(&(second, other)) => format!("{first_belief}, but {}", belief(second, other)),
+        None if leader.is_some() => format!("{first_belief}, which is down"),
+        None => first_belief,
     }
 }
 
@@ -100,10 +104,12 @@ impl<P: Elects> Invariant<P> for HighestLeads {
         if !self.0.is_overdue(nodes, step, |beliefs| lower_leader(beliefs).is_some()) {
             return Ok(());
         }
+
         // During a split, other nodes may have just restarted.
         let mut settled = self.0.beliefs.clone();
         settled.retain(|(node, leader)| !self.0.is_split() || *leader == Some(*node));
         let Some((lower, highest)) = lower_leader(&settled) else { return Ok(()) };
+
         let state = if self.0.has_new_rival() { "leads too" } else { "has been up for long" };
         let mut why = format!("{lower} leads, although the higher node {highest} {state}");
         if self.0.has_lasting_fault() {

@@ -24,13 +24,14 @@ impl ExactlyOnce {
         if self.clients.len() <= client as usize {
             self.clients.resize(client as usize + 1, Ring::default());
         }
+
         // The ring counts from 1, and a program may count from 0.
         match self.clients[client as usize].at(u64::from(number) + 1) {
-            Some(done @ None) => *done = Some(slot),
-            Some(Some(done)) if *done != slot => {
+            Some(earlier @ None) => *earlier = Some(slot),
+            Some(Some(earlier)) if *earlier != slot => {
                 let client = client + 1;
                 return Err(format!(
-                    "request {number} of c{client} was executed at slot {slot} and at slot {done}"
+                    "request {number} of c{client} was executed at slot {slot} and at slot {earlier}"
                 ));
             }
             _ => {}

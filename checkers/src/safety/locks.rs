@@ -47,9 +47,13 @@ impl Locks {
         else {
             return;
         };
+
         let holders = self.locks.entry(lock).or_insert_with(|| self.unused.clone());
-        (holders.lock, holders.checks_late_grants) = (lock, true);
+        holders.lock = lock;
+        holders.checks_late_grants = true;
         holders.advance(at, step);
+
+        // A write names only its token, so the client that got the token counts as the writer.
         match fact {
             Fact::Enters { .. } => {
                 holders.enter(client, token, None);
@@ -62,6 +66,8 @@ impl Locks {
                 holders.write_token(&writer, token, matches!(fact, Fact::Writes { .. }));
             }
         }
+
+        // Remember the first lock at which each property fails.
         for TimedViolation { violation, .. } in holders.found() {
             if self.violated.iter().all(|(known, _)| *known != violation.property) {
                 self.violated.push((violation.property, lock));
@@ -89,7 +95,7 @@ impl Locks {
                 .get(lock)?
                 .found()
                 .into_iter()
-                .find(|one| one.violation.property == *property)
+                .find(|found| found.violation.property == *property)
         };
         self.violated.iter().filter_map(find).collect()
     }
@@ -103,6 +109,7 @@ impl<S: Service> ClientCheck<S> for Locks {
             }
         }
     }
+
     fn found(&self) -> Vec<TimedViolation> {
         self.violations()
     }
@@ -110,7 +117,7 @@ impl<S: Service> ClientCheck<S> for Locks {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let of_locks = self.locks.values().filter_map(|lock| lock.evidence(property));
         Some(Evidence {
-            count: of_locks.map(|one| one.count).sum(),
+            count: of_locks.map(|evidence| evidence.count).sum(),
             ..self.unused.evidence(property)?
         })
     }

@@ -78,11 +78,13 @@ impl<P: Teller> Invariant<P> for ConservesMoney {
         let mut surplus = 0;
         for (_, process) in nodes.live() {
             let Some(own) = process.surplus() else { return Ok(()) };
-            (up, surplus) = (up + 1, surplus + own);
+            up += 1;
+            surplus += own;
         }
         if up < nodes.len() || surplus == 0 {
             return Ok(());
         }
+
         let more = if surplus > 0 { "more" } else { "less" };
         let why = format!(
             "no transaction is in progress, but the accounts hold {} {more} than they opened with",

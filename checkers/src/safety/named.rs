@@ -11,6 +11,8 @@ pub fn named(why: &str, mut find: impl FnMut(u64) -> Option<String>) -> String {
         let end = tail.find(|c| !is_part(c)).unwrap_or(tail.len());
         let (word, tail) = tail.split_at(end);
         out.push_str(before);
+
+        // A hash is a word of 16 hexadecimal digits.
         let hash = (word.len() == 16).then(|| u64::from_str_radix(word, 16).ok()).flatten();
         match hash.and_then(&mut find) {
             Some(value) => out.push_str(&format!("`{value}`")),

@@ -21,10 +21,12 @@ impl<T: Default, const N: usize> Ring<T, N> {
     /// dropped.
     #[inline]
     pub fn at(&mut self, number: u64) -> Option<&mut T> {
+        // After a jump beyond the whole ring, no old entry would survive.
         if number >= self.base + self.places.len() as u64 + N as u64 {
             self.places.clear();
             self.base = number;
         }
+
         while number >= self.base + self.places.len() as u64 {
             if self.places.len() == N {
                 self.places.pop_front();

@@ -20,7 +20,7 @@ impl SingleLeader {
         self.lead_named(node, epoch, &epoch)
     }
 
-    /// The same for an epoch that has a name.
+    /// Like [`lead`](Self::lead), for an epoch that has a name.
     #[doc(hidden)]
     pub fn lead_named(
         &mut self,

@@ -220,6 +220,7 @@ impl fmt::Display for Name {
             Name::Cycle(_, Shape::Apart) => "G-nonadjacent",
             Name::Cycle(_, Shape::Skew) => "G2-item",
         };
+
         let order = match self {
             Name::Cycle(Stage::Process, _) => "-process",
             Name::Cycle(Stage::RealTime, _) => "-realtime",

@@ -35,10 +35,13 @@ impl Check<'_> {
         let mut guesses = Guesses::default();
         let mut involved = Vec::new();
         for _ in 0..self.demand.guesses.max(1) {
+            // The history holds if it holds with any guesses.
             let Some(mut judgement) = self.attempt(history, None, &mut guesses) else { break };
             if judgement.verdict != Verdict::Broken {
                 return (judgement, false);
             }
+
+            // If the conflict depends on guesses, first look for an anomaly that needs none.
             let blamed = guesses.about(&judgement.conflict);
             if involved.is_empty() && !blamed.is_empty() {
                 let certain = self.attempt(history, None, &mut Guesses::abstaining());
@@ -48,16 +51,23 @@ impl Check<'_> {
                     return (certain, true);
                 }
             }
+
+            // Change a guess that can have caused the conflict. If none is left, the history is broken, and all
+            // conflicts together show it.
             let is_proof =
                 involved.is_empty() && blamed.is_empty() && judgement.forbidden().next().is_some();
             involved.append(&mut judgement.conflict);
             involved.sort_unstable();
             involved.dedup();
             if !guesses.revise(blamed) {
-                judgement.anomalies.retain(|one| is_proof || !one.name.rules_out(judgement.level));
+                judgement
+                    .anomalies
+                    .retain(|anomaly| is_proof || !anomaly.name.rules_out(judgement.level));
                 return (Judgement { conflict: involved, ..judgement }, is_proof);
             }
         }
+
+        // The meter or the limit on guesses has ended the search.
         let mut judgement = Judgement::undecided(history, self.demand.level);
         if !involved.is_empty() {
             let prose = "too many writes to a key have the same value".into();
@@ -86,33 +96,39 @@ impl Check<'_> {
         Some(anomalies)
     }
 
-    /// None if the meter ended it before a verdict.
+    /// Judges the history with one set of guesses. None if the meter ended it before a verdict.
     fn attempt(
         self,
         history: &[Transaction],
         excerpt: Option<&Excerpt<'_>>,
         guesses: &mut Guesses,
     ) -> Option<Judgement> {
-        let Demand { level, initial, .. } = *self.demand;
+        let level = self.demand.level;
         let Inferred { known, mut graph, mut findings, unseen } =
             self.infer(history, excerpt, guesses)?;
-        let is_broken =
-            |findings: &Findings| findings.reported.iter().any(|one| one.name.rules_out(level));
-        let open =
-            if is_broken(&findings) { Vec::new() } else { open_chains(&known, &unseen, level) };
-        let outcome = match is_broken(&findings) {
-            true => Outcome::Cyclic,
-            false => Problem::new(&known, &graph, level, &open).solve(self.meter)?,
+
+        // Search for an order of the remaining writes, unless the reads already show a forbidden anomaly.
+        let is_broken = findings.reported.iter().any(|anomaly| anomaly.name.rules_out(level));
+        let open = if is_broken { Vec::new() } else { open_chains(&known, &unseen, level) };
+        let outcome = if is_broken {
+            Outcome::Cyclic
+        } else {
+            Problem::new(&known, &graph, level, &open).solve(self.meter)?
         };
         let is_ordered = matches!(outcome, Outcome::Ordered(_));
+
         // Real time implies the order of each session, which is only needed to name a cycle.
         if !is_ordered && level.stage() == Stage::RealTime {
             graph.sessions(&known);
         }
+
+        // If no order of the writes works, an excerpt assumes one, so that there is a cycle to show.
         let stage = match (&outcome, excerpt) {
             (Outcome::Conflict(_), Some(_)) => self.assume_order(&known, &mut graph, &unseen)?,
             _ => Stage::Data,
         };
+
+        // Name the cycles: those that explain a violation, or on request those that a weak level allows.
         if !is_ordered || (self.demand.lists_allowed && level < Level::RepeatableRead) {
             for mut cycle in cycles::search(&graph, level.stage(), self.meter) {
                 cycle.stage = cycle.stage.max(stage);
@@ -123,30 +139,52 @@ impl Check<'_> {
             }
         }
         drop(graph);
+
+        self.conclude(history, &known, findings, outcome)
+    }
+
+    /// Turns the anomalies and the result of the solver into a judgement. None if there is a cycle, but the meter ended
+    /// the search for it.
+    fn conclude(
+        self,
+        history: &[Transaction],
+        known: &Known<'_>,
+        findings: Findings,
+        outcome: Outcome,
+    ) -> Option<Judgement> {
+        let Demand { level, initial, .. } = *self.demand;
         let mut judgement = Judgement::undecided(history, level);
         judgement.committed = known.committed.iter().filter(|committed| **committed).count() as u64;
         judgement.anomalies = findings.reported;
-        judgement.anomalies.compact_sort_by_key(|one| (one.name, one.transactions.len()));
-        let is_whole = judgement.anomalies.iter().all(|one| one.name != Name::Ambiguous);
+        judgement
+            .anomalies
+            .compact_sort_by_key(|anomaly| (anomaly.name, anomaly.transactions.len()));
+
+        let is_whole = judgement.anomalies.iter().all(|anomaly| anomaly.name != Name::Ambiguous);
         let worst = judgement.forbidden().next().map(|worst| worst.transactions.clone());
         match (worst, outcome) {
+            // A forbidden anomaly shows a violation, and so does the solver's proof that no order exists.
             (Some(conflict), _) | (_, Outcome::Conflict(conflict)) => {
-                (judgement.verdict, judgement.conflict) = (Verdict::Broken, conflict);
+                judgement.verdict = Verdict::Broken;
+                judgement.conflict = conflict;
             }
             (None, Outcome::Cyclic) => return None,
+
+            // An order suffices at a weak level if all keys could be checked. Otherwise it must give the same reads.
             (None, Outcome::Ordered(events)) => {
                 if (is_whole && level < Level::SnapshotIsolation)
                     || witness::explains(history, initial, &events)
                 {
-                    let order = (level >= Level::Serializable)
+                    judgement.verdict = Verdict::Holds;
+                    judgement.order = (level >= Level::Serializable)
                         .then(|| events.iter().map(|event| event.txn).collect());
-                    (judgement.verdict, judgement.order) = (Verdict::Holds, order);
                 }
             }
         }
         Some(judgement)
     }
 
+    /// Builds the graph of the dependencies that the history shows. None if the meter ended it.
     fn infer<'h>(
         self,
         history: &'h [Transaction],
@@ -155,6 +193,8 @@ impl Check<'_> {
     ) -> Option<Inferred<'h>> {
         let mut findings = Findings::default();
         let mut known = Known::of(history, excerpt, &mut findings, self.meter)?;
+
+        // First find the writes that the reads saw, on all keys. This shows which transactions have committed.
         let mut orders = Vec::new();
         for at in 0..known.keys.len() {
             let key = &known.keys[at];
@@ -171,6 +211,8 @@ impl Check<'_> {
             }
             orders.push(order);
         }
+
+        // Then add the dependencies of each key.
         let mut graph = Graph::new(history.len());
         let mut unseen = Vec::new();
         for (key, order) in known.keys.iter().zip(orders) {
@@ -183,6 +225,8 @@ impl Check<'_> {
                 None => {}
             }
         }
+
+        // Stronger levels also order transactions by their sessions, or by real time.
         match self.demand.level.stage() {
             Stage::Data => {}
             Stage::Process => graph.sessions(&known),
@@ -200,14 +244,17 @@ impl Check<'_> {
         graph: &mut Graph,
         unseen: &[Vec<At>],
     ) -> Option<Stage> {
-        let mut stage = Stage::Data;
-        let mut order = Vec::new();
+        // These levels lead up to the one that was demanded, the weakest first.
         let [plain, with_sessions] = match self.demand.level.has_snapshots() {
             true => [Level::SnapshotIsolation, Level::StrongSessionSnapshotIsolation],
             false => [Level::Serializable, Level::StrongSessionSerializable],
         };
         let mut levels = vec![Level::ReadCommitted, Level::SnapshotIsolation, plain, with_sessions];
         levels.dedup();
+
+        // Solve each weaker level, until one fails. The strongest that holds shows what the history lacks.
+        let mut stage = Stage::Data;
+        let mut order = Vec::new();
         for level in levels {
             if level >= self.demand.level {
                 break;
@@ -224,6 +271,7 @@ impl Check<'_> {
                 _ => order.push(found),
             }
         }
+
         let order = if stage == Stage::Data { order.last() } else { order.first() };
         write_order::assume(graph, &open_chains(known, unseen, Level::SnapshotIsolation), order?);
         Some(stage)

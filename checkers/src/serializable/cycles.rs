@@ -49,14 +49,17 @@ const MOST_REPORTED: usize = 8;
 /// The components decide exactly whether there is a cycle of any kind, and whether there is one without adjacent
 /// anti-dependencies. The levels only forbid these. Which cycle of a component is shown depends on the search.
 pub fn search(graph: &Graph, last: Stage, meter: &Meter<'_>) -> Vec<Cycle> {
+    // Only the nodes of components with several nodes can be on a cycle.
     let mut knotted = vec![false; graph.edges.node_count()];
     for component in kosaraju_scc(&graph.edges).iter().filter(|component| component.len() > 1) {
         component.iter().for_each(|node| knotted[node.index()] = true);
     }
-    let mut found: Vec<(Class, Cycle)> = Vec::new();
     if !knotted.contains(&true) {
         return Vec::new();
     }
+
+    // Search the most severe class first. `known` has the transactions of cycles that are at least as severe.
+    let mut found: Vec<(Class, Cycle)> = Vec::new();
     for stage in Stage::ALL.into_iter().filter(|stage| *stage <= last) {
         for class in [Class::Writes, Class::Flow, Class::Apart, Class::All] {
             if meter.spend(graph.edges.edge_count()).is_none() {
@@ -83,7 +86,10 @@ struct View {
 }
 
 impl View {
+    /// The part of the graph in which the cycles of this stage and class lie, limited to the nodes `within`.
     fn new(graph: &Graph, stage: Stage, class: Class, within: &[bool]) -> View {
+        // For cycles without adjacent anti-dependencies, each node has two layers. Layer 1 means that the last
+        // dependency was an anti-dependency, so the next must not be one.
         let layers = if class == Class::Apart { 2 } else { 1 };
         let mut view = View { edges: DiGraph::new(), of: Vec::new(), carries: Vec::new() };
         let mut places = vec![u32::MAX; within.len()];
@@ -95,6 +101,8 @@ impl View {
                 view.carries.push(node >= graph.transactions);
             }
         }
+
+        // Copy each edge that the class may follow, once for each layer.
         for edge in graph.edges.edge_references() {
             let from = places[edge.source().index()];
             let to = places[edge.target().index()];
@@ -102,6 +110,7 @@ impl View {
             if from == u32::MAX || to == u32::MAX || !follows(class, stage, kind) {
                 continue;
             }
+
             let anti = kind == Kind::ReadWrite;
             for layer in 0..layers {
                 let next = match (kind, class) {
@@ -198,22 +207,29 @@ impl<'v> Search<'v> {
     /// The shortest path from a node back to itself, if it is shorter than the limit.
     fn from(&mut self, start: u32, graph: &Graph, limit: u32) -> Option<(u32, Vec<EdgeIndex>)> {
         self.searches += 1;
+
+        // Search breadth-first. An edge out of a carrier has the length 0, so its target goes to the front of the
+        // queue.
         let mut queue = VecDeque::from([(start, 0)]);
         let mut best = (limit, None);
         while let Some((place, distance)) = queue.pop_front() {
             if distance >= best.0 {
                 break;
             }
+            // Skip an entry whose node has been reached by a shorter path since.
             let (search, nearest, _) = self.reached[place as usize];
             if place != start && search == self.searches && nearest < distance {
                 continue;
             }
+
             for edge in self.view.edges.edges(NodeIndex::new(place as usize)) {
                 self.followed += 1;
                 let next = edge.target().index();
                 if self.component_of[next] != self.component_of[start as usize] {
                     continue;
                 }
+
+                // An edge back to the start closes a cycle.
                 let free = graph.edges[*edge.weight()].kind == Kind::Through;
                 let further = distance + u32::from(!free);
                 if next == start as usize {
@@ -222,6 +238,8 @@ impl<'v> Search<'v> {
                     }
                     continue;
                 }
+
+                // Otherwise continue at its target, if this is the shortest path to it so far.
                 let (search, nearest, _) = self.reached[next];
                 if search == self.searches && nearest <= further {
                     continue;
@@ -233,6 +251,7 @@ impl<'v> Search<'v> {
                 }
             }
         }
+
         let (length, last) = best;
         Some((length, self.path(start, last?)))
     }
@@ -254,6 +273,7 @@ impl<'v> Search<'v> {
 
 /// Turns a cycle into dependencies between transactions, and names it.
 fn name(graph: &Graph, path: &[EdgeIndex]) -> Cycle {
+    // An edge out of a carrier continues the dependency that entered it.
     let mut steps: Vec<Step> = Vec::new();
     for edge in path {
         let Some((from, to)) = graph.edges.edge_endpoints(*edge) else { continue };
@@ -268,6 +288,8 @@ fn name(graph: &Graph, path: &[EdgeIndex]) -> Cycle {
             _ => steps.push(Step { from, to, edge }),
         }
     }
+
+    // The number and the positions of the anti-dependencies give the shape.
     let kinds: Vec<Kind> = steps.iter().map(|step| step.edge.kind).collect();
     let anti = |at: usize| kinds[at % kinds.len()] == Kind::ReadWrite;
     let count = (0..kinds.len()).filter(|at| anti(*at)).count();
@@ -279,6 +301,7 @@ fn name(graph: &Graph, path: &[EdgeIndex]) -> Cycle {
         _ if adjacent => Shape::Skew,
         _ => Shape::Apart,
     };
+
     let stage = kinds.iter().map(|kind| kind.stage()).max().unwrap_or(Stage::Data);
     Cycle { stage, shape, steps }
 }

@@ -110,6 +110,7 @@ impl Graph {
     /// If a source is also a target, it must not reach itself. So the targets form two chains, one from each end.
     /// Such a source enters one chain below its own place, and the other chain above it.
     pub fn fan(&mut self, sources: &[(u32, Edge)], targets: &[At]) {
+        // With few sources or few targets, direct edges are cheaper than carriers.
         if sources.len().min(targets.len()) <= 2 {
             for (source, edge) in sources {
                 for target in targets {
@@ -118,6 +119,7 @@ impl Graph {
             }
             return;
         }
+
         let up = self.chain(targets.iter());
         let mut down = self.chain(targets.iter().rev());
         down.reverse();
@@ -177,6 +179,7 @@ impl Graph {
         let ret = |txn: u32| known.transactions[txn as usize].ret;
         let mut returns = by_place(known, ret).into_iter().filter(returned).peekable();
         let mut instant: Option<u32> = None;
+
         for txn in by_place(known, |txn| known.transactions[txn as usize].call) {
             let call = known.transactions[txn as usize].call;
             if returns.peek().is_some_and(|next| ret(*next) < call) {

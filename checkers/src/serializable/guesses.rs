@@ -48,6 +48,7 @@ impl Guesses {
             }
             _ => {}
         }
+
         let guess = &mut self.all[self.asked];
         self.asked += 1;
         let write = |base: &Base| if let Base::Written(at) = base { Some(*at) } else { None };

@@ -25,7 +25,7 @@ impl Findings {
         let count = self.counts.entry(name).or_default();
         *count += 1;
         if *count <= MOST_PER_NAME {
-            let transactions = transactions.iter().map(|one| *one as usize).collect();
+            let transactions = transactions.iter().map(|txn| *txn as usize).collect();
             self.reported.push(Anomaly { name, transactions, prose: prose() });
         }
     }
@@ -89,7 +89,8 @@ impl<'h> Known<'h> {
         findings: &mut Findings,
         meter: &Meter<'_>,
     ) -> Option<Self> {
-        let committed = transactions.iter().map(|one| one.status == Status::Ok).collect();
+        let committed =
+            transactions.iter().map(|transaction| transaction.status == Status::Ok).collect();
         let mut known = Known {
             transactions,
             keys: Vec::new(),
@@ -97,6 +98,8 @@ impl<'h> Known<'h> {
             numbers: FxHashMap::default(),
             excerpt,
         };
+
+        // Record each step under its key. Keys get numbers in the order in which they appear.
         for (transaction, txn) in transactions.iter().zip(0..) {
             meter.spend(transaction.micros.len())?;
             let mut own = FxHashMap::<u32, Own<'h>>::default();
@@ -110,6 +113,8 @@ impl<'h> Known<'h> {
                 known.take(key, At { txn, micro }, own.entry(key).or_default(), findings);
             }
         }
+
+        // Sort the writes by value, so that the writers of a value can be looked up.
         for key in &mut known.keys {
             key.writes.sort_unstable();
             key.writes.shrink_to_fit();
@@ -118,6 +123,7 @@ impl<'h> Known<'h> {
         Some(known)
     }
 
+    /// Records one step on a key. `own` has the earlier steps of the same transaction on this key.
     fn take(&mut self, key: u32, at: At, own: &mut Own<'h>, findings: &mut Findings) {
         let step = self.step(at);
         let number = self.number(at.txn);
@@ -126,6 +132,8 @@ impl<'h> Known<'h> {
             Micro::Append { .. } | Micro::List { .. } => key.lists = true,
             Micro::Write { .. } | Micro::Register { .. } => key.registers = true,
         }
+
+        // All writes count, but only the reads of committed transactions do.
         if let Some(value) = step.written() {
             key.writes.push((value, at));
             return own.written.push(value);
@@ -133,6 +141,8 @@ impl<'h> Known<'h> {
         if !self.committed[at.txn as usize] {
             return;
         }
+
+        // A read must agree with the earlier reads and writes of its own transaction.
         if let Some(expected) = own.contradiction(step) {
             findings.add(Name::Internal, &[at.txn], || {
                 format!("T{number} {step}, but {expected}: the transaction contradicts itself")
@@ -147,6 +157,8 @@ impl<'h> Known<'h> {
                 )
             });
         }
+
+        // Keep the read only if it shows something new about other transactions. Its own appends are not part of that.
         let mine = own.written.len();
         let first = own.written.is_empty();
         let is_repeated = own.read.replace((step, mine)) == Some((step, mine));

@@ -18,6 +18,18 @@ pub struct Order<'h> {
     appends: Vec<Option<At>>,
 }
 
+/// The appends that can explain an element of a read.
+enum Candidates {
+    /// No transaction appended the value.
+    Unknown,
+    /// The value was appended, but none of its appends can be this element.
+    Excluded,
+    /// Only an aborted append is left.
+    Aborted(At),
+    /// One of these, the most likely first. `is_repeated` says whether the value has several appends that did not fail.
+    Possible { options: Vec<Base>, is_repeated: bool },
+}
+
 /// Finds the order of a list, and records which transactions have therefore committed. None if the appends of its
 /// elements are not all known and different, because nothing can be inferred then.
 pub fn order<'h>(
@@ -31,6 +43,8 @@ pub fn order<'h>(
         key.reads.iter().max_by_key(|read| (known.list(read).len(), Reverse(read.at.txn)));
     let Some(longest) = longest else { return Some(Order::default()) };
     let mut order = Order { values: known.list(longest), appends: Vec::new() };
+
+    // A prefix of the longest read shows nothing new. Any other read is incompatible with it.
     let mut seen = Vec::new();
     let mut is_sound = true;
     for read in &key.reads {
@@ -47,24 +61,26 @@ pub fn order<'h>(
             aborted_read(known, read, &appends, findings);
         }
     }
+
+    // An append that a read has seen has committed, even if its client never learned this.
     seen.into_iter().for_each(|append| known.was_read(append));
     is_sound.then_some(order)
 }
 
+/// Records that neither of two reads is a prefix of the other. If they first differ in committed elements, the list has
+/// forked.
 fn incompatible(known: &Known<'_>, key: &Key<'_>, reads: [&Read; 2], findings: &mut Findings) {
     let readers = reads.map(|read| read.at.txn);
     let prose = || {
-        let [one, other] = reads.map(|read| known.step(read.at));
+        let [first, second] = reads.map(|read| known.step(read.at));
         let [t1, t2] = readers.map(|txn| known.number(txn));
-        format!("T{t1} {one} and T{t2} {other}: neither is a prefix of the other")
+        format!("T{t1} {first} and T{t2} {second}: neither is a prefix of the other")
     };
     findings.add(Name::IncompatibleOrder, &readers, prose);
+
     let is_certain = |value: &i64| key.writers(*value).all(|at| known.status(at.txn) == Status::Ok);
     let mut pairs = known.list(reads[0]).iter().zip(known.list(reads[1]));
-    if pairs
-        .find(|(one, other)| one != other)
-        .is_some_and(|(one, other)| is_certain(one) && is_certain(other))
-    {
+    if pairs.find(|(a, b)| a != b).is_some_and(|(a, b)| is_certain(a) && is_certain(b)) {
         findings.add(Name::ForkedList, &readers, prose);
     }
 }
@@ -77,54 +93,24 @@ fn appends_in(
     guesses: &mut Guesses,
     findings: &mut Findings,
 ) -> (Vec<Option<At>>, bool) {
-    let reader = known.number(read.at.txn);
-    let step = known.step(read.at);
+    // `met` counts the repetitions of each value so far, and `used` has the appends that explain an element.
     let mut met = FxHashMap::<i64, usize>::default();
     let mut used = FxHashSet::default();
     let mut are_distinct = true;
-    let list = known.list(read);
+
     let append_of = |(place, value): (usize, &i64)| {
         let earlier = *met.entry(*value).and_modify(|count| *count += 1).or_default();
-        let mut writers: Vec<At> = key.writers(*value).collect();
-        if writers.is_empty() {
-            findings.add(Name::GarbageRead, &[read.at.txn], || {
-                format!("T{reader} {step}, but no transaction ever appended {value}")
-            });
-            return None;
-        }
-        if earlier >= writers.len() {
-            are_distinct = false;
-            findings.add(Name::DuplicateElement, &[read.at.txn], || match writers.len() {
-                1 => format!("T{reader} {step}, which contains {value} twice"),
-                times => format!(
-                    "T{reader} {step}, which contains {value} more often than it was appended ({times} times)"
-                ),
-            });
-            return None;
-        }
-        // An aborted append explains an element only if no other one is left.
-        writers.sort_by_key(|at| (known.status(at.txn) == Status::Fail, known.status(at.txn)));
-        let possible = writers.iter().take_while(|at| known.status(at.txn) != Status::Fail);
-        let mut options: Vec<Base> = possible.map(|at| Base::Written(*at)).collect();
-        if earlier >= options.len() {
-            return Some(writers[earlier]);
-        }
-        let is_repeated = options.len() > 1;
-        options.retain(|option| {
-            !is_repeated || matches!(option, Base::Written(at) if fits(known, *at, list, place))
-        });
-        if options.is_empty() {
-            are_distinct = false;
-            findings.add(Name::LostElement, &[read.at.txn], || {
-                format!(
-                    "T{reader} {step}, but each transaction that appended {value} has other \
-                    appends, which are not beside it"
-                )
-            });
-            return None;
-        }
-        let first = earlier % options.len();
-        options.rotate_left(first);
+        let (options, is_repeated) = match candidates(known, key, read, place, earlier, findings) {
+            Candidates::Possible { options, is_repeated } => (options, is_repeated),
+            Candidates::Aborted(append) => return Some(append),
+            Candidates::Unknown => return None,
+            Candidates::Excluded => {
+                are_distinct = false;
+                return None;
+            }
+        };
+
+        // If several appends fit, guess one. No append may explain two elements.
         let Some(Base::Written(append)) = guesses.choose(known, None, &options) else {
             are_distinct = false;
             return None;
@@ -132,16 +118,79 @@ fn appends_in(
         if is_repeated && !used.insert(append) {
             are_distinct = false;
             findings.add(Name::DuplicateElement, &[append.txn], || {
-                format!(
-                    "T{reader} {step}, which contains the {value} of T{} twice",
-                    known.number(append.txn)
-                )
+                let reader = known.number(read.at.txn);
+                let step = known.step(read.at);
+                let writer = known.number(append.txn);
+                format!("T{reader} {step}, which contains the {value} of T{writer} twice")
             });
         }
         Some(append)
     };
-    let appends = list.iter().enumerate().map(append_of).collect();
+
+    let appends = known.list(read).iter().enumerate().map(append_of).collect();
     (appends, are_distinct)
+}
+
+/// The appends that can explain the element at `place`, whose value the read has shown `earlier` times before. Records
+/// an anomaly if there is none.
+fn candidates(
+    known: &Known<'_>,
+    key: &Key<'_>,
+    read: &Read,
+    place: usize,
+    earlier: usize,
+    findings: &mut Findings,
+) -> Candidates {
+    let list = known.list(read);
+    let value = list[place];
+    let reading = || format!("T{} {}", known.number(read.at.txn), known.step(read.at));
+
+    // The value must have been appended at least as often as the read shows it.
+    let mut writers: Vec<At> = key.writers(value).collect();
+    if writers.is_empty() {
+        findings.add(Name::GarbageRead, &[read.at.txn], || {
+            format!("{}, but no transaction ever appended {value}", reading())
+        });
+        return Candidates::Unknown;
+    }
+    if earlier >= writers.len() {
+        findings.add(Name::DuplicateElement, &[read.at.txn], || match writers.len() {
+            1 => format!("{}, which contains {value} twice", reading()),
+            times => format!(
+                "{}, which contains {value} more often than it was appended ({times} times)",
+                reading()
+            ),
+        });
+        return Candidates::Excluded;
+    }
+
+    // An aborted append explains an element only if no other one is left.
+    writers.sort_by_key(|at| (known.status(at.txn) == Status::Fail, known.status(at.txn)));
+    let possible = writers.iter().take_while(|at| known.status(at.txn) != Status::Fail);
+    let mut options: Vec<Base> = possible.map(|at| Base::Written(*at)).collect();
+    if earlier >= options.len() {
+        return Candidates::Aborted(writers[earlier]);
+    }
+
+    // Among several appends, keep those whose transaction has its other appends beside this element.
+    let is_repeated = options.len() > 1;
+    options.retain(|option| {
+        !is_repeated || matches!(option, Base::Written(at) if fits(known, *at, list, place))
+    });
+    if options.is_empty() {
+        findings.add(Name::LostElement, &[read.at.txn], || {
+            format!(
+                "{}, but each transaction that appended {value} has other appends, which are not beside it",
+                reading()
+            )
+        });
+        return Candidates::Excluded;
+    }
+
+    // Each further occurrence of the value starts with another append.
+    let first = earlier % options.len();
+    options.rotate_left(first);
+    Candidates::Possible { options, is_repeated }
 }
 
 /// Whether an append can be at this place of a list. No level lets anything come between the appends of a transaction.
@@ -162,6 +211,8 @@ pub fn infer(
 ) -> Vec<At> {
     let aborted = dirty_update(known, key, order, findings);
     let missing = missing(known, key, order, findings);
+
+    // The committed appends form a chain: each came before the next.
     let chain =
         order.appends.iter().enumerate().filter_map(|(place, append)| Some((place, (*append)?)));
     let chain: Vec<(usize, At)> = chain.filter(|(_, append)| known.is_committed(*append)).collect();
@@ -172,10 +223,14 @@ pub fn infer(
     for pair in chain.windows(2) {
         graph.link(pair[0].1, pair[1].1, Kind::WriteWrite, Basis::Shown);
     }
+
+    // `sources` collects what came before all appends that no read shows: the end of the chain, and the reads of it.
     let unseen = |step: At, kind| (step.txn, Edge::from(step, kind, Basis::Unseen));
     let mut sources = Vec::from_iter(chain.last().map(|(_, last)| unseen(*last, Kind::WriteWrite)));
     for read in key.reads.iter().filter(|read| order.values.starts_with(known.list(read))) {
         let Base::Length(length) = read.base else { continue };
+
+        // A read must show no aborted append, and no append of its own among those of other transactions.
         if aborted.is_some_and(|place| place < length as usize) {
             aborted_read(known, read, &order.appends, findings);
         }
@@ -184,15 +239,14 @@ pub fn infer(
         {
             future_read(known, read, *own, findings);
         }
-        // With repeated values, the end of the read can look like its own appends, and be those of another.
-        let mut end = order.appends[length as usize..known.list(read).len()].iter();
-        if end.any(|append| append.is_some_and(|at| at.txn != read.at.txn)) {
-            findings.add(Name::OwnWriteMissing, &[read.at.txn], || {
-                let reader = known.number(read.at.txn);
-                let step = known.step(read.at);
-                format!("T{reader} {step}, which does not end with its own appends")
-            });
-        }
+        check_own_appends(
+            known,
+            read,
+            &order.appends[length as usize..known.list(read).len()],
+            findings,
+        );
+
+        // The read came after the last append that it shows, and before the next one.
         let next = chain.partition_point(|(place, _)| *place < length as usize);
         if let Some((_, last)) = chain[..next].last() {
             graph.link(*last, read.at, Kind::WriteRead, Basis::Shown);
@@ -203,6 +257,7 @@ pub fn infer(
             None => sources.push(unseen(read.at, Kind::ReadWrite)),
         }
     }
+
     graph.fan(&sources, &missing);
     lost_updates(known, key, findings);
     missing
@@ -221,6 +276,18 @@ fn aborted_read(known: &Known<'_>, read: &Read, appends: &[Option<At>], findings
         let value = known.value(*append);
         format!("T{reader} {step}, but T{writer}, which appended {value}, was aborted")
     });
+}
+
+/// Checks the appends at the end of a read, which must be the reader's own. With repeated values, they can look like
+/// its own, and be those of another transaction.
+fn check_own_appends(known: &Known<'_>, read: &Read, end: &[Option<At>], findings: &mut Findings) {
+    if end.iter().any(|append| append.is_some_and(|at| at.txn != read.at.txn)) {
+        findings.add(Name::OwnWriteMissing, &[read.at.txn], || {
+            let reader = known.number(read.at.txn);
+            let step = known.step(read.at);
+            format!("T{reader} {step}, which does not end with its own appends")
+        });
+    }
 }
 
 /// Finds a committed append after an aborted one. Returns the place of the first aborted one.
@@ -261,6 +328,8 @@ fn missing(
     let places =
         order.appends.iter().enumerate().filter_map(|(place, append)| Some(((*append)?, place)));
     let places: FxHashMap<At, usize> = places.collect();
+
+    // Go through the committed appends. Those that no read shows are missing.
     let mut missing = BTreeMap::<u32, At>::new();
     let mut previous = None::<(At, usize)>;
     for append in key.committed_writes(known) {
@@ -268,6 +337,7 @@ fn missing(
             missing.entry(append.txn).or_insert(append);
             continue;
         };
+
         let value = known.value(append);
         let both = |earlier: i64| {
             format!(
@@ -276,11 +346,15 @@ fn missing(
                 key.name
             )
         };
+
+        // A later append of a transaction cannot be seen without an earlier one.
         if let Some(lost) = missing.get(&append.txn).map(|lost| known.value(*lost)) {
             findings.add(Name::LostElement, &[append.txn], || {
                 format!("{}, and {value} was seen without {lost}", both(lost))
             });
         }
+
+        // The appends of a transaction must be seen in the order in which it made them.
         if let Some((earlier, before)) = previous.replace((append, place))
             && earlier.txn == append.txn
             && before > place

@@ -11,6 +11,8 @@
 //! committed, which is always possible. From snapshot isolation on, a history holds only if executing the order that
 //! was found gives the same reads.
 //!
+//! The table lists the modules in a good order for reading.
+//!
 //! | module | what it contains |
 //! |---|---|
 //! | [`transaction`] | transactions as clients saw them |
@@ -76,26 +78,28 @@ pub struct Judgement {
 
 impl Judgement {
     fn undecided(history: &[Transaction], level: Level) -> Judgement {
-        let committed = history.iter().filter(|one| one.status == Status::Ok).count() as u64;
+        let committed =
+            history.iter().filter(|transaction| transaction.status == Status::Ok).count() as u64;
         let (anomalies, order, conflict) = Default::default();
         Judgement { level, verdict: Verdict::Unknown, committed, anomalies, order, conflict }
     }
 
     /// The anomalies that the level forbids, the worst first.
     pub fn forbidden(&self) -> impl Iterator<Item = &Anomaly> {
-        self.anomalies.iter().filter(|one| one.name.rules_out(self.level))
+        self.anomalies.iter().filter(|anomaly| anomaly.name.rules_out(self.level))
     }
 
     /// The forbidden cycle with the fewest transactions.
     pub fn smallest_cycle(&self) -> Option<&Anomaly> {
-        let cycles = self.forbidden().filter(|one| matches!(one.name, Name::Cycle(..)));
-        cycles.min_by_key(|one| one.transactions.len())
+        let cycles = self.forbidden().filter(|anomaly| matches!(anomaly.name, Name::Cycle(..)));
+        cycles.min_by_key(|anomaly| anomaly.transactions.len())
     }
 
     /// The strongest level, up to the one that was checked, that none of the anomalies rules out. None if they rule
     /// out every level.
     pub fn strongest(&self) -> Option<Level> {
-        let holds = |level: &Level| !self.anomalies.iter().any(|one| one.name.rules_out(*level));
+        let holds =
+            |level: &Level| !self.anomalies.iter().any(|anomaly| anomaly.name.rules_out(*level));
         let snapshots = Level::SNAPSHOTS.into_iter().filter(|_| self.level.has_snapshots());
         Level::ALL
             .into_iter()
@@ -111,10 +115,12 @@ impl Judgement {
             (Verdict::Holds, _) => String::new(),
             (_, Some(worst)) => format!("{}: {}", worst.name, worst.prose),
             (Verdict::Broken, None) => "every order of the writes leads to an anomaly".into(),
-            (_, None) => match self.anomalies.iter().find(|one| one.name == Name::Ambiguous) {
-                Some(ambiguous) => ambiguous.prose.clone(),
-                None => "the search for an order of the writes reached its limit".into(),
-            },
+            (_, None) => {
+                match self.anomalies.iter().find(|anomaly| anomaly.name == Name::Ambiguous) {
+                    Some(ambiguous) => ambiguous.prose.clone(),
+                    None => "the search for an order of the writes reached its limit".into(),
+                }
+            }
         }
     }
 }
@@ -166,14 +172,19 @@ pub fn judge_with(history: &[Transaction], demand: &Demand<'_>) -> Judgement {
         let known = Known::of(history, None, &mut Findings::default(), check.meter)?;
         committed_part(&known, retried)
     };
+
+    // Read uncommitted is judged on the history without uncommitted appends, if it has any.
     let is_dirty = demand.level == Level::ReadUncommitted;
-    let Some(kept) = is_dirty.then(|| part(Retried::Kept)).flatten() else {
+    let Some(committed) = is_dirty.then(|| part(Retried::Kept)).flatten() else {
         return explained(check, history);
     };
-    let judgement = explained(check, &kept);
+    let judgement = explained(check, &committed);
     if judgement.verdict != Verdict::Broken {
         return judgement;
     }
+
+    // An element with a committed and an uncommitted append may come from either. The history is broken only if it is
+    // also broken without such elements.
     match part(Retried::Dropped).map(|dropped| explained(check, &dropped)) {
         Some(broken) if broken.verdict == Verdict::Broken => broken,
         _ => {

@@ -37,6 +37,7 @@ fn micros<'h>(known: &Known<'h>, step: &Step) -> [&'h Micro; 2] {
 
 /// The lines that say which order of the writes the cycle assumes, and where real time proves it.
 fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
+    // Describe each assumed dependency as an order of two values.
     let mut facts = BTreeSet::new();
     let mut orders = BTreeSet::new();
     for step in cycle.steps.iter().filter(|step| step.edge.basis == Basis::Assumed) {
@@ -45,6 +46,8 @@ fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
         let (Some(first), Some(second)) = (before.written().or(seen), after.written()) else {
             continue;
         };
+
+        // The order is a fact if the only writer of the first value had ended before the second writer started.
         let order = format!("{first} was written to {} before {second}", before.key());
         match Vec::from_iter(known.key_of(before).writers(first))[..] {
             [At { txn, .. }]
@@ -60,6 +63,8 @@ fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
             _ => orders.insert(order),
         };
     }
+
+    // The facts come first, and then the assumptions in one sentence.
     let mut text = String::from_iter(facts);
     if !orders.is_empty() {
         let every = if text.is_empty() { "every" } else { "Every" };
@@ -103,6 +108,7 @@ fn reason(known: &Known<'_>, step: &Step) -> String {
     }
 }
 
+/// Why one transaction came before another, by what they wrote and read.
 fn data_reason(known: &Known<'_>, step: &Step) -> String {
     let from = known.number(step.from);
     let to = known.number(step.to);
@@ -110,7 +116,9 @@ fn data_reason(known: &Known<'_>, step: &Step) -> String {
     let [before, after] = [first, second].map(|micro| micro.written().unwrap_or_default());
     let key = first.key();
     let lists = matches!(first, Micro::Append { .. } | Micro::List { .. });
+
     match (step.edge.kind, step.edge.basis) {
+        // The order of two writes is either inferred from the reads, or assumed.
         (Kind::WriteWrite, Basis::Unseen) => format!(
             "T{from} appended {before} to {key}, which is the last element in any read, and T{to} \
                 appended {after}, which no read shows and so came later"
@@ -124,10 +132,13 @@ fn data_reason(known: &Known<'_>, step: &Step) -> String {
         (Kind::WriteWrite, _) => {
             format!("T{from} appended {before} to {key}, and T{to} appended {after} right after it")
         }
+
         (Kind::WriteRead, _) => {
             let wrote = if lists { "appended" } else { "wrote" };
             format!("T{to} {second}, and T{from} {wrote} {before}")
         }
+
+        // The rest are anti-dependencies: the first transaction read a version that the second replaced.
         _ if lists => format!("T{from} {first}, to which T{to} later appended {after}"),
         _ => format!("T{from} {first}, which T{to} later replaced with {after}"),
     }

@@ -26,6 +26,8 @@ pub fn observe(
     let mut reads = std::mem::take(&mut known.keys[key].reads);
     reads.retain_mut(|read| {
         let step @ Micro::Register { key: name, seen } = known.step(read.at) else { return false };
+
+        // A value without any source is an anomaly. Such a read shows nothing else, so it is dropped.
         let options = sources(known, &known.keys[key], read.at.txn, *seen, demand);
         if options.is_empty() {
             findings.add(Name::GarbageRead, &[read.at.txn], || {
@@ -39,6 +41,8 @@ pub fn observe(
             });
             return false;
         }
+
+        // Guess one of the sources. Above read uncommitted, the read shows that its writer has committed.
         let Some(base) = guesses.choose(known, Some(read.at.txn), &options) else { return false };
         read.base = base;
         if let Base::Written(write) = read.base
@@ -60,11 +64,14 @@ fn sources(
     seen: Option<i64>,
     demand: &Demand<'_>,
 ) -> Vec<Base> {
+    // Up to read committed, a read of the initial value always counts as a read of the initial state.
     let initial = (seen == demand.initial).then_some(Base::Initial);
     let Some(value) = seen.filter(|_| initial.is_none() || demand.level > Level::ReadCommitted)
     else {
         return Vec::from_iter(initial);
     };
+
+    // Above read uncommitted, a read may see only the last write of another transaction that has not failed.
     let mut allowed: Vec<At> = key.writers(value).filter(|write| write.txn != reader).collect();
     if demand.level > Level::ReadUncommitted {
         allowed.retain(|write| {
@@ -73,16 +80,21 @@ fn sources(
     } else if let Some(dirty) = allowed.iter().find(|write| known.status(write.txn) != Status::Ok) {
         return vec![Base::Written(*dirty)];
     }
+
+    // If no source is allowed, take the write that comes closest.
     if allowed.is_empty() && initial.is_none() {
         let nearest = key
             .writers(value)
             .min_by_key(|write| (known.status(write.txn) == Status::Fail, write.txn == reader));
         return Vec::from_iter(nearest.map(Base::Written));
     }
+
     // Weak levels allow old values, and the oldest write is least likely to close a cycle.
     if demand.level <= Level::ReadCommitted {
         return initial.into_iter().chain(allowed.into_iter().map(Base::Written)).collect();
     }
+
+    // Otherwise the newest write that can precede the read is the most likely. Writes that started after it come last.
     let ended = known.transactions[reader as usize].ret;
     let split =
         allowed.partition_point(|write| known.transactions[write.txn as usize].call < ended);
@@ -93,8 +105,8 @@ fn sources(
 
 /// Infers dependencies from a register, and checks its reads. By now it is known which transactions have committed.
 pub fn infer(known: &Known<'_>, key: &Key<'_>, graph: &mut Graph, findings: &mut Findings) {
+    // Each read came after the write that it saw.
     let mut readers = BTreeMap::<Base, Vec<(u32, Edge)>>::new();
-    let mut successors = BTreeMap::<Base, Vec<At>>::new();
     for read in &key.reads {
         let edge = Edge::from(read.at, Kind::ReadWrite, Basis::Shown);
         readers.entry(read.base).or_default().push((read.at.txn, edge));
@@ -102,6 +114,9 @@ pub fn infer(known: &Known<'_>, key: &Key<'_>, graph: &mut Graph, findings: &mut
             seen(known, read, write, graph, findings);
         }
     }
+
+    // A transaction that read a version and then wrote has replaced this version.
+    let mut successors = BTreeMap::<Base, Vec<At>>::new();
     for read in &key.reads {
         let (Base::Written(write), Some(own)) = (read.base, known.own_writes(read.at).next())
         else {
@@ -112,11 +127,14 @@ pub fn infer(known: &Known<'_>, key: &Key<'_>, graph: &mut Graph, findings: &mut
             graph.link(write, own, Kind::WriteWrite, Basis::Shown);
         }
     }
+
+    // The readers of a version came before its successors. All writes succeed the initial state.
     successors.insert(Base::Initial, key.committed_writes(known));
     for (before, after) in &mut successors {
         after.dedup_by_key(|write| write.txn);
         graph.fan(readers.get(before).map_or(&[][..], Vec::as_slice), after);
     }
+
     lost_updates(known, key, findings);
 }
 
@@ -141,6 +159,7 @@ fn seen(known: &Known<'_>, read: &Read, write: At, graph: &mut Graph, findings: 
 /// The chains of a register without a lost update and without a cycle of reads. The first starts with the initial
 /// state.
 pub fn chains(known: &Known<'_>, key: &Key<'_>) -> Vec<Chain> {
+    // A transaction that read a version either replaced it, or is only one of its readers.
     let mut readers = FxHashMap::<Base, Vec<At>>::default();
     let mut successors = FxHashMap::default();
     for read in &key.reads {
@@ -149,9 +168,13 @@ pub fn chains(known: &Known<'_>, key: &Key<'_>) -> Vec<Chain> {
             None => readers.entry(read.base).or_default().push(read.at),
         }
     }
+
+    // A blind write replaces no version that its transaction has read. Each starts a chain.
     let replacing: FxHashSet<At> = successors.values().copied().collect();
     let mut blind = key.committed_writes(known);
     blind.retain(|write| known.last_write(*write) == *write && !replacing.contains(write));
+
+    // Follow each chain to its last version, and take the readers of that version.
     let chain = |start: Option<At>| {
         let mut writes = Vec::from_iter(start);
         let mut version = start.map_or(Base::Initial, Base::Written);

@@ -124,20 +124,20 @@ pub fn from_history<S: Service>(
     history: &History<S>,
     micros: impl Fn(&S::Op, Option<&S::Reply>) -> Vec<Micro>,
 ) -> Vec<Transaction> {
-    let transactions = history.operations.iter().map(|one| {
-        let (status, reply) = match &one.returned {
+    let transactions = history.operations.iter().map(|operation| {
+        let (status, reply) = match &operation.returned {
             Some((_, Ending::Ok(reply))) => (Status::Ok, Some(reply)),
             Some((_, Ending::Fail)) => (Status::Fail, None),
             Some((_, Ending::Unknown)) | None => (Status::Unknown, None),
         };
         Transaction {
-            process: one.id.client.index() as u32,
-            micros: micros(&one.op, reply),
+            process: operation.id.client.index() as u32,
+            micros: micros(&operation.op, reply),
             status,
-            invoked: one.invoked,
-            returned: one.returned.as_ref().map(|(at, _)| *at),
-            call: one.call,
-            ret: one.ret,
+            invoked: operation.invoked,
+            returned: operation.returned.as_ref().map(|(at, _)| *at),
+            call: operation.call,
+            ret: operation.ret,
         }
     });
     transactions.collect()

@@ -24,6 +24,8 @@ pub fn explains(history: &[Transaction], initial: Option<i64>, order: &[Event]) 
     let mut rows = FxHashMap::<&str, Row>::default();
     for &Event { txn, starts, commits } in order {
         let Transaction { micros, status, .. } = &history[txn];
+
+        // At its start, a transaction reads the committed rows and its own writes, and claims the rows that it writes.
         let mut own = FxHashMap::<&str, Vec<i64>>::default();
         for micro in micros.iter().filter(|_| starts) {
             let row = rows.entry(micro.key()).or_default();
@@ -41,6 +43,8 @@ pub fn explains(history: &[Transaction], initial: Option<i64>, order: &[Event]) 
                 return false;
             }
         }
+
+        // At its commit, its writes become visible, and its rows are free again.
         for micro in micros.iter().filter(|micro| commits && micro.written().is_some()) {
             let row = rows.entry(micro.key()).or_default();
             row.values.extend(micro.written());

@@ -58,16 +58,22 @@ impl<'p> Problem<'p> {
         let hints = vec![Hint::From(0); graph.edges.node_count() * layers as usize];
         let (marks, spans, chains) = Default::default();
         let mut problem = Problem { known, graph, level, layers, hints, marks, spans, chains };
-        for (one, txn) in known.transactions.iter().zip(0..) {
-            let writes = one.micros.iter().any(|micro| micro.written().is_some());
+
+        // Real time suggests where the events of each transaction belong.
+        for (transaction, txn) in known.transactions.iter().zip(0..) {
+            let writes = transaction.micros.iter().any(|micro| micro.written().is_some());
             let [start, commit] = problem.events(txn).map(|event| event as usize);
             // Without known reads, a transaction needs no time between its start and its commit.
-            problem.hints[start] =
-                if one.status == Status::Ok { Hint::From(one.call) } else { Hint::By(one.ret) };
+            problem.hints[start] = if transaction.status == Status::Ok {
+                Hint::From(transaction.call)
+            } else {
+                Hint::By(transaction.ret)
+            };
             if writes {
-                problem.hints[commit] = Hint::By(one.ret);
+                problem.hints[commit] = Hint::By(transaction.ret);
             }
         }
+
         for (chains, group) in open.iter().zip(0..).filter(|_| level >= Level::SnapshotIsolation) {
             problem.add_key(chains, group);
         }
@@ -128,13 +134,16 @@ impl<'p> Problem<'p> {
         self.marks.iter().for_each(|(from, to)| add(*from, *to));
     }
 
-    /// None if the meter ended the search.
+    /// Finds an order of the transactions, or those that have none. None if the meter ended the search.
     pub fn solve(mut self, meter: &Meter<'_>) -> Option<Outcome> {
+        // The solver starts from an order of the known dependencies, so these must have no cycle.
         meter.spend(self.graph.edges.edge_count())?;
         let hints = std::mem::take(&mut self.hints);
         let Some(order) = Order::new(hints, &|add| self.edges(add)) else {
             return Some(Outcome::Cyclic);
         };
+
+        // Translate the events of the solution back into committed transactions.
         let transaction = |event: &u32| {
             let txn = (event / self.layers) as usize;
             self.known.committed.get(txn).is_some_and(|committed| *committed).then_some(txn)
@@ -151,6 +160,7 @@ impl<'p> Problem<'p> {
                 };
                 Outcome::Ordered(events.iter().filter_map(event).collect())
             }
+
             Solution::Conflict { events, spans } => {
                 let writes = spans.iter().flat_map(|span| &self.chains[*span as usize].writes);
                 let writers = writes.map(|write| write.txn as usize);
@@ -166,6 +176,7 @@ pub fn assume(graph: &mut Graph, open: &[Vec<Chain>], order: &[Event]) {
     const LATER: usize = 16;
     let mut places = vec![0; graph.transactions];
     order.iter().enumerate().for_each(|(place, event)| places[event.txn] = place);
+
     for chains in open {
         let mut chains: Vec<&Chain> = chains.iter().collect();
         chains

@@ -16,8 +16,9 @@ pub enum Service {
 impl Service {
     /// The checks of a run show what its clients use, also with a user's protocol.
     pub fn of(summary: &Summary) -> Service {
-        let has =
-            |names: &[&str]| summary.properties.iter().any(|one| names.contains(&&*one.property));
+        let has = |names: &[&str]| {
+            summary.properties.iter().any(|tally| names.contains(&&*tally.property))
+        };
         if ["who-leads", "election"].contains(&&*summary.load) {
             Service::Election
         } else if has(&["mutual-exclusion"]) {
@@ -36,10 +37,12 @@ impl Service {
     /// The services of a comparison, each once. Beside an election, only the elections of the others count.
     pub fn all_of(contenders: &[Contender]) -> Vec<Service> {
         let mut all = Vec::new();
-        for service in contenders.iter().map(|one| Service::of(&one.summary)) {
+        for service in contenders.iter().map(|contender| Service::of(&contender.summary)) {
             all.extend((!all.contains(&service)).then_some(service));
         }
-        if all.contains(&Service::Election) && contenders.iter().all(|one| elects(&one.summary)) {
+        if all.contains(&Service::Election)
+            && contenders.iter().all(|contender| elects(&contender.summary))
+        {
             return vec![Service::Election];
         }
         all
@@ -58,7 +61,7 @@ impl Service {
 
 /// Whether the nodes have tried to get a leader.
 pub fn elects(summary: &Summary) -> bool {
-    let has = |name| summary.measure(name).is_some_and(|one| one.max > 0);
+    let has = |name| summary.measure(name).is_some_and(|measured| measured.max > 0);
     has("elections") || has("election-time")
 }
 

@@ -38,7 +38,9 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
             |nodes: &Vec<NodeId>| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ");
         hit.iter().map(list).collect::<Vec<_>>().join(between)
     };
+
     match value {
+        // Nodes and groups of nodes.
         ArgumentValue::One(_) | ArgumentValue::Some(_) => nodes,
         ArgumentValue::Others(others) if others.is_empty() => String::new(),
         ArgumentValue::Others(others) => {
@@ -50,6 +52,8 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
             format!(" to {}", named(&fixed))
         }
         ArgumentValue::Sides(sides) => groups(if sides.one_way { " > " } else { " | " }),
+
+        // Links.
         ArgumentValue::Links(Links::All) => "on all links".to_owned(),
         ArgumentValue::Links(Links::Of(_)) => format!("on the links of {nodes}"),
         ArgumentValue::Links(Links::Between(Sides { one_way: false, .. })) => {
@@ -58,6 +62,8 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
         ArgumentValue::Links(Links::Between(_)) => {
             format!("from {nodes} to {}", named(&hit[1..].concat()))
         }
+
+        // Which messages the fault affects, and how many of them.
         ArgumentValue::Kinds(kinds) if kinds.iter().all(|kind| kind == "message") => {
             "messages".to_owned()
         }
@@ -66,6 +72,8 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
             Chance::ALWAYS => "all".to_owned(),
             rate => format!("{rate} of the"),
         },
+
+        // How strong the fault is.
         ArgumentValue::Time(by, _) => by.to_string(),
         ArgumentValue::Later(None) => String::new(),
         ArgumentValue::Later(Some(by)) => format!("; the copies arrive {by} later"),
@@ -78,6 +86,8 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
             let way = if **ppm < 0 { "slow" } else { "fast" };
             format!("{} ppm too {way}", ppm.unsigned_abs())
         }
+
+        // Names and patterns, most of which are optional.
         ArgumentValue::Lie(None) | ArgumentValue::Version(None) | ArgumentValue::Text(None, _) => {
             String::new()
         }

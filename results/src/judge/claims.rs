@@ -32,14 +32,14 @@ impl Expectation {
 }
 
 impl Judgement {
-    /// That of the expectations which compare protocols or variants.
+    /// The judgement of the expectations that compare protocols or variants.
     pub fn between(expectations: &[Expectation]) -> Judgement {
         judge(expectations.iter().map(Expectation::claim).collect())
     }
 }
 
 impl Outcome {
-    /// That of the promises alone, for a run without a scenario.
+    /// The judgement of the promises alone, for a run without a scenario.
     #[doc(hidden)]
     pub fn judgement(&self) -> Judgement {
         let mut claims = self.open_claims.clone();
@@ -58,21 +58,26 @@ impl Outcome {
 }
 
 impl Summary {
+    /// The judgement of all runs: of their properties, expectations and known failures, and of the runs themselves.
     #[doc(hidden)]
     pub fn judgement(&self) -> Judgement {
-        let mut claims = Vec::from_iter(self.properties.iter().filter_map(|one| self.claim(one)));
+        // Each property gives a claim. A claim that the runs have left open replaces one of the same name that is met
+        // or open, but never a failure.
+        let mut claims =
+            Vec::from_iter(self.properties.iter().filter_map(|tally| self.claim(tally)));
         for open in &self.open_claims {
-            claims.retain(|one| {
-                one.name != open.name || !matches!(one.state, State::Met | State::Open)
+            claims.retain(|claim| {
+                claim.name != open.name || !matches!(claim.state, State::Met | State::Open)
             });
             claims.push(open.clone());
         }
+
         claims.extend(self.expectations.iter().map(Expectation::claim));
         for known in &self.known_failures {
             claims.push(known.claim(self.seeds.run));
         }
 
-        // A program may build a summary that has only the numbers of its runs.
+        // A program may build a summary that has only the numbers of its runs. These then become a claim of their own.
         let state = match self.seeds {
             seeds if seeds.broken > 0 => State::Failed,
             seeds if seeds.unknown > 0 => State::Undecided,
@@ -90,20 +95,24 @@ impl Summary {
         judge(claims)
     }
 
-    /// None if nothing claims the property, or if only an expectation does.
+    /// The claim of a property. None if nothing claims the property, or if only an expectation does.
     #[doc(hidden)]
     pub fn claim(&self, tally: &PropertyTally) -> Option<Claim> {
         let name = &tally.property;
         if self.expects("breaks", name) || !self.applies(tally) {
             return None;
         }
+
         let source = match tally.rule.as_ref().map(|rule| rule.kind) {
             None => Source::Promise,
             Some(RuleKind::Sometimes | RuleKind::Reachable) => Source::Coverage,
             Some(_) => Source::Test,
         };
+
+        // The worst result of any run gives the state. A failure without a promise counts only if `holds` names the
+        // property.
         let mut claim = Claim::open(source, name, "");
-        let is_own = |one: &&SeedViolation| one.property == *name;
+        let is_own = |violation: &&SeedViolation| violation.property == *name;
         let mut witness = None;
         if tally.broken > 0 || tally.unpromised > 0 && self.expects("holds", name) {
             claim.state = State::Failed;
@@ -122,21 +131,27 @@ impl Summary {
         } else {
             claim.why.clone_from(&tally.why_not);
         }
+
+        // The first run with this result gives the reason and the seed.
         if let Some(witness) = witness {
             claim.why.clone_from(&witness.why);
             claim.seed = Some(witness.seed);
         }
-        claim.excuses.extend(self.excuses.iter().filter(|one| one.0 == *name).map(|one| one.1));
+        claim
+            .excuses
+            .extend(self.excuses.iter().filter(|excuse| excuse.0 == *name).map(|excuse| excuse.1));
         Some(claim)
     }
 
-    /// Recovery needs a fault, and serving again needs clients that keep asking.
+    /// Whether these runs could test a property. Recovery needs a fault, and serving again needs clients that
+    /// keep asking.
     #[doc(hidden)]
     pub fn applies(&self, tally: &PropertyTally) -> bool {
         let is_judged = tally.held + tally.broken + tally.unpromised + tally.unknown > 0;
-        if is_judged || self.excuses.iter().any(|one| one.0 == tally.property) {
+        if is_judged || self.excuses.iter().any(|excuse| excuse.0 == tally.property) {
             return true;
         }
+
         let has_faults = !self.fired.is_empty();
         match tally.property.as_str() {
             "live-again" => has_faults && self.most_clients() > 0 && self.listed.is_none(),
@@ -148,15 +163,20 @@ impl Summary {
     /// Whether an expectation of this scope has this text.
     #[doc(hidden)]
     pub fn expects(&self, scope: &str, text: &str) -> bool {
-        self.expectations.iter().any(|one| one.scope == scope && one.text == text)
+        self.expectations
+            .iter()
+            .any(|expectation| expectation.scope == scope && expectation.text == text)
     }
 
     /// Whether a violation is a missed limit, and not one of a property.
     #[doc(hidden)]
     pub fn is_limit(&self, violation: &SeedViolation) -> bool {
         violation.at.is_none()
-            && self.expectations.iter().any(|one| ["each", "all"].contains(&one.scope.as_str()))
-            && self.properties.iter().all(|one| one.property != violation.property)
+            && self
+                .expectations
+                .iter()
+                .any(|expectation| ["each", "all"].contains(&expectation.scope.as_str()))
+            && self.properties.iter().all(|tally| tally.property != violation.property)
     }
 
     /// The violations on which the verdict depends.
@@ -170,29 +190,41 @@ impl Summary {
     /// Why the runs say nothing about the protocol, although they may not have panicked.
     fn nothing_tested(&self) -> Option<String> {
         let has = |scope: &str, met| {
-            self.expectations.iter().any(|one| one.scope == scope && one.met == met)
+            self.expectations
+                .iter()
+                .any(|expectation| expectation.scope == scope && expectation.met == met)
         };
-        let has_own = self.expectations.iter().any(|one| one.scope != "strict");
+
+        // Without a promise, only an expectation of the scenario can test something.
+        let has_expectations =
+            self.expectations.iter().any(|expectation| expectation.scope != "strict");
         let awaits_failure = has("breaks", None) && !has("breaks", Some(true));
-        if self.properties.iter().all(|one| !one.promised) && (!has_own || awaits_failure) {
+        if self.properties.iter().all(|tally| !tally.promised)
+            && (!has_expectations || awaits_failure)
+        {
             return self.nothing_promised();
         }
-        let own = || self.properties.iter().filter(|one| !BASIC.contains(&one.property.as_str()));
+
+        // The runs also test nothing if none of them could judge a property beyond the basic ones.
+        let own =
+            || self.properties.iter().filter(|tally| !BASIC.contains(&tally.property.as_str()));
         let has_work = self.operations > 0
-            || own().any(|one| one.rule.is_some() || one.property == "finishes");
-        if (has_work || !has_own) && own().all(|one| one.not_judged == self.seeds.run) {
-            let first = own().find(|one| one.property == "finishes").or(own().next())?;
-            let is_claimed = has_work || own().any(|one| one.promised);
+            || own().any(|tally| tally.rule.is_some() || tally.property == "finishes");
+        if (has_work || !has_expectations) && own().all(|tally| tally.not_judged == self.seeds.run)
+        {
+            let first = own().find(|tally| tally.property == "finishes").or(own().next())?;
+            let is_claimed = has_work || own().any(|tally| tally.promised);
             return is_claimed.then(|| first.why_not.clone());
         }
         None
     }
 
-    /// That the protocol promises nothing of its own in these runs, and why. None if it promises something.
+    /// A sentence that says that the protocol promises nothing of its own in these runs, and why. None if it promises
+    /// something.
     #[doc(hidden)]
     pub fn nothing_promised(&self) -> Option<String> {
         let mut except = "";
-        for tally in self.properties.iter().filter(|one| one.promised) {
+        for tally in self.properties.iter().filter(|tally| tally.promised) {
             // That one leader remains in the end says nothing about the time of the faults.
             if tally.property == "leader-again" {
                 except = "but leader-again and no-panic ";
@@ -202,10 +234,12 @@ impl Summary {
                 except = "but no-panic ";
             }
         }
-        let others = || self.properties.iter().filter(|one| !one.promised);
+
+        // Name the reason of the first property that was judged but is not promised.
+        let others = || self.properties.iter().filter(|tally| !tally.promised);
         others().next()?;
-        let why = others().find(|one| one.not_judged == 0 && !one.why_not.is_empty());
-        let why = why.map_or(String::new(), |one| format!(", because {}", one.why_not));
+        let why = others().find(|tally| tally.not_judged == 0 && !tally.why_not.is_empty());
+        let why = why.map_or(String::new(), |tally| format!(", because {}", tally.why_not));
         Some(format!("nothing {except}is promised{why}"))
     }
 }

@@ -72,9 +72,11 @@ fn other_frame(line: &str) -> Option<String> {
 }
 
 impl StackReader {
-    /// Returns whether the line belongs to the newest trace.
+    /// Reads the next line of a log. Returns whether the line belongs to the newest trace.
     pub fn read(&mut self, line: &str) -> bool {
         let is_own = || !LIBRARIES.iter().any(|part| line.contains(part));
+
+        // Python prints a header, then its frames with the innermost last, and then the error.
         if line.starts_with("Traceback (most recent call last)") {
             (self.state, self.last) = (State::InPython, StackTrace::default());
             return true;
@@ -88,6 +90,8 @@ impl StackReader {
             }
             return true;
         }
+
+        // The other languages print the error first. Any error can therefore be the start of a trace.
         let frame = other_frame(line);
         // Between its frames, Go names their functions.
         let is_call = line.ends_with(')') && !line.contains(": ");
@@ -96,6 +100,8 @@ impl StackReader {
         {
             self.state = State::AfterError(line.to_owned());
         }
+
+        // The first frame outside of libraries starts the trace. In Go, it ends where the next goroutine begins.
         match (&mut self.state, frame) {
             (State::AfterError(error), Some(frame)) if is_own() => {
                 self.last = StackTrace { error: std::mem::take(error), frames: vec![frame] };

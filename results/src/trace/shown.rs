@@ -25,13 +25,14 @@ impl Shown {
             return None;
         }
         *known = revision;
+
         let now = text();
         if *before == now {
             return None;
         }
-        let kept = abridged(&now);
+        let short = abridged(&now);
         *before = now;
-        Some(kept)
+        Some(short)
     }
 }
 
@@ -43,6 +44,8 @@ fn abridged(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     // For each open list: where it starts in the output, and where each of its parts starts.
     let mut open: Vec<(usize, Vec<usize>)> = Vec::new();
+
+    // Text is copied only at the edges of lists and parts. `copied` is where the last copy ended.
     let mut copied = 0;
     for (at, byte) in text.bytes().enumerate() {
         match byte {
@@ -51,6 +54,8 @@ fn abridged(text: &str) -> String {
                 copied = at + 1;
                 open.push((out.len(), vec![out.len()]));
             }
+
+            // At the end of a long list, replace its first parts in the output by their number.
             b']' => {
                 out.push_str(&text[copied..at]);
                 copied = at;
@@ -64,6 +69,8 @@ fn abridged(text: &str) -> String {
                     out.replace_range(start..parts[left], &format!("{left} more, "));
                 }
             }
+
+            // A comma with a space starts the next part of the innermost list.
             b' ' if text[..at].ends_with(',') => {
                 if let Some((_, parts)) = open.last_mut() {
                     out.push_str(&text[copied..=at]);
@@ -74,6 +81,7 @@ fn abridged(text: &str) -> String {
             _ => {}
         }
     }
+
     out.push_str(&text[copied..]);
     out.shrink_to_fit();
     out

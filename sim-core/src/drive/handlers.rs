@@ -139,6 +139,7 @@ pub(crate) fn request<S: Service>(client: u32, requests: &[String]) -> Option<Re
 }
 
 impl<P: Process> Numbered<P> {
+    /// Runs the handler for a call on a copy of the process, and returns the copy.
     fn step(&mut self, call: &Call) -> P {
         let ctx = &mut self.ctx;
         if let Input::Boot { records } = &call.input {
@@ -148,6 +149,8 @@ impl<P: Process> Numbered<P> {
             }
             return P::boot(&self.config, &disk, ctx);
         }
+
+        // Other calls share the stored process, so change a copy.
         let mut process = self.processes.0[call.process as usize].clone();
         match call.input {
             Input::Message { from, message } => {
@@ -169,20 +172,25 @@ impl<P: Process> Numbered<P> {
 }
 
 impl<P: Process> Handlers for Numbered<P> {
+    /// Runs one handler, appends its effects to `outputs`, and returns the number of the resulting process.
     fn call(&mut self, call: &Call, rng: &mut Rng, outputs: &mut Vec<Output>) -> u32 {
+        // Prepare the context. An earlier call that panicked can have left effects in it.
         let ctx = &mut *self.ctx;
         (ctx.id, ctx.now, ctx.wall, ctx.rng, ctx.request_seal) =
             (call.node, call.clock, call.clock, rng.clone(), None);
-        // A panic can have left some.
         ctx.effects.clear();
+
         let process = self.step(call);
         *rng = self.ctx.rng.clone();
+
+        // Translate each effect into an output, with numbers in the place of the protocol's values.
         for effect in self.ctx.effects.drain(..) {
             outputs.push(match effect {
                 Effect::Send { to, message } => {
                     let goes_ahead_of_disk = process.goes_ahead_of_disk(&message);
                     Output::Send { to, message: self.messages.number(message), goes_ahead_of_disk }
                 }
+                // A client has only one operation here, so only the reply to its first request counts.
                 Effect::Reply {
                     id: RequestId { client, number: 1 },
                     answer: Answer::Done(reply),
@@ -190,12 +198,14 @@ impl<P: Process> Handlers for Numbered<P> {
                     client: client.index() as u32,
                     reply: self.replies.number(reply),
                 },
+
                 Effect::SetTimer { timer, after } => {
                     Output::SetTimer { timer: self.timers.number(timer), after }
                 }
                 Effect::CancelTimer { timer } => {
                     Output::CancelTimer { timer: self.timers.number(timer) }
                 }
+
                 Effect::Append { file, record } => Output::Write {
                     file,
                     records: vec![self.records.number(record)],
@@ -209,11 +219,13 @@ impl<P: Process> Handlers for Numbered<P> {
                     Output::Write { file, records, replaces: true }
                 }
                 Effect::Sync => Output::Sync,
+
                 Effect::Claim(claim) if claim.group == 0 => Output::Claim(claim.fact),
                 Effect::Propose { op, .. } => Output::Propose { hash: stable_hash(&op) },
                 Effect::Reply { .. } | Effect::Claim(_) | Effect::Foreign(_) => continue,
             });
         }
+
         self.processes.number(process)
     }
 

@@ -84,6 +84,7 @@ pub fn is_running() -> bool {
     IS_RUNNING.get()
 }
 
+/// Runs the commands of a script. Returns each command followed by its output, or the first error with its line.
 fn interpret_lines(script: &str, create: &Create<'_>) -> Result<String, String> {
     let mut stage: Option<Stage> = None;
     let mut output = String::new();
@@ -92,9 +93,12 @@ fn interpret_lines(script: &str, create: &Create<'_>) -> Result<String, String> 
         if command.is_empty() {
             continue;
         }
+
         let failed = |why: String| format!("line {}: `{command}`: {why}", number + 1);
         let words: Vec<&str> = command.split_whitespace().collect();
         let _ = writeln!(output, "> {command}");
+
+        // `cluster` starts a new cluster. All other commands need one.
         if words[0] == "cluster" {
             let new = Stage::new(&words[1..], create).map_err(failed)?;
             let stage = stage.insert(new);
@@ -106,6 +110,8 @@ fn interpret_lines(script: &str, create: &Create<'_>) -> Result<String, String> 
                 "the first command must be `cluster`, for example `cluster 3`".into(),
             ));
         };
+
+        // Take the output even of a quiet command, so that it does not appear under the next one.
         let is_quiet = words[0] == "quietly";
         stage.command(&words[usize::from(is_quiet)..]).map_err(failed)?;
         let text = stage.0.take_output();
@@ -113,6 +119,7 @@ fn interpret_lines(script: &str, create: &Create<'_>) -> Result<String, String> 
             output.push_str(&text);
         }
     }
+
     Ok(output)
 }
 
@@ -185,15 +192,17 @@ impl Stage {
                 return Err(format!("unknown Byzantine behaviour `{lie}`; use one of: {known}"));
             }
         };
+
         let node = self.node(node)?;
         let to = self.list(to)?;
         self.0.lie(node, how, &to);
         Ok(())
     }
 
-    /// Commands for nodes.
+    /// Executes a command for nodes: for their timers, clocks, disks and processes.
     fn machine(&mut self, words: &[&str]) -> Result<(), String> {
         match words {
+            // Timers and clocks.
             ["elect", nodes @ ..] => return self.elect(&self.list(nodes)?),
             ["clock", node, way @ ("on" | "back"), span] => {
                 self.0.clock_jump(self.node(node)?, span.parse()?, *way == "back");
@@ -203,6 +212,8 @@ impl Stage {
                 let number = self.timer(self.node(node)?, rest.first().copied())?;
                 self.0.ring(number);
             }
+
+            // The end of one sync can start the next, so look again after each.
             ["sync", "all"] => {
                 while let Some(number) = self.0.next_sync(None) {
                     self.fire(number)?;
@@ -219,8 +230,12 @@ impl Stage {
                     next = if rest.is_empty() { self.0.next_sync(Some(node)) } else { None };
                 }
             }
+
+            // Requests of clients.
             ["ask", node, op @ ..] => return self.ask(self.node(node)?, &op.join(" ")),
             ["again", node, name] => return self.0.request_again(self.node(node)?, name),
+
+            // Crashes and restarts.
             ["crash", node] => return self.crash(node, "synced"),
             ["crash", node, disk] => return self.crash(node, disk),
             ["boot", node] => {
@@ -230,6 +245,8 @@ impl Stage {
                 }
                 self.0.boot(node);
             }
+
+            // Simulation and output.
             ["run", span] => self.0.run(span.parse()?),
             ["show", "timers"] => self.0.show_timers(),
             ["state", nodes @ ..] => {
@@ -279,6 +296,8 @@ impl Stage {
             return Err("name the receiver, for example `n3`".into());
         };
         let to = self.node(to)?;
+
+        // The words after the receiver narrow the choice, in any order.
         let mut from = None;
         let mut kind = None;
         let mut newest = false;
@@ -292,19 +311,21 @@ impl Stage {
                 }
                 "last" => newest = true,
                 name if self.0.kinds().contains(&name) => kind = Some(name),
-                other => {
+                unknown => {
                     let kinds = self.0.kinds().join(", ");
-                    return Err(format!("unknown kind of message `{other}`; kinds are: {kinds}"));
+                    return Err(format!("unknown kind of message `{unknown}`; kinds are: {kinds}"));
                 }
             }
         }
-        let fits = self.0.messages().into_iter().filter(|message| {
+
+        // Events are numbered in the order of their creation, so the lowest number is the oldest message.
+        let matching = self.0.messages().into_iter().filter(|message| {
             message.to == to
                 && from.is_none_or(|from| from == message.from)
                 && kind.is_none_or(|kind| kind == message.kind)
         });
-        let fits = fits.map(|message| message.number);
-        let found = if newest { fits.max() } else { fits.min() };
+        let matching = matching.map(|message| message.number);
+        let found = if newest { matching.max() } else { matching.min() };
         found.ok_or_else(|| "there is no such message on its way".into())
     }
 

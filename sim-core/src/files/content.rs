@@ -79,8 +79,8 @@ fn split(
             let part = |from: usize, to: usize| {
                 (from < to).then(|| Edit::Write(from, bytes[from - at..to - at].into()))
             };
-            rest.extend(part(whole.start, start).map(|it| (stamp, it)));
-            rest.extend(part(end, whole.end).map(|it| (stamp, it)));
+            rest.extend(part(whole.start, start).map(|edit| (stamp, edit)));
+            rest.extend(part(end, whole.end).map(|edit| (stamp, edit)));
             part(start, end)
         }
         _ => {
@@ -168,7 +168,7 @@ impl Content {
                 self.unsynced.push((stamp, edit));
             } else if let Edit::Write(..) = edit {
                 split((stamp, edit), &range, &mut self.unsynced)
-                    .inspect(|it| it.apply(&mut self.durable));
+                    .inspect(|part| part.apply(&mut self.durable));
             } else {
                 edit.apply(&mut self.durable);
                 for earlier in std::mem::take(&mut self.unsynced) {

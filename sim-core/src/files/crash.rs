@@ -9,7 +9,7 @@ use crate::time::{Span, Time};
 impl FileSystem {
     /// The process ends. The next one finds what the disk has kept.
     pub(crate) fn crash(&mut self, loss: DiskLoss, rng: &mut Rng) {
-        let syncing = Vec::from_iter(std::mem::take(&mut self.syncs).values().map(|it| it.id));
+        let syncing = Vec::from_iter(std::mem::take(&mut self.syncs).values().map(|sync| sync.id));
         self.failed.clear();
         self.files.retain(|_, file| !file.is_removed);
         self.files.values_mut().for_each(|file| file.handles = 0);
@@ -42,7 +42,7 @@ impl FileSystem {
         let waiting = self.uncommitted();
         let way = rng.below(3);
         let place = rng.index(waiting.len() + 1);
-        let until = waiting.get(place).filter(|_| way > 0).map_or(u64::MAX, |it| it.number);
+        let until = waiting.get(place).filter(|_| way > 0).map_or(u64::MAX, |stamp| stamp.number);
         if self.rules == DiskRules::Posix && rng.below(2) == 0 {
             self.store_any_names(rng);
         } else {
@@ -63,7 +63,10 @@ impl FileSystem {
         for (place, relink) in std::mem::take(&mut self.journal).into_iter().enumerate() {
             let depends = relink.names().any(|name| missing.contains(name))
                 || relink.moves_directory && !missing.is_empty();
-            if is_over || depends || single.map_or_else(|| rng.below(3) == 0, |it| it == place) {
+            if is_over
+                || depends
+                || single.map_or_else(|| rng.below(3) == 0, |single| single == place)
+            {
                 missing.extend(relink.names().cloned());
                 is_over |= relink.moves_directory;
                 self.journal.push(relink);
@@ -74,32 +77,36 @@ impl FileSystem {
         self.store_relinks(stored);
     }
 
+    /// Undoes all that is not on the disk, and describes the losses. `syncing` has the files whose sync was running.
     fn lose_power(&mut self, syncing: &[FileId]) {
+        // The changes of names that are still in the journal are lost. Describe equal ones only once.
         let mut known = VecSet::new();
-        let mut what = Vec::new();
+        let mut losses = Vec::new();
         for relink in without_temporary_files(std::mem::take(&mut self.journal)) {
             let is_on_disk = relink.directories().all(|id| !self.attributes(id).is_in_memory);
             if is_on_disk && known.insert(relink.change.to_string()) {
-                what.push(self.describe(&relink, syncing));
+                losses.push(self.describe(&relink, syncing));
             }
         }
         (self.inodes, self.committed) = (Vec::new(), self.clock + 1);
         let in_memory = self.lose_names();
+
+        // Each remaining file returns to the content on the disk.
         for id in Vec::from_iter(self.files.keys().copied()) {
             let Some(loss) = self.files.get_mut(&id).and_then(|file| file.lose_unsynced()) else {
                 continue;
             };
-            let why = match () {
-                () if loss.has_sync_failed => {
-                    "its sync had failed, so these pages counted as clean"
-                }
-                () if syncing.contains(&id) => "its sync had not ended",
-                () => "the file was not synced",
+            let why = if loss.has_sync_failed {
+                "its sync had failed, so these pages counted as clean"
+            } else if syncing.contains(&id) {
+                "its sync had not ended"
+            } else {
+                "the file was not synced"
             };
             let path = self.path(id);
             let age = self.age(loss.since);
             let s = if loss.bytes == 1 { "" } else { "s" };
-            what.push(match loss.is_truncation {
+            losses.push(match loss.is_truncation {
                 true => format!("the truncation of `{path}` ({age}; {why})"),
                 false => format!(
                     "unsynced writes to `{path}` ({} byte{s}, up to {age}; {why})",
@@ -107,22 +114,24 @@ impl FileSystem {
                 ),
             });
         }
-        what.extend(in_memory);
-        if !what.is_empty() {
-            self.changes.push(Change::Lost { what });
+
+        losses.extend(in_memory);
+        if !losses.is_empty() {
+            self.changes.push(Change::Lost { what: losses });
         }
     }
 
     /// Keeps only what has a stored name. Describes one of the names that were only in memory.
     fn lose_names(&mut self) -> Option<String> {
+        // Each directory returns to its stored names. One that is only in memory has none.
         let mut in_memory = None;
         for (id, directory) in &mut self.directories {
-            if self.attributes.get(id).is_some_and(|it| it.is_in_memory) {
+            if self.attributes.get(id).is_some_and(|attributes| attributes.is_in_memory) {
                 let path = self
                     .paths
                     .get(id)
-                    .map(|it| &**it)
-                    .filter(|it| *it != "shm")
+                    .map(|path| &**path)
+                    .filter(|path| *path != "shm")
                     .unwrap_or("dev/shm");
                 let words =
                     |name| format!("`{name}` and all else in `/{path}`, which is only memory");
@@ -131,13 +140,15 @@ impl FileSystem {
             }
             directory.visible.clone_from(&directory.durable);
         }
+
+        // Forget all that has lost its name, and count the names of the other files again.
         let named = self.name_all();
         self.directories.retain(|id, _| named.contains(id));
         self.files.retain(|id, _| named.contains(id));
         self.paths.retain(|id, _| named.contains(id));
         self.attributes.retain(|id, _| named.contains(id));
         self.files.values_mut().for_each(|file| file.links = 0);
-        for id in self.directories.values().flat_map(|it| it.visible.values()) {
+        for id in self.directories.values().flat_map(|directory| directory.visible.values()) {
             self.files.get_mut(id).into_iter().for_each(|file| file.links += 1);
         }
         in_memory
@@ -173,7 +184,9 @@ impl FileSystem {
         let mut named = VecSet::from_iter([ROOT]);
         let mut open = vec![(ROOT, String::new())];
         while let Some((id, prefix)) = open.pop() {
-            for (name, id) in self.directories.get(&id).into_iter().flat_map(|it| &it.visible) {
+            for (name, id) in
+                self.directories.get(&id).into_iter().flat_map(|directory| &directory.visible)
+            {
                 if named.insert(*id) {
                     self.paths.insert(*id, format!("{prefix}{name}").into());
                     open.push((*id, format!("{prefix}{name}/")));

@@ -33,7 +33,8 @@ impl FileSystem {
         let can_hit = |(id, file): &(&FileId, &Content)| {
             let is_on_disk =
                 file.links > 0 && file.stored_size().1 > 0 && !self.attributes(**id).is_in_memory;
-            is_on_disk && pattern.map_or(!file.is_spared, |it| matches(it, &self.path(**id)))
+            is_on_disk
+                && pattern.map_or(!file.is_spared, |pattern| matches(pattern, &self.path(**id)))
         };
         self.files.iter().filter(can_hit).map(|(id, _)| *id).collect()
     }
@@ -44,6 +45,7 @@ impl FileSystem {
         let path = self.path(id);
         let Some(file) = self.files.get_mut(&id) else { return };
         let place = file.stored_place(rng);
+
         let what = match how {
             Some("truncate") => {
                 file.cut_stored(place);

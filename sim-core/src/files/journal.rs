@@ -38,6 +38,7 @@ pub(super) enum InodeChange {
 }
 
 impl FileSystem {
+    /// Removes a name, adds one, or does both in one atomic change.
     pub(super) fn relink(
         &mut self,
         removes: Option<Name>,
@@ -50,6 +51,8 @@ impl FileSystem {
         let new = adds.as_ref().map(|(_, id)| *id);
         let replaced = adds.as_ref().and_then(|(name, _)| named(name));
         let moves_directory = old.is_some_and(|id| self.is_directory(id));
+
+        // Update the number of names of each file that the change concerns.
         let stamp = self.stamp();
         for (id, links) in [(new, 1), (old, -1), (replaced, -1)] {
             if let Some(file) = id.and_then(|id| self.files.get_mut(&id)) {
@@ -60,8 +63,10 @@ impl FileSystem {
         if let Some(id) = replaced.and(new) {
             self.log_inode(id, InodeChange::Flush);
         }
+
+        // The change is visible at once, and waits in the journal until it is stored.
         let relink = Relink { stamp, removes, adds, moves_directory, change: change.clone() };
-        self.apply(&relink, |it| &mut it.visible);
+        self.apply(&relink, |directory| &mut directory.visible);
         self.journal.push(relink);
         self.changes.push(change);
         self.count_memory(PAGE);
@@ -76,7 +81,8 @@ impl FileSystem {
 
     /// The changes that wait for a commit.
     pub(super) fn uncommitted(&self) -> Vec<Stamp> {
-        self.journal.iter().map(|it| it.stamp).chain(self.inodes.iter().map(|it| it.0)).collect()
+        let names = self.journal.iter().map(|relink| relink.stamp);
+        names.chain(self.inodes.iter().map(|inode| inode.0)).collect()
     }
 
     /// Stores those of them that have lower numbers.
@@ -114,14 +120,14 @@ impl FileSystem {
     pub(super) fn store_relinks(&mut self, stored: Vec<Relink>) {
         let mut displaced = Vec::new();
         for relink in &stored {
-            displaced.extend(self.apply(relink, |it| &mut it.durable));
+            displaced.extend(self.apply(relink, |directory| &mut directory.durable));
         }
         displaced.into_iter().for_each(|id| self.forget_unless_named(id));
     }
 
     /// Frees the memory of a file that no process and no crash can bring back.
     pub(super) fn forget_unless_named(&mut self, id: FileId) {
-        let mut names = self.directories.values().flat_map(|it| it.durable.values());
+        let mut names = self.directories.values().flat_map(|directory| directory.durable.values());
         let mut new_names = self.journal.iter().filter_map(|relink| relink.adds.as_ref());
         if names.any(|named| *named == id) || new_names.any(|(_, named)| *named == id) {
             return;

@@ -54,7 +54,7 @@ impl Tree for FileSystem {
     }
     fn child(&self, parent: &FileId, path: &str) -> Result<Option<FileId>, ErrorKind> {
         let name = path.rsplit('/').next().unwrap_or_default();
-        Ok(self.directories.get(parent).and_then(|it| it.visible.get(name)).copied())
+        Ok(self.directories.get(parent).and_then(|directory| directory.visible.get(name)).copied())
     }
     fn can_enter(&self, entry: &FileId) -> bool {
         self.is_directory(*entry)
@@ -75,11 +75,15 @@ fn require<T: Tree>(holds: bool, or_else: ErrorKind) -> Result<(), T::Error> {
 pub fn resolve<T: Tree>(tree: &T, text: &str, follows: bool) -> Result<Found<T::Entry>, T::Error> {
     require::<T>(!text.is_empty(), NotFound)?;
     let has_slash = text.ends_with('/');
-    let names =
-        |path: &str| Vec::from_iter(path.rsplit('/').filter(|it| !it.is_empty()).map(String::from));
+
+    // `rest` is a stack of the names that are still to walk, with the next one on top.
+    let names = |path: &str| {
+        Vec::from_iter(path.rsplit('/').filter(|name| !name.is_empty()).map(String::from))
+    };
     let mut rest = names(text);
     let name = rest.first().cloned().unwrap_or_default();
-    // Each directory on the way, with the length of its path.
+
+    // `walked` has each directory on the way, with the length of its path.
     let mut walked = vec![(0, tree.root()?)];
     let mut path = String::new();
     let mut links = 0;
@@ -88,6 +92,7 @@ pub fn resolve<T: Tree>(tree: &T, text: &str, follows: bool) -> Result<Found<T::
         require::<T>(tree.can_enter(parent), NotADirectory)?;
         let fits = next.len() <= LONGEST_NAME || bytes_of(&next).len() <= LONGEST_NAME;
         require::<T>(fits, InvalidFilename)?;
+
         match next.as_str() {
             "." => {}
             ".." => walked.truncate(1.max(walked.len() - 1)),
@@ -96,6 +101,7 @@ pub fn resolve<T: Tree>(tree: &T, text: &str, follows: bool) -> Result<Found<T::
                 path = format!("{path}/{next}");
                 let entry = tree.child(parent, &path)?;
                 match (entry.as_ref().and_then(|entry| tree.leads_to(entry)), entry) {
+                    // A link is replaced by the names of its target. An absolute target starts at the root again.
                     (Some(target), _) if follows || has_slash || !rest.is_empty() => {
                         links += 1;
                         require::<T>(links <= MOST_LINKS, TooManyLinks)?;
@@ -103,6 +109,7 @@ pub fn resolve<T: Tree>(tree: &T, text: &str, follows: bool) -> Result<Found<T::
                         rest.extend(names(&target));
                     }
                     (_, Some(entry)) => walked.push((path.len(), entry)),
+                    // Only the last name may be missing, because the caller may want to create it.
                     _ if rest.is_empty() => {
                         return Ok(Found { path, entry: None, is_on_disk, name, has_slash });
                     }
@@ -112,6 +119,8 @@ pub fn resolve<T: Tree>(tree: &T, text: &str, follows: bool) -> Result<Found<T::
         }
         path.truncate(walked.last().map_or(0, |(length, _)| *length));
     }
+
+    // The path exists. With a slash at its end, it must be a directory.
     let (_, entry) = walked.pop().expect("the root stays");
     require::<T>(!has_slash || tree.can_enter(&entry), NotADirectory)?;
     let is_on_disk = walked.last().is_some_and(|(_, parent)| T::is_on_disk(parent));
@@ -152,7 +161,9 @@ const ESCAPED: u32 = 0x10_fe00;
 pub fn text_of(bytes: &[u8]) -> String {
     let escape = |byte: &u8| char::from_u32(ESCAPED + u32::from(*byte));
     let chunks = bytes.utf8_chunks();
-    chunks.flat_map(|it| it.valid().chars().chain(it.invalid().iter().filter_map(escape))).collect()
+    chunks
+        .flat_map(|chunk| chunk.valid().chars().chain(chunk.invalid().iter().filter_map(escape)))
+        .collect()
 }
 
 /// A path as the program wrote it.

@@ -113,8 +113,11 @@ impl FileSystem {
     /// The number of files and directories, and their bytes without holes. A removed file counts while it is open.
     #[doc(hidden)]
     pub fn usage(&self) -> (usize, u64) {
-        let names: usize = self.directories.values().map(|it| it.visible.len()).sum();
-        let files = || self.files.values().filter(|it| it.takes_space());
-        (1 + names + files().filter(|it| it.links == 0).count(), files().map(Content::used).sum())
+        let names: usize = self.directories.values().map(|directory| directory.visible.len()).sum();
+        let files = || self.files.values().filter(|file| file.takes_space());
+        (
+            1 + names + files().filter(|file| file.links == 0).count(),
+            files().map(Content::used).sum(),
+        )
     }
 }

@@ -54,16 +54,19 @@ impl FileSystem {
     pub(crate) fn fail_sync(&mut self, number: u64, pattern: Option<&str>) {
         let Some(Running { id, range }) = self.syncs.get(&number).cloned() else { return };
         let is_hit = !self.attributes(id).is_in_memory
-            && pattern.is_none_or(|it| matches(it, &self.path(id)));
+            && pattern.is_none_or(|pattern| matches(pattern, &self.path(id)));
         if is_hit
             && self
                 .files
                 .get_mut(&id)
-                .is_some_and(|it| it.fail(number, range.unwrap_or(0..usize::MAX)))
+                .is_some_and(|file| file.fail(number, range.unwrap_or(0..usize::MAX)))
         {
             // The other syncs of the file have waited for the same pages.
             self.failed.extend(
-                self.syncs.iter().filter(|(_, it)| it.id == id).map(|(number, _)| (*number, id)),
+                self.syncs
+                    .iter()
+                    .filter(|(_, sync)| sync.id == id)
+                    .map(|(number, _)| (*number, id)),
             );
         }
     }
@@ -74,6 +77,7 @@ impl FileSystem {
         if lies || id.is_shared() || self.has_failed(number) || self.attributes(id).is_in_memory {
             return true;
         }
+
         let is_directory = self.is_directory(id);
         // ext4 waits only for the last transaction that has changed this inode (fs/ext4/fsync.c).
         let has_changed = self.files.get_mut(&id).is_some_and(|file| {

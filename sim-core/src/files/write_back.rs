@@ -23,11 +23,11 @@ impl FileSystem {
     pub(super) fn write_back(&mut self) {
         let now = self.now;
         if self.rules == DiskRules::Ext4 {
-            let old = self.uncommitted().into_iter().filter(|it| now.since(it.at) >= COMMIT);
-            self.commit(old.map(|it| it.number + 1).max().unwrap_or(0));
+            let old = self.uncommitted().into_iter().filter(|stamp| now.since(stamp.at) >= COMMIT);
+            self.commit(old.map(|stamp| stamp.number + 1).max().unwrap_or(0));
             self.files
                 .values_mut()
-                .for_each(|file| file.store_while(&|it| now.since(it.at) >= EXPIRY));
+                .for_each(|file| file.store_while(&|stamp| now.since(stamp.at) >= EXPIRY));
         }
     }
 
@@ -38,16 +38,22 @@ impl FileSystem {
             return;
         }
         self.uncounted = 0;
+
+        // Commit the older half of the journal if it is long, or if it keeps large removed files in memory.
         let removed: u64 =
-            self.files.values().filter(|it| !it.takes_space()).map(Content::used).sum();
+            self.files.values().filter(|file| !file.takes_space()).map(Content::used).sum();
         let waiting = self.uncommitted();
         if removed > MOST_PAST as u64 || waiting.len() > MOST_UNCOMMITTED {
-            self.commit(waiting.get(waiting.len() / 2).map_or(0, |it| it.number + 1));
+            self.commit(waiting.get(waiting.len() / 2).map_or(0, |stamp| stamp.number + 1));
         }
-        let dirty =
-            Vec::from_iter(self.files.iter().filter(|(_, it)| it.is_dirty()).map(|(id, _)| *id));
+
+        // The files with unsynced writes share the limit equally.
+        let dirty = Vec::from_iter(
+            self.files.iter().filter(|(_, file)| file.is_dirty()).map(|(id, _)| *id),
+        );
         for id in &dirty {
-            let Some(until) = self.files.get(id).and_then(|it| it.excess(MOST_PAST / dirty.len()))
+            let Some(until) =
+                self.files.get(id).and_then(|file| file.excess(MOST_PAST / dirty.len()))
             else {
                 continue;
             };

@@ -28,6 +28,7 @@ impl dyn Cluster + '_ {
 
     /// Starts a planned fault. If it has no target, it waits for one.
     pub fn start_fault(&mut self, index: u32) {
+        // No fault starts in a time without faults, or after all faults have healed.
         let env = self.env();
         if env.now < env.faults.quiet_until {
             return self.cancel(index, "a test had asked for a time without faults");
@@ -36,8 +37,12 @@ impl dyn Cluster + '_ {
         if faults.over {
             return self.cancel(index, TOO_LATE);
         }
+
+        // Each fault has its own random numbers, so removing one fault leaves the others unchanged.
         let PlannedFault { id, fault, name, lasts, .. } = faults.get(index).clone();
         let mut rng = Rng::named(faults.key, u64::from(id.fault) << 32 | u64::from(id.nth));
+
+        // Find the targets. If one is absent, the fault looks again when a role changes.
         faults.trigger_node = faults.trigger_nodes.get(&index).copied();
         let mut hit = match self.view().find(&fault, &mut rng) {
             Ok(hit) => hit,
@@ -50,29 +55,37 @@ impl dyn Cluster + '_ {
                 return self.cancel(index, super::timeouts::NO_TIMER);
             }
         }
-        let mut all = hit.concat();
-        all.compact_sort_by(Ord::cmp);
-        all.dedup();
+
+        // A node can be in several groups, but the fault affects it once.
+        let mut targets = hit.concat();
+        targets.compact_sort_by(Ord::cmp);
+        targets.dedup();
+
+        // Later faults can refer to these targets by name. For a cut, the name means the first side.
         if let (Some(name), Some(first)) = (name, hit.first()) {
-            // For a cut, the name means the first side.
             self.env().faults.names.insert(name, first.clone());
         }
+
         if let Some(why) = changes_nothing(&fault, &hit) {
             return self.cancel(index, why);
         }
         self.env().faults.started += 1;
         let number = self.env().faults.started;
-        let words = self.inject((id, number), &fault, &hit, &all, &mut rng);
+        let words = self.inject((id, number), &fault, &hit, &targets, &mut rng);
+
+        // A fault that lasts stays active until it heals. The lives show then which targets have crashed or restarted.
         if fault.kind().lasts() {
-            let hit = all.iter().map(|node| (*node, self.view().life(*node))).collect();
+            let hit = targets.iter().map(|node| (*node, self.view().life(*node))).collect();
             let is_permanent = lasts == Lasts::Forever;
             self.env().faults.active.push(Active { number, index, hit, words, is_permanent });
             if let Lasts::For(span) = lasts {
                 self.schedule_heal(self.view().env.now + span, number);
             }
         }
+
+        // A restart comes last, so that observers see the fault before the first step of the node.
         if let Fault::Restart { .. } = fault {
-            all.iter().for_each(|node| self.restart(*node));
+            targets.iter().for_each(|node| self.restart(*node));
         }
     }
 
@@ -82,50 +95,62 @@ impl dyn Cluster + '_ {
         (id, number): (FaultId, u64),
         fault: &Fault,
         hit: &Hit,
-        all: &[NodeId],
+        targets: &[NodeId],
         rng: &mut Rng,
     ) -> String {
         let kind = fault.kind();
         let crashes = fault.kind().is_crash();
-        let servers = || all.iter().filter(|node| !node.is_client());
+        let servers = || targets.iter().filter(|node| !node.is_client());
+
+        // A crash loses the messages that wait at a node. If only the process ends, its operating system still closes
+        // the connections.
         if crashes {
             servers().for_each(|node| self.lose_inbox(*node));
         }
         if let Fault::Crash { disk: DiskLoss::Kept, .. } | Fault::Kill { .. } = fault {
-            all.iter().for_each(|node| self.kill(*node));
+            targets.iter().for_each(|node| self.kill(*node));
         }
-        self.apply_fault(fault, number, hit, all, rng);
+
+        // Apply the fault. Some protocols count a node with a damaged disk as Byzantine.
+        self.apply_fault(fault, number, hit, targets, rng);
         if kind.hurts_disks() && self.makes_liars(kind) {
             servers().for_each(|node| self.becomes_liar(*node, kind));
         }
-        // Faults on single messages are counted for each message.
+
+        // Count the fault once. Faults on single messages are counted for each message instead.
         if !matches!(kind.disturbs(), Disturbs::Messages | Disturbs::Honesty) {
             let env = self.env();
             env.fired.count(kind, env.now);
         }
+
+        // Observers see the fault first, and then the messages that it loses.
         if let Fault::Cut { sides } = fault {
             let at = self.env().now;
             self.observe_partition(&Partition { at, id, sides: hit, is_one_way: sides.one_way });
         }
         let words = words(fault, hit);
-        self.report(id, kind, FaultPhase::Strikes, all, &words);
+        self.report(id, kind, FaultPhase::Strikes, targets, &words);
         if crashes && self.env().network.transport == Transport::Stream {
-            self.break_streams(all);
+            self.break_streams(targets);
         }
         words
     }
 
+    /// Changes the network, the machines or the nodes as the fault demands. `number` identifies the change when it
+    /// heals.
     fn apply_fault(
         &mut self,
         fault: &Fault,
         number: u64,
         hit: &Hit,
-        all: &[NodeId],
+        targets: &[NodeId],
         rng: &mut Rng,
     ) {
-        let nodes = all.iter().copied();
-        let mut disturb = |of: &Messages, what| self.env().disturb(of, what, number, hit);
+        let nodes = targets.iter().copied();
+        let mut disturb = |of: &Messages, effect| self.env().disturb(of, effect, number, hit);
+
         match fault {
+            // Faults of the network.
             Fault::Loss { of, rate } => disturb(of, LinkFault::Loss(*rate)),
             Fault::Delay { of, by } => disturb(of, LinkFault::Delay(*by)),
             Fault::Duplicate { of, rate, by } => disturb(of, LinkFault::Duplicate(*rate, *by)),
@@ -136,8 +161,10 @@ impl dyn Cluster + '_ {
                 let links = self.env().between(hit, sides.one_way);
                 self.env().network.add_fault(number, links.into(), LinkFault::Cut);
             }
-            Fault::Crash { disk, .. } => self.crash(all, *disk, rng),
-            Fault::Kill { .. } => self.crash(all, DiskLoss::Kept, rng),
+
+            // Faults of processes.
+            Fault::Crash { disk, .. } => self.crash(targets, *disk, rng),
+            Fault::Kill { .. } => self.crash(targets, DiskLoss::Kept, rng),
             // The adapter of real servers carries these out.
             Fault::Stop { .. }
             | Fault::Freeze { .. }
@@ -145,26 +172,33 @@ impl dyn Cluster + '_ {
             | Fault::HoldConnection { .. }
             | Fault::Upgrade { .. }
             | Fault::Command { .. } => {}
+            // `start_fault` restarts the nodes after it has reported the fault.
             Fault::Restart { .. } => {}
-            Fault::Timeout { .. } => self.time_out(all),
+            Fault::Timeout { .. } => self.time_out(targets),
             Fault::Pause { .. } => nodes.for_each(|node| self.pause(node)),
-            Fault::SlowNode { .. } | Fault::SlowDisk { .. } => self.slow_down(fault, all),
-            Fault::FullDisk { .. } => self.each(all, |it| it.disk.full += 1),
-            Fault::LyingSync { .. } => self.each(all, |it| it.disk.lying += 1),
+
+            // Faults of machines and their disks.
+            Fault::SlowNode { .. } | Fault::SlowDisk { .. } => self.slow_down(fault, targets),
+            Fault::FullDisk { .. } => self.each(targets, |machine| machine.disk.full += 1),
+            Fault::LyingSync { .. } => self.each(targets, |machine| machine.disk.lying += 1),
             Fault::BitRot { .. } => nodes.for_each(|node| self.rot(node, rng)),
             Fault::Damage { files, how, .. } => nodes.for_each(|node| {
                 self.hardware(node).system.damage(files.as_deref(), how.as_deref(), rng)
             }),
             Fault::IoError { files, .. } => {
-                self.each(all, |it| it.system.io_errors.push((number, files.clone())))
+                self.each(targets, |machine| machine.system.io_errors.push((number, files.clone())))
             }
+
+            // Faults of clocks.
             Fault::ClockJump { by, back, .. } => {
                 let by = by.0.min(i64::MAX as u64) as i64;
-                self.each(all, |it| it.clock.jump(if *back { -by } else { by }));
+                self.each(targets, |machine| machine.clock.jump(if *back { -by } else { by }));
             }
-            Fault::ClockDrift { ppm, .. } => self.change_rates(all, i64::from(*ppm)),
+            Fault::ClockDrift { ppm, .. } => self.change_rates(targets, i64::from(*ppm)),
+
+            // Byzantine faults.
             Fault::Lie { lie, about, .. } => {
-                self.begin_lie(number, all, (fault.kind(), lie), about, rng)
+                self.begin_lie(number, targets, (fault.kind(), lie), about, rng)
             }
             Fault::BigMac { at, .. } => {
                 nodes.for_each(|client| self.spoil(client, self.view().readers(at, rng)))
@@ -173,8 +207,9 @@ impl dyn Cluster + '_ {
         }
     }
 
-    fn crash(&mut self, all: &[NodeId], disk: DiskLoss, rng: &mut Rng) {
-        for &node in all {
+    /// Stops the processes of these nodes and clients. `disk` says what the disks of the nodes lose.
+    fn crash(&mut self, targets: &[NodeId], disk: DiskLoss, rng: &mut Rng) {
+        for &node in targets {
             if node.is_client() {
                 self.env().turn_client(node, false);
                 self.stop_client(node);
@@ -189,59 +224,74 @@ impl dyn Cluster + '_ {
     /// Heals a fault, if it is still active.
     pub fn heal(&mut self, number: u64) {
         let env = self.env();
-        let place = env.faults.active.iter().position(|active| active.number == number);
-        let Some(active) = place.map(|place| env.faults.active.remove(place)) else { return };
+        let Some(place) = env.faults.active.iter().position(|active| active.number == number)
+        else {
+            return;
+        };
+        let active = env.faults.active.remove(place);
         let PlannedFault { id, fault, .. } = env.faults.get(active.index).clone();
         if env.is_unfelt(number) {
             env.faults.had_no_effect(active.index, UNFELT);
         }
-        let all: Vec<NodeId> = active.hit.iter().map(|hit| hit.0).collect();
+
         // A crash or a pause has already ended for a process that has crashed or restarted since.
-        let same = active.hit.iter().filter(|(node, life)| self.view().life(*node) == *life);
-        let same: Vec<NodeId> = same.map(|hit| hit.0).collect();
-        self.undo_fault(&fault, number, &all, &same);
+        let targets: Vec<NodeId> = active.hit.iter().map(|hit| hit.0).collect();
+        let same_life = active.hit.iter().filter(|(node, life)| self.view().life(*node) == *life);
+        let same_life: Vec<NodeId> = same_life.map(|hit| hit.0).collect();
+
+        self.undo_fault(&fault, number, &targets, &same_life);
         let words = format!("healed: {}", active.words);
-        self.report(id, fault.kind(), FaultPhase::Heals, &all, &words);
+        self.report(id, fault.kind(), FaultPhase::Heals, &targets, &words);
+
+        // After observers have seen the fault heal, continue the work that it had stopped.
         match fault {
             Fault::Crash { .. } | Fault::Kill { .. } => {
-                same.iter().for_each(|node| self.restart(*node))
+                same_life.iter().for_each(|node| self.restart(*node))
             }
             Fault::Pause { .. } => {
-                for node in same {
+                for node in same_life {
+                    // Another fault may still pause the node.
                     if *self.pauses(node) == 0 {
                         self.resume(node);
                     }
                 }
             }
-            Fault::FullDisk { .. } => all.iter().for_each(|node| self.sync(*node, false)),
+            Fault::FullDisk { .. } => targets.iter().for_each(|node| self.sync(*node, false)),
             // The current sync restarts at the normal speed of the disk.
-            Fault::SlowDisk { .. } => all.iter().for_each(|node| self.sync(*node, true)),
+            Fault::SlowDisk { .. } => targets.iter().for_each(|node| self.sync(*node, true)),
             Fault::Cut { .. } | Fault::Hold { .. } => self.send_stalled(),
             _ => {}
         }
     }
 
-    fn undo_fault(&mut self, fault: &Fault, number: u64, all: &[NodeId], same: &[NodeId]) {
+    /// Reverts what `apply_fault` changed. `same_life` has the targets that have not crashed or restarted since.
+    fn undo_fault(&mut self, fault: &Fault, number: u64, targets: &[NodeId], same_life: &[NodeId]) {
         match fault {
             Fault::Pause { .. } => {
-                for node in same {
+                for node in same_life {
                     *self.pauses(*node) = self.pauses(*node).saturating_sub(1);
                 }
             }
+
+            // Return to normal speed.
             Fault::SlowNode { .. } | Fault::SlowDisk { .. } => {
-                self.each(all, |it| (*it.slow, it.disk.slow) = (1, 1));
+                self.each(targets, |machine| (*machine.slow, machine.disk.slow) = (1, 1));
                 // Other faults may still slow these nodes down.
                 for Active { index, hit, .. } in self.env().faults.active.clone() {
-                    let other = self.env().faults.get(index).fault.clone();
-                    self.slow_down(&other, &hit.iter().map(|hit| hit.0).collect::<Vec<_>>());
+                    let remaining = self.env().faults.get(index).fault.clone();
+                    self.slow_down(&remaining, &hit.iter().map(|hit| hit.0).collect::<Vec<_>>());
                 }
             }
-            Fault::FullDisk { .. } => self.each(all, |it| it.disk.full -= 1),
-            Fault::LyingSync { .. } => self.each(all, |it| it.disk.lying -= 1),
-            Fault::IoError { .. } => {
-                self.each(all, |it| it.system.io_errors.retain(|one| one.0 != number))
-            }
-            Fault::ClockDrift { ppm, .. } => self.change_rates(all, -i64::from(*ppm)),
+
+            // Several faults can affect a disk or a clock at once, so take back only the share of this one.
+            Fault::FullDisk { .. } => self.each(targets, |machine| machine.disk.full -= 1),
+            Fault::LyingSync { .. } => self.each(targets, |machine| machine.disk.lying -= 1),
+            Fault::IoError { .. } => self.each(targets, |machine| {
+                machine.system.io_errors.retain(|error| error.0 != number)
+            }),
+            Fault::ClockDrift { ppm, .. } => self.change_rates(targets, -i64::from(*ppm)),
+
+            // The network knows its faults by their numbers.
             Fault::Cut { .. }
             | Fault::Hold { .. }
             | Fault::Loss { .. }
@@ -249,6 +299,8 @@ impl dyn Cluster + '_ {
             | Fault::Duplicate { .. }
             | Fault::Reorder { .. }
             | Fault::Corrupt { .. } => self.env().network.remove_fault(number),
+
+            // These faults leave nothing to revert here. `heal` restarts crashed nodes afterwards.
             Fault::Crash { .. }
             | Fault::Kill { .. }
             | Fault::Stop { .. }
@@ -262,8 +314,12 @@ impl dyn Cluster + '_ {
             | Fault::Damage { .. }
             | Fault::Timeout { .. }
             | Fault::ClockJump { .. } => {}
+
+            // The targets behave correctly again.
             Fault::Lie { .. } | Fault::Twins { .. } => self.end_lies(number),
-            Fault::BigMac { .. } => all.iter().for_each(|one| self.spoil(*one, Spoiled::default())),
+            Fault::BigMac { .. } => {
+                targets.iter().for_each(|client| self.spoil(*client, Spoiled::default()))
+            }
         }
     }
 
@@ -272,6 +328,7 @@ impl dyn Cluster + '_ {
         for (index, why) in self.env().faults.close() {
             self.cancel(index, why);
         }
+
         let active = self.env().faults.active.iter().filter(|active| !active.is_permanent);
         for number in active.map(|active| active.number).collect::<Vec<u64>>() {
             self.heal(number);
@@ -311,27 +368,30 @@ impl dyn Cluster + '_ {
         self.observe_fault(&FaultStep { at, number, next_event, id, kind, phase, hit, words });
     }
 
-    fn each(&mut self, all: &[NodeId], change: impl Fn(Hardware<'_>)) {
-        for node in all.iter().filter(|node| !node.is_client()) {
+    /// Changes the hardware of each target that is a node.
+    fn each(&mut self, targets: &[NodeId], change: impl Fn(Hardware<'_>)) {
+        for node in targets.iter().filter(|node| !node.is_client()) {
             change(self.hardware(*node));
         }
     }
 
     /// If several faults slow down the same node, the worst counts.
-    fn slow_down(&mut self, fault: &Fault, all: &[NodeId]) {
+    fn slow_down(&mut self, fault: &Fault, targets: &[NodeId]) {
         match *fault {
-            Fault::SlowNode { factor, .. } => self.each(all, |it| *it.slow = factor.max(*it.slow)),
+            Fault::SlowNode { factor, .. } => {
+                self.each(targets, |machine| *machine.slow = factor.max(*machine.slow))
+            }
             Fault::SlowDisk { factor, .. } => {
-                self.each(all, |it| it.disk.slow = factor.max(it.disk.slow))
+                self.each(targets, |machine| machine.disk.slow = factor.max(machine.disk.slow))
             }
             _ => {}
         }
     }
 
     /// Changes the drift of clocks by this many parts per million. Running timers continue at the new rate.
-    fn change_rates(&mut self, all: &[NodeId], ppm: i64) {
+    fn change_rates(&mut self, targets: &[NodeId], ppm: i64) {
         let now = self.env().now;
-        for node in all {
+        for node in targets {
             let clock = match node.is_client() {
                 true => &mut self.env().clients[node.index()].clock,
                 false => self.hardware(*node).clock,
@@ -339,6 +399,8 @@ impl dyn Cluster + '_ {
             let before = clock.clone();
             clock.set_rate(now, before.rate() + ppm);
             let after = clock.clone();
+
+            // Remember the worst drift so far, and until when each earlier value was the worst.
             let until_now = self.env().worst_drift();
             let Environment { drift, client_drift, earlier_drifts, .. } = self.env();
             let worst = if node.is_client() { client_drift } else { drift };
@@ -346,6 +408,8 @@ impl dyn Cluster + '_ {
                 *worst = after.rate().unsigned_abs();
                 earlier_drifts.push((now, until_now));
             }
+
+            // A timer keeps its remaining time on the local clock, so its end moves in true time.
             self.move_timers(*node, &|end| now + after.true_span(before.local_span(end - now)));
         }
     }
@@ -354,15 +418,17 @@ impl dyn Cluster + '_ {
     fn break_streams(&mut self, crashed: &[NodeId]) {
         let Environment { network, now, .. } = self.env();
         network.reset(&network.addresses(crashed));
+
+        // Search once for all nodes, because the search looks at every pending event.
         let at = *now;
         let mut lost = Vec::new();
-        // One search for all nodes, because it looks at every pending event.
         self.drop_messages(&mut |from, to, event| {
             let down = [from, to].into_iter().filter(|end| crashed.binary_search(end).is_ok());
             let Some(first) = down.min().filter(|_| from != to) else { return false };
             lost.extend(event.map(|event| (first, event, from, to)));
             true
         });
+
         // Observers learn of the losses node by node.
         lost.compact_sort_by(Ord::cmp);
         for (_, event, from, to) in lost {
@@ -379,14 +445,14 @@ impl Environment {
     }
 
     /// Applies a fault to messages.
-    fn disturb(&mut self, of: &Messages, what: LinkFault, number: u64, hit: &Hit) {
+    fn disturb(&mut self, of: &Messages, effect: LinkFault, number: u64, hit: &Hit) {
         let links = match &of.links {
             Links::All => LinkSet::All,
             Links::Of(_) => LinkSet::Of(self.network.addresses(&hit[0])),
             Links::Between(sides) => self.between(hit, sides.one_way),
         };
         let kinds = kinds_named(self.kinds, &of.kinds);
-        self.network.add_fault(number, Traffic { links, kinds }, what);
+        self.network.add_fault(number, Traffic { links, kinds }, effect);
     }
 
     fn between(&self, hit: &Hit, one_way: bool) -> LinkSet {

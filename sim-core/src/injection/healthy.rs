@@ -37,10 +37,11 @@ impl View<'_> {
     /// the others in their order.
     fn connected(&self, nodes: &[NodeId], runs: &dyn Fn(u32) -> bool) -> Vec<NodeId> {
         let network = &self.env.network;
+        let is_well =
+            |from: NodeId, to: NodeId| network.is_well(network.address(from), network.address(to));
+
+        // A group is useful only if a running client reaches all of its nodes, or if there are no clients.
         let count = self.env.settings.clients;
-        let is_well = |one: NodeId, other: NodeId| {
-            network.is_well(network.address(one), network.address(other))
-        };
         let is_served = |group: &[NodeId]| {
             let mut clients = (0..count).filter(|client| {
                 runs(*client)
@@ -49,16 +50,19 @@ impl View<'_> {
             });
             count == 0 || clients.next().is_some()
         };
+
+        // Comparing all pairs would take too long in a large cluster.
         if nodes.len() > COMPARED {
             let is_whole = network.is_healed();
             return if is_whole { nodes.to_vec() } else { Vec::new() };
         }
+
         let mut largest: Vec<NodeId> = Vec::new();
         for first in nodes {
             let mut group = vec![*first];
-            for other in nodes.iter().filter(|other| *other != first) {
-                if group.iter().all(|member| is_well(*member, *other)) {
-                    group.push(*other);
+            for candidate in nodes.iter().filter(|candidate| *candidate != first) {
+                if group.iter().all(|member| is_well(*member, *candidate)) {
+                    group.push(*candidate);
                 }
             }
             if group.len() > largest.len() && is_served(&group) {

@@ -73,8 +73,9 @@ impl Liars {
 
     /// Whether a fault has made nodes lie, and they have not sent a wrong message so far.
     pub fn is_unfelt(&self, number: u64) -> bool {
-        let mut of_fault = self.behaviours.iter().filter(|one| one.number == number).peekable();
-        of_fault.peek().is_some() && of_fault.all(|one| !one.is_felt)
+        let mut of_fault =
+            self.behaviours.iter().filter(|behaviour| behaviour.number == number).peekable();
+        of_fault.peek().is_some() && of_fault.all(|behaviour| !behaviour.is_felt)
     }
 
     fn pair(&self, identity: NodeId) -> Option<&Pair> {
@@ -100,35 +101,31 @@ impl dyn Cluster + '_ {
         about: &About,
         rng: &mut Rng,
     ) {
-        let to = match about.to.is_empty() {
-            true => Vec::new(),
-            // No node has this role now. An empty list would mean all nodes, so use an address that does not exist.
-            false => self
-                .view()
-                .find_group(&about.to, &[], rng)
-                .unwrap_or_else(|| vec![NodeId(u32::MAX)]),
+        // Find the receivers that the lie concerns. An empty list means all of them. So if no node has the role that
+        // the fault names, use an address that does not exist.
+        let to = if about.to.is_empty() {
+            Vec::new()
+        } else {
+            self.view().find_group(&about.to, &[], rng).unwrap_or_else(|| vec![NodeId(u32::MAX)])
         };
         let kinds = kinds_named(self.env().kinds, &about.kinds).unwrap_or_default();
+
+        // Each node gets its own copy of the behaviour, with its own random numbers.
         for node in nodes {
             self.becomes_liar(*node, kind);
-            let lie = lie.clone();
-            let to = to.clone();
-            let kinds = kinds.clone();
-            let (rng, key) = (Rng::named(rng.bits(), u64::from(node.0)), rng.bits());
-            let machine = node.0;
-            let rate = about.rate;
-            self.env().liars.behaviours.push(Behaviour {
+            let behaviour = Behaviour {
                 number,
-                machine,
+                machine: node.0,
                 kind,
-                lie,
-                to,
-                kinds,
-                rate,
-                rng,
-                key,
+                lie: lie.clone(),
+                to: to.clone(),
+                kinds: kinds.clone(),
+                rate: about.rate,
+                rng: Rng::named(rng.bits(), u64::from(node.0)),
+                key: rng.bits(),
                 is_felt: false,
-            });
+            };
+            self.env().liars.behaviours.push(behaviour);
         }
     }
 
@@ -139,10 +136,14 @@ impl dyn Cluster + '_ {
         if env.liars.pair(node).is_some() {
             return;
         }
+
+        // The copy is a machine of its own, with its own random numbers.
         let copy = env.node_streams.len() as Machine;
         let seed = rng.bits();
         env.node_streams.push(Rng::named(key(seed, Stream::Node), u64::from(copy)));
         env.disk_streams.push(Rng::named(key(seed, Stream::Disk), u64::from(copy)));
+
+        // Each node and client exchanges messages with the original, with the copy, or with both.
         let touch = (0..env.settings.nodes + env.settings.clients)
             .map(|_| [(true, false), (false, true), (true, true)][rng.index(3)]);
         env.liars.pairs.push(Pair { number, identity: node, copy, touch: touch.collect() });
@@ -167,17 +168,20 @@ impl Environment {
         to: NodeId,
         apply: &mut dyn FnMut(&mut Behaviour) -> bool,
     ) {
-        for one in &mut self.liars.behaviours {
-            if one.machine == machine && (one.to.is_empty() || one.to.contains(&to)) && apply(one) {
-                one.is_felt = true;
-                self.fired.count(one.kind, self.now);
+        for behaviour in &mut self.liars.behaviours {
+            if behaviour.machine == machine
+                && (behaviour.to.is_empty() || behaviour.to.contains(&to))
+                && apply(behaviour)
+            {
+                behaviour.is_felt = true;
+                self.fired.count(behaviour.kind, self.now);
             }
         }
     }
 
     /// Whether a machine exchanges messages with this address. Only twins can be out of touch with one.
-    pub(crate) fn is_in_touch(&self, machine: Machine, identity: NodeId, other: NodeId) -> bool {
-        self.machines_of(identity, other).contains(&Some(machine))
+    pub(crate) fn is_in_touch(&self, machine: Machine, identity: NodeId, peer: NodeId) -> bool {
+        self.machines_of(identity, peer).contains(&Some(machine))
     }
 
     /// The machines that receive a message for `to` from the address `from`.

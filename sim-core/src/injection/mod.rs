@@ -1,5 +1,8 @@
 //! Injects faults. This code reaches the nodes only through [`Cluster`], so it is compiled once for all protocols.
 //!
+//! A fault of the plan waits for its time, and perhaps for an event. It then finds its targets, changes the world, and
+//! stays active until it heals. Read the first three modules in this order; the others are special cases.
+//!
 //! | module | contents |
 //! |---|---|
 //! | `schedule` | the faults of the plan, and the events that they wait for |
@@ -69,7 +72,7 @@ pub(crate) trait Cluster {
     fn pause(&mut self, node: NodeId);
     /// Ends a process. Its timers, its inbox and the effects that waited for a sync are lost.
     fn stop(&mut self, machine: Machine);
-    /// The same for a client.
+    /// Ends the process of a client. Its timers and its inbox are lost.
     fn stop_client(&mut self, client: NodeId);
     fn crash_disk(&mut self, node: NodeId, loss: DiskLoss, rng: &mut Rng);
     /// Starts a node or a client again.

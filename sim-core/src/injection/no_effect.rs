@@ -42,6 +42,8 @@ impl Environment {
 /// Why a fault that has found its targets changes nothing. None if it can have an effect.
 pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> {
     const SAME_CLOCK: &str = "it does not change the clock";
+
+    // Check each argument of the fault. Each reason has a rank: first the sides, then the rate, then the size.
     let mut fault = fault.clone();
     let reasons = fault.arguments().into_iter().filter_map(|argument| match argument.value {
         ArgumentValue::Sides(sides) | ArgumentValue::Links(Links::Between(sides)) => {
@@ -56,6 +58,8 @@ pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> 
         }
         ArgumentValue::Jump(Span(by), _) => (*by == 0).then_some((2, SAME_CLOCK)),
         ArgumentValue::Drift(ppm) => (*ppm == 0).then_some((2, SAME_CLOCK)),
+
+        // These arguments cannot make a fault harmless.
         ArgumentValue::One(_)
         | ArgumentValue::Some(_)
         | ArgumentValue::Others(_)
@@ -68,7 +72,8 @@ pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> 
         | ArgumentValue::Text(..)
         | ArgumentValue::Lie(_) => None,
     });
-    // If there are several reasons, the one with the lowest number counts.
+
+    // If there are several reasons, the one with the lowest rank counts.
     reasons.min().map(|(_, why)| why)
 }
 

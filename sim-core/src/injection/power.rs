@@ -14,18 +14,22 @@ impl dyn Cluster + '_ {
         if self.view().nodes.role(node.0).is_none() {
             return;
         }
+
         let env = self.env();
         env.faults.started += 1;
         let at = env.now;
         let number = env.faults.started;
-        let index = env.faults.plan.strikes.len() as u32;
-        // The faults of a scenario have numbers from 1.
+
+        // The faults of a scenario have numbers from 1, so 0 is free for this crash.
         let id = FaultId { fault: 0, nth: number as u32 };
         let fault = Fault::Crash { nodes: vec![Target::Node(node)], disk: DiskLoss::Synced };
         let mut rng = Rng::named(env.faults.key, number);
         let words = self.inject((id, number), &fault, &vec![vec![node]], &[node], &mut rng);
+
+        // Add the crash to the plan, so that it heals like any other fault.
         let hit = vec![(node, self.view().nodes.life(node))];
         let faults = &mut self.env().faults;
+        let index = faults.plan.strikes.len() as u32;
         let lasts = Lasts::For(off);
         faults.plan.strikes.push(PlannedFault { id, at, on: None, fault, lasts, name: None });
         faults.active.push(Active { number, index, hit, words, is_permanent: false });

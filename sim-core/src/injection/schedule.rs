@@ -29,7 +29,7 @@ pub(crate) enum Pattern {
     Boots,
     /// A log line that the fault with this index waits for.
     Logs(u32),
-    /// The same for a crash point.
+    /// A crash point that the fault with this index waits for.
     CrashPoint(u32),
     /// An event that the protocol does not have.
     Unknown,
@@ -63,11 +63,14 @@ impl Pattern {
 
     /// How often the event occurs in a step.
     pub fn count<P: Process>(self, cause: &Cause<'_, P>, effects: &[Effect<P>]) -> u32 {
+        // Only the adapter of foreign code knows whether the step has reached a crash point.
         if const { is_foreign::<P>() }
             && let Pattern::CrashPoint(fault) = self
         {
             return (hooks::<P>().is_at_crash_point)(fault).into();
         }
+
+        // The cause of the step can be the event, and so can each of its effects.
         let mut count = u32::from(match cause {
             Cause::Message { message, .. } => self == Pattern::Receives(kind_of::<P>(message)),
             Cause::Boot => self == Pattern::Boots,
@@ -89,6 +92,7 @@ impl Pattern {
                 _ => false,
             });
         }
+
         count
     }
 }
@@ -170,18 +174,22 @@ impl Schedule {
         let topology = Sites::of(&settings.network);
         Schedule { key: key(seed, Stream::Fault), patterns, topology, plan, ..Schedule::default() }
     }
+
     pub fn get(&self, index: u32) -> &PlannedFault {
         &self.plan.strikes[index as usize]
     }
+
     /// When all faults heal. A plan without this time never heals.
     pub fn heal(&self) -> Option<Time> {
         (self.plan.heal > Time::ZERO).then_some(self.plan.heal)
     }
+
     /// Whether any fault waits for an event or for a target.
     #[inline]
     pub fn is_waiting(&self) -> bool {
         !self.waiting.is_empty() || !self.untargeted.is_empty()
     }
+
     /// Lets a fault wait for its event.
     pub(super) fn wait(&mut self, fault: u32) {
         let Some(on) = &self.plan.strikes[fault as usize].on else { return };
@@ -189,7 +197,8 @@ impl Schedule {
         self.awaited |= pattern.bit();
         self.tickets += 1;
 
-        let is_alike = |other: &Moment| other.before == on.before && other.by == on.by;
+        // Join the watch for the same event at the same nodes, or start one.
+        let is_alike = |moment: &Moment| moment.before == on.before && moment.by == on.by;
         let fits =
             |watch: &Watch| watch.pattern == pattern && self.moment(watch).is_some_and(is_alike);
         let place = self.waiting.iter().position(fits).unwrap_or(self.waiting.len());
@@ -197,6 +206,7 @@ impl Schedule {
             self.waiting.push(Watch { pattern, events_seen: 0, triggers: Vec::new() });
         }
 
+        // Only events from now on count for this fault.
         let watch = &mut self.waiting[place];
         let due_after = watch.events_seen + u64::from(on.nth);
         let earlier = watch.triggers.partition_point(|trigger| trigger.due_after <= due_after);
@@ -221,6 +231,7 @@ impl Schedule {
         if const { is_foreign::<P>() } {
             return u64::MAX;
         }
+
         let mut bits = match cause {
             Cause::Message { message, .. } => Pattern::Receives(kind_of::<P>(message)).bit(),
             Cause::Boot => Pattern::Boots.bit(),
@@ -234,6 +245,7 @@ impl Schedule {
                 _ => 0,
             };
         }
+
         self.awaited & bits
     }
 
@@ -256,6 +268,8 @@ impl Schedule {
             let new = if on.before == before { count(pattern) } else { 0 };
             if new > 0 && faults.waits_for(on, nodes, machine) { new } else { 0 }
         });
+
+        // After a change of roles, the faults without a target look for one again.
         if !before && std::mem::take(&mut self.roles_changed) {
             due.extend(self.untargeted.drain(..).map(|index| (index, Span::ZERO)));
         }
@@ -269,12 +283,15 @@ impl Schedule {
         count: &dyn Fn(usize) -> u32,
     ) -> Vec<(u32, Span)> {
         let own_site = self.site_of(client).map(str::to_owned);
-        let is_it = |target: &Target| match target {
+        let names_client = |target: &Target| match target {
             Target::Site(site) => own_site.as_ref() == Some(site),
             _ => [Target::Node(client), Target::Clients].contains(target),
         };
+
         self.take_due(client, u64::MAX, &|_, on, pattern| match pattern {
-            Pattern::Fact(event) if on.by.is_empty() || on.by.iter().any(is_it) => count(event),
+            Pattern::Fact(event) if on.by.is_empty() || on.by.iter().any(names_client) => {
+                count(event)
+            }
             _ => 0,
         })
     }
@@ -286,6 +303,7 @@ impl Schedule {
         bits: u64,
         count: &dyn Fn(&Self, &Moment, Pattern) -> u32,
     ) -> Vec<(u32, Span)> {
+        // Count the new events for each watch, and take out the faults that have seen enough.
         let mut fired = Vec::new();
         for place in 0..self.waiting.len() {
             let watch = &self.waiting[place];
@@ -306,9 +324,11 @@ impl Schedule {
             return Vec::new();
         }
 
+        // Forget the events that no fault waits for any more.
         self.waiting.retain(|watch| !watch.triggers.is_empty());
         self.awaited = self.waiting.iter().fold(0, |bits, watch| bits | watch.pattern.bit());
 
+        // The faults start in the order in which they began to wait. Each remembers the node that triggered it.
         fired.compact_sort_by_key(|trigger| trigger.ticket);
         let mut due = Vec::new();
         for &Trigger { fault, .. } in &fired {
@@ -321,10 +341,12 @@ impl Schedule {
     /// Whether events of this machine count.
     fn waits_for(&self, on: &Moment, nodes: &dyn Roster, machine: Machine) -> bool {
         let me = nodes.identity(machine);
+        // The tester counts only if the fault names it, or waits for a log line of any node.
         if self.tester == Some(me) {
             return on.by.contains(&Target::Node(me))
                 || on.by.is_empty() && on.event.starts_with("logs ");
         }
+
         on.by.is_empty()
             || on.by.iter().any(|target| match target {
                 Target::Node(node) => *node == me,
@@ -343,12 +365,18 @@ impl Schedule {
     /// Begins or extends a time without faults. Returns the faults that must heal now.
     pub fn keep_quiet(&mut self, end: Time) -> Vec<u64> {
         self.quiet_until = self.quiet_until.max(end);
-        self.active.iter().filter(|one| !one.is_permanent).map(|one| one.number).collect()
+
+        self.active
+            .iter()
+            .filter(|active| !active.is_permanent)
+            .map(|active| active.number)
+            .collect()
     }
 
     /// No fault starts from now on. Returns those that were waiting, with the reason.
     pub(super) fn close(&mut self) -> Vec<(u32, &'static str)> {
         self.over = true;
+
         let mut left = Vec::new();
         for watch in &std::mem::take(&mut self.waiting) {
             for trigger in &watch.triggers {
@@ -358,6 +386,7 @@ impl Schedule {
         for index in std::mem::take(&mut self.untargeted) {
             left.push((index, absent(&self.get(index).fault)));
         }
+
         left.compact_sort_by(Ord::cmp);
         left
     }

@@ -21,21 +21,18 @@ impl View<'_> {
     /// Finds the nodes that a fault hits.
     pub(super) fn find(&self, fault: &Fault, rng: &mut Rng) -> Result<Hit, Miss> {
         const DOWN: &str = "the node was already down";
-        const NO_CRASH: &str = "the clients of this load cannot crash; they can pause";
+
         match fault {
+            // Faults of the network hit the ends of links.
             Fault::Cut { sides } => self.find_sides(sides, rng).ok_or(Miss::Absent),
             Fault::Loss { of: Messages { links, .. }, .. }
             | Fault::Delay { of: Messages { links, .. }, .. }
             | Fault::Duplicate { of: Messages { links, .. }, .. }
             | Fault::Reorder { of: Messages { links, .. }, .. }
             | Fault::Corrupt { of: Messages { links, .. }, .. }
-            | Fault::Hold { links } => match links {
-                Links::All => Ok(Vec::new()),
-                Links::Of(targets) => {
-                    self.find_side(targets, &[], rng).map(|group| vec![group]).ok_or(Miss::Absent)
-                }
-                Links::Between(sides) => self.find_sides(sides, rng).ok_or(Miss::Absent),
-            },
+            | Fault::Hold { links } => self.find_links(links, rng).ok_or(Miss::Absent),
+
+            // A restart needs a process that is down. The other faults of processes need one that is up.
             Fault::Restart { nodes } => {
                 let is_down = |view: &Self, n: NodeId| !view.runs(n);
                 self.find_nodes(nodes, &is_down, "the node was not down", rng)
@@ -48,36 +45,26 @@ impl View<'_> {
             | Fault::HoldConnection { nodes, .. }
             | Fault::Command { nodes, .. } => self.find_nodes(nodes, &Self::is_up, DOWN, rng),
             Fault::Crash { nodes, .. } | Fault::Kill { nodes, .. } => {
-                let mut hit = self.find_nodes(nodes, &Self::runs, DOWN, rng)?;
-                if let Fault::Crash { disk: DiskLoss::Wiped, .. } = fault {
-                    hit[0].retain(|node| !node.is_client());
-                    if hit[0].is_empty() {
-                        return Err(Miss::Immune("a client has no disk that can be wiped"));
-                    }
-                }
-                hit[0].retain(|n| !n.is_client() || self.env.clients[n.index()].can_crash);
-                if hit[0].is_empty() { Err(Miss::Immune(NO_CRASH)) } else { Ok(hit) }
+                let hit = self.find_nodes(nodes, &Self::runs, DOWN, rng)?;
+                self.keep_crashable(fault, hit)
             }
+
+            // The clocks of clients can drift too, except with foreign code.
             Fault::ClockDrift { nodes, .. } if !self.env.kinds.is_foreign() => {
                 self.find_group(nodes, &[], rng).map(|group| vec![group]).ok_or(Miss::Absent)
             }
+
+            // Damage needs stored data.
             Fault::BitRot { nodes } => {
-                let has_records =
-                    |view: &Self, n: NodeId| !n.is_client() && view.nodes.has_records(n.0);
-                self.find_nodes(nodes, &has_records, "the disk had no records", rng)
+                self.find_nodes(nodes, &Self::has_records, "the disk had no records", rng)
             }
             Fault::Damage { nodes, files, .. } => {
-                let has_file = |view: &Self, n: NodeId| {
-                    !n.is_client()
-                        && view.nodes.system(n.0).is_some_and(|it| it.has_data(files.as_deref()))
-                };
-                self.find_nodes(
-                    nodes,
-                    &has_file,
-                    "the disk had no such file with stored bytes",
-                    rng,
-                )
+                let has_file = |view: &Self, node| view.has_file(node, files.as_deref());
+                let unfit = "the disk had no such file with stored bytes";
+                self.find_nodes(nodes, &has_file, unfit, rng)
             }
+
+            // These faults change the machine of a node, whether or not its process runs.
             Fault::SlowNode { nodes, .. }
             | Fault::IoError { nodes, .. }
             | Fault::SlowDisk { nodes, .. }
@@ -88,6 +75,8 @@ impl View<'_> {
             | Fault::ClockDrift { nodes, .. } => {
                 self.find_nodes(nodes, &|_, n| !n.is_client(), "it affects nodes only", rng)
             }
+
+            // Byzantine faults.
             Fault::Twins { .. } if self.env.kinds.is_foreign() => Err(Miss::Immune(NO_TWINS)),
             Fault::Lie { nodes, .. } | Fault::Twins { nodes } => {
                 self.find_nodes(nodes, &Self::is_up, DOWN, rng)
@@ -96,6 +85,41 @@ impl View<'_> {
                 self.find_nodes(clients, &|_, n| n.is_client(), "it affects clients only", rng)
             }
         }
+    }
+
+    /// Finds the ends of some links, in groups. All links together have no group.
+    fn find_links(&self, links: &Links, rng: &mut Rng) -> Option<Hit> {
+        match links {
+            Links::All => Some(Vec::new()),
+            Links::Of(targets) => self.find_side(targets, &[], rng).map(|group| vec![group]),
+            Links::Between(sides) => self.find_sides(sides, rng),
+        }
+    }
+
+    /// Whether the disk of a node has records.
+    fn has_records(&self, node: NodeId) -> bool {
+        !node.is_client() && self.nodes.has_records(node.0)
+    }
+
+    /// Whether the disk of a node has stored bytes in a file that matches the pattern.
+    fn has_file(&self, node: NodeId, pattern: Option<&str>) -> bool {
+        !node.is_client()
+            && self.nodes.system(node.0).is_some_and(|system| system.has_data(pattern))
+    }
+
+    /// Removes from the targets of a crash the clients that it cannot affect.
+    fn keep_crashable(&self, fault: &Fault, mut hit: Hit) -> Result<Hit, Miss> {
+        const NO_CRASH: &str = "the clients of this load cannot crash; they can pause";
+
+        if let Fault::Crash { disk: DiskLoss::Wiped, .. } = fault {
+            hit[0].retain(|node| !node.is_client());
+            if hit[0].is_empty() {
+                return Err(Miss::Immune("a client has no disk that can be wiped"));
+            }
+        }
+
+        hit[0].retain(|node| !node.is_client() || self.env.clients[node.index()].can_crash);
+        if hit[0].is_empty() { Err(Miss::Immune(NO_CRASH)) } else { Ok(hit) }
     }
 
     /// Whether a node or a client is up.
@@ -117,6 +141,7 @@ impl View<'_> {
         !node.is_client() && self.nodes.role(node.0).is_some()
     }
 
+    /// The targets for which `fits` holds, as one group. `unfit` is the reason if there is none.
     fn find_nodes(
         &self,
         targets: &Targets,
@@ -129,7 +154,9 @@ impl View<'_> {
         if found.is_empty() { Err(Miss::Immune(unfit)) } else { Ok(vec![found]) }
     }
 
+    /// Finds the nodes on each side of a cut. Returns none if a target is absent.
     fn find_sides(&self, sides: &Sides, rng: &mut Rng) -> Option<Hit> {
+        // First find the sides without `rest`, because `rest` means the nodes that they leave over.
         let mut hit: Hit = Vec::new();
         let mut taken: Vec<NodeId> = Vec::new();
         for group in &sides.groups {
@@ -140,12 +167,15 @@ impl View<'_> {
             taken.extend(&found);
             hit.push(found);
         }
+
+        // Then fill in the sides with `rest`.
         let is_taken = self.env.network.addresses(&taken);
         for place in 0..hit.len() {
             let group = &sides.groups[place];
             if !group.contains(&Target::Rest) {
                 continue;
             }
+
             let mut found: Vec<NodeId> = Vec::new();
             for target in group.iter().filter(|target| **target != Target::Rest) {
                 // `rest` already has all nodes that no side names. Beside it, a random node can only mean one that is
@@ -155,17 +185,22 @@ impl View<'_> {
                     None => found.extend(self.find_side(&vec![target.clone()], &taken, rng)?),
                 }
             }
+
+            // Add the nodes that no other side has.
             let all = (0..self.count() as u32).map(NodeId);
             found.extend(all.filter(|node| !is_taken.has(node.index())));
+
             // The rest of a cut between sites is the other sites, with their clients.
             if sides.groups.iter().flatten().any(|target| matches!(target, Target::Site(_))) {
                 let clients = (0..self.env.settings.clients).map(NodeId::client);
                 found.extend(clients.filter(|client| !taken.contains(client)));
             }
+
             found.compact_sort_by(Ord::cmp);
             found.dedup();
             hit[place] = found;
         }
+
         Some(hit)
     }
 
@@ -201,7 +236,7 @@ impl View<'_> {
         let groups =
             sides.groups.iter().zip(hit).filter(|(group, _)| !group.contains(&Target::Rest));
         groups.filter(|(group, found)| group.len() == found.len()).find_map(|(group, found)| {
-            group.iter().position(|other| other == target).map(|place| found[place])
+            group.iter().position(|earlier| earlier == target).map(|place| found[place])
         })
     }
 
@@ -238,22 +273,27 @@ impl View<'_> {
         let mut found: Vec<NodeId> = Vec::new();
         let is_taken = self.env.network.addresses(taken);
         let is_taken = |node: &NodeId| is_taken.has(self.env.network.address(*node));
+
         for target in targets {
+            // `free` nodes are neither on another side nor in this list already.
             let is_found = self.env.network.addresses(&found);
             let all = (0..count as u32).map(NodeId);
             let free = |node: &NodeId| !is_taken(node) && !is_found.has(node.index());
             let in_role = |node: &NodeId, role: Role| self.nodes.has_role(node.0, role);
+
             let new = match target {
                 Target::Node(node) => self.is_known(*node).then_some(*node).into_iter().collect(),
                 Target::The(role) => vec![self.nodes.the(*role)?],
                 Target::A(role) => {
-                    let some: Vec<NodeId> = all.filter(|n| in_role(n, *role) && free(n)).collect();
-                    rng.choose(&some, 1)
+                    let candidates: Vec<NodeId> =
+                        all.filter(|n| in_role(n, *role) && free(n)).collect();
+                    rng.choose(&candidates, 1)
                 }
                 Target::Every(role) => all.filter(|node| in_role(node, *role)).collect(),
                 Target::Random => {
-                    let some: Vec<NodeId> = all.filter(|n| self.is_up(*n) && free(n)).collect();
-                    rng.choose(&some, 1)
+                    let candidates: Vec<NodeId> =
+                        all.filter(|n| self.is_up(*n) && free(n)).collect();
+                    rng.choose(&candidates, 1)
                 }
                 Target::All => all.collect(),
                 Target::Rest => all.filter(free).collect(),
@@ -264,14 +304,18 @@ impl View<'_> {
                 Target::Named(name) => self.env.faults.names.get(name)?.clone(),
                 Target::Site(site) => self.env.faults.topology.as_ref()?.at(site, count as u32, 0),
             };
+
+            // The whole list is absent if one of its targets is.
             if new.is_empty() {
                 return None;
             }
+
             // A site can contain a node that the list has already named.
             let is_new = |node: &NodeId| !is_found.has(self.env.network.address(*node));
             let new = new.into_iter().filter(is_new);
             found.extend(new.filter(|node| !is_taken(node) || is_bridge(target)));
         }
+
         Some(found)
     }
 }

@@ -46,9 +46,8 @@ impl BySite {
 
     pub fn finish(self, outcome: &mut Outcome) {
         for (site, samples) in self.sites.names.iter().zip(self.samples) {
-            for (part, samples) in
-                SiteLatency::all_at(site).iter().zip(samples).filter(|one| !one.1.is_empty())
-            {
+            let parts = SiteLatency::all_at(site);
+            for (part, samples) in parts.iter().zip(samples).filter(|(_, all)| !all.is_empty()) {
                 outcome.samples.insert(part.name(), Samples(samples));
             }
         }

@@ -56,7 +56,7 @@ impl CatchUp {
         *self.reached_by(node) = 0;
     }
 
-    /// A fault has started or ended.
+    /// Updates the lag of the nodes after a fault has started or ended.
     pub fn see_faults(
         &mut self,
         (faults, changes): (&Faults, &Changes),
@@ -65,6 +65,8 @@ impl CatchUp {
     ) {
         let is_present =
             |node| faults.is_running(node) && !is_cut_off(node, servers, faults.cuts().iter());
+
+        // The stopwatch of a node runs only while the node is up and connected.
         for (node, lag) in &mut self.returned {
             match (is_present(*node), lag.since) {
                 (true, None) => (lag.since, lag.goal) = (Some(at), self.decided),
@@ -72,6 +74,8 @@ impl CatchUp {
                 _ => {}
             }
         }
+
+        // A node is back if it has resumed, or if a cut has healed that kept it from the leader or from the cluster.
         let mut back = changes.resumed.clone();
         if let Some(healed) = &changes.healed_cut {
             back.extend(hit.iter().filter(|node| {
@@ -79,6 +83,8 @@ impl CatchUp {
                     || is_cut_off(**node, servers, faults.cuts().iter().chain([healed]))
             }));
         }
+
+        // Start a stopwatch for each of these nodes that has missed a decision.
         for node in back.into_iter().filter(|node| !node.is_client() && is_present(*node)) {
             if *self.reached_by(node) < self.decided {
                 self.returned.entry(node).or_insert(Lag {

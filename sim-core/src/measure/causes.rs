@@ -10,24 +10,31 @@ use crate::time::{Span, Time};
 const MOST_NODES: usize = 128;
 
 impl Measures {
+    /// Describes a wait of the clients as an outage: its likely cause, and how it ended.
     pub(super) fn explain(&self, measure: &'static str, wait: &Wait) -> Outage {
         let at = Time(wait.until.0 - wait.length.0 / 2);
         let past = self.faults.at(at);
-        let mut attempts = wait.attempts.iter().filter(|one| (one.sent..=one.until).contains(&at));
         let mut outage = Outage::default();
-        (outage.measure, outage.length) = (measure, wait.length);
+        outage.measure = measure;
+        outage.length = wait.length;
         outage.since = Time(wait.until.0 - wait.length.0);
+
+        // The cause is the first of these conditions that holds in the middle of the wait.
+        let mut attempts =
+            wait.attempts.iter().filter(|attempt| (attempt.sent..=attempt.until).contains(&at));
         outage.cause = if self.transactions.was_in_doubt(at, Span(wait.length.0 / 2)) {
             Cause::BlockedTransaction
         } else if self.elections.are_all_in_vain() {
             Cause::NeverHadLeader
         } else if self.elections.has_campaigns() && self.leaders.was_vacant(at) {
             Cause::NoLeader
-        } else if attempts.any(|one| !past.reaches(one.client, one.node)) {
+        } else if attempts.any(|attempt| !past.reaches(attempt.client, attempt.node)) {
             Cause::DeadNode
         } else {
             Cause::Unknown
         };
+
+        // The outage ended with a fault if one that was active then has ended before the wait did.
         outage.has_fault = !past.ends.is_empty();
         outage.end = if !wait.has_ended {
             End::Never
@@ -36,11 +43,13 @@ impl Measures {
         } else {
             End::ByItself
         };
+
+        // If a small cluster was divided, list the distinct groups of nodes that a running node could reach.
         if past.is_divided() && self.nodes <= MOST_NODES {
             let all = || (0..self.nodes as u32).map(NodeId);
             let groups = outage.groups.insert(Vec::new());
             for node in all().filter(|node| past.reaches(*node, *node)) {
-                let group = Vec::from_iter(all().filter(|other| past.reaches(node, *other)));
+                let group = Vec::from_iter(all().filter(|peer| past.reaches(node, *peer)));
                 if !groups.contains(&group) {
                     groups.push(group);
                 }

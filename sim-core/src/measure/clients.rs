@@ -67,7 +67,7 @@ impl ClientSide {
     }
 
     pub fn fault(&mut self, step: &FaultStep<'_>) {
-        self.by_site.iter_mut().for_each(|it| it.fault(step));
+        self.by_site.iter_mut().for_each(|by_site| by_site.fault(step));
         if step.phase == FaultPhase::Heals || step.kind == FaultKind::Restart {
             self.requests.first_healing.get_or_insert(step.at);
         } else if step.phase == FaultPhase::Strikes && step.kind.lasts() && step.at > Time::ZERO {
@@ -79,7 +79,7 @@ impl ClientSide {
         }
         let stops = step.kind == FaultKind::Pause || step.kind.is_crash();
         for client in step.hit.iter().filter(|node| node.is_client() && stops) {
-            match (step.phase, self.paused.iter().position(|one| one == client)) {
+            match (step.phase, self.paused.iter().position(|paused| paused == client)) {
                 (FaultPhase::Strikes, _) => self.paused.push(*client),
                 (FaultPhase::Heals, Some(place)) => _ = self.paused.swap_remove(place),
                 _ => {}
@@ -131,6 +131,7 @@ impl ClientSide {
         if since > self.healed || in_vain {
             self.answered_last = at;
         }
+
         // A write fails only with an answer, such as an abort. A read also fails if all nodes refuse it.
         let is_answered = *ending == Ending::Ok(()) || *ending == Ending::Fail && !is_read;
         let kind = &mut self.kinds[usize::from(is_read)];
@@ -142,6 +143,8 @@ impl ClientSide {
             self.waiting_since = Some(at);
             self.is_served_again |= since > self.healed;
         }
+
+        // Count the operation by its ending. A reply can also report a failure.
         match ending {
             Ending::Ok(()) if fate != Fate::Succeeded => self.failed += 1,
             Ending::Ok(()) => {
@@ -156,6 +159,7 @@ impl ClientSide {
             Ending::Fail => self.failed += 1,
             Ending::Unknown => self.unknown += 1,
         }
+
         if self.open.is_empty() {
             self.waiting_since = None;
         }
@@ -169,8 +173,7 @@ impl ClientSide {
         };
         let waiting = self.open.iter().filter(|(id, _)| !self.paused.contains(&id.client));
         let open = waiting.filter(|(_, call)| call.2 == reads).map(|(_, call)| (call.0, now));
-        let (from, to) =
-            open.chain(in_vain).reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)))?;
+        let (from, to) = open.chain(in_vain).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))?;
         Some(to.since(from.max(self.healed)))
     }
 
@@ -189,10 +192,11 @@ impl ClientSide {
     }
 
     pub fn add_latencies(&mut self, end: Time, outcome: &mut Outcome) {
-        self.by_site.take().into_iter().for_each(|it| it.finish(outcome));
+        self.by_site.take().into_iter().for_each(|by_site| by_site.finish(outcome));
         let waiting = self.open.iter().filter(|(id, _)| !self.paused.contains(&id.client));
         let open =
             Vec::from_iter(waiting.map(|(_, (since, _, is_read))| ((end - *since).0, *is_read)));
+
         for (name, kind) in
             [("latency", None), ("read-latency", Some(true)), ("write-latency", Some(false))]
         {
@@ -205,8 +209,9 @@ impl ClientSide {
                     answered.push((call.ended - call.called).0);
                 }
             }
+
             let [abandoned, mut open] = [&self.abandoned, &open].map(|all| {
-                Vec::from_iter(all.iter().filter(|one| kind != Some(!one.1)).map(|one| one.0))
+                Vec::from_iter(all.iter().filter(|wait| kind != Some(!wait.1)).map(|wait| wait.0))
             });
             open.sort_unstable();
             outcome.samples.insert(name.to_owned(), Samples(answered));

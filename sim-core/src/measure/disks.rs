@@ -21,7 +21,9 @@ impl UnusedDisks {
             }
             (FaultPhase::Heals, _) => {
                 self.healed.extend(
-                    self.active.extract_if(.., |(it, _)| it.id == step.id).map(|(it, _)| it),
+                    self.active
+                        .extract_if(.., |(fault, _)| fault.id == step.id)
+                        .map(|(fault, _)| fault),
                 );
             }
             _ => {}
@@ -34,8 +36,8 @@ impl UnusedDisks {
     }
 
     pub fn count(&self, kind: FaultKind) -> u64 {
-        let all = self.healed.iter().chain(self.active.iter().map(|(it, _)| it));
-        all.filter(|it| it.kind == kind).count() as u64
+        let all = self.healed.iter().chain(self.active.iter().map(|(fault, _)| fault));
+        all.filter(|fault| fault.kind == kind).count() as u64
     }
 
     pub fn uses(&mut self, node: NodeId) {
@@ -43,7 +45,8 @@ impl UnusedDisks {
     }
 
     pub fn finish(self, outcome: &mut Outcome) {
-        for fault in self.healed.into_iter().chain(self.active.into_iter().map(|(it, _)| it)) {
+        for fault in self.healed.into_iter().chain(self.active.into_iter().map(|(fault, _)| fault))
+        {
             outcome.idle.push(fault.id.to_string());
             outcome.no_effect.push(fault);
         }

@@ -68,12 +68,11 @@ pub(super) struct Changes {
 
 impl Cut {
     /// Whether it blocks at least one direction between two nodes or clients.
-    pub fn separates(&self, one: NodeId, other: NodeId) -> bool {
+    pub fn separates(&self, a: NodeId, b: NodeId) -> bool {
         let is_inside = |node| self.sides.iter().any(|side| side.contains(&node));
-        let are_together =
-            self.sides.iter().any(|side| side.contains(&one) && side.contains(&other));
-        let has_sender = || self.sides[0].contains(&one) || self.sides[0].contains(&other);
-        is_inside(one) && is_inside(other) && !are_together && (!self.is_one_way || has_sender())
+        let are_together = self.sides.iter().any(|side| side.contains(&a) && side.contains(&b));
+        let has_sender = || self.sides[0].contains(&a) || self.sides[0].contains(&b);
+        is_inside(a) && is_inside(b) && !are_together && (!self.is_one_way || has_sender())
     }
 }
 
@@ -102,19 +101,20 @@ impl Faults {
 
     pub fn at(&self, at: Time) -> Past<'_> {
         let (before, after) =
-            self.history.split_at(self.history.partition_point(|one| one.0 <= at));
+            self.history.split_at(self.history.partition_point(|entry| entry.0 <= at));
         let mut stopped = FxHashSet::default();
         for (_, changes) in before {
             stopped.extend(&changes.stopped);
             changes.resumed.iter().for_each(|node| _ = stopped.remove(node));
         }
-        let healed = after.iter().filter_map(|one| one.1.healed_cut.as_ref());
+
+        let healed = after.iter().filter_map(|entry| entry.1.healed_cut.as_ref());
         let cuts = healed.chain(&self.cuts).filter(|cut| cut.since <= at).collect();
         let started = self.hindrances.iter().filter(|(_, start, _)| *start <= at);
         let mut ends = Vec::from_iter(started.map(|(.., end)| end.unwrap_or(Time::NEVER)));
         ends.retain(|end| *end > at);
         let resumes = |changes: &Changes| changes.resumed.iter().any(|node| stopped.contains(node));
-        ends.extend(after.iter().find(|one| resumes(&one.1)).map(|one| one.0));
+        ends.extend(after.iter().find(|entry| resumes(&entry.1)).map(|entry| entry.0));
         Past { stopped, cuts, ends }
     }
 
@@ -154,6 +154,7 @@ impl Faults {
                 kind if kind.is_crash() => drop(self.stopped.insert(node, Stop::Crash(step.id))),
                 _ => break,
             }
+
             match (was_running, self.is_running(node)) {
                 (true, false) => changes.stopped.push(node),
                 (false, true) => changes.resumed.push(node),
@@ -170,6 +171,8 @@ impl Faults {
             changes.healed_cut = place.map(|place| self.cuts.remove(place));
             return Some(changes);
         }
+
+        // A crash or a pause ends only for the nodes that it still stops.
         let mut has_lasted = false;
         for node in step.hit {
             let is_over = match self.stopped.get_mut(node) {

@@ -25,7 +25,10 @@ impl Histogram {
     }
     /// Each value with its count.
     pub fn recorded(&self) -> Vec<(u64, u64)> {
-        self.0.iter_recorded().map(|one| (one.value_iterated_to(), one.count_at_value())).collect()
+        self.0
+            .iter_recorded()
+            .map(|bucket| (bucket.value_iterated_to(), bucket.count_at_value()))
+            .collect()
     }
     /// The values at these quantiles, which must increase.
     pub fn quantiles(&self, parts: &[f64]) -> Vec<u64> {

@@ -161,6 +161,7 @@ impl Leaders {
         leader.absence.iter_mut().for_each(|absence| absence.is_contested = true);
     }
 
+    /// Records that a node has been elected, and whether it replaces a leader that was lost.
     pub fn leads(
         &mut self,
         (node, epoch): (NodeId, u64),
@@ -171,12 +172,15 @@ impl Leaders {
         let term = Term { epoch, elected: at, inherited: cluster.decided, cut_off_since: None };
         self.count_until(at);
         self.believers.insert(node, term);
+
         if let Some(old) = self.leader.filter(|old| old.node != node) {
             // The cluster keeps a working leader if a minority elects another one, or if old votes arrive late.
             let is_minority = || is_cut_off(node, servers, faults.cuts().iter());
             if !old.is_absent() && (epoch <= old.term.epoch || is_minority()) {
                 return;
             }
+
+            // The old leader counts as lost since it was absent, cut off from the new one, or stalled.
             let is_between =
                 |cut: &&Cut| cut.since >= old.term.elected && cut.separates(old.node, node);
             let apart_since = faults.cuts().iter().find(is_between).map(|cut| cut.since);
@@ -186,6 +190,7 @@ impl Leaders {
                 self.lose(since);
             }
         }
+
         self.first_elected.get_or_insert(at);
         self.vacancies.extend(self.vacant_since.take().map(|since| (since, at)));
         self.leader = Some(Leader::new(node, term, at, cluster.outages));
@@ -260,6 +265,7 @@ impl Leaders {
             let is_cut_off = is_cut_off(*node, servers, cuts);
             term.cut_off_since = is_cut_off.then(|| term.cut_off_since.unwrap_or(at));
         }
+
         let Some(leader) = &mut self.leader else { return };
         // It was not silent if no other node could listen.
         let has_run = |node: &NodeId| {
@@ -269,9 +275,11 @@ impl Leaders {
         if !servers.iter().any(|node| *node != leader.node && has_run(node)) {
             leader.heard = at;
         }
+
         let is_paused = faults.is_paused(leader.node);
         leader.paused_since = is_paused.then(|| leader.paused_since.unwrap_or(at));
-        let works = self.believers.get(&leader.node).is_some_and(|it| it.cut_off_since.is_none());
+        let works =
+            self.believers.get(&leader.node).is_some_and(|term| term.cut_off_since.is_none());
         leader.set_absent(is_paused || !works, at);
     }
 
@@ -304,36 +312,37 @@ impl Leaders {
         ]
     }
 
-    /// Some protocols have leaders and decide nothing. They have no failover.
+    /// Writes the samples into an outcome, with the waits that have not ended. A protocol that has leaders but decides
+    /// nothing has no failover.
     pub fn finish(
         mut self,
         (end, outages): (Time, &Outages),
         has_decided: bool,
         outcome: &mut Outcome,
     ) {
+        // A step-down is still open if a replaced leader is cut off and believes that it leads.
         let leader = self.leader();
         let replaced =
-            self.believers.iter().filter(|(node, _)| leader.is_some_and(|it| it != **node));
+            self.believers.iter().filter(|(node, _)| leader.is_some_and(|leader| leader != **node));
         let deposed_since = replaced.filter_map(|(_, term)| term.cut_off_since).min();
+
+        // A failover is still open if the leader is lost or paused. Time without requests does not count.
         if let Some(since) = self.leader.and_then(|leader| leader.paused_since) {
             self.lose(since);
         }
         let idle = self.leader.map_or(Span::ZERO, |leader| leader.idle(end, outages));
+        let lost_since = self.lost_since.filter(|_| has_decided).map(|since| since + idle);
+
+        let elections = self.vacancies.iter().map(|(from, to)| (*to - *from).0).collect();
         for (name, samples, open_since) in [
-            (
-                "election-time",
-                self.vacancies.iter().map(|(from, to)| (*to - *from).0).collect(),
-                self.vacant_since,
-            ),
-            (
-                "failover",
-                self.failovers,
-                self.lost_since.filter(|_| has_decided).map(|since| since + idle),
-            ),
+            ("election-time", elections, self.vacant_since),
+            ("failover", self.failovers, lost_since),
             ("step-down", self.step_downs, deposed_since),
         ] {
             outcome.samples.insert(name.to_owned(), Samples(samples));
-            open_since.into_iter().for_each(|since| outcome.add_open_wait(name, end - since));
+            if let Some(since) = open_since {
+                outcome.add_open_wait(name, end - since);
+            }
         }
     }
 }

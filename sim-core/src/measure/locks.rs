@@ -59,6 +59,7 @@ impl Locks {
                 holders.retain(|holder| !step.hit.contains(holder));
             }
         }
+
         // A holder that continues after a pause needs no successor.
         if step.kind == FaultKind::Pause {
             self.stopped.retain(|lock, (holder, since)| {

@@ -133,6 +133,7 @@ impl Outages {
             None if has_session => self.renewals.insert(id.client, id.number) == Some(id.number),
             None => return,
         };
+
         self.attempt(at);
         if is_again && !is_redirected {
             self.failed_attempt(at).attempts.extend(last);
@@ -241,7 +242,7 @@ impl Outages {
     fn running(&self, end: Time, faults: &Faults) -> Option<(&Stopwatch, Time)> {
         let is_waiting = self.is_waiting(faults);
         let open = self.stopwatch.as_ref().filter(|stopwatch| is_waiting || stopwatch.has_failed);
-        open.map(|it| (it, if is_waiting { end } else { it.last_attempt }))
+        open.map(|stopwatch| (stopwatch, if is_waiting { end } else { stopwatch.last_attempt }))
     }
 
     fn wait(&self, stopwatch: &Stopwatch, length: Span, until: Time) -> Wait {

@@ -46,6 +46,8 @@ impl Transactions {
             Fact::Begins { transaction } => {
                 self.seen.entry(transaction).or_default();
             }
+
+            // A node is in doubt from its vote for a transaction until it learns the outcome.
             Fact::Votes { transaction, yes } => {
                 let votes = self.votes.entry(transaction).or_default();
                 if votes.iter().all(|(node, _)| *node != me) {
@@ -56,6 +58,8 @@ impl Transactions {
                     false => self.stop_waiting((me, transaction), at),
                 }
             }
+
+            // The first outcome of a transaction counts. It ends the doubt of this node.
             Fact::Concludes { transaction, commits } => {
                 self.seen.entry(transaction).or_default().get_or_insert(commits);
                 self.stop_waiting((me, transaction), at);
@@ -65,15 +69,19 @@ impl Transactions {
                         self.longest_doubt.max(Some((at - since, (me, transaction), at, commits)));
                 }
             }
+
+            // A wait for locks lasts from the first attempt until the node has them.
             Fact::Waits { transaction } => {
                 self.waits.entry((me, transaction)).or_insert(at);
             }
             Fact::Acquires { transaction } => self.stop_waiting((me, transaction), at),
+
             // The node that returned the data may not know the outcome of the transaction, but it is known here.
             Fact::Shows { transaction } => {
                 let is_open = self.seen.get(&transaction).is_none_or(Option::is_none);
                 self.dirty_reads += u64::from(is_open);
             }
+
             Fact::DeadLetters { transaction, local } => {
                 self.dead_letters.insert((me, transaction, local));
             }
@@ -110,7 +118,7 @@ impl Transactions {
 
     /// The oldest transaction that has been in doubt since this time or earlier, with its votes.
     pub fn in_doubt_since(&self, latest: Time) -> Option<String> {
-        let (since, (node, transaction)) = self.oldest_doubt().filter(|one| one.0 <= latest)?;
+        let (since, (node, transaction)) = self.oldest_doubt().filter(|doubt| doubt.0 <= latest)?;
         let known = match self.seen.get(&transaction).copied().flatten() {
             Some(true) => "another node has committed it",
             Some(false) => "another node has aborted it",

@@ -77,12 +77,14 @@ fn normal(probability: f64) -> f64 {
         let [e, f, g] = below;
         (((d * x + c) * x + b) * x + a) / (((g * x + f) * x + e) * x + 1.0)
     };
+
     let middle = 0.5 - probability;
     if middle <= 0.425 {
         let above = [3.387_132_717_9, 50.434_271_938, 159.291_132_02, 59.109_374_720];
         let below = [17.895_169_469, 78.757_757_664, 67.187_563_600];
         return middle * ratio(above, below, 0.180_625 - middle * middle);
     }
+
     let far = libm::sqrt(-libm::log(probability));
     if far <= 5.0 {
         let above = [1.423_437_277_7, 2.756_815_390_0, 1.306_728_481_6, 0.170_238_211_03];

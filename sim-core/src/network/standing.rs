@@ -36,9 +36,8 @@ impl Network {
     }
 
     /// Whether no fault affects messages between two addresses, in either direction.
-    pub fn is_well(&self, one: usize, other: usize) -> bool {
-        let affects =
-            |links: &LinkSet| one != other && (links.has(one, other) || links.has(other, one));
+    pub fn is_well(&self, a: usize, b: usize) -> bool {
+        let affects = |links: &LinkSet| a != b && (links.has(a, b) || links.has(b, a));
         !self.faults.iter().any(|fault| affects(&fault.about.links))
     }
 

@@ -30,7 +30,8 @@ impl<P: Process> Nodes<P> {
             }
         }
         let mut timers = self.list[step.machine as usize].timers.iter();
-        timers.any(|it| it.timer == wanted && (it.deadline != Time::NEVER || it.expired))
+        timers
+            .any(|alarm| alarm.timer == wanted && (alarm.deadline != Time::NEVER || alarm.expired))
     }
 
     /// The number of records of a machine, synced or not.

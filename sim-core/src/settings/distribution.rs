@@ -169,13 +169,14 @@ impl Delay {
     pub fn percentiles(values: &[(Chance, Span)]) -> Result<Delay, String> {
         let mut values = values.to_vec();
         crate::CompactSort::compact_sort_by(&mut values[..], Ord::cmp);
-        let is_valid = values.len() >= 2 && values.iter().all(|one| one.0 <= Chance::ALWAYS);
+        let is_valid = values.len() >= 2 && values.iter().all(|value| value.0 <= Chance::ALWAYS);
         let Some(list) = List::of(&values).filter(|_| is_valid) else {
             return Err(format!(
                 "a table of percentiles needs 2 to {MAX_PERCENTILES} values; \
                  write {{ p50 = \"2ms\", p99 = \"20ms\", max = \"1s\" }}"
             ));
         };
+
         for pair in values.windows(2) {
             let lower = key(pair[0].0);
             let higher = key(pair[1].0);
@@ -217,11 +218,14 @@ impl Delay {
                 format!("the name of the kind is too long; use at most {MAX_NAME} bytes")
             })?
             .copy_from_slice(kind.as_bytes());
+
         let mut kinds = match self {
-            Delay::ByKind(all) => all.kinds.iter().filter(|one| one.0 != name).copied().collect(),
+            Delay::ByKind(all) => {
+                all.kinds.iter().filter(|entry| entry.0 != name).copied().collect()
+            }
             _ => Vec::new(),
         };
-        kinds.insert(kinds.partition_point(|one| one.0 < name), (name, Single::of(own)));
+        kinds.insert(kinds.partition_point(|entry| entry.0 < name), (name, Single::of(own)));
         let kinds = List::of(&kinds).ok_or_else(|| {
             format!("at most {MAX_KINDS} kinds of message can have their own delay; remove some")
         })?;
@@ -247,15 +251,17 @@ impl Delay {
             Delay::LogNormal(curve) => curve.p99,
             Delay::Exponential(mean) => Span(mean.0.saturating_mul(461) / 100),
             Delay::Pareto(curve) => curve.exceeded_by(0.01),
-            Delay::Percentiles(table) => {
-                table.0.iter().map(|one| one.1).fold(table.exceeded_by(0.01), Span::max)
-            }
+            Delay::Percentiles(table) => table
+                .0
+                .iter()
+                .map(|percentile| percentile.1)
+                .fold(table.exceeded_by(0.01), Span::max),
             Delay::Mixture(mixture) => {
-                let used = mixture.0.iter().filter(|one| one.0 != Chance::NEVER);
-                used.map(|one| one.1.delay().longest()).fold(Span::ZERO, Span::max)
+                let used = mixture.0.iter().filter(|part| part.0 != Chance::NEVER);
+                used.map(|part| part.1.delay().longest()).fold(Span::ZERO, Span::max)
             }
             Delay::ByKind(all) => {
-                let own = all.kinds.iter().map(|one| one.1.delay().longest());
+                let own = all.kinds.iter().map(|kind| kind.1.delay().longest());
                 own.fold(all.others.delay().longest(), Span::max)
             }
         }

@@ -117,17 +117,21 @@ impl<'de> Deserialize<'de> for Weighted {
 
 impl<'de> Deserialize<'de> for Delay {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
+        // A delay is a text with a range, a table with one distribution, or a list with the parts of a mixture.
         struct Any;
         impl<'de> de::Visitor<'de> for Any {
             type Value = Delay;
+
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(
                     "a delay: \"5ms\", \"1ms..10ms\" or { median = \"2ms\", p99 = \"20ms\" }",
                 )
             }
+
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Delay, E> {
                 text.parse().map(Delay::Uniform).map_err(E::custom)
             }
+
             fn visit_map<A: de::MapAccess<'de>>(self, map: A) -> Result<Delay, A::Error> {
                 let keys = Table.visit_map(map)?;
                 if keys.weight.is_some() || keys.range.is_some() {
@@ -138,6 +142,7 @@ impl<'de> Deserialize<'de> for Delay {
                 }
                 keys.delay()
             }
+
             fn visit_seq<A: de::SeqAccess<'de>>(self, mut list: A) -> Result<Delay, A::Error> {
                 let mut parts = Vec::new();
                 while let Some(Weighted(weight, delay)) = list.next_element()? {
@@ -146,6 +151,7 @@ impl<'de> Deserialize<'de> for Delay {
                 Delay::mixture(&parts).map_err(A::Error::custom)
             }
         }
+
         d.deserialize_any(Any)
     }
 }
@@ -167,11 +173,14 @@ impl JsonSchema for Delay {
     fn schema_name() -> std::borrow::Cow<'static, str> {
         "Delay".into()
     }
+    /// Lists all forms in which a scenario file can write a delay.
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let range = &generator.subschema_for::<SpanRange>().to_value();
         let span = &generator.subschema_for::<Span>().to_value();
         let chance = &generator.subschema_for::<Chance>().to_value();
         let shape = &json!({ "type": "number", "minimum": 0.1, "maximum": 1000 });
+
+        // Each distribution has a description and its keys.
         let min = ("min", span, "The shortest delay.");
         let curves = [
             ("A uniform distribution.", vec![("range", range, "The shortest and longest delay.")]),
@@ -188,6 +197,8 @@ impl JsonSchema for Delay {
                 vec![min, ("shape", shape, "The smaller it is, the longer is the tail.")],
             ),
         ];
+
+        // A distribution can stand alone, or with a weight in a mixture. Alone, the uniform one is a plain range.
         let weight = ("weight", chance, "The share of the messages that take this delay.");
         let mut forms = vec![range.clone()];
         let mut parts = Vec::new();
@@ -195,6 +206,8 @@ impl JsonSchema for Delay {
             forms.extend((place > 0).then(|| table(about, keys)));
             parts.push(table(about, &[&[weight], &keys[..]].concat()));
         }
+
+        // A table of percentiles has no fixed keys, so a pattern describes them.
         let about = "A table of percentiles, with keys such as `p50` and \"p99.9\".";
         let mut percentiles = table(about, &[min, ("max", span, "The longest delay.")]);
         percentiles["required"] = json!([]);
@@ -202,6 +215,7 @@ impl JsonSchema for Delay {
         percentiles["minProperties"] = 2.into();
         percentiles["maxProperties"] = MAX_PERCENTILES.into();
         forms.push(percentiles);
+
         forms.push(json!({
             "description": "A mixture. Its weights add up to 100 %.",
             "type": "array", "items": { "anyOf": parts }, "minItems": 1, "maxItems": MAX_PARTS

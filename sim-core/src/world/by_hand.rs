@@ -131,6 +131,7 @@ impl<P: Process> World<P> {
             _ => None,
         });
         let Some((node, timer)) = found else { return false };
+
         let alarms = &mut self.nodes.list[node as usize].timers;
         let Some(alarm) = alarms.iter_mut().find(|alarm| alarm.timer == timer) else {
             return false;
@@ -138,11 +139,13 @@ impl<P: Process> World<P> {
         alarm.deadline = crate::time::Time::NEVER;
         alarm.queued = crate::time::Time::NEVER;
         alarm.expired = true;
+
         self.queue.retain(&mut |event_id, _| event_id != number);
         self.arrive(node, number, Event::Timer { node, timer }, observer);
         true
     }
 
+    /// Injects a fault into these groups of nodes at once. It does not heal on its own.
     pub(super) fn by_hand(
         &mut self,
         fault: &Fault,

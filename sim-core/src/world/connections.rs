@@ -16,6 +16,8 @@ impl<P: Process> World<P> {
         let Some(process) = self.nodes.process(node.0).filter(|_| self.has_resets()) else {
             return;
         };
+
+        // The protocol names the peers that notice the reset. All clients notice it.
         let mut effects = Vec::new();
         for (to, message) in process.resets() {
             effects.push(Effect::Send { to: Target::One(to), message });
@@ -45,6 +47,7 @@ impl<P: Process> World<P> {
         is_killed
     }
 
+    /// Shows and sends what the operating system sends in the place of a killed process.
     fn act_for_process(
         &mut self,
         from: NodeId,
@@ -54,6 +57,7 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) {
         self.show_aside(from, event_id, cause, &effects, observer);
+
         for effect in effects {
             let (to, event) = match effect {
                 Effect::Send { to: Target::One(to), message } => {

@@ -47,12 +47,16 @@ impl<P: Process> World<P> {
         effects: &mut Vec<Effect<P>>,
         observer: &mut dyn Observer<P>,
     ) {
+        // After a sync was requested, whatever leaves the node waits until the disk has the earlier writes.
         let mut kinds = Kinds::of(effects);
         let waits = kinds.any_of(Kinds::SYNCS) || self.nodes.list[machine as usize].is_holding();
         if waits && !matches!(cause, Cause::Synced) {
             self.hold(machine, effects);
             kinds = Kinds::of(effects);
         }
+
+        // Start the faults that wait for the moment just before one of these effects. `handle` has already counted the
+        // receipt of the message.
         let count = |pattern| match pattern {
             Pattern::Receives(_) => 0,
             _ => pattern.count(&cause, effects),
@@ -67,6 +71,8 @@ impl<P: Process> World<P> {
             // The node crashed before its effects left it.
             return effects.clear();
         }
+
+        // Observers see the step before its effects happen, but with the roles that it claims.
         self.env.steps += 1;
         if kinds.any_of(Kinds::CLAIMS) {
             self.update_roles(machine, effects);
@@ -83,12 +89,15 @@ impl<P: Process> World<P> {
             kinds,
         };
         observer.observe(&self.nodes, &step);
+
+        // Schedule the faults that wait for an event of this step, or for a node to take a role.
         if (may_trigger || self.env.faults.roles_changed) && self.env.faults.is_waiting() {
             let count = |pattern: Pattern| pattern.count(&step.cause, effects);
             let due =
                 self.env.faults.triggered_by_node(&self.nodes, machine, false, awaited, &count);
             self.schedule_faults(due);
         }
+
         if !effects.is_empty() {
             for effect in effects.drain(..) {
                 self.apply(machine, effect, leaves, observer);
@@ -112,19 +121,24 @@ impl<P: Process> World<P> {
         if !self.env.liars.is_empty() {
             return self.send_among_liars(machine, to, message, leaves, observer);
         }
+
+        // Foreign code can send messages that do not travel over the network.
         let from = self.nodes.identity(machine);
         if const { is_foreign::<P>() } && is_local::<P>(from, to) {
             let at = (hooks::<P>().local_arrival)(from, Some(&message), leaves);
             return self.push(at, Event::Message { from, to: to.0, message });
         }
+
+        // If only the delay is random, the message goes straight into the queue. This shortcut skips `kind_of`, which
+        // is code of users: that code must run equally often, whatever the run records.
         let source = self.env.network.address(from);
         let target = self.env.network.address(to);
-        // Code of users finds the kind of a message. It must run equally often, whatever the run records.
         if const { !describes_later::<P>() }
             && let Some(at) = self.env.network.arrival(source, target, leaves)
         {
             return self.push(at, Event::Message { from, to: to.0, message });
         }
+
         let size = P::size(&message);
         self.transmit(from, to, Event::Message { from, to: to.0, message }, size, leaves, observer);
     }
@@ -153,14 +167,16 @@ impl<P: Process> World<P> {
         let process = &node.process;
         let extras = node.extras.get_or_insert_with(NodeExtras::new);
         extras.newly_held = extras.held.len();
-        let mut written = extras.disk.written();
         let goes_ahead = |message: &P::Message| {
             process.as_ref().is_some_and(|process| process.goes_ahead_of_disk(message))
         };
-        // Most effects stay where they are, because they are large.
-        let mut kept = 0;
+
+        // Filter the list in place. Effects are large, and most of them need not move.
+        let mut written = extras.disk.written();
+        let mut ready = 0;
         for place in 0..effects.len() {
             let may_wait = match &effects[place] {
+                // A sync becomes a barrier, unless the disk already has all writes.
                 Effect::Sync => {
                     if written > extras.disk.acknowledged() {
                         extras.barriers.push(Barrier { first: extras.held.len(), written });
@@ -177,22 +193,29 @@ impl<P: Process> World<P> {
                 Effect::Send { message, .. } => !goes_ahead(message),
                 Effect::Reply { .. } | Effect::Claim(_) => true,
             };
+
+            // Behind a barrier, the effect moves to the held ones. `Effect::Sync` only fills its place until the list
+            // is truncated.
             if may_wait && !extras.barriers.is_empty() {
                 extras.held.push(std::mem::replace(&mut effects[place], Effect::Sync));
                 continue;
             }
-            if kept < place {
-                effects.swap(kept, place);
+
+            if ready < place {
+                effects.swap(ready, place);
             }
-            kept += 1;
+            ready += 1;
         }
-        effects.truncate(kept);
+        effects.truncate(ready);
     }
 
+    /// Starts a sync of the disk if one is needed, and schedules its end.
     #[inline(never)]
     pub(super) fn start_sync(&mut self, machine: Machine) {
         let extras = self.nodes.list[machine as usize].extras();
         let Some(sync) = extras.disk.begin_sync() else { return };
+
+        // A lying disk confirms the sync almost at once.
         let takes = if extras.disk.faults.lying > 0 {
             Span::micros(1)
         } else {
@@ -214,6 +237,8 @@ impl<P: Process> World<P> {
         let node = &mut self.nodes.list[machine as usize];
         let life = node.life;
         let is_paused = node.paused > 0;
+
+        // Ignore the end of a sync that was given up, for example in a crash.
         let extras = node.extras();
         if !extras.disk.is_under_way(sync) {
             return;
@@ -238,22 +263,27 @@ impl<P: Process> World<P> {
         event: u64,
         observer: &mut dyn Observer<P>,
     ) {
+        // Take the effects up to the first barrier that still stands.
         let extras = self.nodes.list[machine as usize].extras();
-        let mut now = std::mem::take(&mut self.spare);
+        let mut ready = std::mem::take(&mut self.spare);
         match lift_barriers(&mut extras.barriers, extras.disk.acknowledged()) {
-            None => std::mem::swap(&mut now, &mut extras.held),
-            Some(free) => extras.held.drain(..free).for_each(|effect| now.push(effect)),
+            None => std::mem::swap(&mut ready, &mut extras.held),
+            Some(free) => extras.held.drain(..free).for_each(|effect| ready.push(effect)),
         }
         let waits = !extras.barriers.is_empty();
-        if !now.is_empty() {
-            self.release(machine, event, Cause::Synced, self.env.now, &mut now, observer);
+
+        if !ready.is_empty() {
+            self.release(machine, event, Cause::Synced, self.env.now, &mut ready, observer);
         }
-        self.spare = now;
+        self.spare = ready;
+
+        // The remaining barriers need another sync, unless a fault has just crashed the node.
         if waits && self.nodes.list[machine as usize].life == life {
             self.start_sync(machine);
         }
     }
 
+    /// Carries out one effect of a node. `leaves` is the time at which the node has finished its step.
     #[inline(always)]
     fn apply(
         &mut self,
@@ -263,6 +293,7 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) {
         match effect {
+            // A protocol can declare that a message also cuts the power of its receiver.
             Effect::Send { to: Target::One(to), message } => {
                 let off = P::cuts_power(&message);
                 self.send(machine, to, message, leaves, observer);
@@ -273,9 +304,11 @@ impl<P: Process> World<P> {
             Effect::Send { to: Target::Peers, message } => {
                 self.broadcast(machine, message, leaves, observer);
             }
+
             // Requests of a script have no client in the world.
             Effect::Reply { id, .. } if id.client.index() >= self.clients.len() => {}
             Effect::Reply { id, mut answer } => {
+                // A Byzantine node may change, delay or drop its answer.
                 let mut leaves = leaves;
                 if !self.env.liars.is_empty()
                     && !self.alter_answer(machine, id, &mut answer, &mut leaves)
@@ -286,11 +319,14 @@ impl<P: Process> World<P> {
                 let event = Event::Answer { client: id.client.index() as u32, from, id, answer };
                 self.transmit(from, id.client, event, 64, leaves, observer);
             }
+
+            // The node gives the duration on its own clock, but the queue uses true time.
             Effect::SetTimer { timer, after } => {
                 let extras = self.nodes.list[machine as usize].extras.as_ref();
                 let after = extras.map_or(after, |extras| extras.clock.true_span(after));
                 self.set_timer(machine, timer, leaves + after);
             }
+            // The entry of a cancelled timer stays in the queue, and is ignored when it is due.
             Effect::CancelTimer { timer } => {
                 let timers = &mut self.nodes.list[machine as usize].timers;
                 if let Some(alarm) = timers.iter_mut().find(|alarm| alarm.timer == timer) {
@@ -298,6 +334,8 @@ impl<P: Process> World<P> {
                     alarm.expired = false;
                 }
             }
+
+            // Writes become durable only with a sync.
             Effect::Append { file, record } => {
                 self.nodes.list[machine as usize].extras().disk.append(file, record);
             }
@@ -305,26 +343,31 @@ impl<P: Process> World<P> {
                 self.nodes.list[machine as usize].extras().disk.rewrite(file, records);
             }
             Effect::Sync => self.start_sync(machine),
+
             Effect::Foreign(effect) if const { is_foreign::<P>() } => {
                 self.apply_foreign(machine, *effect);
             }
+            // Only observers use claims and proposals.
             Effect::Claim(_) | Effect::Propose { .. } | Effect::Foreign(_) => {}
         }
     }
 
+    /// Sets or replaces a timer of a node.
     #[inline]
     pub(super) fn set_timer(&mut self, node: Machine, timer: P::Timer, at: Time) {
         let timers = &mut self.nodes.list[node as usize].timers;
         match timers.iter_mut().find(|alarm| alarm.timer == timer) {
             Some(alarm) => {
+                // If an earlier entry is in the queue, it will move the timer when it is due.
                 if !alarm.set(at) {
                     return;
                 }
             }
             None => {
-                // With a timer for each key or request, the list would grow without end.
-                let is_over = |it: &&mut Alarm<_>| {
-                    it.queued == Time::NEVER && it.deadline == Time::NEVER && !it.expired
+                // Reuse the place of a finished timer. With a timer for each key or request, the list would otherwise
+                // grow without end.
+                let is_over = |alarm: &&mut Alarm<_>| {
+                    alarm.queued == Time::NEVER && alarm.deadline == Time::NEVER && !alarm.expired
                 };
                 let new = Alarm { timer, deadline: at, queued: at, expired: false };
                 match timers.iter_mut().skip(LASTING_TIMERS).find(is_over) {
@@ -333,6 +376,7 @@ impl<P: Process> World<P> {
                 }
             }
         }
+
         self.push(at, Event::Timer { node, timer });
     }
 
@@ -372,6 +416,8 @@ impl<P: Process> World<P> {
     ) {
         let me = self.nodes.identity(machine);
         let count = self.env.settings.nodes;
+
+        // The last receiver gets the message itself, which saves a copy.
         let last = if me.0 + 1 == count { count.wrapping_sub(2) } else { count - 1 };
         for to in 0..count {
             if to == last {
@@ -393,9 +439,12 @@ impl<P: Process> World<P> {
         leaves: Time,
         observer: &mut dyn Observer<P>,
     ) {
+        // Foreign code can send messages that do not travel over the network.
         if const { is_foreign::<P>() } && is_local::<P>(from, to) {
             return self.push((hooks::<P>().local_arrival)(from, None, leaves), event);
         }
+
+        // A stream loses nothing to a cut: the message waits at its sender until the cut heals.
         let source = self.env.network.address(from);
         let target = self.env.network.address(to);
         if self.env.network.transport == Transport::Stream
@@ -410,6 +459,8 @@ impl<P: Process> World<P> {
                 step: self.env.steps,
             });
         }
+
+        // The network decides when the message arrives. A lost message also takes a number, by which observers know it.
         let kind = match &event {
             Event::Message { message, .. } => Some(kind_of::<P>(message)),
             _ => None,
@@ -428,6 +479,7 @@ impl<P: Process> World<P> {
             }
         }
 
+        // Tell the observers which faults have affected this message.
         let Network { troubles, is_listed, .. } = &mut self.env.network;
         if !troubles.is_empty() {
             let event = self.env.event_id;

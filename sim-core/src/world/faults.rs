@@ -66,10 +66,14 @@ impl<P: Process> World<P> {
         if const { is_foreign::<P>() } && is_local::<P>(from, to) {
             return false;
         }
+
+        // A cut loses the message.
         if network.drops(source, target) {
             observer.lost(&Lost { at: *now, event: id, from, to, why: LostTo::Cut });
             return true;
         }
+
+        // A hold keeps the message, with its number, until the hold heals.
         let is_held = network.holds(source, target);
         if is_held {
             fired.count(FaultKind::Delay, *now);
@@ -117,6 +121,7 @@ impl<P: Process> Observed<'_, P> {
     pub fn cluster(&mut self) -> &mut dyn Cluster {
         self
     }
+
     fn extras(&mut self, node: NodeId) -> &mut NodeExtras<P> {
         self.0.nodes.list[node.index()].extras()
     }
@@ -126,19 +131,23 @@ impl<P: Process> Cluster for Observed<'_, P> {
     fn env(&mut self) -> &mut Environment {
         &mut self.0.env
     }
+
     fn view(&self) -> View<'_> {
         View { env: &self.0.env, nodes: &self.0.nodes }
     }
+
     fn hardware(&mut self, node: NodeId) -> Hardware<'_> {
         let NodeExtras { slow, disk, clock, .. } = self.extras(node);
         Hardware { slow, disk: &mut disk.faults, system: &mut disk.system, clock }
     }
+
     fn pauses(&mut self, node: NodeId) -> &mut u16 {
         match node.is_client() {
             true => &mut self.0.clients[node.index()].paused,
             false => &mut self.0.nodes.list[node.index()].paused,
         }
     }
+
     fn pause(&mut self, node: NodeId) {
         *self.pauses(node) += 1;
         if const { is_foreign::<P>() }
@@ -148,12 +157,14 @@ impl<P: Process> Cluster for Observed<'_, P> {
             (hooks::<P>().on_pause)(process);
         }
     }
+
     fn resume(&mut self, node: NodeId) {
         match node.is_client() {
             true => self.0.resume_client(node.index() as u32, self.1),
             false => self.0.wake_later(node.0, self.0.env.now),
         }
     }
+
     fn lose_inbox(&mut self, node: NodeId) {
         while let Some(extras) = &mut self.0.nodes.list[node.index()].extras
             && let Some((event_id, event)) = extras.inbox.pop_front()
@@ -161,6 +172,7 @@ impl<P: Process> Cluster for Observed<'_, P> {
             self.0.lost_to_crash(event_id, &event, self.1);
         }
     }
+
     fn kill(&mut self, node: NodeId) {
         if const { is_foreign::<P>() } {
             self.0.kill(node, self.1);
@@ -168,9 +180,11 @@ impl<P: Process> Cluster for Observed<'_, P> {
             self.0.reset_connections(node, self.1);
         }
     }
+
     fn stop_client(&mut self, client: NodeId) {
         self.0.stop_client(client.index() as u32, self.1);
     }
+
     fn stop(&mut self, machine: Machine) {
         let node = &mut self.0.nodes.list[machine as usize];
         node.process = None;
@@ -184,12 +198,14 @@ impl<P: Process> Cluster for Observed<'_, P> {
             extras.disk.give_up_sync();
         }
     }
+
     fn crash_disk(&mut self, node: NodeId, loss: DiskLoss, rng: &mut Rng) {
         if let Some(extras) = &mut self.0.nodes.list[node.index()].extras {
             extras.disk.system.advance(self.0.env.now);
             extras.disk.crash(loss, rng);
         }
     }
+
     fn boot(&mut self, node: NodeId) {
         if const { is_foreign::<P>() } && node.is_client() {
             self.0.boot_library(node, self.1);
@@ -199,9 +215,11 @@ impl<P: Process> Cluster for Observed<'_, P> {
             false => self.0.boot(node.0, self.1),
         }
     }
+
     fn rot(&mut self, node: NodeId, rng: &mut Rng) {
         self.extras(node).disk.rot(rng);
     }
+
     fn sync(&mut self, node: NodeId, restart: bool) {
         if restart {
             self.extras(node).disk.give_up_sync();
@@ -211,10 +229,12 @@ impl<P: Process> Cluster for Observed<'_, P> {
         }
         self.0.start_sync(node.0);
     }
+
     fn move_timers(&mut self, node: NodeId, new: &dyn Fn(Time) -> Time) {
         if node.is_client() {
             return self.0.move_client_timers(node.index() as u32, new);
         }
+
         for place in 0..self.0.nodes.list[node.index()].timers.len() {
             let alarm = &mut self.0.nodes.list[node.index()].timers[place];
             let runs = alarm.deadline != Time::NEVER && alarm.deadline > self.0.env.now;
@@ -225,11 +245,14 @@ impl<P: Process> Cluster for Observed<'_, P> {
             }
         }
     }
+
     fn election_timer(&self, node: NodeId) -> Option<(Time, Span)> {
         let (timer, wait) = P::ABILITIES.election_timer?(self.0.nodes.process(node.0)?)?;
-        let alarm = self.0.nodes.list[node.index()].timers.iter().find(|it| it.timer == timer);
+        let alarm =
+            self.0.nodes.list[node.index()].timers.iter().find(|alarm| alarm.timer == timer);
         Some((alarm.map_or(Time::NEVER, |alarm| alarm.deadline), wait))
     }
+
     fn set_election_timer(&mut self, node: NodeId, at: Time) {
         if let Some(timer_of) = P::ABILITIES.election_timer
             && let Some((timer, _)) = self.0.nodes.process(node.0).and_then(timer_of)
@@ -237,6 +260,7 @@ impl<P: Process> Cluster for Observed<'_, P> {
             self.0.set_timer(node.0, timer, at);
         }
     }
+
     fn drop_messages(&mut self, is_lost: &mut dyn FnMut(NodeId, NodeId, Option<u64>) -> bool) {
         let World { nodes, stalled, queue, .. } = self.0;
         stalled.retain(|stalled| !is_lost(stalled.from, stalled.to, stalled.event_id));
@@ -244,12 +268,15 @@ impl<P: Process> Cluster for Observed<'_, P> {
             event.link(nodes).is_none_or(|(from, to)| !is_lost(from, to, Some(event_id)))
         });
     }
+
     fn send_stalled(&mut self) {
         let now = self.0.env.now;
         for Stalled { from, to, event, size, event_id, step } in std::mem::take(&mut self.0.stalled)
         {
             match event_id {
+                // A held message has already crossed the network, so it arrives now.
                 Some(event_id) => self.0.queue.put_back(now, event_id, event),
+                // The others leave their sender now. `transmit` stalls a message again if another cut blocks its link.
                 None => {
                     let last = self.0.env.event_id;
                     let waiting = self.0.stalled.len();
@@ -262,18 +289,25 @@ impl<P: Process> Cluster for Observed<'_, P> {
             }
         }
     }
+
     fn spoil(&mut self, client: NodeId, readers: Spoiled) {
         self.0.clients[client.index()].spoiled = readers;
     }
+
     fn makes_liars(&self, kind: FaultKind) -> bool {
         World::<P>::makes_liars(kind)
     }
+
     fn mark_liar(&mut self, node: NodeId) {
         self.0.nodes.list[node.index()].lies = true;
     }
+
     fn add_twin(&mut self, node: NodeId) {
         let machine = self.0.nodes.list.len() as Machine;
         let mut twin = self.0.nodes.list[node.index()].copy(true);
+
+        // The twin gets the same timers, with its own entries in the queue. An expired timer that the node has not
+        // handled yet is due at once.
         for place in 0..self.0.nodes.list[node.index()].timers.len() {
             let mut alarm = self.0.nodes.list[node.index()].timers[place].clone();
             if std::mem::take(&mut alarm.expired) {
@@ -285,15 +319,20 @@ impl<P: Process> Cluster for Observed<'_, P> {
             }
             twin.timers.push(alarm);
         }
+
         self.0.nodes.list.push(twin);
         self.0.nodes.copies.push(node);
         self.sync(NodeId(machine), true);
     }
+
     fn schedule_heal(&mut self, at: Time, number: u64) {
         self.0.push(at, Event::Heal { active: number });
     }
+
     fn observe_fault(&mut self, step: &FaultStep<'_>) {
         self.1.fault(&self.0.nodes, step);
+
+        // Foreign code can ask for a timer at the nodes that a fault hits.
         if const { is_foreign::<P>() }
             && let Some(timer) = (hooks::<P>().on_fault)(step)
         {
@@ -307,9 +346,11 @@ impl<P: Process> Cluster for Observed<'_, P> {
             self.0.wake_sharers();
         }
     }
+
     fn observe_partition(&mut self, cut: &Partition<'_>) {
         self.1.partition(cut);
     }
+
     fn observe_loss(&mut self, lost: &Lost) {
         self.1.lost(lost);
     }

@@ -106,6 +106,7 @@ impl<P: Process> World<P> {
         matches!(expiry, Expiry::Due)
     }
 
+    /// Passes an event to the library of a client.
     pub(super) fn library_step(
         &mut self,
         client: NodeId,
@@ -113,9 +114,12 @@ impl<P: Process> World<P> {
         event: &Event<P>,
         observer: &mut dyn Observer<P>,
     ) {
+        // The step uses the random numbers of the library, and not those of its client.
         let mut ctx = self.library_context(client, Rng::at(0));
         let Some(library) = &mut self.clients[client.index()].library else { return };
         ctx.rng = library.rng.clone();
+
+        // Run the handler. Ignore a request that the client has ended, and a timer that was cancelled.
         let cause = match event {
             Event::Message { from, message, .. } => {
                 library.process.on_message(*from, message, &mut ctx);
@@ -132,6 +136,7 @@ impl<P: Process> World<P> {
             }
             _ => return,
         };
+
         self.end_library_step(ctx, event_id, cause, observer);
     }
 
@@ -147,6 +152,7 @@ impl<P: Process> World<P> {
         ctx
     }
 
+    /// Shows a step of a library to the observers, carries out its effects, and takes the context back.
     fn end_library_step(
         &mut self,
         mut ctx: Box<Context<P>>,
@@ -157,16 +163,19 @@ impl<P: Process> World<P> {
         let client = ctx.id;
         let now = self.env.now;
         self.show_aside(client, event, cause, &ctx.effects, observer);
+
         for effect in ctx.effects.drain(..) {
             let Some(library) = &mut self.clients[client.index()].library else { return };
             match effect {
                 Effect::Send { to: Target::One(to), message } => {
                     self.send_foreign(client, to, message, now, observer);
                 }
+                // The library runs on the machine of its client, so the answer arrives at once.
                 Effect::Reply { id, answer } => {
                     let index = client.index() as u32;
                     self.push(now, Event::Answer { client: index, from: client, id, answer });
                 }
+
                 Effect::SetTimer { timer, after } => {
                     let needs_event = library.alarm(timer).set(now + after);
                     if needs_event {
@@ -175,10 +184,13 @@ impl<P: Process> World<P> {
                 }
                 Effect::CancelTimer { timer } => drop(library.alarm(timer).set(Time::NEVER)),
                 Effect::Foreign(effect) => self.apply_foreign(client.0, *effect),
-                // It has no peers and no disk, and proves nothing about the nodes.
+
+                // A library has no peers and no disk, and its claims prove nothing about the nodes.
                 _ => {}
             }
         }
+
+        // The library keeps its random numbers for its next step.
         if let Some(library) = &mut self.clients[client.index()].library {
             library.rng = ctx.rng.clone();
         }

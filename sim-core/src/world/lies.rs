@@ -40,53 +40,67 @@ impl<P: Process> Memory<P> {
         &mut self,
         behaviour: &mut Behaviour,
         sender: Option<&P>,
-        said: &P::Message,
+        message: &P::Message,
         (id, to, nodes): (NodeId, NodeId, u32),
     ) -> Option<Vec<P::Message>> {
         let Behaviour { lie, rng, rate, key, machine, .. } = behaviour;
         match lie {
             Lie::Equivocate => {
-                // One draw for all receivers of the message.
-                let rng = &mut Rng::named(*key, stable_hash(said));
+                // The message names the random stream, so the draws are the same for all of its receivers.
+                let rng = &mut Rng::named(*key, stable_hash(message));
+
+                // If the protocol can build a rival of the message, one side of the cluster gets the rival.
                 if const { P::BYZANTINE.rival.is_some() }
                     && let (Some(rival_of), Some(sender)) = (P::BYZANTINE.rival, sender)
-                    && let Some(rival) = rival_of(sender, said)
+                    && let Some(rival) = rival_of(sender, message)
                 {
                     return (rng.chance(*rate) && gets_rival(id, to, nodes, rng))
                         .then(|| vec![rival]);
                 }
 
-                let is_other = rng.chance(*rate) && rng.bits() >> (to.index() % 64) & 1 == 1;
+                // Otherwise each receiver gets a wrong message with a probability of one half.
+                let is_deceived = rng.chance(*rate) && rng.bits() >> (to.index() % 64) & 1 == 1;
                 let mut liar = Liar { id, nodes, rng };
-                is_other.then(|| any_lie::<P>(said, to, &mut liar).unwrap_or_default())
+                is_deceived.then(|| any_lie::<P>(message, to, &mut liar).unwrap_or_default())
             }
+
+            // The other lies draw for each message and receiver.
             _ if !rng.chance(*rate) => None,
             Lie::Silence => Some(Vec::new()),
             Lie::Replay => {
-                let old = self.recall(*machine, said, rng)?;
-                Some(vec![copy(said), old])
+                let old = self.recall(*machine, message, rng)?;
+                Some(vec![copy(message), old])
             }
-            Lie::Forge(None) => any_lie::<P>(said, to, &mut Liar { id, nodes, rng }),
+
+            Lie::Forge(None) => any_lie::<P>(message, to, &mut Liar { id, nodes, rng }),
             Lie::Forge(Some(name)) => {
                 let mut liar = Liar { id, nodes, rng };
-                let forged = P::lie(name, said, to, &mut liar);
+                let forged = P::lie(name, message, to, &mut liar);
+                // Some lies combine the message with an earlier one of the same kind.
                 if const { P::MIXING_LIES > 0 } && forged.is_none() && mixes::<P>(name) {
-                    let kind = P::kind(said);
+                    let kind = P::kind(message);
                     self.by_kind.resize_with(self.by_kind.len().max(kind + 1), Vec::new);
-                    let earlier = another(&mut self.by_kind[kind], said)?;
-                    return P::lie_with(name, said, &earlier, to, &mut liar);
+                    let earlier = another(&mut self.by_kind[kind], message)?;
+                    return P::lie_with(name, message, &earlier, to, &mut liar);
                 }
                 forged
             }
+
+            // The callers handle delays and false replies.
             Lie::Dawdle(_) | Lie::FalseReply => None,
         }
     }
 
     /// Returns a random old message of a machine, and remembers the new one.
-    fn recall(&mut self, machine: Machine, said: &P::Message, rng: &mut Rng) -> Option<P::Message> {
+    fn recall(
+        &mut self,
+        machine: Machine,
+        message: &P::Message,
+        rng: &mut Rng,
+    ) -> Option<P::Message> {
         let old = random_place(&self.senders, machine, rng).map(|place| copy(&self.sent[place]));
         self.senders.push(machine);
-        self.sent.push(copy(said));
+        self.sent.push(copy(message));
         if self.sent.len() > MEMORY {
             self.senders.remove(0);
             self.sent.remove(0);
@@ -108,16 +122,16 @@ fn random_place(senders: &[Machine], sender: Machine, rng: &mut Rng) -> Option<u
 }
 
 /// An earlier value that differs from the new one. Remembers the new one. All receivers of a message get the same one.
-fn another<T: Data>(earlier: &mut Vec<T>, said: &T) -> Option<T> {
-    if !earlier.contains(said) {
-        earlier.push(said.clone());
+fn another<T: Data>(earlier: &mut Vec<T>, value: &T) -> Option<T> {
+    if !earlier.contains(value) {
+        earlier.push(value.clone());
     }
     if earlier.len() > PARTS {
         earlier.remove(0);
     }
-    let mut others = earlier.iter().filter(|other| *other != said);
+    let mut others = earlier.iter().filter(|old| *old != value);
     let count = others.clone().count() as u64;
-    others.nth((stable_hash(said) >> 32).checked_rem(count)? as usize).cloned()
+    others.nth((stable_hash(value) >> 32).checked_rem(count)? as usize).cloned()
 }
 
 impl<P: Process> World<P> {
@@ -127,7 +141,7 @@ impl<P: Process> World<P> {
         self.became_liars(by).count() as u32
     }
 
-    /// The kinds of fault that had event_id these nodes Byzantine.
+    /// The kinds of fault that had made these nodes Byzantine.
     pub fn became_liars(&self, by: Time) -> impl Iterator<Item = FaultKind> {
         self.env.became_liars(by)
     }
@@ -152,12 +166,16 @@ impl<P: Process> World<P> {
         let kind = crate::foreign::kind_of::<P>(&message);
         let mut messages = vec![message];
         let mut targets = [Some(machine), None];
+
         // Messages of a node to itself are never changed, and stay on the same machine.
         if to != me {
+            // A machine with a twin exchanges messages with only some of the nodes.
             if !self.env.is_in_touch(machine, me, to) {
                 return;
             }
             targets = self.env.machines_of(to, me);
+
+            // Apply each Byzantine behaviour of the sender. The closure returns whether it had an effect.
             let link = (me, to, self.env.settings.nodes);
             self.env.misbehave(machine, to, &mut |behaviour| {
                 if messages.is_empty() || !behaviour.concerns(kind) {
@@ -166,17 +184,22 @@ impl<P: Process> World<P> {
                 if let Lie::Dawdle(_) = behaviour.lie {
                     return behaviour.delay(&mut leaves);
                 }
+
+                // The forged messages take the place of the first one.
                 let has_rivals = const { P::BYZANTINE.rival.is_some() };
                 let sender = if has_rivals { self.nodes.process(machine) } else { None };
-                let Some(mut new) = self.memory.alter(behaviour, sender, &messages[0], link) else {
+                let Some(mut forged) = self.memory.alter(behaviour, sender, &messages[0], link)
+                else {
                     return false;
                 };
                 messages.remove(0);
-                new.append(&mut messages);
-                messages = new;
+                forged.append(&mut messages);
+                messages = forged;
                 true
             });
         }
+
+        // Each machine of the receiver gets each message.
         for message in &messages {
             for target in &targets {
                 let Some(target) = *target else { continue };
@@ -195,9 +218,12 @@ impl<P: Process> World<P> {
         answer: &mut Answer<Reply<P>>,
         leaves: &mut Time,
     ) -> bool {
+        // A machine with a twin exchanges messages with only some of the clients.
         if !self.env.is_in_touch(machine, self.nodes.identity(machine), id.client) {
             return false;
         }
+
+        // Apply each Byzantine behaviour of the sender. The closure returns whether it had an effect.
         let mut is_sent = true;
         self.env.misbehave(machine, id.client, &mut |behaviour| {
             let Behaviour { lie, kinds, rng, rate, .. } = behaviour;
@@ -205,7 +231,9 @@ impl<P: Process> World<P> {
                 (Lie::FalseReply, Answer::Done(reply)) if rng.chance(*rate) => {
                     *reply = P::Service::falsify(reply, rng);
                 }
+                // A behaviour that is limited to some kinds of message leaves answers alone.
                 _ if !kinds.is_empty() => return false,
+                // A lie that mixes messages replaces the reply with an earlier one of the same variant.
                 (Lie::Forge(Some(name)), Answer::Done(reply))
                     if const { P::MIXING_LIES > 0 } && mixes::<P>(name) =>
                 {

@@ -20,12 +20,15 @@ impl<P: Process> World<P> {
     #[doc(hidden)]
     pub fn follow(&mut self, order: &Order, observer: &mut dyn Observer<P>) -> bool {
         let count = self.env.settings.nodes;
+        // The Byzantine nodes are known from the start.
         for liar in &order.liars {
             if liar.0 < count {
                 Observed(self, observer).cluster().becomes_liar(*liar, FaultKind::Forge);
             }
         }
+
         for (place, turn) in order.turns.iter().enumerate() {
+            // The place of a turn gives its time. A request that occurred before is a retry.
             let is_repeated =
                 order.turns[..place].iter().any(|earlier| earlier.event == turn.event);
             self.env.now = time_after(place + 1, count);
@@ -33,19 +36,23 @@ impl<P: Process> World<P> {
             {
                 return false;
             }
+
+            // If the turn says so, end all syncs of the node, including those that start meanwhile.
             while turn.syncs
                 && let Some((id, Event::Synced { node, sync })) = self.take_event(
                     false,
-                    &|it| matches!(it, Event::Synced { node, .. } if *node == turn.node.0),
+                    &|event| matches!(event, Event::Synced { node, .. } if *node == turn.node.0),
                 )
             {
                 self.synced(node, sync, id, observer);
             }
             self.answer_clients(turn.returns, observer);
         }
+
         true
     }
 
+    /// Lets the event of one turn happen. Returns none if it cannot happen.
     fn take_turn(
         &mut self,
         order: &Order,
@@ -53,11 +60,14 @@ impl<P: Process> World<P> {
         is_repeated: bool,
         observer: &mut dyn Observer<P>,
     ) -> Option<()> {
+        // The turn fixes the random numbers and the clock that the node sees.
         let machine = turn.node.0;
         self.env.node_streams[machine as usize] = Rng::at(turn.draws);
         self.set_clock(machine, turn.clock);
+
         let node = &mut self.nodes.list[machine as usize];
         let (id, event) = match turn.event {
+            // These turns have no event for the node to handle.
             Happening::Continue { .. } => {
                 self.let_time_run(turn);
                 return Some(());
@@ -72,44 +82,11 @@ impl<P: Process> World<P> {
                 self.by_hand(&crash, vec![vec![turn.node]], observer);
                 return Some(());
             }
-            Happening::Timer { hash } => {
-                let is_it = |timer: &P::Timer| stable_hash(timer) == hash;
-                let alarm = node
-                    .timers
-                    .iter_mut()
-                    .find(|it| it.deadline != Time::NEVER && is_it(&it.timer))?;
-                (alarm.deadline, alarm.queued, alarm.expired) = (Time::NEVER, Time::NEVER, true);
-                self.take_event(false, &|it| match it {
-                    Event::Timer { node, timer } => *node == machine && is_it(timer),
-                    _ => false,
-                })?
-            }
-            Happening::Message { from: sender, hash, stays, ref lie } => {
-                let (id, mut event) = self.take_event(stays, &|it| match it {
-                    Event::Message { from, to, message } => {
-                        (*from, *to) == (sender, machine) && stable_hash(message) == hash
-                    }
-                    _ => false,
-                })?;
-                if stays {
-                    let words = format!("duplicate a message from {sender} to {}", turn.node);
-                    self.announce(FaultKind::Duplicate, sender, &words, observer);
-                }
-                if const { !P::LIES.is_empty() }
-                    && let (Some(Forgery { name, draws, part }), Event::Message { message, .. }) =
-                        (lie, &mut event)
-                {
-                    let mut liar = Liar {
-                        id: sender,
-                        nodes: self.env.settings.nodes,
-                        rng: &mut Rng::at(*draws),
-                    };
-                    *message = copy(P::lie(name, message, turn.node, &mut liar)?.get(*part)?);
-                    let words =
-                        format!("make {sender} send a wrong message to {}: {name}", turn.node);
-                    self.announce(FaultKind::Forge, sender, &words, observer);
-                }
-                (id, event)
+
+            // Timers and messages are already in the queue, but a request is a new event.
+            Happening::Timer { hash } => self.take_timer(machine, hash)?,
+            Happening::Message { from, hash, stays, ref lie } => {
+                self.take_message((from, turn.node), hash, stays, lie, observer)?
             }
             Happening::Request { client } => {
                 let event = self.ask_once(order, (client, turn.node), is_repeated, observer)?;
@@ -117,7 +94,61 @@ impl<P: Process> World<P> {
                 (self.env.event_id, event)
             }
         };
+
         self.handle(machine, id, &event, observer).then_some(())
+    }
+
+    /// Lets the running timer with this hash expire, and takes its event from the queue.
+    #[inline(always)]
+    fn take_timer(&mut self, machine: u32, hash: u64) -> Found<P> {
+        let has_hash = |timer: &P::Timer| stable_hash(timer) == hash;
+        let alarm = self.nodes.list[machine as usize]
+            .timers
+            .iter_mut()
+            .find(|alarm| alarm.deadline != Time::NEVER && has_hash(&alarm.timer))?;
+        (alarm.deadline, alarm.queued, alarm.expired) = (Time::NEVER, Time::NEVER, true);
+
+        self.take_event(false, &|event| match event {
+            Event::Timer { node, timer } => *node == machine && has_hash(timer),
+            _ => false,
+        })
+    }
+
+    /// Takes the oldest message with this hash from the queue, and applies the sender's lie to it.
+    #[inline(always)]
+    fn take_message(
+        &mut self,
+        (sender, receiver): (NodeId, NodeId),
+        hash: u64,
+        stays: bool,
+        lie: &Option<Forgery>,
+        observer: &mut dyn Observer<P>,
+    ) -> Found<P> {
+        let (id, mut event) = self.take_event(stays, &|event| match event {
+            Event::Message { from, to, message } => {
+                (*from, *to) == (sender, receiver.0) && stable_hash(message) == hash
+            }
+            _ => false,
+        })?;
+
+        // A message that stays in the queue can arrive again. Observers see this as a fault.
+        if stays {
+            let words = format!("duplicate a message from {sender} to {receiver}");
+            self.announce(FaultKind::Duplicate, sender, &words, observer);
+        }
+
+        // Forge the message with the random numbers that the order records.
+        if const { !P::LIES.is_empty() }
+            && let (Some(Forgery { name, draws, part }), Event::Message { message, .. }) =
+                (lie, &mut event)
+        {
+            let mut liar =
+                Liar { id: sender, nodes: self.env.settings.nodes, rng: &mut Rng::at(*draws) };
+            *message = copy(P::lie(name, message, receiver, &mut liar)?.get(*part)?);
+            let words = format!("make {sender} send a wrong message to {receiver}: {name}");
+            self.announce(FaultKind::Forge, sender, &words, observer);
+        }
+        Some((id, event))
     }
 
     /// The step in which a client sends its request.
@@ -137,18 +168,19 @@ impl<P: Process> World<P> {
         Some(Event::Request { to: to.0, request, spoiled: Spoiled::default() })
     }
 
-    /// The timers of the node keep their ends on its clock.
+    /// Sets the clock of a node to `local`. The timers of the node keep their ends on its clock.
     fn set_clock(&mut self, machine: u32, local: Time) {
         let node = &mut self.nodes.list[machine as usize];
         let now = self.env.now;
         let old = std::mem::replace(&mut node.extras().clock, Clock::showing(local, now));
-        for alarm in node.timers.iter_mut().filter(|it| it.deadline != Time::NEVER) {
+        for alarm in node.timers.iter_mut().filter(|alarm| alarm.deadline != Time::NEVER) {
             alarm.deadline = now + old.now(alarm.deadline).since(local);
         }
     }
 
     /// See [`Happening::Continue`].
     fn let_time_run(&mut self, turn: &Turn) {
+        // Empty the queue, and put only the running timers back.
         self.queue.retain(&mut |_, _| false);
         for node in 0..self.env.settings.nodes {
             self.env.node_streams[node as usize] = Rng::named(turn.draws, node.into());
@@ -163,6 +195,7 @@ impl<P: Process> World<P> {
                 }
             }
         }
+
         // The world still plays the clients, so their answers must stay in their inboxes.
         self.clients.iter_mut().for_each(|client| client.paused = 1);
     }
@@ -177,20 +210,26 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) -> Option<u32> {
         let now = self.env.now;
-        let mut first = None;
         let Some(round) = round else {
             let (machine, _) = self.nodes.live().next()?;
             self.release(machine, 0, Cause::Synced, now, &mut Vec::new(), observer);
             return None;
         };
+
+        let mut first = None;
         for client in 0..self.clients.len() as u32 {
+            // A client has its answer if a reply is in its inbox, or if it accepted one during the order.
             let inbox = &mut self.clients[client as usize].inbox;
-            inbox.retain(|(_, it)| matches!(it, Event::Answer { answer: Answer::Done(_), id, .. } if id.number == 1));
+            inbox.retain(|(_, event)| match event {
+                Event::Answer { answer: Answer::Done(_), id, .. } => id.number == 1,
+                _ => false,
+            });
             let returns =
                 |turn: &Turn| turn.returns.checked_shr(client).is_some_and(|bits| bits & 1 == 1);
             if inbox.is_empty() && !order.turns.iter().any(returns) {
+                // Observers see the call of an operation only with its first request.
                 let has_asked = round > 0
-                    || order.turns.iter().any(|it| it.event == Happening::Request { client });
+                    || order.turns.iter().any(|turn| turn.event == Happening::Request { client });
                 let to = NodeId(round % self.env.settings.nodes);
                 let event = self.ask_once(order, (client, to), has_asked, observer)?;
                 self.push(now, event);
@@ -203,13 +242,15 @@ impl<P: Process> World<P> {
     /// Passes their first reply to these clients. All other answers are lost.
     fn answer_clients(&mut self, mut clients: u32, observer: &mut dyn Observer<P>) {
         while let Some((event, Event::Answer { client, from, id, answer })) =
-            self.take_event(false, &|it| matches!(it, Event::Answer { .. }))
+            self.take_event(false, &|event| matches!(event, Event::Answer { .. }))
         {
             let bit = 1_u32.checked_shl(client).unwrap_or(0);
             let (Answer::Done(reply), 1.., 1) = (&answer, clients & bit, id.number) else {
                 continue;
             };
             clients &= !bit;
+
+            // Observers see the operation end, as if the client had run.
             let ending =
                 if P::Service::is_failure(reply) { Ending::Fail } else { Ending::Ok(copy(reply)) };
             let effects = [ClientEffect::Return { id, ending }];
@@ -257,10 +298,10 @@ impl<P: Process> World<P> {
 
     /// The oldest such event. It leaves the queue, unless it `stays`.
     #[inline(never)]
-    fn take_event(&mut self, stays: bool, is_it: &dyn Fn(&Event<P>) -> bool) -> Found<P> {
+    fn take_event(&mut self, stays: bool, matches: &dyn Fn(&Event<P>) -> bool) -> Found<P> {
         let mut oldest: Found<P> = None;
         for (_, id, event) in self.queue.iter() {
-            if oldest.as_ref().is_none_or(|(oldest, _)| id < *oldest) && is_it(event) {
+            if oldest.as_ref().is_none_or(|(oldest, _)| id < *oldest) && matches(event) {
                 oldest = Some((id, copy(event)));
             }
         }

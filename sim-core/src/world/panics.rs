@@ -29,6 +29,7 @@ impl<P: Process> World<P> {
             Cause::Synced | Cause::Killed => "handled the end of a sync".to_owned(),
         };
         self.env.panicked = Some((node, doing));
+
         // Its state may be half changed, so nothing may read it.
         self.nodes.list[machine as usize].process = None;
         self.show_aside(node, event, cause, &[], observer);

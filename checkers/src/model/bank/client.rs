@@ -49,6 +49,7 @@ impl BankWorkload {
         let BankLoad { transfers, audits, lists, accounts, amount, .. } = self.load;
         let [transfers, audits, lists] = [transfers, audits, lists].map(u64::from);
         let drawn = rng.below((transfers + audits + lists).max(1));
+
         if drawn < transfers {
             let from = self.pick(accounts, rng);
             // The target is always another account, chosen by its distance from the first one.
@@ -61,6 +62,7 @@ impl BankWorkload {
             }
             return BankOp::Transfer { from, to, amount };
         }
+
         if drawn < transfers + audits || lists == 0 {
             return BankOp::Audit { accounts: accounts.max(1) };
         }

@@ -55,6 +55,7 @@ impl BankLoad {
             ),
             (lists == 0, "clients.keys clients.steps", "`clients.lists` is 0"),
         ]);
+
         let minimums = [
             ("clients.accounts", accounts.into(), if transfers > 0 { 2 } else { 1 }),
             ("clients.amount", amount, 1),
@@ -64,6 +65,7 @@ impl BankLoad {
         for (key, value, least) in minimums {
             all.extend(SettingWarning::raised(key, value, least));
         }
+
         if [transfers, audits, lists] == [0; 3] {
             all.push(SettingWarning::changed("clients.audits", 1, "all weights are 0"));
         }

@@ -295,11 +295,13 @@ impl Model for Kv {
                 expected.insert((key, Value::from(expect.as_slice())));
             }
         }
+
         let matters = move |key: u32, value: &Value| {
             let begins = read.range((key, value.clone())..).next();
             begins.is_some_and(|(other, longer)| *other == key && longer.starts_with(value))
                 || expected.contains(&(key, value.clone()))
         };
+
         let unseen: Value = smallvec![u64::MAX, u64::MAX];
         Some(Box::new(move |mut state| {
             for (key, value) in &mut state.values {

@@ -220,6 +220,8 @@ impl KvClient {
         if load.reconfigure != Chance::NEVER && ctx.rng().chance(load.reconfigure) {
             return draw_members(load.members, ctx);
         }
+
+        // With some options, a key whose list is full is replaced by a further one. `full` counts these replacements.
         let first = ctx.rng().below(load.keys.max(1).into()) as u32;
         let full = self
             .full
@@ -227,8 +229,11 @@ impl KvClient {
             .filter(|_| ctx.added().find::<AnyKey>().is_some())
             .map_or(0, |full| *full);
         let key = first + full * load.keys.max(1);
+
         let number = u64::from(self.invoked) * u64::from(self.count.max(1));
         let value = number + u64::from(self.index) + 1;
+
+        // Choose the kind of operation by the weights. The last arms are the reads.
         let shares = [load.gets, load.puts, load.appends, load.cas].map(u64::from);
         let mut drawn = ctx.rng().below(shares.iter().sum());
         let choice = shares.iter().position(|share| {
@@ -258,9 +263,10 @@ impl KvClient {
             let full = self.full.entry(key % keys).or_default();
             *full = (key / keys + 1).max(*full);
         }
+
         let held = match (&ended.ending, ended.op) {
             (Ending::Ok(KvReply::Value(value)), _) => match value.as_slice() {
-                [one] => Some(*one),
+                [only] => Some(*only),
                 _ => None,
             },
             (Ending::Ok(KvReply::Done), KvOp::Put { value, .. }) => Some(value),

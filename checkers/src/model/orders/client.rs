@@ -95,7 +95,9 @@ impl OrderWorkload {
         u64::from(n - 1) * u64::from(self.count.max(1)) + u64::from(self.index) + 1
     }
 
+    /// A random order or question, chosen by the weights of the load.
     fn draw(&mut self, ctx: &mut ClientContext<Orders>) -> OrderOp {
+        // `kind` is the place of the chosen weight in this list. The last one stands for a question.
         let OrderLoad { good, tight, empty, poor, sold_out, unreachable, questions } = self.load;
         let shares = [good, tight, empty, poor, sold_out, unreachable, questions];
         let all: u64 = shares.iter().map(|share| u64::from(*share)).sum();
@@ -110,12 +112,17 @@ impl OrderWorkload {
         if kind == Some(6) {
             return self.question(ctx);
         }
+
+        // Draw an order that can succeed.
         let mut among = |from: u32, to: u32| from + ctx.rng().below(u64::from(to - from)) as u32;
         let [customer, article, place] = [among(1, TIGHT), among(1, TIGHT), among(1, EACH as u32)];
         let pieces = among(1, 6);
         self.placed += 1;
         let order = self.number(self.placed);
         let good = Order { order, customer, article, pieces, place };
+
+        // The other kinds change it: to a customer and an article with tight limits, or so that one of its steps must
+        // fail.
         OrderOp::Place(match kind {
             Some(1) => Order {
                 customer: among(TIGHT, EACH as u32),

@@ -264,6 +264,7 @@ impl Orders {
     /// A sentence about amounts that do not add up while no order is in progress, if there are any. The arguments are
     /// the data of each service.
     pub fn imbalance([orders, payments, stock, shipping]: [&Orders; 4]) -> Option<String> {
+        // Each order must have ended.
         let Totals { pending, confirmed } = orders.totals;
         if pending > 0
             && let Some((_, open)) =
@@ -271,6 +272,8 @@ impl Orders {
         {
             return Some(format!("order {} is neither confirmed nor cancelled", open.order));
         }
+
+        // The till must hold the price of the confirmed orders, and no money may appear or vanish.
         let due = confirmed.iter().sum::<i64>() * PRICE;
         if payments.till != due {
             return Some(format!("customers paid {} for orders that cost {due}", payments.till));
@@ -281,13 +284,15 @@ impl Orders {
             let held = money + payments.till;
             return Some(format!("customers and the till hold {held}, but opened with {had}"));
         }
+
+        // No piece may appear or vanish, and exactly the ordered pieces must be reserved and shipped.
         (0..EACH).find_map(|article| {
             let free = stock.free[article];
             let reserved = stock.reserved[article];
             let had = stocked(PIECES)[article];
             let shipped = shipping.shipped[article];
             let ordered = confirmed[article];
-let adds_up = free + reserved == had && reserved == shipped && shipped == ordered;
+            let adds_up = free + reserved == had && reserved == shipped && shipped == ordered;
             (!adds_up).then(|| {
                 format!(
                     "article {article}: {had} pieces, {free} free, {reserved} reserved, {shipped} shipped, \

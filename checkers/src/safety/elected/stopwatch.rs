@@ -41,10 +41,12 @@ struct Split {
     has_new_rival: bool,
 }
 
+/// Whether a lasting fault of this kind can keep live nodes from hearing each other in time.
 fn keeps_apart(kind: FaultKind) -> bool {
     !kind.is_crash() && !matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
 }
 
+/// Whether a fault that starts or heals changes the live nodes or their links, so that an election needs more time.
 fn grants_time(step: &FaultStep<'_>) -> bool {
     let hits_only_clients = !step.hit.is_empty() && step.hit.iter().all(|node| node.is_client());
     let is_harmless = step.kind == FaultKind::Duplicate || step.kind.disturbs() == Disturbs::Clock;
@@ -52,6 +54,7 @@ fn grants_time(step: &FaultStep<'_>) -> bool {
 }
 
 impl Stopwatch {
+    /// Records a fault that starts or heals.
     pub fn on_fault(&mut self, step: &FaultStep<'_>) {
         match step.phase {
             FaultPhase::Idle => return,
@@ -61,11 +64,14 @@ impl Stopwatch {
             }
             FaultPhase::Strikes => {}
         }
+
         self.disturbed = step.at;
         if grants_time(step) {
             self.granted = step.at;
         }
         self.is_current = false;
+
+        // A fault interrupts a split. When the last fault of the links heals, the split is forgotten.
         self.split.stop(step.at);
         if step.phase == FaultPhase::Heals
             && step.kind.disturbs() == Disturbs::Links
@@ -75,7 +81,7 @@ impl Stopwatch {
         }
     }
 
-    /// Whether the state is bad, and has had its time.
+    /// Whether the state of the election is bad, and has been bad for longer than the protocol may need.
     pub fn is_overdue<P: Elects>(
         &mut self,
         nodes: &Nodes<P>,
@@ -83,13 +89,18 @@ impl Stopwatch {
         is_bad: fn(&Beliefs) -> bool,
     ) -> bool {
         let Some(process) = nodes.process(step.machine) else { return false };
+
+        // Read the beliefs of all nodes again only if they can have changed.
         let booted = matches!(step.cause, Cause::Boot).then_some(step.node);
         let is_known = self.beliefs.binary_search(&(step.node, process.leader())).is_ok();
         if !self.is_current || !is_known || booted.is_some() {
             self.beliefs.clear();
-            self.beliefs.extend(nodes.live().map(|(at, one)| (nodes.identity(at), one.leader())));
+            self.beliefs
+                .extend(nodes.live().map(|(at, process)| (nodes.identity(at), process.leader())));
             self.see_change(step.at, booted, is_bad(&self.beliefs));
         }
+
+        // The verdict is due long after the last fault, or long after the last change that gave the election more time.
         let settling = process.settling();
         self.is_calm = step.at.since(self.disturbed) > settling;
         let mut is_due = self.is_calm;
@@ -97,22 +108,29 @@ impl Stopwatch {
             is_due |= step.at.since(since.max(self.granted)) > settling;
             self.is_doubtful |= step.at.since(since) > settling * DOUBTFUL;
         }
+
+        // The verdict is also due if two nodes have led together for longer than a leader needs to notice another one.
         if let Some(since) = self.split.since {
             is_due |= self.split.earlier + step.at.since(since) > process.noticing();
         }
+
         self.steps += u64::from(is_due);
         is_due && self.bad_since.is_some()
     }
 
+    /// Updates the stopwatches after the beliefs were read again. `booted` is the node that has just started.
     fn see_change(&mut self, now: Time, booted: Option<NodeId>, is_bad: bool) {
         self.is_current = true;
         if booted.is_some() {
             self.disturbed = now;
             self.granted = now;
         }
-        // While no node was up, there was nothing to elect.
+
+        // The bad state keeps its start, unless the first node has just started: before, there was nothing to elect.
         let is_first = booted.is_some() && self.beliefs.len() == 1;
         self.bad_since = is_bad.then(|| self.bad_since.filter(|_| !is_first).unwrap_or(now));
+
+        // Time a split only while a fault lasts.
         if self.lasting.is_empty() {
             self.split = Split::default();
             return;
@@ -120,6 +138,8 @@ impl Stopwatch {
         self.split.stop(now);
         let leaders = self.beliefs.iter().filter(|(node, leader)| *leader == Some(*node));
         let leaders = Vec::from_iter(leaders.map(|(node, _)| *node));
+
+        // A rival is new if it has restarted, or if one of the last two leaders no longer leads.
         let mut is_new = booted.is_some_and(|node| self.split.rivals.contains(&node));
         if leaders.len() > 1 {
             self.split.since = Some(now);
@@ -130,7 +150,8 @@ impl Stopwatch {
             is_new |= has_changed;
         }
         self.split.has_new_rival |= is_new;
-        // Each new leader may cause a short overlap. But it does not end a split by a cut.
+
+        // Each new leader may cause a short overlap, so the time starts again. This does not apply during a cut.
         if is_new && !self.has_cut() {
             self.split.earlier = Span::ZERO;
         }

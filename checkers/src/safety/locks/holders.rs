@@ -67,7 +67,8 @@ impl Holders {
                 self.has_server_crashed |= !hit.is_client();
             }
         }
-        self.has_holder_paused |= self.holders.keys().any(|one| self.outages.is_stopped(*one));
+        self.has_holder_paused |=
+            self.holders.keys().any(|holder| self.outages.is_stopped(*holder));
     }
 
     /// The processes that are down or paused.
@@ -96,6 +97,9 @@ impl Holders {
     pub fn enter(&mut self, holder: NodeId, token: u64, asked: Option<u64>) {
         let now = self.ledger.now();
         let step = self.ledger.step();
+
+        // Each other holder is an overlap. A pause excuses it if it kept a holder from noticing that its lock had
+        // expired.
         for (other, (old, since)) in self.holders.clone() {
             if other == holder {
                 continue;
@@ -111,6 +115,8 @@ impl Holders {
             );
             self.note_overlap(why, is_excused, Some((other, old)));
         }
+
+        // Record when the grant can have happened. A stalled holder may have got it at any earlier step.
         let earliest = asked.unwrap_or(if self.is_stalled(holder) { 0 } else { step });
         self.grants.insert((holder, token), Grant { holder, earliest, latest: step });
         self.holders.insert(holder, (token, now));
@@ -125,7 +131,7 @@ impl Holders {
 
     /// Records that these two use the lock together in another way, such as a reader and a writer.
     pub fn overlap(&mut self, both: [NodeId; 2], why: String) {
-        self.note_overlap(why, both.iter().any(|one| self.is_stalled(*one)), None);
+        self.note_overlap(why, both.iter().any(|process| self.is_stalled(*process)), None);
     }
 
     fn note_overlap(&mut self, why: String, is_excused: bool, overtaken: Option<(NodeId, u64)>) {
@@ -140,6 +146,7 @@ impl Holders {
 
     /// The protected system has answered a new request with this token.
     pub fn write(&mut self, writer: NodeId, token: u64, accepted: bool) {
+        // A write is late if the system has accepted one with a higher token, or one of a later grant.
         let grant = self.grants.get(&(writer, token)).copied();
         let last = self.last;
         let is_late =
@@ -147,11 +154,14 @@ impl Holders {
         if is_late || !accepted {
             self.shown.push(self.ledger.now(), (writer, accepted));
         }
+
         let was_overtaken = is_late && self.overtaken == Some((writer, token));
         self.judge_token(&writer, token, accepted, was_overtaken);
         if !accepted {
             return;
         }
+
+        // The tokens alone can look right, so also check an accepted write against the grants.
         if is_late || grant.is_none() {
             let when = match grant {
                 Some(_) => format!("after one of {}, which got the lock later", last.holder),
@@ -172,6 +182,7 @@ impl Holders {
         self.judge_token(writer, token, accepted, was_overtaken);
     }
 
+    /// Checks that no accepted write has a lower token than an earlier one.
     fn judge_token(
         &mut self,
         writer: &dyn Display,
@@ -179,6 +190,7 @@ impl Holders {
         accepted: bool,
         was_overtaken: bool,
     ) {
+        // The description of an overlap also says what became of the write of the overtaken holder.
         if let Some(overlap) = self.overlap.as_mut().filter(|_| was_overtaken) {
             let at = self.ledger.now().short();
             let result = if accepted { "accepted" } else { "refused" };
@@ -187,6 +199,7 @@ impl Holders {
             overlap.violation.why.push_str(&more);
             self.overtaken = None;
         }
+
         let newest = self.newest;
         self.ledger.require(FENCED, !accepted || token >= newest, || {
             format!(
@@ -201,7 +214,7 @@ impl Holders {
     /// At most one violation of each property, the earliest first.
     pub fn found(&self) -> Vec<TimedViolation> {
         let mut found: Vec<_> = self.overlap.iter().cloned().chain(self.ledger.found()).collect();
-        found.compact_sort_by_key(|one| one.step);
+        found.compact_sort_by_key(|violation| violation.step);
         found
     }
 

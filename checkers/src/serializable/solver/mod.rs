@@ -80,11 +80,12 @@ const PATIENCE: usize = 200;
 const NEIGHBOURS: usize = 3;
 const REACH: usize = 200;
 
-/// None if the meter ended the search.
+/// Finds an order without overlaps, or a proof that there is none. None if the meter ended the search.
 pub fn solve(order: Order, spans: &[Span], meter: &Meter<'_>) -> Option<Solution> {
     if spans.is_empty() {
         return Some(Solution::Order(order.sorted()));
     }
+
     let mut solver = Solver {
         spans,
         overlaps: Overlaps::new(spans, &order),
@@ -97,15 +98,20 @@ pub fn solve(order: Order, spans: &[Span], meter: &Meter<'_>) -> Option<Solution
         applied: 0,
         decisions: Vec::new(),
     };
+
     let mut conflicts = 0;
     let mut patience = PATIENCE;
     loop {
         meter.spend(std::mem::take(&mut solver.order.work))?;
+        // Draw the consequences of the last choice. After many conflicts, also look for an easy one elsewhere.
         let mut conflict = solver.propagate();
         if conflict.is_none() && conflicts >= patience {
             patience *= 2;
             conflict = solver.prune(meter)?;
         }
+
+        // A conflict without any decision is a proof, and any other is learned. Without a conflict, order the next pair
+        // that overlaps.
         match conflict {
             Some(clause) if solver.decisions.is_empty() => return Some(solver.proof(clause)),
             Some(clause) => {
@@ -164,7 +170,7 @@ impl Solver<'_> {
     /// The clause that forbids the cycle of a path and an edge of this literal.
     fn forbid(&mut self, literal: Literal, path: Path) -> usize {
         let mut literals: Vec<Literal> =
-            path.labels.iter().chain([&literal]).map(|one| one ^ 1).collect();
+            path.labels.iter().chain([&literal]).map(|literal| literal ^ 1).collect();
         literals.sort_unstable();
         literals.dedup();
         self.clauses.push(Clause { literals, events: path.nodes, parents: Vec::new() });
@@ -175,6 +181,8 @@ impl Solver<'_> {
     fn propagate(&mut self) -> Option<usize> {
         while let Some(&literal) = self.trail.get(self.applied) {
             self.applied += 1;
+
+            // Put the two spans into the order that the literal chooses. A cycle becomes a new clause.
             let pair = self.variable(literal).spans.map(|span| &self.spans[span as usize]);
             let first = literal as usize % 2;
             for (from, to) in pair[first].edges_to(pair[1 - first]) {
@@ -183,11 +191,15 @@ impl Solver<'_> {
                     Err(path) => return Some(self.forbid(literal, path)),
                 }
             }
+
+            // A clause is false if all its literals are. If only one is left, it must be true.
             for at in 0..self.variable(literal).clauses.len() {
                 let clause = self.variable(literal).clauses[at];
                 self.order.work += 1;
-                let mut open =
-                    self.clauses[clause].literals.iter().filter(|one| !self.is_true(*one ^ 1));
+                let mut open = self.clauses[clause]
+                    .literals
+                    .iter()
+                    .filter(|member| !self.is_true(*member ^ 1));
                 match (open.next().copied(), open.next()) {
                     (None, _) => return Some(clause),
                     (Some(only), None) if !self.is_true(only) => self.set(only, Some(clause)),
@@ -201,6 +213,8 @@ impl Solver<'_> {
     /// Resolves a false clause until only one of its literals depends on the last decision. The search then returns to
     /// the decision at which the new clause forces this literal.
     fn learn(&mut self, conflict: usize) {
+        // `recent` counts the literals of the last decision that are still to be resolved. `literals` has the older
+        // ones.
         let mut literals = Vec::new();
         let mut parents = vec![conflict];
         let mut met = FxHashSet::default();
@@ -215,6 +229,8 @@ impl Solver<'_> {
                     _ => literals.push(*literal),
                 }
             }
+
+            // Replace the newest of the recent literals by its reason, unless it is the only one left.
             let last = self.trail[..place].iter().rposition(|literal| met.contains(&(literal / 2)));
             (place, recent) = (last.expect("the last decision caused the conflict"), recent - 1);
             match self.variable(self.trail[place]).reason {
@@ -222,9 +238,13 @@ impl Solver<'_> {
                 _ => break self.trail[place] ^ 1,
             }
         };
+
+        // Go back to the newest decision that the older literals depend on.
         self.undo(
             literals.iter().filter_map(|literal| self.variable(*literal).depth).max().unwrap_or(0),
         );
+
+        // Add the clause. It forces the remaining literal.
         literals.push(forced);
         let clause = self.clauses.len();
         literals

@@ -77,24 +77,30 @@ impl Order {
     pub fn new(hints: Vec<Hint>, edges: Edges<'_>) -> Option<Order> {
         let nodes = hints.len();
         let after = Lists::new(nodes, edges);
+
+        // Sort the nodes topologically. `waits` counts the predecessors of each node that are not sorted yet.
         let mut waits = vec![0u32; nodes];
         after.items.iter().for_each(|node| waits[*node as usize] += 1);
         let mut sorted: Vec<u32> =
             (0..nodes as u32).filter(|node| waits[*node as usize] == 0).collect();
-        for done in 0..nodes {
-            for next in after.of(*sorted.get(done)?) {
+        for place in 0..nodes {
+            for next in after.of(*sorted.get(place)?) {
                 waits[*next as usize] -= 1;
                 if waits[*next as usize] == 0 {
                     sorted.push(*next);
                 }
             }
         }
+
+        // Backwards, give each node the latest time that its own deadline and those of its successors allow.
         let mut times = vec![u64::MAX; nodes];
         for &node in sorted.iter().rev() {
             let own = if let Hint::By(time) = hints[node as usize] { time } else { u64::MAX };
             times[node as usize] =
                 after.of(node).iter().fold(own, |time, next| time.min(times[*next as usize]));
         }
+
+        // Forwards, move a node with a start time as early as that time and its predecessors allow.
         let mut earliest = vec![0; nodes];
         for &node in &sorted {
             let at = node as usize;
@@ -106,6 +112,8 @@ impl Order {
             });
         }
         drop((hints, earliest));
+
+        // No edge leads back in time, so a stable sort by time keeps the order topological.
         sorted.sort_by_key(|node| times[*node as usize]);
         let mut places = waits;
         sorted.iter().zip(0..).for_each(|(node, place)| places[*node as usize] = place);
@@ -132,6 +140,9 @@ impl Order {
     /// Adds an edge, and returns the nodes that had to move. If it would close a cycle, returns the rest of that.
     pub fn add(&mut self, from: u32, to: u32, label: u32) -> Result<Vec<u32>, Path> {
         self.prepare();
+
+        // If the edge leads backwards, the nodes that lead to `from` and those that follow `to` share out their places
+        // again.
         let mut moved = Vec::new();
         if self.place(from) >= self.place(to) {
             let mut later = self.search(to, from, FORWARD, usize::MAX)?;
@@ -144,6 +155,8 @@ impl Order {
             free.sort_unstable();
             moved.iter().zip(free).for_each(|(node, place)| self.places[*node as usize] = place);
         }
+
+        // Link the edge into the lists of both its ends.
         let index = self.added.len() as u32;
         let next = [(from, FORWARD), (to, BACKWARD)].map(|(node, direction)| {
             std::mem::replace(&mut self.newest[node as usize][direction], index)
@@ -192,9 +205,9 @@ impl Order {
         let bound = self.place(goal);
         let is_inside =
             |place: u32| if direction == FORWARD { place <= bound } else { place >= bound };
+
+        // `reach` visits a node, unless it is out of bounds or already visited, and says whether it is the goal.
         let mut found = Vec::new();
-        let mut next = 0;
-        let mut deferred = VecDeque::from([(start, NONE, NONE)]);
         let mut reach = |found: &mut Vec<u32>, (node, from, label): (u32, u32, u32)| {
             let reached = &mut self.reached[node as usize];
             let is_new = is_inside(self.places[node as usize]) && reached.0 != self.searches;
@@ -205,7 +218,11 @@ impl Order {
             self.work += 1;
             is_new && node == goal
         };
+
+        let mut next = 0;
+        let mut deferred = VecDeque::from([(start, NONE, NONE)]);
         while found.len() < most {
+            // Follow an added edge only when the fixed edges of all found nodes are used up.
             let Some(&node) = found.get(next) else {
                 let Some(step) = deferred.pop_front() else { break };
                 if reach(&mut found, step) {
@@ -214,6 +231,8 @@ impl Order {
                 continue;
             };
             next += 1;
+
+            // Follow the fixed edges of the node, and put its added edges off until later.
             if self.fixed[direction]
                 .of(node)
                 .iter()

@@ -239,8 +239,11 @@ impl Notes {
 }
 
 impl<P: Process> Observer<P> for Notes {
+    /// Writes a step as lines of the output of a script.
     fn observe(&mut self, _: &Nodes<P>, step: &Step<'_, P>) {
         let me = step.node;
+
+        // The first line says what caused the step.
         match &step.cause {
             Cause::Boot => self.line(format_args!("{me} starts")),
             Cause::Message { from, message } => {
@@ -254,6 +257,8 @@ impl<P: Process> Observer<P> for Notes {
             Cause::Synced => self.line(format_args!("{me} has synced")),
             Cause::Killed => {}
         }
+
+        // Each effect follows on an indented line.
         for effect in step.effects {
             match effect {
                 Effect::Send { to: Target::One(to), message } => {
@@ -267,6 +272,7 @@ impl<P: Process> Observer<P> for Notes {
                     let answer = show_answer::<P>(answer);
                     self.line(format_args!("    {me} => {client}  {id} {answer}"));
                 }
+
                 Effect::Append { record, .. } => {
                     self.line(format_args!("    {me} writes {record:?}"));
                 }
@@ -274,11 +280,14 @@ impl<P: Process> Observer<P> for Notes {
                     self.line(format_args!("    {me} rewrites its disk: {records:?}"));
                 }
                 Effect::Sync => self.line(format_args!("    {me} syncs")),
+
                 Effect::Claim(claim) => self.line(format_args!("    {me} {}", claim.fact)),
                 Effect::Propose { id, op } => {
                     let op = P::Service::show_op(op);
                     self.line(format_args!("    {me} proposes {id} {op}"));
                 }
+
+                // Timers would fill the output, so a script must ask for them.
                 Effect::SetTimer { timer, after } if self.show_timers => {
                     self.line(format_args!("    {me} sets {timer:?} for {after}"));
                 }
