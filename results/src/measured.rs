@@ -37,7 +37,7 @@ impl Measured {
         Measured::find(name, value, &[])
     }
 
-    /// The same for a protocol that declares these measures.
+    /// Looks up the measure of a value by its name, for a protocol that declares these measures.
     pub fn find(name: &str, value: u64, own: &[OwnMeasure]) -> Option<Measured> {
         let (name, statistic) = name.split_once('.').unwrap_or((name, ""));
         let mut known = ["", COUNT].into_iter().chain(STATISTICS.map(|(known, _)| known));

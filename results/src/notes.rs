@@ -60,7 +60,7 @@ impl Notes {
         self.add(TRIED, is_tried.then(|| name.to_owned()));
     }
 
-    /// The same in a run without crashes at points.
+    /// Records a crash point that was reached in a run without crashes at points.
     #[doc(hidden)]
     pub fn add_reached_point(&mut self, name: &str) {
         self.add(REACHED, Some(name.to_owned()));

@@ -333,8 +333,9 @@ impl Outcome {
             all.entry(measure.to_owned()).or_default().0.push(waited.0);
         }
     }
-    /// The same for a measure whose waits start all the time, so that every run ends during some of them. Only
-    /// those count that are longer than all others.
+
+    /// Adds the open waits of a measure whose waits start all the time, so that every run ends during some of them.
+    /// Only those count that are longer than all others.
     pub fn add_overdue_waits(&mut self, measure: &str, waits: &[u64]) {
         let ended = self.samples.get(measure).and_then(|all| all.0.iter().max()).copied();
         for waited in waits.iter().filter(|waited| **waited > ended.unwrap_or(0)) {

@@ -47,7 +47,7 @@ impl Reason {
         Reason { output: Some(output), ..what.into() }
     }
 
-    /// The same, with these words before it.
+    /// This reason with these words before it.
     pub fn after(mut self, words: &str) -> Reason {
         self.what.insert_str(0, words);
         self

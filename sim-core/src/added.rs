@@ -24,12 +24,12 @@ impl Added {
         self.values().iter().rev().find_map(|value| value.downcast_ref())
     }
 
-    /// The same with one more struct of options. It replaces an earlier one of its type.
+    /// A copy with one more struct of options. It replaces an earlier one of its type.
     pub fn with(&self, options: impl Any + Send + Sync) -> Added {
         self.and(&[Arc::new(options)])
     }
 
-    /// The same with these values.
+    /// A copy with these values added.
     pub fn and(&self, values: &[Value]) -> Added {
         let all = [self.values(), values].concat();
         Added((!all.is_empty()).then(|| all.into()))

@@ -210,7 +210,8 @@ impl Environment {
     pub fn worst_drift(&self) -> u64 {
         self.drift + self.client_drift
     }
-    /// The same until this time.
+
+    /// Like `worst_drift`, but only until this time.
     #[doc(hidden)]
     pub fn worst_drift_by(&self, at: Time) -> u64 {
         let next = self.earlier_drifts.iter().find(|(raised, _)| *raised > at);

@@ -89,7 +89,7 @@ pub struct Attributes {
     pub owner: Option<[u32; 2]>,
     /// The time of its last change, in nanoseconds since 1970.
     pub modified: u64,
-    /// The same for its last use. Reading does not change it.
+    /// The time of its last use, in the same unit. Reading does not change it.
     pub accessed: u64,
     /// Whether it has ever had several names.
     pub was_linked: bool,
@@ -233,7 +233,7 @@ impl FileSystem {
         Ok(())
     }
 
-    /// The same without a look at the space, for bytes that a process has already put into a mapped file.
+    /// Writes even if the disk is full. This is for bytes that a process has already put into a mapped file.
     #[doc(hidden)]
     pub fn write_anyway(&mut self, id: FileId, offset: u64, bytes: &[u8]) {
         if !bytes.is_empty() {

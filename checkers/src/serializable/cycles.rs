@@ -147,12 +147,12 @@ impl View {
 
     /// A small cycle of each component, except for components with a node that is already known.
     fn cycles(&self, graph: &Graph, known: &[u32]) -> Vec<Cycle> {
-        let mut told = vec![false; graph.edges.node_count()];
-        known.iter().for_each(|node| told[*node as usize] = true);
+        let mut is_known = vec![false; graph.edges.node_count()];
+        known.iter().for_each(|node| is_known[*node as usize] = true);
         let mut component_of = vec![u32::MAX; self.of.len()];
         let mut cycles = Vec::new();
         for (number, component) in (0..).zip(self.components()) {
-            if component.iter().any(|place| told[self.of[*place as usize] as usize]) {
+            if component.iter().any(|place| is_known[self.of[*place as usize] as usize]) {
                 continue;
             }
             component.iter().for_each(|place| component_of[*place as usize] = number);

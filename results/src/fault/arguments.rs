@@ -20,7 +20,7 @@ pub struct Argument<'a> {
 pub enum ArgumentValue<'a> {
     /// Nodes or clients that the fault hits. Random faults choose one.
     One(&'a mut Targets),
-    /// The same. Random faults sometimes choose several.
+    /// Like `One`, but random faults sometimes choose several.
     Some(&'a mut Targets),
     /// Other nodes that the fault concerns. Optional.
     Others(&'a mut Targets),
@@ -32,11 +32,11 @@ pub enum ArgumentValue<'a> {
     Kinds(&'a mut Vec<String>),
     /// The share of messages that the fault affects. Random faults draw it in percent.
     Rate(&'a mut Chance, RangeInclusive<u32>),
-    /// The same, but optional. Without it, the fault affects all messages.
+    /// Like `Rate`, but optional. Without it, the fault affects all messages.
     Share(&'a mut Chance, RangeInclusive<u32>),
     /// A length of time, drawn for each message. Random faults draw the range in milliseconds.
     Time(&'a mut SpanRange, RangeInclusive<u32>),
-    /// The same, but optional. Random faults do not use it.
+    /// Like `Time`, but optional. Random faults do not use it.
     Later(&'a mut Option<SpanRange>),
     /// How many times slower something is.
     Factor(&'a mut u32, RangeInclusive<u32>),

@@ -76,7 +76,7 @@ impl Trouble {
         }
     }
 
-    /// The same with another delay.
+    /// A copy with another delay.
     pub fn with_span(self, span: Span) -> Trouble {
         match self {
             Trouble::Lost | Trouble::Damaged => self,

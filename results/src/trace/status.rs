@@ -57,7 +57,7 @@ impl Status {
         Status { role, ..Status::default() }
     }
 
-    /// The same with these words.
+    /// This status with these words.
     pub fn with_words(self, words: &dyn Display) -> Status {
         Status { words: words.to_string(), ..self }
     }

@@ -160,7 +160,7 @@ impl FileSystem {
     }
 
     fn describe(&self, relink: &Relink, syncing: &[FileId]) -> String {
-        let what = match &relink.change {
+        let change = match &relink.change {
             Change::Create { path } => format!("`{path}`"),
             Change::Rename { from, to } => format!("the rename of `{from}` to `{to}`"),
             Change::Remove { path } => format!("the removal of `{path}`"),
@@ -176,7 +176,7 @@ impl FileSystem {
                 format!("the directory `{}` was not synced", self.path(id))
             }
         };
-        format!("{what} ({}; {why})", self.age(relink.stamp.at))
+        format!("{change} ({}; {why})", self.age(relink.stamp.at))
     }
 
     /// Sets the paths to the current names. Returns everything that has a name.
@@ -199,16 +199,16 @@ impl FileSystem {
 
 /// To lose both the creation and the removal of a file changes nothing.
 fn without_temporary_files(journal: Vec<Relink>) -> Vec<Relink> {
-    let mut kept = Vec::<Relink>::new();
+    let mut remaining = Vec::<Relink>::new();
     for relink in journal {
-        match (kept.last().map(|last| &last.change), &relink.change) {
+        match (remaining.last().map(|last| &last.change), &relink.change) {
             (Some(Change::Create { path }), Change::Remove { path: removed })
                 if path == removed =>
             {
-                kept.pop();
+                remaining.pop();
             }
-            _ => kept.push(relink),
+            _ => remaining.push(relink),
         }
     }
-    kept
+    remaining
 }

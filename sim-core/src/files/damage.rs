@@ -46,7 +46,7 @@ impl FileSystem {
         let Some(file) = self.files.get_mut(&id) else { return };
         let place = file.stored_place(rng);
 
-        let what = match how {
+        let loss = match how {
             Some("truncate") => {
                 file.cut_stored(place);
                 format!("the end of `{path}` from byte {place} on")
@@ -60,7 +60,7 @@ impl FileSystem {
                 format!("byte {place} of `{path}`, in which a bit has flipped")
             }
         };
-        self.changes.push(Change::Lost { what: vec![what] });
+        self.changes.push(Change::Lost { what: vec![loss] });
     }
 
     /// Drops the cached pages of damaged files, so that reads show the damage.

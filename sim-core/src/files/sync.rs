@@ -18,7 +18,7 @@ impl FileSystem {
         self.sync_part(id, None)
     }
 
-    /// The same. With a range, it stores only these bytes and the length, as `msync` and `fdatasync` do.
+    /// Starts a sync. With a range, it stores only these bytes and the length, as `msync` and `fdatasync` do.
     #[doc(hidden)]
     pub fn sync_part(&mut self, id: FileId, range: Option<Range<usize>>) -> u64 {
         let number = self.tick();

@@ -55,7 +55,7 @@ enum Proof {
     Certain,
     /// Its operation was only sent again, and may have been executed before the fault.
     Likely,
-    /// The same, and a request has failed since. The next answer replaces it.
+    /// Like `Likely`, but a request has failed since. The next answer replaces it.
     Doubtful,
 }
 

@@ -209,8 +209,7 @@ impl Delay {
         Ok(Delay::Mixture(Mixture(list)))
     }
 
-    /// The same, except that this kind of message takes `own` instead, also with a topology. The error says what is
-    /// allowed.
+    /// A copy in which this kind of message takes `own` instead, also with a topology. The error says what is allowed.
     pub fn with_kind(&self, kind: &str, own: &Delay) -> Result<Delay, String> {
         let mut name = [0; MAX_NAME];
         name.get_mut(..kind.len())
