@@ -20,7 +20,8 @@ use sim_core::outcome::{Finding, Outcome, Verdict};
 /// The findings of a run that count and have failed or are undecided. If no property has failed, each limit that the
 /// run has missed is one of them.
 pub(crate) fn failures(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
-    let is_failure = |one: &&Finding| one.verdict >= Verdict::Unknown && counts(one, expect);
+    let is_failure =
+        |finding: &&Finding| finding.verdict >= Verdict::Unknown && counts(finding, expect);
     let mut all = Vec::from_iter(outcome.findings.iter().filter(is_failure).cloned());
     if all.is_empty() {
         all = limits::missed(outcome, expect);
@@ -54,11 +55,12 @@ impl Runner<'_> {
         outcome.findings.append(&mut missed);
     }
 
-    /// The same for the limit with this name, whether it is met or not.
+    /// The finding with this name: that of a property, or else that of a limit, whether it is met or not.
     #[doc(hidden)]
     pub fn finding(&self, outcome: &Outcome, name: &str) -> Option<Finding> {
         let limit = || {
-            limits::named(&self.expect(outcome.nodes), name).map(|it| limits::finding(outcome, it))
+            limits::named(&self.expect(outcome.nodes), name)
+                .map(|wanted| limits::finding(outcome, wanted))
         };
         outcome.finding(name).cloned().or_else(limit)
     }
@@ -80,7 +82,9 @@ impl crate::failure::Failure {
         let mut claims = of_seed.claims;
         let name = &self.verdict.property;
         let is_limit = !runner.scenario.expect.holds.contains(name);
-        claims.retain(|one| one.source != Source::Expectation || one.name == *name && is_limit);
+        claims
+            .retain(|claim| claim.source != Source::Expectation || claim.name == *name && is_limit);
+
         if self.needs_native_engine(runner) {
             let why = "the failure was found with the engine `native`, which cannot run here";
             let mut claim = Claim::open(Source::Runs, "the failure is fixed", why);

@@ -142,8 +142,23 @@ impl Case<'_> {
     pub fn job(&self, extras: Extras) -> Job<'_> {
         let Scenario { clients, network, costs, clocks, settle, operations, .. } =
             self.scenario.as_ref();
+        // A case without clients has no load.
         let load = self.load.as_ref().filter(|_| clients.count > 0);
+        let client_settings = load.map(|load| ClientSettings {
+            think: clients.think,
+            interval: clients.interval,
+            timeout: clients.timeout,
+            patience: clients.patience,
+            persists_from: self.plan.heal,
+            operations: clients.operations,
+            until: Time::NEVER,
+            matching: Default::default(),
+            load: load.clone(),
+            written: written(clients, operations.as_deref()),
+        });
+
         Job {
+            // These inputs determine the run.
             seed: self.seed,
             settings: Settings {
                 nodes: self.nodes,
@@ -153,20 +168,11 @@ impl Case<'_> {
                 clocks: *clocks,
             },
             options: &self.options,
-            clients: load.map(|load| ClientSettings {
-                think: clients.think,
-                interval: clients.interval,
-                timeout: clients.timeout,
-                patience: clients.patience,
-                persists_from: self.plan.heal,
-                operations: clients.operations,
-                until: Time::NEVER,
-                matching: Default::default(),
-                load: load.clone(),
-                written: written(clients, operations.as_deref()),
-            }),
+            clients: client_settings,
             plan: self.plan.clone(),
             settle: *settle,
+
+            // The rest says how much work the run may take, and what it records.
             budget: BUDGET,
             limit: LIMIT,
             trace: extras.trace,
@@ -189,6 +195,7 @@ fn written(
     if listed.is_none() && guests.is_empty() {
         return None;
     }
+
     let random = clients.random(listed).map(ScriptedOperation::random);
     let listed = listed.unwrap_or_default().iter().cloned();
     Some(listed.chain(random).chain(guests.map(ScriptedOperation::guest)).collect())
@@ -226,6 +233,7 @@ impl<'a> Runner<'a> {
         Runner::changed(catalogue, name, scenario, subject, Change::Unmask(bug.to_owned()))
     }
 
+    /// Prepares the protocol with changed options, and checks that it can run the scenario.
     fn changed(
         catalogue: Catalogue,
         name: &str,
@@ -233,11 +241,13 @@ impl<'a> Runner<'a> {
         subject: &'a Subject,
         change: Change,
     ) -> Result<Self, String> {
+        // Work out the options: those of the file, with the change, fitted to the faults of the scenario.
         let entry = catalogue
             .get(&subject.protocol)
             .ok_or_else(|| format!("there is no protocol `{}`", subject.protocol))?;
         let options = foreign::fitted(change.apply(entry, &subject.options)?, entry, scenario);
         let options = foreign::with_model(options, entry, &catalogue);
+
         let planted = match &change {
             Change::Plant(bugs) => bugs.clone(),
             Change::Unmask(_) => Vec::new(),
@@ -247,10 +257,11 @@ impl<'a> Runner<'a> {
             None => name.to_owned(),
         };
         scenario.name_nodes(entry, &options);
+
+        // Refuse faults that the program or the protocol cannot take, before any seed runs.
         let external = entry.external(&options).transpose()?;
-        if let Some(why) = external
-            .as_ref()
-            .and_then(|external| foreign::refusal(scenario, entry, &options, external))
+        if let Some(external) = &external
+            && let Some(why) = foreign::refusal(scenario, entry, &options, external)
         {
             return Err(why);
         }
@@ -259,6 +270,7 @@ impl<'a> Runner<'a> {
         {
             return Err(format!("{} cannot take `network.duplicate`: {why}", entry.name()));
         }
+
         let idle_bugs = bugs::Idle::of(entry.planted(&options));
         Ok(Runner {
             name,
@@ -382,7 +394,7 @@ impl<'a> Runner<'a> {
         case
     }
 
-    /// The same without the changes of the faults for which programs must run.
+    /// Like [`case`](Self::case), but without the changes to the faults for which a program must run first.
     #[doc(hidden)]
     pub fn drawn(&self, seed: u64) -> Case<'a> {
         let (scenario, choices) = self.lay(self.scenario.swarm.draw(seed));
@@ -420,14 +432,17 @@ impl<'a> Runner<'a> {
         let protocol = self.entry.name();
         let subject = scenario.subjects.iter().find(|subject| subject.protocol == protocol);
         let subject = subject.unwrap_or(self.subject);
+
         // The runner was made only after a check that the protocol has these bugs.
         let options = self.change.apply(self.entry, &subject.options);
         let options = options.unwrap_or_else(|_| subject.options.clone());
         let mut options = foreign::fitted(options, self.entry, self.scenario);
+
         let expected = [scenario.expect.holds.as_slice(), &scenario.expect.breaks].concat();
         if !expected.is_empty() && self.entry.is_mutated(&options) {
             options = common::conduct::expecting(&options, expected);
         }
+
         let drawn = self.change.without_bugs(self.entry, &subject.options);
         let with_model = |options| foreign::with_model(options, self.entry, &self.catalogue);
         (with_model(drawn), with_model(options), subject.load.clone())
@@ -436,10 +451,11 @@ impl<'a> Runner<'a> {
     /// The expected results of a run with this number of nodes, which gives the formulas their values.
     pub fn expect(&self, nodes: u32) -> Cow<'_, Expect> {
         let expect = &self.scenario.expect;
-        let is_open = |one: &Wanted| matches!(one.bound, Bound::ClosedForm { .. });
+        let is_open = |wanted: &Wanted| matches!(wanted.bound, Bound::ClosedForm { .. });
         if !expect.each.iter().chain(&expect.all).any(is_open) {
             return Cow::Borrowed(expect);
         }
+
         let mut expect = expect.clone();
         for wanted in expect.each.iter_mut().chain(&mut expect.all) {
             let forms = self.entry.closed_forms();
@@ -499,6 +515,7 @@ impl<'a> Runner<'a> {
     pub fn complete(&self, case: &Case<'_>, mut output: RunOutput) -> RunOutput {
         self.weigh(case, &mut output, &|| true);
         assumptions::add_notes(self, case, &mut output.outcome);
+
         self.add_benchmark(case, &mut output.outcome);
         if let Some(trace) = &mut output.trace {
             trace.details.breaks.clone_from(&case.scenario.expect.breaks);
@@ -533,8 +550,8 @@ impl<'a> Runner<'a> {
         output.filter(|output| !output.outcome.is_cut_short)
     }
 
-    /// The same, but a run that has shown a violation is never given up: it is cut short. If a second run must confirm
-    /// the result, `unconfirmed` gets it before.
+    /// Like [`Self::run_unless`], but a run that has shown a violation is never given up: it is cut short. If a second
+    /// run must confirm the result, `unconfirmed` gets it before.
     pub(crate) fn run_until(
         &self,
         case: &Case<'_>,
@@ -542,8 +559,8 @@ impl<'a> Runner<'a> {
         is_stopped: &dyn Fn(Time) -> bool,
         unconfirmed: &dyn Fn(&Outcome),
     ) -> Option<RunOutput> {
+        // Remember a stop, so that all later steps see it.
         let was_stopped = Cell::new(false);
-        let has_ended = Cell::new(false);
         let go_on = |at| {
             was_stopped.set(was_stopped.get() || is_stopped(at));
             !was_stopped.get()
@@ -551,6 +568,9 @@ impl<'a> Runner<'a> {
         if !go_on(Time::ZERO) {
             return None;
         }
+
+        // A stop during the confirming run cuts nothing short, because the first run has reached its end.
+        let has_ended = Cell::new(false);
         let mut output = self.entry.run_watched(&case.job(extras), &go_on, &|outcome| {
             has_ended.set(true);
             if !known_failures::may_have(self, outcome) {
@@ -560,10 +580,13 @@ impl<'a> Runner<'a> {
         if was_stopped.get() && !has_ended.get() {
             cut_short(&mut output.outcome);
         }
+
+        // Decide which violations count, and add the notes and measures of the scenario.
         let end = Time::ZERO + output.outcome.lasted;
         self.weigh(case, &mut output, &|| go_on(end));
         assumptions::add_notes(self, case, &mut output.outcome);
         self.add_benchmark(case, &mut output.outcome);
+
         // Only a run that has turned out to be small is recorded, so that the others pay nothing.
         if !was_stopped.get() && small::is_small(self, case, &output.outcome) {
             let again = self.entry.run_while(&case.job(Extras { trace: true, ..extras }), &go_on);
@@ -571,8 +594,11 @@ impl<'a> Runner<'a> {
                 small::add(case, &mut output.outcome, &mut again.trace.unwrap_or_default());
             }
         }
-        let fails =
-            |one: &Finding| one.verdict == Verdict::Broken && counts(one, &self.scenario.expect);
+
+        // A stopped run is only of use if it has a violation.
+        let fails = |finding: &Finding| {
+            finding.verdict == Verdict::Broken && counts(finding, &self.scenario.expect)
+        };
         (!was_stopped.get() || output.outcome.findings.iter().any(fails)).then_some(output)
     }
 }
@@ -580,11 +606,16 @@ impl<'a> Runner<'a> {
 /// Keeps of a stopped run only the violations that no later event could undo.
 fn cut_short(outcome: &mut Outcome) {
     let Outcome { findings, rules, is_real_time, .. } = outcome;
-    findings.retain(|one| {
-        let is_final = one.step.is_some() || rules.iter().any(|(name, _)| *name == one.property);
+    findings.retain(|finding| {
+        let is_final =
+            finding.step.is_some() || rules.iter().any(|(name, _)| *name == finding.property);
         // A signal may also have ended the programs.
-        one.verdict == Verdict::Broken && is_final && one.property != "no-panic" && !*is_real_time
+        finding.verdict == Verdict::Broken
+            && is_final
+            && finding.property != "no-panic"
+            && !*is_real_time
     });
+
     outcome.is_cut_short = true;
     outcome.open_claims.clear();
     outcome.excuses.clear();

@@ -1,13 +1,16 @@
 //! Reduces a failure to a small scenario that violates the same property in the same way.
 //!
-//! First the run is written out as three lists: its faults with their times, the faults of single messages, and the
-//! requests of clients. Delta debugging then reduces each list. Nodes and clients are removed, numbers are rounded, and
-//! options return to their defaults. This repeats until nothing more can be removed, or until the maximum number of
-//! rounds or runs is reached; [`End`] names the reason. A candidate counts if it violates the same property with the
-//! same fingerprint, and if that property is promised exactly when it was before.
+//! A *candidate* is a changed copy of the smallest failing scenario so far. It replaces that scenario if it violates the
+//! same property with the same fingerprint, and if that property is promised exactly when it was before.
 //!
-//! For a model, a search comes before these steps. It looks for the same failure in similar scenarios and with other
-//! seeds, where it occurs earlier and in a smaller cluster.
+//! 1. For a model, a search looks for the same failure in similar scenarios and with other seeds, where it occurs
+//!    earlier and in a smaller cluster.
+//! 2. The run is written out as three lists: its faults with their times, the faults of single messages, and the
+//!    requests of clients. These are its *elements*.
+//! 3. Delta debugging reduces each list.
+//! 4. Nodes and clients are removed, numbers are rounded, and options return to their defaults.
+//! 5. Steps 3 and 4 repeat until nothing more can be removed, or until the maximum number of rounds or runs is reached.
+//!    [`End`] names the reason.
 //!
 //! Sometimes the failure needs the constant behaviour of a network, and the list of messages stays long. Then the
 //! probabilities stay, and the rest is reduced with other seeds: a scenario with `loss = "12%"` is readable, one with a
@@ -19,17 +22,19 @@
 //! Candidates are tried in a fixed order, one after the other, and the budget counts runs, so the result depends on
 //! nothing else. It is an ordinary scenario, which you can read, run and keep.
 //!
+//! Read the files in this order. The first four are the core, and each of the others adds one kind of step.
+//!
 //! | module | content |
 //! |---|---|
-//! | this file | the input, the result, and the order of the steps |
-//! | [`ddmin`](mod@ddmin) | the smallest part of a list |
-//! | `bench` | runs candidates |
+//! | [`ddmin`](mod@ddmin) | delta debugging: the smallest part of a list that still has an effect |
+//! | `bench` | runs candidates, and keeps the best one |
+//! | this file | the input, the result, and the order of the steps; start at `Bench::rounds` |
 //! | `lists` | fewer faults, operations and messages, alone and together |
 //! | `fewer` | fewer nodes and clients, and other seeds |
-//! | `search` `neighbours` | the same failure in similar scenarios, where it occurs earlier or needs less |
 //! | `simpler` | rounder numbers, fewer keys |
-//! | `servers` `crash_points` | fewer steps in another order, for real servers; a crash point for a lucky time |
-//! | `requests` | a request for the time of a fault |
+//! | `search` `neighbours` | the same failure in similar scenarios, where it occurs earlier or needs less |
+//! | `servers` | fewer steps in another order, for real servers |
+//! | `requests` `crash_points` | for real servers, a fault waits for a request or a crash point instead of a time |
 //! | `work` | a limit on the steps of all runs |
 
 pub mod ddmin;
@@ -51,6 +56,7 @@ use crate::format::{Count, LineLasts, Scenario, What};
 use crate::judge::{control, limits};
 use crate::run::{Case, Extras, Runner};
 use bench::{Bench, Code};
+use common::run::WrittenOut;
 use common::{Catalogue, Job};
 use rayon::prelude::*;
 use sim_core::fault::Fault;
@@ -78,7 +84,7 @@ const HUNT: u64 = 240;
 const ALIKE: u64 = 200;
 const TWINS: usize = 3;
 /// The maximum number of faults that the result explains one by one.
-const TOLD: usize = 64;
+const MOST_EXPLAINED: usize = 64;
 
 /// The size of a scenario.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -103,7 +109,7 @@ impl Size {
     /// The size of a scenario whose lists are written out.
     pub fn of(scenario: &Scenario) -> Size {
         let mut network = scenario.network.clone();
-        let chances = chances(&mut network).into_iter().filter(|one| **one != Chance::NEVER);
+        let chances = chances(&mut network).into_iter().filter(|chance| **chance != Chance::NEVER);
         Size {
             faults: scenario.faults.len(),
             operations: scenario.operations.as_ref().map_or(0, Vec::len),
@@ -195,7 +201,8 @@ pub fn shrink(
     shrink_within(task, None, stop, seen)
 }
 
-/// The same. With `steps`, all runs together take about this many steps at most, and the budget of runs does not count.
+/// Like [`shrink`]. With `steps`, all runs together take about this many steps at most, and the budget of runs does not
+/// count.
 #[doc(hidden)]
 pub fn shrink_within(
     task: &Task<'_>,
@@ -206,65 +213,108 @@ pub fn shrink_within(
     let Task { course: runner, case, property, .. } = *task;
     let runs_servers = Code::of(runner) == Code::Servers;
     let is_limit = limits::named(&runner.expect(case.nodes), property).is_some();
-    let find = |brief| {
-        bench::EFFORTS.into_iter().find_map(|effort| {
-            let job = case.job(Extras { write_out: true, brief, ..Extras::default() });
-            let mut ran = runner.entry().run(&Job { budget: effort, ..job });
-            runner.add_missed_limits(&mut ran.outcome);
-            Some((effort, Breaks::of(&ran.outcome, property)?, ran.written))
-        })
-    };
-    let found = (runs_servers && !is_limit).then(|| find(true)).flatten().or_else(|| find(false));
-    if found.as_ref().is_none_or(|(_, breaks, _)| !breaks.promised) {
-        // If a control run has refuted the excuse, that run shows the bug alone.
+
+    // Repeat the failure. Real servers try a brief run first, unless the failure is a limit, which needs the whole run.
+    let mut failure = None;
+    if runs_servers && !is_limit {
+        failure = reproduce(task, true);
+    }
+    let failure = failure.or_else(|| reproduce(task, false));
+
+    // The violation may have an excuse. If a control run has refuted the excuse, that run shows the bug alone.
+    if failure.as_ref().is_none_or(|failure| !failure.wanted.promised) {
         let outcome = runner.entry().run(&case.job(Extras::default())).outcome;
-        let all = control::refutations(runner, case, &outcome, &|| true);
-        if let Some(one) = all.iter().find(|one| one.finding.property == property) {
-            return shrink_within(&Task { case: &one.case, ..*task }, steps, stop, seen);
+        let refutations = control::refutations(runner, case, &outcome, &|| true);
+        if let Some(refuted) = refutations.iter().find(|run| run.finding.property == property) {
+            return shrink_within(&Task { case: &refuted.case, ..*task }, steps, stop, seen);
         }
     }
-    let (effort, wanted, written) = found.ok_or_else(|| {
-        format!("seed {} of {} does not violate {property}", case.seed, runner.name)
-    })?;
-    let written = written.unwrap_or_default();
-    let first = first_of(runner, case, property);
+    let Some(Reproduction { effort, wanted, written }) = failure else {
+        return Err(format!("seed {} of {} does not violate {property}", case.seed, runner.name));
+    };
+
+    // Measure the failure as if its lists were written out, so that its size compares with that of the result.
+    let first = starting_scenario(runner, case, property);
     let before = Size {
         operations: written.operations.len(),
         messages: case.plan.messages.len().max(written.messages.len()),
-        // Their effects are in the list of messages.
+        // The effects of random network behaviour are in the list of messages.
         chances: 0,
         ..Size::of(&first)
     };
+
     let mut shrunk = shrink_one(task, steps, first, (&wanted, effort), (stop, seen))?;
+
+    // If much is left, the same failure of another seed may be easier to reduce.
     let is_worth_it = shrunk.after.elements() > MANY && shrunk.runs + ALIKE < task.budget;
-    if is_worth_it && !is_limit && steps.is_none() && !runs_servers && !stop.load(Ordering::Relaxed)
-    {
-        let alike = others(task, (&wanted, effort), stop);
-        shrunk.runs += ALIKE;
-        for seed in alike {
-            let runs = shrunk.runs;
-            let left = Task { budget: task.budget.saturating_sub(runs), ..*task };
-            let first = first_of(runner, &runner.case(seed), property);
-            let seen = |scenario: &Scenario, more: u64| seen(scenario, runs + more);
-            let other = shrink_one(&left, None, first, (&wanted, effort), (stop, &seen));
-            shrunk.runs = runs + other.as_ref().map_or(0, |other| other.runs);
-            let is_less = |other: &Shrunk| other.after.elements() < shrunk.after.elements();
-            if let Some(other) = other.ok().filter(is_less) {
-                shrunk = Shrunk { runs: shrunk.runs, ..other };
-            }
-            if shrunk.after.elements() <= MANY || shrunk.runs >= task.budget {
-                break;
-            }
-        }
+    let can_try_seeds = !is_limit && steps.is_none() && !runs_servers;
+    if is_worth_it && can_try_seeds && !stop.load(Ordering::Relaxed) {
+        shrunk = shrink_other_seeds(task, shrunk, (&wanted, effort), (stop, seen));
     }
     Ok(Shrunk { before, ..shrunk })
 }
 
+/// A repeated run of the failure.
+struct Reproduction {
+    /// The effort that the history checker needs to find the violation.
+    effort: u64,
+    wanted: Breaks,
+    /// The requests of its clients, and the faults of its single messages.
+    written: WrittenOut,
+}
+
+/// Runs the failure with more and more effort for the history checker, until the violation shows.
+fn reproduce(task: &Task<'_>, brief: bool) -> Option<Reproduction> {
+    let Task { course: runner, case, property, .. } = *task;
+    bench::EFFORTS.into_iter().find_map(|effort| {
+        let job = case.job(Extras { write_out: true, brief, ..Extras::default() });
+        let mut output = runner.entry().run(&Job { budget: effort, ..job });
+        runner.add_missed_limits(&mut output.outcome);
+
+        let wanted = Breaks::of(&output.outcome, property)?;
+        Some(Reproduction { effort, wanted, written: output.written.unwrap_or_default() })
+    })
+}
+
+/// Reduces the same failure of a few other seeds. Returns the smallest result, with the number of all runs.
+fn shrink_other_seeds(
+    task: &Task<'_>,
+    mut best: Shrunk,
+    (wanted, effort): (&Breaks, u64),
+    (stop, seen): (&AtomicBool, ProgressCallback<'_>),
+) -> Shrunk {
+    let Task { course: runner, property, .. } = *task;
+    let seeds = seeds_with_same_failure(task, (wanted, effort), stop);
+    best.runs += ALIKE;
+
+    for seed in seeds {
+        // Each seed gets the runs that the earlier ones have left.
+        let runs = best.runs;
+        let rest = Task { budget: task.budget.saturating_sub(runs), ..*task };
+        let first = starting_scenario(runner, &runner.case(seed), property);
+        let seen = |scenario: &Scenario, more: u64| seen(scenario, runs + more);
+
+        if let Ok(shrunk) = shrink_one(&rest, None, first, (wanted, effort), (stop, &seen)) {
+            best.runs += shrunk.runs;
+            if shrunk.after.elements() < best.after.elements() {
+                best = Shrunk { runs: best.runs, ..shrunk };
+            }
+        }
+
+        if best.after.elements() <= MANY || best.runs >= task.budget {
+            break;
+        }
+    }
+    best
+}
+
 /// The scenario to start from.
-fn first_of(runner: &Runner<'_>, case: &Case<'_>, property: &str) -> Scenario {
+fn starting_scenario(runner: &Runner<'_>, case: &Case<'_>, property: &str) -> Scenario {
     let mut first = runner.scenario_of(case, property);
+
     // A repetition may be drawn after the end, when no fault can occur any more.
     first.end_at(first.duration);
+
     // A nemesis may draw a faulty client where there is none, but a file may not name it.
     if first.clients.count == 0 {
         first.faults.retain(|line| !matches!(line.what, What::Fixed(Fault::BigMac { .. })));
@@ -273,7 +323,11 @@ fn first_of(runner: &Runner<'_>, case: &Case<'_>, property: &str) -> Scenario {
 }
 
 /// Finds a few other seeds of the runner with the same violation. Some failures are easier to reduce than others.
-fn others(task: &Task<'_>, (wanted, effort): (&Breaks, u64), stop: &AtomicBool) -> Vec<u64> {
+fn seeds_with_same_failure(
+    task: &Task<'_>,
+    (wanted, effort): (&Breaks, u64),
+    stop: &AtomicBool,
+) -> Vec<u64> {
     let Task { course: runner, case, property, .. } = *task;
     let breaks = |seed: &u64| {
         let case = runner.case(*seed);
@@ -281,6 +335,7 @@ fn others(task: &Task<'_>, (wanted, effort): (&Breaks, u64), stop: &AtomicBool) 
         !stop.load(Ordering::Relaxed)
             && Breaks::of(&runner.entry().run(&job).outcome, property).as_ref() == Some(wanted)
     };
+
     let seeds = (0..ALIKE).into_par_iter().filter(|seed| *seed != case.seed);
     let mut alike: Vec<u64> = seeds.filter(breaks).collect();
     alike.truncate(TWINS);
@@ -290,7 +345,7 @@ fn others(task: &Task<'_>, (wanted, effort): (&Breaks, u64), stop: &AtomicBool) 
 /// Gets the smallest scenario so far, and the number of runs.
 type ProgressCallback<'a> = &'a dyn Fn(&Scenario, u64);
 
-/// Reduces one failure.
+/// Reduces the failure of one seed, and confirms the result with full runs.
 fn shrink_one(
     task: &Task<'_>,
     steps: Option<u64>,
@@ -310,30 +365,36 @@ fn shrink_one(
         seen,
     );
     bench.work = steps.map(work::Work::of);
+
+    // The result is a file, so the failure must survive being written as one.
     bench::write_and_read(&first, &catalogue)?;
     if !bench.begin(effort) {
         return Err(format!(
             "the run violates {property} in another way when it is written as a scenario"
         ));
     }
-    let (mut end, mut without);
-    loop {
-        end = bench.rounds(task.course);
+
+    let (end, without) = loop {
+        let end = bench.rounds(task.course);
+
+        // Candidates stop early, so the result needs a full run. If that has another fingerprint, start again with
+        // full runs for all candidates.
         if !bench.breaks_in_full() {
             if !bench.is_short() {
                 return Err(format!("the small scenario does not violate {property} any more"));
             }
-            // The shorter run violated the property, but the full run has another fingerprint.
             bench.begin_in_full(first.clone());
             continue;
         }
-        let fewer;
-        (without, fewer) = bench.without_each();
-        // A full run showed that one fault is not needed, so others may not be needed either.
-        if !fewer || end != End::Minimal {
-            break;
+
+        // If a full run shows that one fault is not needed, others may not be needed either.
+        let (without, has_removed_fault) = bench.without_each();
+        if !has_removed_fault || end != End::Minimal {
+            break (end, without);
         }
-    }
+    };
+
+    // The result keeps no expectation about other properties.
     let property = &bench.rig.wanted.property;
     bench.best.expect.holds.retain(|held| held == property);
     Ok(Shrunk {
@@ -351,6 +412,7 @@ fn shrink_one(
 impl Bench<'_> {
     /// Removes as much as possible, round after round.
     fn rounds(&mut self, runner: &Runner<'_>) -> End {
+        // Missed limits and real servers have steps of their own.
         if !self.best.expect.each.is_empty() {
             return self.rounds_for_limit();
         }
@@ -359,64 +421,85 @@ impl Bench<'_> {
             Code::Program => self.fewer_faults_and_less_time(),
             Code::Servers => return self.rounds_for_servers(),
         }
+
+        // Keep a copy in which the network is still random. Other seeds can only be tried with that.
         self.cut_time();
         self.write_operations();
-        let wild = self.best.clone();
+        let random = self.best.clone();
+
+        // Look for an easier run of the same failure, and remove what a few runs show to be needless.
         if self.searched_steps.is_none() {
             self.search_nearby(runner);
         }
         self.write_messages();
-        self.soon_fewer();
+        self.remove_large_parts();
+
         // If many elements depend on each other, another seed may need fewer.
         if self.size() > MANY {
-            self.leap(MORE_SEEDS);
+            self.reduce_on_other_seeds(MORE_SEEDS);
         }
-        let is_huge = self.size() > HUGE;
-        if is_huge {
-            self.leave_to_chance(&wild);
+
+        // Removing the elements of a huge scenario one by one would use all runs.
+        let was_huge = self.size() > HUGE;
+        if was_huge {
+            self.leave_to_chance(&random);
         }
         if self.size() > HUGE {
-            self.hunt_again(&wild);
+            self.hunt_again(&random);
         }
-        let mut leapt = None;
+
+        self.reduce_until_minimal(&random, was_huge)
+    }
+
+    /// Repeats all kinds of step until a round changes nothing. `random` is the failure with its random network.
+    fn reduce_until_minimal(&mut self, random: &Scenario, was_huge: bool) -> End {
+        let mut size_at_other_seeds = None;
         for round in 0..ROUNDS {
-            let before = self.best_name;
+            let before = self.best_hash;
+
+            // If delta debugging leaves much, search for the failure again. A huge one has had its second chance.
             self.fewest();
-            if round == 0 && !is_huge && self.size() > MANY {
-                self.hunt_again(&wild);
+            if round == 0 && !was_huge && self.size() > MANY {
+                self.hunt_again(random);
             }
+
             // Changing the seed needs many runs, so it is repeated only for a smaller scenario.
             let size = Some(self.size());
-            if leapt != size {
-                leapt = size;
-                self.leap(SEEDS);
+            if size_at_other_seeds != size {
+                size_at_other_seeds = size;
+                self.reduce_on_other_seeds(SEEDS);
                 self.one_transaction();
                 self.fewer_nodes_and_clients();
             }
             self.simpler();
+
+            // Even if each single element is needed, two of them may be removable together.
             if self.is_spent() {
                 return if self.is_stopped() { End::Stopped } else { End::Spent };
             }
-            if self.best_name == before && !self.fewer_pairs() {
+            if self.best_hash == before && !self.fewer_pairs() {
                 return End::Minimal;
             }
         }
         End::Rounds
     }
 
-    /// A limit is written for its cluster, its options and its load. With others, it could stay missed after any fix.
+    /// Reduces a missed limit by removing faults only. A limit is written for its cluster, its options and its load.
+    /// With others, it could stay missed after any fix.
     fn rounds_for_limit(&mut self) -> End {
         let is_exceeded = limits::is_exceeded(&self.outcome, &self.best.expect.each[0]);
+
         // A missing fault is itself a reason for a value that is too small, such as the number of elections.
         let mut size = if is_exceeded { self.best.faults.len() } else { 0 };
         while size > 0 {
             for start in (0..self.best.faults.len()).step_by(size).rev() {
-                self.keep_with(|it| {
-                    drop(it.faults.drain(start..it.faults.len().min(start + size)))
+                self.keep_with(|scenario| {
+                    drop(scenario.faults.drain(start..scenario.faults.len().min(start + size)))
                 });
             }
             size /= 2;
         }
+
         match self.is_spent() {
             true if self.is_stopped() => End::Stopped,
             true => End::Spent,
@@ -428,11 +511,14 @@ impl Bench<'_> {
     pub(super) fn cut_time(&mut self) {
         let finding = self.outcome.finding(&self.rig.wanted.property);
         let Some(at) = finding.and_then(|finding| finding.at) else { return };
+
+        // If the violation comes after all faults have healed, try to heal them earlier.
         let heal = self.best.duration;
         let ends = match at.0 < heal.0 {
             true => vec![Span(at.0 + 1).in_tenths(), Span(at.0 + 500_000_000).in_tenths()],
             false => vec![Span(heal.0 / 4), Span(heal.0 / 2), Span(heal.0 / 4 * 3)],
         };
+
         for end in ends.into_iter().map(Span::in_tenths).filter(|end| *end < heal) {
             if self.keep_with(|scenario| scenario.end_at(end)) {
                 return;
@@ -470,28 +556,32 @@ impl Bench<'_> {
     }
 
     /// Runs the result in full without each of its faults. If the violation remains without one of them, that fault is
-    /// removed, and the function returns this instead of the results.
+    /// removed, and the function returns no results and `true`.
     fn without_each(&mut self) -> (Vec<(FaultId, Without)>, bool) {
-        let mut told = Vec::new();
+        let mut results = Vec::new();
+        // Without a fault, a value may be too small for that reason alone, so such a run explains nothing.
         if self.best.expect.each.iter().any(|limit| !limits::is_exceeded(&self.outcome, limit)) {
-            return (told, false);
+            return (results, false);
         }
-        for place in 0..self.best.faults.len().min(TOLD) {
+
+        for place in 0..self.best.faults.len().min(MOST_EXPLAINED) {
             if self.is_stopped() || self.work.is_some() && self.is_spent() {
                 break;
             }
+
             let mut without = self.best.clone();
             let line = without.faults.remove(place);
             self.runs += 1;
             let Some(ran) = self.rig.run(&without, Extras::default()) else { continue };
-            if self.rig.is_wanted(&ran.outcome) && self.is_sound(&without) {
-                self.best_name = self.name(&mut without);
+            if self.rig.is_wanted(&ran.outcome) && self.is_writable(&without) {
+                self.best_hash = self.hash(&mut without);
                 (self.best, self.outcome) = (without, ran.outcome);
                 return (Vec::new(), true);
             }
-            told.push((FaultId { fault: line.id, nth: line.nth }, self.verdict(&ran.outcome)));
+
+            results.push((FaultId { fault: line.id, nth: line.nth }, self.verdict(&ran.outcome)));
         }
-        (told, false)
+        (results, false)
     }
 
     /// The result of a run without one fault.

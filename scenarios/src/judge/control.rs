@@ -39,8 +39,9 @@ pub(crate) fn test_excuses(
             excuse.control()
         );
         outcome.notes.add(&note, None);
-        outcome.excuses.retain(|(other, _)| *other != property);
-        match outcome.findings.iter_mut().find(|one| one.property == property) {
+
+        outcome.excuses.retain(|(excused, _)| *excused != property);
+        match outcome.findings.iter_mut().find(|own| own.property == property) {
             Some(own) if own.verdict == Verdict::Broken => {
                 (own.promised, own.beyond) = (true, Vec::new())
             }
@@ -51,46 +52,46 @@ pub(crate) fn test_excuses(
     }
 }
 
+/// Runs the controls for the excuses of a run. Returns for each property the first control in which it fails.
 pub(crate) fn refutations<'a>(
     runner: &Runner<'_>,
     case: &Case<'a>,
     outcome: &Outcome,
     go_on: &dyn Fn() -> bool,
 ) -> Vec<Refutation<'a>> {
+    // A run that fails anyway needs no control, and a run with a fixed order of events gets none.
     let expect = &runner.scenario.expect;
-    let has_failed = |one: &Finding| one.verdict == Verdict::Broken && counts(one, expect);
-    let mut found: Vec<Refutation<'a>> = Vec::new();
+    let has_failed =
+        |finding: &Finding| finding.verdict == Verdict::Broken && counts(finding, expect);
     if outcome.excuses.is_empty()
         || outcome.findings.iter().any(has_failed)
         || order_of(&case.options).is_some()
     {
-        return found;
+        return Vec::new();
     }
-    let mut tried: Vec<(Case<'a>, Outcome)> = Vec::new();
-    for (property, excuse) in outcome.excuses.iter().filter(|one| !expect.breaks.contains(&one.0)) {
+
+    let mut found: Vec<Refutation<'a>> = Vec::new();
+    let mut tried = Vec::new();
+    for (property, excuse) in &outcome.excuses {
+        if expect.breaks.contains(property) {
+            continue;
+        }
+
         for control in controls(runner, case, outcome, property) {
-            if !go_on()
-                || is_same(&control, case)
-                || found.iter().any(|one| one.finding.property == *property)
-            {
+            let is_refuted = found.iter().any(|known| known.finding.property == *property);
+            if !go_on() || is_same(&control, case) || is_refuted {
                 continue;
             }
-            let place =
-                tried.iter().position(|(other, _)| is_same(other, &control)).unwrap_or_else(|| {
-                    let job = Job { digest: false, ..control.job(Extras::default()) };
-                    tried.push((
-                        control.clone(),
-                        runner.entry().run_while(&job, &|_| go_on()).outcome,
-                    ));
-                    tried.len() - 1
-                });
-            let result = &tried[place].1;
+            let result = outcome_of(runner, &control, &mut tried, go_on);
+
             // A protocol that was never meant for clients may answer none.
             let is_fair = *excuse != Excuse::NoRequests || result.counts.get("ok") > Some(&0);
-            let finding = result
-                .finding(property)
-                .filter(|one| one.verdict == Verdict::Broken && one.promised);
-            if let Some(finding) = finding.filter(|_| is_fair && go_on()) {
+            if let Some(finding) = result.finding(property)
+                && finding.verdict == Verdict::Broken
+                && finding.promised
+                && is_fair
+                && go_on()
+            {
                 found.push(Refutation { case: control, finding: finding.clone(), excuse: *excuse });
             }
         }
@@ -98,13 +99,58 @@ pub(crate) fn refutations<'a>(
     found
 }
 
-fn is_same(one: &Case<'_>, other: &Case<'_>) -> bool {
-    let a = &one.scenario;
-    let b = &other.scenario;
-    one.plan == other.plan
-        && a.network == b.network
-        && a.clocks == b.clocks
-        && a.clients == b.clients
+/// Runs a control, unless `tried` has its outcome. Several properties often have the same controls.
+fn outcome_of<'a, 'b>(
+    runner: &Runner<'_>,
+    control: &Case<'a>,
+    tried: &'b mut Vec<(Case<'a>, Outcome)>,
+    go_on: &dyn Fn() -> bool,
+) -> &'b Outcome {
+    if let Some(place) = tried.iter().position(|(earlier, _)| is_same(earlier, control)) {
+        return &tried[place].1;
+    }
+
+    let job = Job { digest: false, ..control.job(Extras::default()) };
+    let outcome = runner.entry().run_while(&job, &|_| go_on()).outcome;
+    tried.push((control.clone(), outcome));
+    &tried[tried.len() - 1].1
+}
+
+/// Whether two cases have the same faults, network, clocks and clients.
+fn is_same(left: &Case<'_>, right: &Case<'_>) -> bool {
+    left.plan == right.plan
+        && left.scenario.network == right.scenario.network
+        && left.scenario.clocks == right.scenario.clocks
+        && left.scenario.clients == right.scenario.clients
+}
+
+/// The excuses that a run has for one property.
+struct Excuses<'a> {
+    runner: &'a Runner<'a>,
+    outcome: &'a Outcome,
+    property: &'a str,
+}
+
+impl Excuses<'_> {
+    fn has(&self, excuse: Excuse) -> bool {
+        let mut all = self.outcome.excuses.iter();
+        all.any(|(property, given)| property == self.property && *given == excuse)
+    }
+
+    /// Whether a fault adds to more drift or more Byzantine nodes than the protocol tolerates.
+    fn is_too_much(&self, planned: &PlannedFault) -> bool {
+        let kind = planned.fault.kind();
+        self.has(Excuse::TooMuchDrift) && kind == FaultKind::ClockDrift
+            || self.has(Excuse::TooManyByzantine) && self.runner.entry().makes_liars(kind)
+    }
+
+    /// Whether a fault excuses the failure because it never heals.
+    fn is_endless(&self, planned: &PlannedFault) -> bool {
+        let kind = planned.fault.kind();
+        let hinders =
+            self.has(Excuse::TooFewNodes) || self.has(Excuse::EndlessFault) && !kind.is_crash();
+        planned.lasts == Lasts::Forever && hinders && !kind.makes_liars()
+    }
 }
 
 /// The controls for all excuses of a property.
@@ -114,9 +160,45 @@ fn controls<'a>(
     outcome: &Outcome,
     property: &str,
 ) -> Vec<Case<'a>> {
-    let has = |excuse| outcome.excuses.iter().any(|one| one.0 == property && one.1 == excuse);
+    let excuses = Excuses { runner, outcome, property };
+    let mut base = within_assumptions(case, &excuses);
+
+    // The first control keeps as many faults as it can, but they all heal.
+    let mut all = vec![with_healing(case, &base, &excuses)];
+
+    // The other controls leave the causes out: the loss of the network, and the written faults that are an excuse.
+    let is_lossy = excuses.has(Excuse::LossyNetwork);
+    if is_lossy {
+        calm_network(&mut base, &|kind| matches!(kind, FaultKind::Loss | FaultKind::Corrupt));
+    }
+    let is_excuse =
+        |planned: &PlannedFault| excuses.is_too_much(planned) || excuses.is_endless(planned);
+    let mut written = Vec::from_iter(case.scenario.faults.iter().map(|line| line.id));
+    written.dedup();
+    written.retain(|id| {
+        base.plan.strikes.iter().any(|planned| planned.id.fault == *id && is_excuse(planned))
+    });
+
+    // Leave out all of them, and then each group alone, because a bug may need some of them.
+    if !written.is_empty() || is_lossy {
+        let groups = written.chunks(written.len().div_ceil(MOST_GROUPS).max(1));
+        for ids in [&written[..]].into_iter().chain(groups) {
+            let mut fewer = base.clone();
+            fewer.plan.strikes.retain(|planned| !ids.contains(&planned.id.fault));
+            all.push(fewer);
+        }
+    }
+    all
+}
+
+/// What all controls start from: the case without the kinds of fault that the promise does not cover, and without the
+/// settings that are an excuse.
+fn within_assumptions<'a>(case: &Case<'a>, excuses: &Excuses<'_>) -> Case<'a> {
+    let Excuses { runner, property, .. } = *excuses;
+
+    // For `no-panic`, and for a property without a promise, only faults that hurt disks are removed.
     let promises = runner.entry().promises(&case.options);
-    let promise = promises.iter().find(|one| one.property == property);
+    let promise = promises.iter().find(|promise| promise.property == property);
     let is_uncovered = |kind: FaultKind| match promise {
         Some(promise) if property != "no-panic" => {
             kind != FaultKind::Timeout && !promise.under.contains(&kind)
@@ -125,71 +207,52 @@ fn controls<'a>(
     };
     let mut base = case.clone();
     remove_kinds(&mut base, &is_uncovered);
-    if has(Excuse::SlowNetwork) {
+
+    // Change only the settings that this run has as an excuse.
+    if excuses.has(Excuse::SlowNetwork) {
         let scenario = base.scenario.to_mut();
-        (scenario.network.delay, scenario.costs) =
-            (NetworkSettings::default().delay, Default::default());
+        scenario.network.delay = NetworkSettings::default().delay;
         scenario.network.topology = None;
+        scenario.costs = Default::default();
     }
-    if has(Excuse::TooMuchDrift) {
+    if excuses.has(Excuse::TooMuchDrift) {
         base.scenario.to_mut().clocks.drift_ppm = 0;
     }
-    if has(Excuse::NoRequests) {
+    if excuses.has(Excuse::NoRequests) {
         keep_asking(runner, &mut base);
     }
-    let is_too_much = |one: &PlannedFault| {
-        let kind = one.fault.kind();
-        has(Excuse::TooMuchDrift) && kind == FaultKind::ClockDrift
-            || has(Excuse::TooManyByzantine) && runner.entry().makes_liars(kind)
-    };
-    let is_endless = |one: &PlannedFault| {
-        let kind = one.fault.kind();
-        let hinders = has(Excuse::TooFewNodes) || has(Excuse::EndlessFault) && !kind.is_crash();
-        one.lasts == Lasts::Forever && hinders && !kind.makes_liars()
-    };
+    base
+}
+
+/// The control in which endless faults and the loss of the network heal. It has no faults that are too much.
+fn with_healing<'a>(case: &Case<'_>, base: &Case<'a>, excuses: &Excuses<'_>) -> Case<'a> {
     let mut healed = base.clone();
-    healed.plan.strikes.retain(|one| !is_too_much(one));
-    for one in healed.plan.strikes.iter_mut().filter(|one| is_endless(one)) {
-        one.lasts = Lasts::UntilHealed;
+    healed.plan.strikes.retain(|planned| !excuses.is_too_much(planned));
+    for planned in healed.plan.strikes.iter_mut().filter(|planned| excuses.is_endless(planned)) {
+        planned.lasts = Lasts::UntilHealed;
     }
-    if has(Excuse::LossyNetwork) {
+    if excuses.has(Excuse::LossyNetwork) {
         end_loss(&mut healed);
-        calm_network(&mut base, &|kind| matches!(kind, FaultKind::Loss | FaultKind::Corrupt));
     }
+
     // A scenario with endless faults may have a short `settle` only to end its runs soon.
-    if case.plan.strikes.iter().any(is_endless) && runner.external().is_none() {
+    let runner = excuses.runner;
+    let had_endless = case.plan.strikes.iter().any(|planned| excuses.is_endless(planned));
+    if had_endless && runner.external().is_none() {
         let usual = runner.entry().settle(&case.options, &case.job(Extras::default()).settings);
         healed.scenario.to_mut().settle.take_if(|settle| *settle < usual);
     }
-    let mut all = vec![healed];
-    let mut written = Vec::from_iter(case.scenario.faults.iter().map(|line| line.id));
-    written.dedup();
-    written.retain(|id| {
-        base.plan
-            .strikes
-            .iter()
-            .any(|one| one.id.fault == *id && (is_too_much(one) || is_endless(one)))
-    });
-    if !written.is_empty() || has(Excuse::LossyNetwork) {
-        for ids in [&written[..]]
-            .into_iter()
-            .chain(written.chunks(written.len().div_ceil(MOST_GROUPS).max(1)))
-        {
-            let mut fewer = base.clone();
-            fewer.plan.strikes.retain(|one| !ids.contains(&one.id.fault));
-            all.push(fewer);
-        }
-    }
-    all
+    healed
 }
 
-fn remove_kinds(case: &mut Case<'_>, is_it: &dyn Fn(FaultKind) -> bool) {
-    case.plan.strikes.retain(|one| !is_it(one.fault.kind()));
-    case.plan.messages.retain(|one| !is_it(one.what.kind()));
-    calm_network(case, is_it);
+/// Removes these kinds of fault from the plan and from the network.
+fn remove_kinds(case: &mut Case<'_>, is_removed: &dyn Fn(FaultKind) -> bool) {
+    case.plan.strikes.retain(|planned| !is_removed(planned.fault.kind()));
+    case.plan.messages.retain(|message| !is_removed(message.what.kind()));
+    calm_network(case, is_removed);
 }
 
-fn calm_network(case: &mut Case<'_>, is_it: &dyn Fn(FaultKind) -> bool) {
+fn calm_network(case: &mut Case<'_>, is_removed: &dyn Fn(FaultKind) -> bool) {
     let NetworkSettings { loss, duplicate, reorder, corrupt, .. } =
         &mut case.scenario.to_mut().network;
     for (kind, chance) in [
@@ -198,7 +261,7 @@ fn calm_network(case: &mut Case<'_>, is_it: &dyn Fn(FaultKind) -> bool) {
         (FaultKind::Reorder, reorder),
         (FaultKind::Corrupt, corrupt),
     ] {
-        if is_it(kind) {
+        if is_removed(kind) {
             *chance = Chance::NEVER;
         }
     }
@@ -213,7 +276,8 @@ fn end_loss(case: &mut Case<'_>) {
             && *chance != Chance::NEVER
         {
             *rate = std::mem::replace(chance, Chance::NEVER);
-            let last = case.plan.strikes.iter().map(|one| one.id.fault).max().unwrap_or(0);
+
+            let last = case.plan.strikes.iter().map(|planned| planned.id.fault).max().unwrap_or(0);
             let id = FaultId { fault: last + 1, nth: 1 };
             let lasts = Lasts::UntilHealed;
             case.plan.strikes.push(PlannedFault {
@@ -236,6 +300,7 @@ fn keep_asking(runner: &Runner<'_>, case: &mut Case<'_>) {
         scenario.clients.count += 1;
         scenario.clients.others_random = scenario.operations.is_some();
     }
+
     if let Some(load) = runner.entry().loads().first().filter(|_| case.load.is_none()) {
         case.load =
             with_section(&Default::default(), |rest| runner.entry().read_load(load, rest).ok());

@@ -16,7 +16,7 @@ use sim_core::{Time, stored_text};
 use std::cell::LazyCell;
 
 impl Accepted {
-    /// Whether it fits, apart from `log` and `cases`.
+    /// Whether this entry matches a violation, apart from its keys `log` and `cases`.
     fn describes(&self, finding: &Finding, outcome: &Outcome) -> bool {
         let Finding { property, why, .. } = finding;
         let has_print = |print: &String| print.eq_ignore_ascii_case(&fingerprint(property, why));
@@ -48,12 +48,14 @@ fn without_circumstances(mut reason: Reason) -> Reason {
 
 /// Whether a violation of this run can turn out to be known. It starts no run.
 pub(crate) fn may_have(runner: &Runner<'_>, outcome: &Outcome) -> bool {
-    let mut violations = outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken);
+    let mut violations =
+        outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
     violations
         .any(|finding| runner.known_failures().any(|(_, entry)| entry.describes(finding, outcome)))
 }
 
-/// Without a trace, the run is repeated if an entry needs its log.
+/// Moves the violations that the scenario accepts to the known failures of the outcome. Without a trace, the run is
+/// repeated if an entry needs its log.
 pub(crate) fn set_aside(
     runner: &Runner<'_>,
     case: &Case<'_>,
@@ -76,12 +78,14 @@ pub(crate) fn set_aside(
             continue;
         }
 
+        // Find the entries that match this violation.
         let is_logged = |part: &String| has_line(trace.unwrap_or_else(|| &repeated), part, finding);
         let mut entries = Vec::from_iter(runner.known_failures());
         entries.retain(|(_, entry)| {
             entry.describes(finding, outcome) && entry.log.as_ref().is_none_or(is_logged)
         });
 
+        // Together, they must cover all failed cases of a test suite.
         let cases: u64 = entries.iter().map(|(_, entry)| u64::from(entry.cases)).sum();
         if cases >= outcome.reason(finding).failed_cases {
             known.extend(entries.into_iter().map(|(name, _)| (name.clone(), finding.clone())));
@@ -106,12 +110,14 @@ fn has_line(trace: &Trace, part: &str, violation: &Finding) -> bool {
     effects.any(|effect| matches!(effect, TraceEffect::Log { text } if text.contains(part)))
 }
 
+/// Marks the known violations, and all properties that have held, as not judged.
 fn withdraw_evidence(outcome: &mut Outcome) {
     let Outcome { findings, known_failures, .. } = outcome;
 
     // After the exit of a server, the scenario cannot go on as written.
     if known_failures.iter().any(|(_, known)| known.property == "no-panic") {
-        findings.retain(|one| one.property != "started" || one.verdict != Verdict::Unknown);
+        findings
+            .retain(|finding| finding.property != "started" || finding.verdict != Verdict::Unknown);
     }
 
     for finding in findings {

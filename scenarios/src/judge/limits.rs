@@ -52,6 +52,8 @@ pub(crate) fn unended(outcome: &Outcome, measure: &str) -> Option<Unended> {
     if let Some((_, wait)) = GROWING.iter().find(|(name, _)| *name == measure) {
         return unended(outcome, wait).map(|_| Unended::of(&[], &[0]));
     }
+
+    // A request counts as stuck only if it has waited twice as long as any that ended.
     let mut sampled = outcome.open_waits.get(measure).map_or(Vec::new(), |open| open.0.clone());
     let mut usual = 0;
     if !sampled.is_empty() && OF_REQUESTS.contains(&measure) {
@@ -59,13 +61,15 @@ pub(crate) fn unended(outcome: &Outcome, measure: &str) -> Option<Unended> {
         usual = all.filter(|wait| !sampled.contains(wait)).max().map_or(0, |longest| 2 * longest);
     }
     let after_faults = outcome.lasted.0.saturating_sub(outcome.rhythm.heal.0);
+
     // A benchmark has already left out the requests that are only young.
     if !crate::benchmark::has_measure(measure) {
         sampled.retain(|wait| *wait >= after_faults.max(usual).min(outcome.settle.0 / 2));
     }
-    let others =
-        outcome.abandoned.iter().find(|one| one.0 == measure).map_or(&[][..], |one| &one.1);
-    (!others.is_empty() || !sampled.is_empty()).then(|| Unended::of(&sampled, others))
+
+    let abandoned = outcome.abandoned.iter().find(|(name, _)| name == measure);
+    let abandoned = abandoned.map_or(&[][..], |(_, waits)| waits);
+    (!abandoned.is_empty() || !sampled.is_empty()).then(|| Unended::of(&sampled, abandoned))
 }
 
 pub(crate) fn quantity(unit: Unit, statistic: Option<Statistic>, value: u64) -> Quantity {
@@ -113,8 +117,9 @@ pub(crate) fn named<'a>(expect: &'a Expect, name: &str) -> Option<&'a Wanted> {
 /// Whether the value of a run is above the limit. Otherwise, a run that does less may miss the limit too.
 pub(crate) fn is_exceeded(outcome: &Outcome, wanted: &Wanted) -> bool {
     let unit = unit(&wanted.measure, &outcome.own_measures);
-    Reading::of_run(outcome, wanted)
-        .is_some_and(|it| wanted.bound.is_too_large(quantity(unit, wanted.statistic, it.value)))
+    Reading::of_run(outcome, wanted).is_some_and(|reading| {
+        wanted.bound.is_too_large(quantity(unit, wanted.statistic, reading.value))
+    })
 }
 
 /// The result of a limit in one run. The words give each way to miss it its own fingerprint.
@@ -132,6 +137,7 @@ pub(crate) fn finding(outcome: &Outcome, wanted: &Wanted) -> Finding {
             (Verdict::Broken, format!("the run measured {least}`{value}`, which {side} the limit"))
         }
     };
+
     let property = wanted.to_string();
     Finding { property, verdict, promised: true, why, at: None, step: None, beyond: Vec::new() }
 }
@@ -143,12 +149,13 @@ pub(crate) fn missed(outcome: &Outcome, expect: &Expect) -> Vec<Finding> {
         !is_estimated(wanted, unit)
             && !expect.each.contains(wanted)
             && Reading::of_run(outcome, wanted)
-                .is_some_and(|it| stays_missed(wanted, unit, it.value))
+                .is_some_and(|reading| stays_missed(wanted, unit, reading.value))
     };
+
     let all = expect.each.iter().chain(expect.all.iter().filter(is_lost));
     all.filter(|wanted| is_judged(outcome, wanted))
         .map(|wanted| finding(outcome, wanted))
-        .filter(|one| one.verdict == Verdict::Broken)
+        .filter(|finding| finding.verdict == Verdict::Broken)
         .collect()
 }
 

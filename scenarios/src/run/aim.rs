@@ -17,10 +17,11 @@ impl Runner<'_> {
     pub fn patterns(&self, case: &Case<'_>) -> Vec<(&'static str, &'static str)> {
         let (plan, patterns) = self.aimed(case);
         // A slow start has changed the times.
-        let [drawn, own] = [&plan, &case.plan]
-            .map(|it| it.strikes.iter().map(|one| (&one.fault, &one.on, one.lasts)));
-        let has_choice =
-            patterns.len() > 1 || case.scenario.nemesis.as_ref().is_some_and(|it| it.swarm);
+        let [drawn, own] = [&plan, &case.plan].map(|plan| {
+            plan.strikes.iter().map(|planned| (&planned.fault, &planned.on, planned.lasts))
+        });
+        let has_choice = patterns.len() > 1
+            || case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm);
         if has_choice && drawn.eq(own) { patterns } else { Vec::new() }
     }
 
@@ -46,6 +47,7 @@ impl Runner<'_> {
         )
     }
 
+    /// The types of the messages that nodes send to each other in a short run without faults.
     fn message_types(&self) -> &[String] {
         self.message_types.get_or_init(|| {
             let mut case = self.drawn(0);
@@ -54,6 +56,7 @@ impl Runner<'_> {
             let output = self
                 .entry
                 .run_while(&case.job(Extras { trace: true, ..Extras::default() }), &|at| at < end);
+
             let mut types = BTreeSet::new();
             for step in output.trace.iter().flat_map(|trace| &trace.steps) {
                 for effect in &step.effects {

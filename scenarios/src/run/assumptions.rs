@@ -13,13 +13,15 @@ pub(super) fn add_notes(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outc
     }
 }
 
+/// Adds a note if a run only failed to recover, and a random crash lasted for ever.
 fn all_nodes(case: &Case<'_>, outcome: &mut Outcome) {
     let first = first_random(&case.scenario);
-    let mut random = case.plan.strikes.iter().filter(|one| one.id.fault >= first);
+    let mut random = case.plan.strikes.iter().filter(|planned| planned.id.fault >= first);
+
     // A violation without a step is a deadline that has passed.
-    let is_late = |one: &Finding| one.step.is_none() && one.at > Some(case.plan.heal);
-    if random.any(|one| one.lasts == Lasts::Forever && one.fault.kind().is_crash())
-        && outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken).all(is_late)
+    let is_late = |finding: &Finding| finding.step.is_none() && finding.at > Some(case.plan.heal);
+    if random.any(|planned| planned.lasts == Lasts::Forever && planned.fault.kind().is_crash())
+        && outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken).all(is_late)
     {
         let note = "the swarm may crash one node for ever, and a run with such a fault did not recover. If the system \
                     needs all its nodes, write `forever = false` in [nemesis]";
@@ -27,17 +29,20 @@ fn all_nodes(case: &Case<'_>, outcome: &mut Outcome) {
     }
 }
 
+/// Adds a note if a failed promise does not cover delays, and the protocol declares no limit for them.
 fn timely_messages(runner: &Runner<'_>, case: &Case<'_>, outcome: &mut Outcome) {
     let entry = runner.entry();
     if entry.delay_bound(&case.options).is_some() {
         return;
     }
-    let has_failed =
-        |name: &str| outcome.finding(name).is_some_and(|one| one.verdict == Verdict::Broken);
+
+    let has_failed = |name: &str| {
+        outcome.finding(name).is_some_and(|finding| finding.verdict == Verdict::Broken)
+    };
     if entry
         .promises(&case.options)
         .iter()
-        .any(|one| has_failed(one.property) && !one.under.contains(&FaultKind::Delay))
+        .any(|promise| has_failed(promise.property) && !promise.under.contains(&FaultKind::Delay))
     {
         let note = format!(
             "messages took up to {} in a failed run, and the promise does not cover `delay`. If the protocol needs \

@@ -44,6 +44,7 @@ impl Runner<'_> {
     /// Adds the planted bugs to the trace of a failed run, and the first step that the run without them does not have.
     #[doc(hidden)]
     pub fn mark_bugs(&self, case: &Case<'_>, outcome: &Outcome, trace: &mut Trace) {
+        // Compare the runs only up to the violation that the story is about.
         let failed = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
         let times = failed.map(|finding| {
             let is_lead = trace.details.lead.as_ref() == Some(&finding.property);
@@ -53,6 +54,7 @@ impl Runner<'_> {
             return;
         };
 
+        // Take the bugs out of the options, and name them in the trace.
         let known = self.entry.plantable_bugs();
         let mut options = Some(case.options.clone());
         for id in self.entry.planted(&case.options) {
@@ -66,11 +68,12 @@ impl Runner<'_> {
             options = with_order(&options, order);
         }
 
+        // Run the same case without them.
         let sound = Case { options, ..case.clone() };
         let extras = Extras { trace: true, show: trace.is_showing(), ..Extras::default() };
-        let other = self.entry.run_while(&sound.job(extras), &|now| now <= until);
+        let without_bugs = self.entry.run_while(&sound.job(extras), &|now| now <= until);
         trace.details.first_difference =
-            other.trace.and_then(|other| first_difference(trace, &other));
+            without_bugs.trace.and_then(|without_bugs| first_difference(trace, &without_bugs));
     }
 
     /// The options without their planted bugs. None if they have none.
@@ -112,24 +115,28 @@ impl Runner<'_> {
         (case, outcome): (&Case<'_>, &Outcome),
         is_stopped: &dyn Fn() -> bool,
     ) -> Option<bool> {
-        let options =
-            order_of(&case.options).into_iter().fold(options, |it, order| with_order(&it, order));
+        let options = order_of(&case.options)
+            .into_iter()
+            .fold(options, |options, order| with_order(&options, order));
         let sound = Case { options, ..case.clone() };
-        let other = self.run_unless(&sound, Extras::default(), is_stopped)?.outcome;
-        let course = |one: &Outcome| (one.steps, one.lasted);
+        let second = self.run_unless(&sound, Extras::default(), is_stopped)?.outcome;
+
+        // Compare the outcomes first, because that needs no further run.
+        let course = |run: &Outcome| (run.steps, run.lasted);
         // Some properties are not checked while a bug is planted.
-        let is_same = |it: &Finding| {
-            other.finding(&it.property).is_some_and(|same| same.verdict == it.verdict)
+        let is_same = |finding: &Finding| {
+            second.finding(&finding.property).is_some_and(|same| same.verdict == finding.verdict)
         };
-        if course(outcome) != course(&other)
+        if course(outcome) != course(&second)
             || !outcome.findings.iter().all(is_same)
-            || (&outcome.counts, &outcome.samples) != (&other.counts, &other.samples)
+            || (&outcome.counts, &outcome.samples) != (&second.counts, &second.samples)
         {
             return Some(false);
         }
-        if outcome.digest == other.digest {
+        if outcome.digest == second.digest {
             return Some(true);
         }
+
         // The state of a service lists its bugs. This alone can change the digest.
         let steps = |case: &Case<'_>| {
             let extras = Extras { trace: true, ..Extras::default() };

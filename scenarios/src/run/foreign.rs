@@ -30,12 +30,15 @@ pub(super) fn refusal(
         return Some(format!("[server]: `client` is missing; {help}"));
     }
 
-    let has_others =
-        scenario.nemesis.as_ref().is_some_and(|it| !matches!(it.kinds, FaultKinds::These(_)));
+    let has_others = scenario
+        .nemesis
+        .as_ref()
+        .is_some_and(|nemesis| !matches!(nemesis.kinds, FaultKinds::These(_)));
     if has_others && entry.adapter().takes_only_named_faults {
         let help = "write them in [nemesis], for example kinds = [\"cut\"]";
         return Some(format!("a program gets only the faults that are named; {help}"));
     }
+
     let kinds = named(scenario);
     let (kind, why) = external.refused.iter().find(|(kind, _)| kinds.contains(kind))?;
     Some(format!("this program cannot take the fault `{kind}`: {why}"))
@@ -46,6 +49,7 @@ pub(super) fn fitted(mut options: Options, entry: &dyn Entry, scenario: &Scenari
     if !entry.is_foreign() {
         return options;
     }
+
     let touches_disk = |kind: &FaultKind| {
         kind.is_crash() || matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
     };
@@ -58,7 +62,8 @@ pub(super) fn fitted(mut options: Options, entry: &dyn Entry, scenario: &Scenari
     if draws_faults || named(scenario).iter().any(touches_disk) {
         options = (entry.adapter().under_disk_faults)(&options);
     }
-    if scenario.nemesis.as_ref().is_some_and(|it| it.swarm) {
+
+    if scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm) {
         options = (entry.adapter().under_swarm)(&options);
     }
     match entry.adapter().starts_slowly {

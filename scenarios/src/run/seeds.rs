@@ -37,7 +37,7 @@ impl Runner<'_> {
         self.run_all_saving(seeds, stop, seen, first_at, &|_, _| ())
     }
 
-    /// The same. If a second run must confirm a result, `save` gets it before.
+    /// Like [`run_all_watched`](Self::run_all_watched). If a second run must confirm a result, `save` gets it before.
     #[doc(hidden)]
     pub fn run_all_saving(
         &self,
@@ -50,6 +50,7 @@ impl Runner<'_> {
         if self.external.is_none() || seeds.is_empty() {
             return self.collect(seeds.clone(), stop, save, seen).sum_up(self, seeds.start);
         }
+
         // A program often does not work at all. Its first seed shows this before the others run.
         let mut first = Collector::default();
         let mut has_unfit_test = false;
@@ -59,41 +60,31 @@ impl Runner<'_> {
         };
         let case = self.case_while(seeds.start, &|at| !is_stopped(at));
         if let Some(RunOutput { outcome, .. }) =
-            self.run_until(&case, Extras::default(), &is_stopped, &|it| save(&case, it))
+            self.run_until(&case, Extras::default(), &is_stopped, &|unconfirmed| {
+                save(&case, unconfirmed)
+            })
         {
             has_unfit_test = outcome.has_unfit_test;
             seen(&case, &outcome);
             let expect = self.expect(outcome.nodes);
             first.add(outcome, &expect);
         }
+
         let mut summary = first.sum_up(self, seeds.start);
-        let causes = if summary.fired.is_empty() || has_unfit_test {
-            &["no-panic", "started", DETERMINISTIC][..]
-        } else {
-            &[DETERMINISTIC]
-        };
-        if summary
-            .broken
-            .iter()
-            .chain(&summary.undecided)
-            .any(|one| causes.contains(&&*one.property))
-        {
-            if seeds.end > seeds.start + 1 {
-                let from = seeds.start + 1;
-                let to = seeds.end;
-                summary.notes.add(
-                    &format!(
-                        "the first seed did not work, so the others were left out; \
+        let others = seeds.start + 1..seeds.end;
+        if does_not_work(&summary, has_unfit_test) {
+            if !others.is_empty() {
+                let Range { start: from, end: to } = others;
+                let note = format!(
+                    "the first seed did not work, so the others were left out; \
                      `--seeds {from}..{to}` runs them"
-                    ),
-                    None,
                 );
+                summary.notes.add(&note, None);
             }
             return summary;
         }
-        first
-            .merge(self.collect(seeds.start + 1..seeds.end, stop, save, seen))
-            .sum_up(self, seeds.start)
+
+        first.merge(self.collect(others, stop, save, seen)).sum_up(self, seeds.start)
     }
 
     /// Runs every seed of a range on all cores. More seeds can be added to the result.
@@ -111,8 +102,8 @@ impl Runner<'_> {
             .fold(Collector::default, |mut collector, seed| {
                 let case = self.case(seed);
                 if let Some(RunOutput { outcome, .. }) =
-                    self.run_until(&case, Extras::default(), &|_| is_stopped(), &|it| {
-                        save(&case, it)
+                    self.run_until(&case, Extras::default(), &|_| is_stopped(), &|unconfirmed| {
+                        save(&case, unconfirmed)
                     })
                 {
                     seen(&case, &outcome);
@@ -144,4 +135,16 @@ impl Runner<'_> {
         };
         Unsteady { seed, step }
     }
+}
+
+/// Whether the summary of a program's first seed shows that other seeds would fail in the same way.
+fn does_not_work(summary: &Summary, has_unfit_test: bool) -> bool {
+    // After a fault, a panic or a failed start may be a real finding.
+    let causes = if summary.fired.is_empty() || has_unfit_test {
+        &["no-panic", "started", DETERMINISTIC][..]
+    } else {
+        &[DETERMINISTIC]
+    };
+    let mut failures = summary.broken.iter().chain(&summary.undecided);
+    failures.any(|failure| causes.contains(&&*failure.property))
 }

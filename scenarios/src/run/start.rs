@@ -23,10 +23,12 @@ impl Runner<'_> {
         {
             return;
         }
+
         let start = *self.start_time.get_or_init(|| self.measure_start(go_on));
         if start * NEGLIGIBLE < case.scenario.duration {
             return;
         }
+
         // Periodic jobs follow the clock, so their faults move only by whole minutes. But a job that counts from the
         // start of its service is later by that start.
         let (shift, longer) = match WarmUp::of(&case.options) {
@@ -35,8 +37,9 @@ impl Runner<'_> {
             }
             None => (start, Span::ZERO),
         };
+
         let first = first_random(&case.scenario);
-        for fault in case.plan.strikes.iter_mut().filter(|one| one.id.fault >= first) {
+        for fault in case.plan.strikes.iter_mut().filter(|planned| planned.id.fault >= first) {
             fault.at = fault.at + shift;
         }
         case.plan.heal = case.plan.heal + shift + longer.min(MINUTE);
@@ -54,7 +57,7 @@ impl Runner<'_> {
         case
     }
 
-    /// It is rounded up to a tenth of a second, and zero if the servers do not start.
+    /// How long the servers need to start, rounded up to a tenth of a second. It is zero if they do not start.
     fn measure_start(&self, go_on: &dyn Fn(Time) -> bool) -> Span {
         let mut case = self.drawn(0);
         case.options = OnlyStart::added_to(&case.options);

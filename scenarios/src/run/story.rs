@@ -5,6 +5,7 @@ use sim_core::Time;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::Trace;
 
+/// Adds to a trace whether its run is a reduced one, which violation leads the story, and which ones need no fault.
 pub(super) fn add_details(
     runner: &Runner<'_>,
     case: &Case<'_>,
@@ -31,9 +32,11 @@ pub(super) fn add_details(
     });
     details.lead = first.map(|finding| finding.property.clone());
 
+    // Point out the violations that came before any fault had occurred.
     let had_faults = details.is_reduced || !case.plan.strikes.is_empty();
     if had_faults && !case.scenario.has_wrong_clocks() && details.ordered_until.is_none() {
-        for finding in outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken) {
+        for finding in outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken)
+        {
             if outcome.fired.by(finding.at.unwrap_or(Time::NEVER)).next().is_none() {
                 details.needs_no_fault.push(finding.property.clone());
             }
@@ -67,8 +70,8 @@ impl Runner<'_> {
             (scenario.operations.as_ref().map_or(0, Vec::len), "operation"),
         ];
         let mut parts = Vec::new();
-        for (count, what) in sizes.into_iter().filter(|(count, _)| *count > 0) {
-            parts.push(format!("{count} {what}{}", if count == 1 { "" } else { "s" }));
+        for (count, noun) in sizes.into_iter().filter(|(count, _)| *count > 0) {
+            parts.push(format!("{count} {noun}{}", if count == 1 { "" } else { "s" }));
         }
         if scenario.has_wrong_clocks() {
             parts.push("wrong clocks".to_owned());

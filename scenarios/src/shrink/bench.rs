@@ -13,7 +13,7 @@ use sim_core::{Span, Time};
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// How many times longer than the failure the run of a candidate may be.
+/// How long the run of a candidate continues beyond the time at which the violation is expected.
 const MORE: Span = Span::millis(500);
 
 /// How many configurations the history checker examines for each key: none if another property was violated; first a
@@ -36,7 +36,8 @@ pub struct Breaks {
 impl Breaks {
     /// The violation of the property in a run, if there is one.
     pub fn of(outcome: &Outcome, property: &str) -> Option<Breaks> {
-        let finding = outcome.finding(property).filter(|one| one.verdict == Verdict::Broken)?;
+        let finding =
+            outcome.finding(property).filter(|finding| finding.verdict == Verdict::Broken)?;
         Some(Breaks {
             property: property.to_owned(),
             promised: finding.promised,
@@ -86,13 +87,13 @@ pub(super) struct Bench<'a> {
     /// The smallest scenario so far with the violation.
     pub best: Scenario,
     /// Its hash.
-    pub best_name: u64,
+    pub best_hash: u64,
     /// The outcome of its run.
     pub outcome: Outcome,
     /// The number of runs so far, and the maximum.
     pub runs: u64,
     pub budget: u64,
-    /// If it is set, it determines that maximum.
+    /// A limit on steps. If it is set, it determines `budget`.
     pub work: Option<Work>,
     /// The steps before the violation that a search for a short run has reached, if there was one.
     pub searched_steps: Option<u64>,
@@ -102,14 +103,14 @@ pub(super) struct Bench<'a> {
     seen: &'a dyn Fn(&Scenario, u64),
 }
 
-/// The best scenario at an earlier time.
-pub(super) struct Kept {
+/// The best scenario at an earlier time, to which the bench can return.
+pub(super) struct Checkpoint {
     best: Scenario,
-    name: u64,
+    hash: u64,
     outcome: Outcome,
 }
 
-impl Kept {
+impl Checkpoint {
     /// The number of its elements.
     pub fn size(&self) -> usize {
         Size::of(&self.best).elements()
@@ -132,11 +133,12 @@ impl Rig {
         self.try_within(self.limit, scenario, extras)
     }
 
-    /// The same, for at most `limit` steps.
+    /// Like [`Self::try_out`], for at most `limit` steps.
     pub fn try_within(&self, limit: u64, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
         let Some(afterwards) = self.afterwards else {
             return self.run_with(self.effort, limit, scenario, Extras { brief: true, ..extras });
         };
+
         let settle = scenario.settle.map_or(afterwards, |settle| settle.min(afterwards));
         let short = Scenario { settle: Some(settle), ..scenario.clone() };
         // Only brief runs continue from copies of machines.
@@ -153,6 +155,7 @@ impl Rig {
         self.run_with(run::BUDGET, self.limit, scenario, extras)
     }
 
+    /// Runs a scenario with its own seed. `budget` is for the history checker, and `limit` is the most steps.
     fn run_with(
         &self,
         budget: u64,
@@ -164,9 +167,11 @@ impl Rig {
         let runner = Runner::new(self.catalogue, "", scenario, subject, &[]).ok()?;
         let seed = scenario.own_seeds().start;
         let case = runner.case(seed);
+
         // A measure depends on the whole run.
         let job =
             case.job(Extras { brief: extras.brief && scenario.expect.each.is_empty(), ..extras });
+
         let mut ran = runner.entry().run(&Job { digest: false, limit, budget, ..job });
         crate::judge::known_failures::set_aside(&runner, &case, &mut ran.outcome, None);
         runner.add_missed_limits(&mut ran.outcome);
@@ -180,6 +185,7 @@ impl Rig {
         let has_other_cause = !signs.is_empty()
             && !self.signs.is_empty()
             && signs.iter().all(|sign| !self.signs.contains(sign));
+
         !has_other_cause
             && Breaks::of(outcome, &self.wanted.property).as_ref() == Some(&self.wanted)
     }
@@ -206,7 +212,7 @@ impl<'a> Bench<'a> {
                 effort: run::BUDGET,
             },
             best,
-            best_name: 0,
+            best_hash: 0,
             outcome: Outcome::default(),
             runs: 0,
             budget,
@@ -228,13 +234,15 @@ impl<'a> Bench<'a> {
     }
 
     /// The best scenario so far, for a later return to it.
-    pub fn kept(&self) -> Kept {
-        Kept { best: self.best.clone(), name: self.best_name, outcome: self.outcome.clone() }
+    pub fn checkpoint(&self) -> Checkpoint {
+        Checkpoint { best: self.best.clone(), hash: self.best_hash, outcome: self.outcome.clone() }
     }
 
     /// Returns to an earlier best scenario.
-    pub fn restore(&mut self, kept: Kept) {
-        (self.best, self.best_name, self.outcome) = (kept.best, kept.name, kept.outcome);
+    pub fn restore(&mut self, checkpoint: Checkpoint) {
+        self.best = checkpoint.best;
+        self.best_hash = checkpoint.hash;
+        self.outcome = checkpoint.outcome;
         self.count_work();
     }
 
@@ -277,6 +285,7 @@ impl<'a> Bench<'a> {
             &self.best,
             Extras { brief, ..Extras::default() },
         );
+
         let Some(ran) = ran else { return false };
         self.outcome = ran.outcome;
         self.rig.is_wanted(&self.outcome)
@@ -289,9 +298,11 @@ impl<'a> Bench<'a> {
         let breaks = self.runs_servers() && self.breaks_with(effort, true)
             || self.breaks_with(effort, false);
         self.rig.signs = strong_signs(&self.outcome);
+
         // A run with fewer faults is rarely longer, and a run without an end would waste time.
         self.rig.limit = self.outcome.steps.saturating_mul(4).saturating_add(100_000).min(LIMIT);
-        self.best_name = self.name(&mut self.best.clone());
+
+        self.best_hash = self.hash(&mut self.best.clone());
         self.rig.afterwards = self.moment(&self.outcome).map(|after| after + MORE);
         self.count_work();
         breaks
@@ -324,12 +335,15 @@ impl<'a> Bench<'a> {
         if self.is_spent() {
             return false;
         }
-        let name = self.name(&mut candidate);
+
+        let hash = self.hash(&mut candidate);
         // A candidate with the violation was kept when it was first tried, so one that was tried before does not have
         // it.
-        if name == self.best_name || !self.tried.insert(name) {
+        if hash == self.best_hash || !self.tried.insert(hash) {
             return false;
         }
+
+        // A real program is slow, so the caller gets a progress report before each attempt.
         if self.rig.code != Code::Model {
             (self.seen)(&self.best, self.runs);
         }
@@ -337,11 +351,11 @@ impl<'a> Bench<'a> {
         let Some(ran) = self.rig.try_out(&candidate, Extras::default()) else { return false };
         if !self.rig.is_wanted(&ran.outcome)
             || self.is_only_longer(&candidate, &ran.outcome)
-            || !self.is_sound(&candidate)
+            || !self.is_writable(&candidate)
         {
             return false;
         }
-        self.adopt(candidate, name, ran.outcome);
+        self.adopt(candidate, hash, ran.outcome);
         true
     }
 
@@ -353,9 +367,12 @@ impl<'a> Bench<'a> {
         Size::of(candidate).elements() == self.size() && self.rig.steps_before(outcome) > most
     }
 
-    fn adopt(&mut self, best: Scenario, name: u64, outcome: Outcome) {
-        (self.best, self.best_name, self.outcome) = (best, name, outcome);
+    /// Makes a candidate the best scenario.
+    fn adopt(&mut self, best: Scenario, hash: u64, outcome: Outcome) {
+        (self.best, self.best_hash, self.outcome) = (best, hash, outcome);
         self.count_work();
+
+        // If the violation has moved to a later time, the runs of further candidates must last until then.
         let later = self.moment(&self.outcome).map(|after| after + MORE);
         self.rig.afterwards = self.rig.afterwards.map(|known| known.max(later.unwrap_or_default()));
         (self.seen)(&self.best, self.runs);
@@ -366,15 +383,20 @@ impl<'a> Bench<'a> {
     pub fn keep_on_some_seed(&mut self, mut candidate: Scenario, others: u64) -> bool {
         // Each other seed would start the servers again.
         if self.runs_servers() {
-            return self.is_sound(&candidate) && self.keep(candidate);
+            return self.is_writable(&candidate) && self.keep(candidate);
         }
-        let name = hash_of(&(self.name(&mut candidate), others));
-        if self.is_spent() || !self.tried.insert(name) || !self.is_sound(&candidate) {
+
+        let hash = hash_of(&(self.hash(&mut candidate), others));
+        if self.is_spent() || !self.tried.insert(hash) || !self.is_writable(&candidate) {
             return false;
         }
+
+        // Number the seeds, as far as the budget reaches. The candidate's own seed comes first.
         let left = usize::try_from(self.budget - self.runs).unwrap_or(usize::MAX);
         let seeds = candidate.seed.into_iter().chain(0..others);
         let seeds: Vec<(usize, u64)> = (1..=left).zip(seeds).collect();
+
+        // Run them in batches, and take the first one in this order that has the violation.
         let rig = &self.rig;
         let stop = self.stop;
         let tries = |(number, seed): &(usize, u64)| {
@@ -385,13 +407,15 @@ impl<'a> Bench<'a> {
             Some((*number, on_seed, outcome))
         };
         let found = seeds.chunks(AT_ONCE).find_map(|some| some.par_iter().find_map_first(tries));
+
+        // Count only the runs that one core would have needed.
         let Some((number, mut best, outcome)) = found else {
             self.runs += seeds.len() as u64;
             return false;
         };
         self.runs += number as u64;
-        let name = self.name(&mut best);
-        self.adopt(best, name, outcome);
+        let hash = self.hash(&mut best);
+        self.adopt(best, hash, outcome);
         true
     }
 
@@ -406,12 +430,12 @@ impl<'a> Bench<'a> {
     }
 
     /// Whether a scenario file can contain it.
-    pub fn is_sound(&self, scenario: &Scenario) -> bool {
+    pub fn is_writable(&self, scenario: &Scenario) -> bool {
         write_and_read(scenario, &self.rig.catalogue).is_ok()
     }
 
     /// The hash of a scenario with its options. The scenario is unchanged afterwards.
-    pub fn name(&self, scenario: &mut Scenario) -> u64 {
+    pub fn hash(&self, scenario: &mut Scenario) -> u64 {
         let load = scenario.clients.load.as_deref().unwrap_or_default();
         let options = |subject: &Subject| {
             let entry = self.rig.catalogue.get(&subject.protocol)?;
@@ -419,11 +443,12 @@ impl<'a> Bench<'a> {
             Some(format!("{:?} {own:?}", entry.write_options(&subject.options)))
         };
         let options: Vec<Option<String>> = scenario.subjects.iter().map(options).collect();
+
         // The long lists are hashed directly, because writing them as text takes longer than many runs.
         let messages = std::mem::take(&mut scenario.messages);
         let operations = scenario.operations.take();
-        let name = hash_of(&(format!("{scenario:?}"), options, &messages, &operations));
+        let hash = hash_of(&(format!("{scenario:?}"), options, &messages, &operations));
         (scenario.messages, scenario.operations) = (messages, operations);
-        name
+        hash
     }
 }

@@ -32,12 +32,14 @@ fn at_point(scenario: &Scenario, place: usize, name: &str) -> Scenario {
     let mut by = Vec::new();
     move_back(&mut scenario, place, AHEAD);
     scenario.duration += LATER;
+
     let line = &mut scenario.faults[place];
     each_list(line, &mut |targets| match targets[..] {
         [Target::Node(_)] => by.clone_from(targets),
         [Target::Random] => *targets = vec![Target::Doer],
         _ => {}
     });
+
     line.on = Some(Wait {
         event: format!("{CRASH_POINT} {name}"),
         by,
@@ -49,6 +51,7 @@ fn at_point(scenario: &Scenario, place: usize, name: &str) -> Scenario {
 }
 
 impl Bench<'_> {
+    /// Lets the last crashes wait for a crash point, if they only work at their exact time.
     pub(super) fn prefer_crash_points(&mut self) {
         let faults = self.best.faults.iter().enumerate().rev();
         let timed = faults.filter(|(_, line)| line.what.kind().is_crash() && line.on.is_none());
@@ -64,6 +67,7 @@ impl Bench<'_> {
         }
     }
 
+    /// Whether the violation is gone if this crash comes a little earlier.
     fn is_lucky(&mut self, place: usize) -> bool {
         EARLIER.into_iter().any(|by| {
             let mut moved = self.best.clone();
@@ -80,6 +84,7 @@ impl Bench<'_> {
         self.runs += 1;
         let waiting = at_point(&self.best, place, "that no program has");
         let Some(ran) = self.rig.try_out(&waiting, Extras::default()) else { return Vec::new() };
+
         let mut names =
             Vec::from_iter(ran.outcome.notes.reached_crash_points().into_iter().flatten().cloned());
         let mut own = String::new();
@@ -88,6 +93,7 @@ impl Bench<'_> {
                 own = format!(" in {node}");
             }
         });
+
         // The point before a call is almost the one after the call before.
         names.sort_by_key(|name| {
             (

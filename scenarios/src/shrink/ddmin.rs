@@ -17,23 +17,30 @@ pub fn ddmin_in<T: Clone>(
     if items.is_empty() || happens(&[]) {
         return Vec::new();
     }
+
     let mut left = items;
     let mut parts = 2;
     while left.len() > 1 {
         let size = left.len().div_ceil(parts);
+
+        // At the coarsest level, one half alone may be enough.
         if parts == 2
             && let Some(part) = left.chunks(size).find(|part| happens(part))
         {
             left = part.to_vec();
             continue;
         }
+
+        // Otherwise try the list without each of its parts. Later parts go first, because earlier ones rarely depend on
+        // them.
         let without = (0..left.len()).step_by(size).map(|from| {
             let to = (from + size).min(left.len());
             [&left[..from], &left[to..]].concat()
         });
-        // Later items are removed first, because earlier ones rarely depend on them.
         let mut without: Vec<Vec<T>> = without.collect();
         without.reverse();
+
+        // After a success, go on with parts of about the same size. After none, halve them.
         match without.into_iter().find(|rest| happens(rest)) {
             Some(rest) => {
                 left = rest;
@@ -59,6 +66,7 @@ pub(super) fn from_the_end<T: Clone>(
         while to > 0 {
             let from = to.saturating_sub(size);
             let rest = [&left[..from], &left[to..]].concat();
+
             // The empty list is tried only once, at the end.
             if (size == 1 || !rest.is_empty()) && happens(&rest) {
                 left = rest;

@@ -25,12 +25,15 @@ impl Bench<'_> {
         if let Some(fewer) = self.best.with_used_clients() {
             self.keep_on_some_seed(fewer, SEEDS);
         }
+
         let Count::N(nodes) = self.best.nodes else { return };
         let Some(entry) = self.rig.catalogue.get(&self.best.subjects[0].protocol) else { return };
         // Without one of its services, an application fails for another reason.
         if self.is_application() {
             return;
         }
+
+        // Try the smallest cluster first, so that the first success is the best.
         let mut least = *entry.sizes().start();
         if self.searched_steps.is_some() {
             least = least.max(FEWEST_NODES);
@@ -50,11 +53,12 @@ impl Bench<'_> {
     }
 
     /// If much is left, a large part of it may cause something that another seed causes by chance.
-    pub(super) fn leap(&mut self, seeds: u64) {
+    pub(super) fn reduce_on_other_seeds(&mut self, seeds: u64) {
         if self.best.messages.len() > FEW {
             let messages = Vec::new();
             self.keep_on_some_seed(Scenario { messages, ..self.best.clone() }, seeds);
         }
+
         while let Some(operations) = self.best.operations.clone().filter(|all| all.len() > FEW) {
             let less = parts(&operations).into_iter().any(|some| {
                 let operations = Some(some);
@@ -64,6 +68,7 @@ impl Bench<'_> {
                 break;
             }
         }
+
         while self.best.faults.len() > FEW {
             let less = parts(&self.best.faults).into_iter().any(|faults| {
                 self.keep_on_some_seed(Scenario { faults, ..self.best.clone() }, seeds)
@@ -83,6 +88,7 @@ impl Bench<'_> {
         {
             return;
         }
+
         for place in few(all.len()).rev() {
             let operations = Some(vec![all[place].clone()]);
             if self.keep_on_some_seed(Scenario { operations, ..self.best.clone() }, SEEDS) {
@@ -93,12 +99,14 @@ impl Bench<'_> {
 
     /// If the failure needs the constant behaviour of the network, the list of affected messages is long, and each
     /// entry matters a little. Then the random network behaviour stays, and other seeds may need less of the rest.
-    pub(super) fn leave_to_chance(&mut self, wild: &Scenario) {
-        let listed = self.kept();
-        if !wild.disturbs_messages() || !self.keep_on_some_seed(wild.clone(), 0) {
+    pub(super) fn leave_to_chance(&mut self, random: &Scenario) {
+        let listed = self.checkpoint();
+        if !random.disturbs_messages() || !self.keep_on_some_seed(random.clone(), 0) {
             return;
         }
-        self.leap(HUNT);
+
+        // Reduce the lists and the kinds of random behaviour with other seeds. Give up if the list was no larger.
+        self.reduce_on_other_seeds(HUNT);
         for chance in 0..chances(&mut self.best.network).len() {
             let mut less = self.best.clone();
             *chances(&mut less.network)[chance] = Chance::NEVER;
@@ -110,15 +118,16 @@ impl Bench<'_> {
         if self.size() >= listed.size() {
             return self.restore(listed);
         }
+
         // Now a short list may replace the random network behaviour, and it shows more.
-        let chancy = self.kept();
+        let with_chances = self.checkpoint();
         self.write_messages();
-        self.soon_fewer();
+        self.remove_large_parts();
         if self.size() <= HUGE {
             self.fewest();
         }
-        if self.size() > chancy.size().max(FEW) {
-            self.restore(chancy);
+        if self.size() > with_chances.size().max(FEW) {
+            self.restore(with_chances);
         }
     }
 
@@ -129,6 +138,7 @@ impl Bench<'_> {
             less.faults.remove(place);
             self.keep_on_some_seed(less, seeds);
         }
+
         for place in few(self.best.operations.as_ref().map_or(0, Vec::len)).rev() {
             let mut less = self.best.clone();
             less.operations.iter_mut().for_each(|all| drop(all.remove(place)));
@@ -138,31 +148,38 @@ impl Bench<'_> {
 
     /// If much is left because its parts depend on each other, searches for the failure again: with random network
     /// behaviour, other seeds, and either a shorter run or fewer operations. Keeps the result only if it is smaller.
-    pub(super) fn hunt_again(&mut self, wild: &Scenario) {
-        let Some(operations) = &wild.operations else { return };
-        let breach = self.outcome.finding(&self.rig.wanted.property).and_then(|found| found.at);
-        let is_unsafe = breach.is_some_and(|at| at.0 < self.best.duration.0);
+    pub(super) fn hunt_again(&mut self, random: &Scenario) {
+        let Some(operations) = &random.operations else { return };
+        let violated_at =
+            self.outcome.finding(&self.rig.wanted.property).and_then(|found| found.at);
+        let is_unsafe = violated_at.is_some_and(|at| at.0 < self.best.duration.0);
+
+        // A shorter run can only help if the violation comes before the faults heal.
         let shorter = [16, 4].into_iter().filter(|_| is_unsafe).map(|share| {
             // A shorter run fails less often, but more runs fit into the same time.
-            (wild.begun(share), HUNT * share.min(8))
+            (random.begun(share), HUNT * share.min(8))
         });
         let sparser = [32, 8, 3].into_iter().map(|share| {
             let some: Vec<ScriptedOperation> = operations.iter().step_by(share).cloned().collect();
-            (Scenario { operations: Some(some), ..wild.clone() }, HUNT)
+            (Scenario { operations: Some(some), ..random.clone() }, HUNT)
         });
+
+        // Take the first candidate that fails and is smaller after its reduction.
         for (candidate, seeds) in shorter.chain(sparser) {
-            let known = self.kept();
+            let before = self.checkpoint();
             if !self.keep_on_some_seed(candidate, seeds) {
                 continue;
             }
+
             self.cut_time();
             self.write_messages();
-            self.soon_fewer();
+            self.remove_large_parts();
             self.fewest();
-            if self.size() < known.size() {
+
+            if self.size() < before.size() {
                 return;
             }
-            self.restore(known);
+            self.restore(before);
         }
     }
 }
@@ -203,9 +220,11 @@ impl Scenario {
         used.dedup();
         let names = (0..).zip(&used).map(|(new, old)| (NodeId::client(*old), NodeId::client(new)));
         let names: Names = names.collect();
+
         if used.len() as u32 >= self.clients.count {
             return None;
         }
+
         let mut fewer = self.renamed(&names, |id| id.is_client());
         fewer.clients.count = used.len() as u32;
         fewer.clients.guests = fewer.clients.guests.min(fewer.clients.count);
@@ -224,15 +243,19 @@ impl Scenario {
         if asked.any(|number| number > nodes) {
             return None;
         }
+
         let mut named = Vec::new();
         self.clone().each_node(&mut |id| named.extend((!id.is_client()).then_some(*id)));
         named.sort_unstable();
         named.dedup();
+
+        // The named nodes that no longer fit take the highest numbers that are free.
         let (stay, go): (Vec<NodeId>, Vec<NodeId>) = named.into_iter().partition(|id| id.0 < nodes);
         let mut free: Vec<NodeId> =
             (0..nodes).map(NodeId).filter(|id| !stay.contains(id)).collect();
         let moved = go.into_iter().map_while(|id| Some((id, free.pop()?)));
         let names: Names = stay.iter().map(|id| (*id, *id)).chain(moved).collect();
+
         let mut fewer = self.renamed(&names, |id| !id.is_client());
         fewer.nodes = Count::N(nodes);
         Some(fewer)
@@ -243,6 +266,7 @@ impl Scenario {
         let mut renamed = self.clone();
         let known = |id: &NodeId| !concerns(id) || names.contains_key(id);
         let stays = |target: &Target| !matches!(target, Target::Node(id) if !known(id));
+
         for line in &mut renamed.faults {
             each_list(line, &mut |targets| {
                 if targets.iter().any(stays) {
@@ -251,6 +275,7 @@ impl Scenario {
             });
         }
         renamed.messages.retain(|message| known(&message.from) && known(&message.to));
+
         renamed.each_node(&mut |id| {
             if concerns(id)
                 && let Some(new) = names.get(id)

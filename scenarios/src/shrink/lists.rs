@@ -35,7 +35,7 @@ impl Element {
 
 impl Bench<'_> {
     /// Removes large parts of all three lists, where a few runs show that they are not needed.
-    pub(super) fn soon_fewer(&mut self) {
+    pub(super) fn remove_large_parts(&mut self) {
         self.fewer_stretches();
         self.fewer_links_and_askers();
         self.fewer_in_parts(STRETCHES);
@@ -60,8 +60,10 @@ impl Bench<'_> {
         // Messages come first, because their faults depend on operations and on other faults.
         let messages = self.best.messages.clone();
         ddmin_in(most, messages, |some| self.keep_with(|s| s.messages = some.to_vec()));
+
         let faults = self.best.faults.clone();
         ddmin_in(most, faults, |some| self.keep_with(|s| s.faults = some.to_vec()));
+
         let operations = self.best.operations.clone().unwrap_or_default();
         if !operations.is_empty() {
             let keep =
@@ -78,20 +80,24 @@ impl Bench<'_> {
 
     /// Removes everything that happens to the messages of one link, and all requests of one client with its messages.
     fn fewer_links_and_askers(&mut self) {
-        let links: BTreeSet<_> = self.best.messages.iter().map(|one| (one.from, one.to)).collect();
+        let links: BTreeSet<_> =
+            self.best.messages.iter().map(|message| (message.from, message.to)).collect();
         if links.len() > 1 {
             for link in links {
-                self.keep_with(|s| s.messages.retain(|one| (one.from, one.to) != link));
+                self.keep_with(|s| s.messages.retain(|message| (message.from, message.to) != link));
             }
         }
-        let askers = self.best.operations.iter().flatten().map(|written| written.client);
-        let askers: BTreeSet<u32> = askers.collect();
-        if askers.len() > 1 {
-            for client in askers {
+
+        let clients = self.best.operations.iter().flatten().map(|written| written.client);
+        let clients: BTreeSet<u32> = clients.collect();
+        if clients.len() > 1 {
+            for client in clients {
                 self.keep_with(|s| {
                     let own = NodeId::client(client);
-                    s.operations.iter_mut().for_each(|all| all.retain(|one| one.client != client));
-                    s.messages.retain(|one| one.from != own && one.to != own);
+                    s.operations
+                        .iter_mut()
+                        .for_each(|all| all.retain(|operation| operation.client != client));
+                    s.messages.retain(|message| message.from != own && message.to != own);
                 });
             }
         }
@@ -116,11 +122,12 @@ impl Bench<'_> {
         if elements.len() > FEW {
             return false;
         }
-        (0..elements.len()).any(|one| {
-            (0..one).any(|other| {
+
+        (0..elements.len()).any(|later| {
+            (0..later).any(|earlier| {
                 let mut fewer = elements.clone();
-                fewer.remove(one);
-                fewer.remove(other);
+                fewer.remove(later);
+                fewer.remove(earlier);
                 self.keep_with(|s| s.set_elements(&fewer))
             })
         })
@@ -144,6 +151,7 @@ impl Scenario {
     pub(super) fn set_elements(&mut self, elements: &[Element]) {
         self.messages.clear();
         self.operations.iter_mut().for_each(Vec::clear);
+
         let mut faults = BTreeSet::new();
         for element in elements {
             match element {

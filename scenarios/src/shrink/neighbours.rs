@@ -3,7 +3,7 @@
 
 use super::bench::write_and_read;
 use super::fewer::each_list;
-use super::{first_of, given};
+use super::{given, starting_scenario};
 use crate::format::{Count, FaultLine, LineLasts, Scenario, What, numbered, with_section};
 use crate::run::Runner;
 use sim_core::fault::{Fault, Links, Sides, Target, Trouble};
@@ -45,6 +45,7 @@ impl<'a> Neighbours<'a> {
         let mut scenario = if self.one_in(2) { self.original.clone() } else { self.sibling() };
         scenario.seed = Some(self.rng.below(SEEDS));
 
+        // Choose the period, and thin out the requests of the clients.
         let length = self.rng.within(Span(longest.0 / 8), longest).in_tenths();
         let start = self.rng.below(scenario.duration.0.saturating_sub(length.0) + 1);
         let sparseness = 1 << self.rng.below(4);
@@ -57,11 +58,13 @@ impl<'a> Neighbours<'a> {
             scenario.clients.think = SpanRange { from: from * sparseness, to: to * sparseness };
         }
 
+        // Drop the faults that are over before the period starts.
         scenario.messages.retain(|message| message.at.0 >= start);
         scenario
             .faults
             .retain(|line| given(line.lasts).is_none_or(|lasts| line.at.from.0 + lasts.0 > start));
 
+        // Move the period to time zero, at the same or at twice the speed.
         let speed = 1 + self.rng.below(2);
         scenario.map_times(&|time| time.saturating_sub(start) / speed);
         scenario.end_at(length.min(scenario.duration));
@@ -85,6 +88,7 @@ impl<'a> Neighbours<'a> {
                 Span(last + last / 2).in_tenths().min(self.original.duration).max(parent.duration);
         }
 
+        // Two of three neighbours get another seed.
         let has_other_seed = !self.one_in(3);
         if has_other_seed {
             scenario.seed = Some(self.rng.below(SEEDS));
@@ -98,6 +102,7 @@ impl<'a> Neighbours<'a> {
             scenario = scenario.with_used_clients().unwrap_or(scenario);
         }
 
+        // Make one to four changes. Those that make the run smaller or earlier are the most likely.
         for _ in 0..=self.rng.below(4) {
             match self.rng.below(19) {
                 0..=1 => self.fewer_nodes(&mut scenario),
@@ -127,7 +132,7 @@ impl<'a> Neighbours<'a> {
         // Drawing a seed takes longer than a short run, so each one is used several times.
         let known = self.siblings.len() as u64;
         let seed = if self.one_in(4) { known } else { self.rng.below(known + 1) };
-        let draw = || first_of(self.runner, &self.runner.case(seed), "");
+        let draw = || starting_scenario(self.runner, &self.runner.case(seed), "");
         self.siblings.entry(seed).or_insert_with(draw).clone()
     }
 
@@ -160,6 +165,7 @@ impl<'a> Neighbours<'a> {
             return;
         }
 
+        // Faults and operations must not name a node that is gone.
         if let Some(operations) = &mut scenario.operations {
             operations.retain(|operation| fits(&operation.op, fewer));
         }
@@ -196,8 +202,8 @@ impl<'a> Neighbours<'a> {
         let inside = self.rng.below(times.iter().max().map_or(1, |last| last + 1));
         let start = times.iter().copied().filter(|time| *time < inside).max().unwrap_or(0);
         let end = times.iter().copied().filter(|time| *time >= inside).min().unwrap_or(start);
-        let kept = self.rng.below(end - start + 1) >> self.rng.below(4);
-        let removed = end - start - kept;
+        let pause = self.rng.below(end - start + 1) >> self.rng.below(4);
+        let removed = end - start - pause;
         scenario.map_times(&|time| if time >= end { time - removed } else { time });
     }
 
@@ -323,7 +329,7 @@ impl<'a> Neighbours<'a> {
         let mut line = lasting(Fault::Cut { sides: Sides { groups, one_way: self.one_in(2) } });
         line.at = SpanRange::exactly(Span(message.at.0).min(scenario.duration));
         if has_targets_within(&mut line, scenario.node_count(), scenario.clients.count) {
-            scenario.messages.retain(|other| other.what != Trouble::Lost);
+            scenario.messages.retain(|listed| listed.what != Trouble::Lost);
             scenario.calm_network();
             scenario.add_fault(line);
         }

@@ -15,6 +15,7 @@ fn is_of(line: &FaultLine, hit: &Hit) -> bool {
     (line.id, line.nth) == (hit.fault.fault, hit.fault.nth)
 }
 
+/// Makes a fault wait for the request that it has hit. A fault that already waits for another kind of event stays.
 fn tie(scenario: &mut Scenario, hit: &Hit) {
     let Some(line) = scenario.faults.iter_mut().find(|line| is_of(line, hit)) else { return };
     match &line.on {
@@ -22,9 +23,11 @@ fn tie(scenario: &mut Scenario, hit: &Hit) {
         Some(_) => {}
         None => each_list(line, &mut |targets| *targets = vec![Target::Node(hit.node)]),
     }
+
     let after = line.on.as_ref().map(|on| on.after).unwrap_or_default();
     let event = format!("{CRASH_POINT} {}", hit.point);
     line.on = Some(Wait { event, by: vec![Target::Node(hit.node)], nth: 1, after, before: false });
+
     // It waits from soon after the last such request, so the program can become faster or slower.
     let start = Span(hit.previous.0 + hit.at.since(hit.previous).0 / 4);
     line.at = SpanRange::exactly(start.min(line.at.from));

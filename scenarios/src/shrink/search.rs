@@ -136,7 +136,9 @@ impl Search<'_> {
         self.runs >= self.most_runs || self.work >= self.most_work || self.bench.is_stopped()
     }
 
+    /// Runs the whole search, and returns the run with the lowest cost.
     fn best(&mut self) -> Option<Found> {
+        // Start from the failure itself, moved to an earlier time if possible.
         let steps = self.bench.rig.steps_before(&self.bench.outcome);
         let first = self.run(self.bench.best.clone(), steps)?;
         let early = self.earliest(first.clone());
@@ -157,8 +159,8 @@ impl Search<'_> {
             if found.cost() > READABLE
                 && let Some(start) = self.other_start(&found)
             {
-                let other = self.walk(start);
-                found = min_by_key(found, other, Found::cost);
+                let alternative = self.walk(start);
+                found = min_by_key(found, alternative, Found::cost);
             }
 
             if found.cost() + OF_AN_OPERATION <= best.cost() {
@@ -181,7 +183,7 @@ impl Search<'_> {
                 && found.cost_of_cluster() < best.cost_of_cluster()
             {
                 self.cut_end(&mut found);
-                if self.bench.is_sound(&found.scenario) {
+                if self.bench.is_writable(&found.scenario) {
                     best = found;
                 }
             }
@@ -200,7 +202,7 @@ impl Search<'_> {
             let Some(found) = self.try_neighbour(candidate, &best) else { continue };
 
             if found.cost() < best.cost() {
-                if !self.bench.is_sound(&found.scenario) {
+                if !self.bench.is_writable(&found.scenario) {
                     continue;
                 }
                 best = found.clone();
@@ -233,7 +235,7 @@ impl Search<'_> {
             if let Some(found) = self.run(candidate, best.steps.max(STEPS_OF_A_START))
                 && let Some(found) = self.reduce(found, ATTEMPTS)
                 && found.cost() < 2 * best.cost()
-                && self.bench.is_sound(&found.scenario)
+                && self.bench.is_writable(&found.scenario)
             {
                 return Some(found);
             }
@@ -243,6 +245,7 @@ impl Search<'_> {
 
     /// Writes out a run, and removes elements with at most this many attempts.
     fn reduce(&mut self, mut found: Found, attempts: u64) -> Option<Found> {
+        // Only listed elements can be removed, so replace all that is random by lists.
         self.cut_end(&mut found);
         if found.scenario.draws_operations() {
             found = self.list_operations(&found)?;

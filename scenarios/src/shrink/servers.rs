@@ -15,16 +15,22 @@ use sim_core::Span;
 const LAST: [usize; 3] = [4, 16, 64];
 
 impl Bench<'_> {
+    /// Reduces a failure of real servers, with the steps that save the most time first.
     pub(super) fn rounds_for_servers(&mut self) -> End {
         self.tie_all_to_requests();
+
         // The faults that remain may hit other requests, so a short search keeps some runs for them.
         let reserved = (super::requests::MOST_ALONE as u64 + 1).min(self.budget / 4);
         self.budget -= reserved;
         self.fewer_faults_and_less_time();
         self.budget += reserved;
+
+        // Make the faults independent of exact times, and the machines as ordinary as possible.
         self.tie_each_to_its_request();
         self.prefer_crash_points();
         self.kinder_machines();
+
+        // Write out the lists, and reduce them round after round.
         self.write_operations();
         self.only_last_operations();
         self.write_messages();
@@ -32,12 +38,14 @@ impl Bench<'_> {
         for _ in 0..ROUNDS {
             let before = Size::of(&self.best);
             self.fewer_from_the_end();
+
             // Simpler values change the run, so a further round checks that all elements are still needed.
             let is_simple = simplified.replace(self.size()) == Some(self.size());
             if !is_simple {
                 self.simpler();
                 self.fewer_nodes_and_clients();
             }
+
             if self.is_spent() {
                 return if self.is_stopped() { End::Stopped } else { End::Spent };
             }
@@ -51,9 +59,10 @@ impl Bench<'_> {
     /// These steps explain the most, and make all later runs shorter.
     pub(super) fn fewer_faults_and_less_time(&mut self) {
         let finding = self.outcome.finding(&self.rig.wanted.property);
-        if finding.and_then(|it| it.at).is_some_and(|at| at.0 < self.best.duration.0) {
+        if finding.and_then(|finding| finding.at).is_some_and(|at| at.0 < self.best.duration.0) {
             self.cut_time();
         }
+
         self.fewer_faults();
         let last = self.best.last_fault().unwrap_or_default();
         let heal = self.best.duration;
@@ -80,6 +89,7 @@ impl Bench<'_> {
             options.is_some_and(|options| self.keep_with(|s| s.subjects[0].options = options))
         };
 
+        // Prefer the rules of a common file system to the weakest ones that POSIX allows.
         if disk == "posix" {
             keep_option("file-system", json!("ext4"));
         }
@@ -87,6 +97,7 @@ impl Bench<'_> {
             return;
         }
 
+        // Some choice is needed, so switch them off one by one.
         for choice in choices {
             never.push(json!(choice));
             if !keep_option("never", json!(never)) {
@@ -103,9 +114,12 @@ impl Bench<'_> {
     fn only_last_operations(&mut self) {
         for end in self.best.last_fault().into_iter().chain([self.best.duration]) {
             self.keep_with(|s| {
-                s.operations.iter_mut().for_each(|all| all.retain(|one| one.at.0 <= end.0));
+                s.operations
+                    .iter_mut()
+                    .for_each(|all| all.retain(|operation| operation.at.0 <= end.0));
             });
         }
+
         let all = self.best.operations.clone().unwrap_or_default();
         for count in LAST.into_iter().filter(|count| 2 * count < all.len()) {
             if self.keep_with(|s| s.operations = Some(all[all.len() - count..].to_vec())) {

@@ -22,7 +22,7 @@ const STEPS: [Span; 9] = [
 ];
 /// Up to this number of operations or messages, their numbers are rounded one by one.
 const FEW: usize = 16;
-/// The same two for real servers.
+/// `STEPS` and `FEW` for real servers.
 const STEPS_FOR_SERVERS: [Span; 3] = [Span::secs(1), Span::millis(100), Span::millis(10)];
 const FEW_FOR_SERVERS: usize = 4;
 
@@ -69,10 +69,12 @@ impl Bench<'_> {
         self.keep_with(|s| s.clocks.skew = Span::ZERO);
         self.keep_with(|s| s.clocks.drift_ppm = 0);
         self.keep_with(|s| s.costs = Default::default());
+
         // With less time, the tests of a correct application fail too.
         if !self.is_application() {
             self.keep_with(|s| s.settle = None);
         }
+
         if self.best.operations.is_some() || self.best.clients.count == 0 {
             self.keep_with(|s| s.clients.operations = 0);
             self.keep_with(|s| s.clients.interval = None);
@@ -95,6 +97,8 @@ impl Bench<'_> {
                 self.keep_with(|s| s.subjects[0].options = options);
             }
         }
+
+        // Do the same for the options of the load.
         let Some(load) = self.best.clients.load.clone() else { return };
         let own = |scenario: &Scenario| {
             let options = scenario.subjects[0].load.as_ref();
@@ -118,6 +122,7 @@ impl Bench<'_> {
         if self.keep_with(plain) || count > self.few() {
             return;
         }
+
         for place in 0..count {
             self.keep_with(|s| {
                 s.operations
@@ -125,11 +130,12 @@ impl Bench<'_> {
                     .flatten()
                     .skip(place)
                     .take(1)
-                    .for_each(|one| one.draws = None);
+                    .for_each(|operation| operation.draws = None);
             });
         }
     }
 
+    /// Simplifies one fault: its targets, its arguments, how long it lasts, and when it starts.
     fn simpler_fault(&mut self, place: usize) {
         self.fewer_targets(place);
         self.keep_with(|s| plain_fault(&mut s.faults[place].what));
@@ -138,6 +144,8 @@ impl Bench<'_> {
                 *disk = DiskLoss::Synced;
             }
         });
+
+        // A fault that lasts until all heal needs no duration. Otherwise, shorten it.
         if !self.best.faults[place].what.kind().is_lie() {
             self.keep_with(|s| s.faults[place].lasts = LineLasts::UntilHealed);
         }
@@ -147,6 +155,8 @@ impl Bench<'_> {
             };
             self.shortest(lasts, &set);
         }
+
+        // Round its start. For a fault that waits for an event, round the delay after that event.
         if self.best.faults[place].on.is_none() {
             let at = self.best.faults[place].at.from;
             self.roundest(at, &|s, span| s.faults[place].at = SpanRange::exactly(span));
@@ -196,10 +206,12 @@ impl Bench<'_> {
         }
         for (place, written) in operations.iter().enumerate() {
             self.roundest(Span(written.at.0), &|s, span| {
-                let one = s.operations.iter_mut().flatten().nth(place);
-                one.into_iter().for_each(|one| one.at = Time(span.0));
+                if let Some(operation) = s.operations.iter_mut().flatten().nth(place) {
+                    operation.at = Time(span.0);
+                }
             });
         }
+
         self.keep_with(|s| {
             s.operations.iter_mut().for_each(|all| all.sort_by_key(|written| written.at));
         });
@@ -255,6 +267,7 @@ impl Bench<'_> {
                 return;
             }
         }
+
         self.roundest(self.best.duration, &|s, span| {
             if s.faults.iter().all(|line| line.at.to <= span) {
                 s.duration = span;

@@ -14,7 +14,7 @@ pub(super) fn of_neighbour(steps: u64, size: Size) -> u64 {
     steps + OF_A_NEIGHBOUR + OF_A_NODE * u64::from(size.nodes) + size.elements() as u64
 }
 
-/// Each run counts like one of the best scenario at its time.
+/// The work that is left. Each run costs as much as a run of the best scenario at its time.
 pub(super) struct Work {
     left: u64,
     /// The runs that are paid for, and the price of each further one.
