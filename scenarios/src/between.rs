@@ -40,71 +40,83 @@ pub fn of_scenario(scenario: &Scenario, sides: &[Side<'_>]) -> Vec<Expectation> 
 /// Judges comparisons, once every seed of the scenario has run. If there are several protocols and several variants,
 /// two protocols are compared in each variant, and two variants for each protocol.
 pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<Expectation> {
-    let enough = sides.iter().all(|side| side.summary.seeds.run >= seeds);
-    let judged = comparisons.iter().flat_map(|comparison| {
-        let of = |name: &str| -> Vec<(String, &Summary)> {
+    let mut all = Vec::new();
+    let has_all_runs = sides.iter().all(|side| side.summary.seeds.run >= seeds);
+    for comparison in comparisons {
+        // Pair the sides that differ only in what the comparison names. `rest` is what they have in common.
+        let named = |name: &str| -> Vec<(String, &Summary)> {
             let named = sides.iter().filter_map(|side| Some((side.rest(name)?, side.summary)));
             named.map(|(rest, summary)| (rest.to_owned(), summary)).collect()
         };
-        let lefts = of(&comparison.left);
-        let rights = of(&comparison.right);
-        let pairs: Vec<_> = lefts
-            .iter()
-            .filter_map(|(rest, left)| {
-                let is_only = lefts.len() == 1 && rights.len() == 1;
-                let right = rights.iter().find(|(other, _)| is_only || other == rest);
-                Some((rest.clone(), *left, right?.1))
-            })
-            .collect();
+        let lefts = named(&comparison.left);
+        let rights = named(&comparison.right);
+        let is_only_pair = lefts.len() == 1 && rights.len() == 1;
+        let pairs = Vec::from_iter(lefts.iter().filter_map(|(rest, left)| {
+            let (_, right) = rights.iter().find(|(own, _)| is_only_pair || own == rest)?;
+            Some((rest, *left, *right))
+        }));
         if pairs.is_empty() {
-            return vec![Expectation {
+            all.push(Expectation {
                 scope: "between".into(),
                 text: comparison.to_string(),
                 measured: "no two of them differ only in this".into(),
-                met: enough.then_some(false),
+                met: has_all_runs.then_some(false),
                 ..Expectation::default()
-            }];
+            });
         }
-        let one = move |(rest, left, right): (String, &Summary, &Summary)| {
+
+        for (rest, left, right) in pairs {
             let mut judged = judge_one(comparison, left, right);
             if !rest.is_empty() && lefts.len() > 1 {
                 judged.text = format!("{} ({rest})", judged.text);
             }
-            if !enough {
+
+            // With too few runs, the comparison stays open.
+            if !has_all_runs {
                 match judged.met.take() {
                     Some(true) => judged.needs = Some(seeds),
                     _ => judged.measured += &too_few(left.seeds.run.min(right.seeds.run), seeds),
                 }
             }
-            judged
-        };
-        pairs.into_iter().map(one).collect::<Vec<_>>()
-    });
-    judged.collect()
+            all.push(judged);
+        }
+    }
+    all
 }
 
+/// Judges a comparison between two summaries.
 fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expectation {
     let unit = unit(&comparison.measure, &left.own_measures);
     let runs = left.seeds.run.min(right.seeds.run);
     let open = [left, right].map(|side| side.measure(&comparison.measure)?.never_ended);
+
     // Without values, a comparison is open. It fails if a side lacks the measure, or if it needs their mean.
     let is_absent = [left, right].iter().any(|side| side.measure(&comparison.measure).is_none())
         || comparison.statistic == Some(Statistic::Mean);
     let left = reading(left, comparison, runs);
     let right = reading(right, comparison, runs);
-    let met = left.zip(right).map_or(is_absent.then_some(false), |(left, right)| {
-        let beside = |right: u64| {
-            left.passes(|left| comparison.op.holds(left as f64, comparison.factor * right as f64))
-        };
-        beside(right.value).filter(|met| !met || beside(right.at_most) == Some(true))
-    });
+
+    // A wait without an end may have any length. The comparison is met only if it is met for all of them.
+    let met = match (left, right) {
+        (Some(left), Some(right)) => {
+            let holds_against = |right: u64| {
+                left.passes(|left| {
+                    comparison.op.holds(left as f64, comparison.factor * right as f64)
+                })
+            };
+            holds_against(right.value)
+                .filter(|met| !met || holds_against(right.at_most) == Some(true))
+        }
+        _ => is_absent.then_some(false),
+    };
+
     let doubt = if met.is_none() && left.and(right).is_some() {
         "; some waits have no known end"
     } else {
         ""
     };
-    let left = left.map(|it| it.value);
-    let right = right.map(|it| it.value);
+    let left = left.map(|reading| reading.value);
+    let right = right.map(|reading| reading.value);
     let show = |value: Option<u64>, open| match value {
         Some(value) => {
             mark_open(show(unit, comparison.statistic, value), value, comparison.statistic, open)
@@ -124,9 +136,11 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
 fn reading(summary: &Summary, comparison: &Comparison, runs: u64) -> Option<Reading> {
     let Comparison { measure, statistic, .. } = comparison;
     let values = summary.measure(measure)?;
+
     // Runs end at different times after `duration`.
     let within = summary.within_duration.get(measure.as_str()).copied();
     let total = within.unwrap_or(values.total);
+
     let value = match statistic {
         Some(Statistic::Count) => values.samples * runs / summary.seeds.run.max(1),
         // If nothing has waited for a lock or a decision, the longest wait is zero. A missing failover has no length.
@@ -144,10 +158,12 @@ fn reading(summary: &Summary, comparison: &Comparison, runs: u64) -> Option<Read
             (u128::from(total) * u128::from(runs) / u128::from(summary.seeds.run.max(1))) as u64
         }
     };
+
+    // Waits without an end give the value an upper bound, unless it is a count or a sum within `duration`.
     let name = statistic.unwrap_or(Statistic::Mean).name();
-    let bound = summary.upper_bounds.iter().find(|one| one.0 == *measure && one.1 == name);
+    let bound = summary.upper_bounds.iter().find(|bound| bound.0 == *measure && bound.1 == name);
     let is_exact = within.is_some() || *statistic == Some(Statistic::Count);
-    Some(Reading { value, at_most: bound.filter(|_| !is_exact).map_or(value, |one| one.2) })
+    Some(Reading { value, at_most: bound.filter(|_| !is_exact).map_or(value, |bound| bound.2) })
 }
 
 #[cfg(test)]

@@ -15,10 +15,12 @@ use sim_core::{Span, SpanRange};
 /// are left out.
 pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut scenario = case.scenario.clone().into_owned();
+
+    // Keep one protocol, with the options that the run has had.
     let protocol = runner.entry().name().to_owned();
     let mut options = case.options.clone();
     let load = case.load.clone();
-    if runner.scenario.nemesis.as_ref().is_some_and(|it| it.swarm) {
+    if runner.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.swarm) {
         options = (runner.entry().adapter().under_swarm)(&options);
     }
     if let Some(span) = common::WarmUp::of(&case.options) {
@@ -26,25 +28,36 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     }
     scenario.subjects = vec![Subject { protocol, options, load }];
     scenario.clients.load = runner.load().map(str::to_owned).or(scenario.clients.load.take());
-    (scenario.variant, scenario.variants) = (None, Vec::new());
+    scenario.variant = None;
+    scenario.variants = Vec::new();
+
+    // Write out what the seed has drawn.
     scenario.nodes = Count::N(case.nodes);
     scenario.duration = Span(case.plan.heal.0);
-    (scenario.seeds, scenario.seed) = (1, Some(case.seed));
+    scenario.seeds = 1;
+    scenario.seed = Some(case.seed);
     scenario.faults = case.plan.strikes.iter().map(line).collect();
     scenario.messages = case.plan.messages.clone();
-    (scenario.nemesis, scenario.keys.partitions) = (None, None);
+
+    // Remove all that would draw again.
+    scenario.nemesis = None;
+    scenario.keys.partitions = None;
     scenario.keys.spared.clear();
     scenario.keys.spared_services.clear();
-    scenario.keys.regression = Default::default();
-    (scenario.keys.crash_points, scenario.keys.aim, scenario.keys.forever) = (None, None, None);
+    scenario.keys.crash_points = None;
+    scenario.keys.aim = None;
+    scenario.keys.forever = None;
     scenario.swarm = Swarm::default();
+
+    // Of the expected results, only `holds` applies to a single run.
+    scenario.keys.regression = Default::default();
     let holds = std::mem::take(&mut scenario.expect.holds);
     scenario.expect = Expect { holds, ..Expect::default() };
     scenario
 }
 
-/// The same, without the random faults that a run leaves out while servers start. Written faults would occur. For
-/// servers, this needs a run.
+/// Like [`explicit`], without the random faults that a run leaves out while servers start. Written faults would occur.
+/// For servers, this needs a run.
 #[doc(hidden)]
 pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut case = case.clone();
@@ -52,7 +65,9 @@ pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
         let outcome = runner.run_case(&case, Default::default()).outcome;
         let idle = &outcome.no_effect;
         case.plan.strikes.retain(|fault| {
-            !idle.iter().any(|one| one.id == fault.id && one.why == sim_core::foreign::TOO_EARLY)
+            !idle
+                .iter()
+                .any(|report| report.id == fault.id && report.why == sim_core::foreign::TOO_EARLY)
         });
         crate::nemesis::crash_points::name(&mut case.plan.strikes, &outcome);
     }

@@ -37,7 +37,7 @@ pub fn explore(
     (result, failure)
 }
 
-/// The same, with the run of each witness, and its failure if it shows one.
+/// Explores a scenario. Also returns the run of each witness, and its failure if it shows one.
 #[doc(hidden)]
 pub fn with_witnesses<'a>(
     runner: &'a Runner<'a>,
@@ -48,6 +48,8 @@ pub fn with_witnesses<'a>(
     let mut result = started(runner, &setup);
     let Setup { case, model, handlers, bounds, scope, reach, properties, .. } = setup;
     let judge = Judge { runner, case, properties };
+
+    // Search in stages with growing bounds, until one of them ends the search.
     let stops = &mut |stage: &Stage| stops(stage);
     let draws = model.draws;
     let mut watch = Watching::new(&judge, model.samples > 0, stops);
@@ -62,20 +64,26 @@ pub fn with_witnesses<'a>(
     if let Some(Ended::Stopped(why)) = ended {
         result.stopped = Some(why);
     }
+
+    // Record what the search has left out, and the bounds that it has never used.
     result.omits_draws = search.has_drawn();
-    result.assumptions.extend(result.omits_draws.then(|| {
-        format!(
+    if result.omits_draws {
+        result.assumptions.push(format!(
             "A step that draws random numbers was tried up to {draws} times. Of thousands of \
              possible results, only one of each kind was followed."
-        )
-    }));
+        ));
+    }
     let idle =
         (0..Bounds::NAMES.len()).filter(|at| bounds.all()[*at] > 0 && !search.has_used()[*at]);
     result.idle_bounds = idle.map(|at| Bounds::NAMES[at].to_owned()).collect();
+
     let found = watch.found;
-    (result.orders, result.continued, result.ran_out) =
-        (found.orders, found.continued, found.ran_out);
+    result.orders = found.orders;
+    result.continued = found.continued;
+    result.ran_out = found.ran_out;
     result.fails_beyond = found.fails_beyond.iter().cloned().collect();
+
+    // Run each witness again, to get the failure that replays it.
     let mut runs = Vec::new();
     for (witness, order) in witnesses(&judge, &found, &reach) {
         let (case, outcome) = judge.run(order);
@@ -84,37 +92,45 @@ pub fn with_witnesses<'a>(
         runs.push((case, failure));
         result.witnesses.push(witness);
     }
-    let violation = result.witnesses.first().filter(|one| one.shows == Shows::Violation);
-    result.violation = violation.map(|one| (one.name.clone(), one.why.clone()));
-    if result.witnesses.iter().any(|one| one.is_dead_end) {
+
+    let violation = result.witnesses.first().filter(|witness| witness.shows == Shows::Violation);
+    result.violation = violation.map(|witness| (witness.name.clone(), witness.why.clone()));
+    if result.witnesses.iter().any(|witness| witness.is_dead_end) {
         result
             .assumptions
             .push(format!("From a dead end, none of {ATTEMPTS} runs reaches the goal."));
     }
+
     verdict::conclude(&mut result, &judge, &found, &reach);
     (result, runs)
 }
 
-/// The most important one is first.
+/// The orders that show a violation or a fact of `reach`. The most important one is first.
 fn witnesses<'f>(
     judge: &Judge<'_>,
     found: &'f Found,
     reach: &[String],
 ) -> Vec<(Witness, &'f Order)> {
     let witness = |shows, name: &String, order: &Order, bounds: &Bounds| {
-        let mut one = Witness::default();
-        (one.shows, one.name, one.bounds) = (shows, name.clone(), *bounds);
-        (one.events, one.is_dead_end) =
-            (order.events(judge.case.nodes), judge.is_dead_end(order, name));
-        one
+        let mut witness = Witness::default();
+        witness.shows = shows;
+        witness.name = name.clone();
+        witness.bounds = *bounds;
+        witness.events = order.events(judge.case.nodes);
+        witness.is_dead_end = judge.is_dead_end(order, name);
+        witness
     };
-    let mut broken =
-        Vec::from_iter(found.worst.values().filter(|(one, ..)| one.verdict == Verdict::Broken));
+
+    // Violations within an order come before missed goals, and short orders before long ones.
+    let mut broken = Vec::from_iter(
+        found.worst.values().filter(|(finding, ..)| finding.verdict == Verdict::Broken),
+    );
     let listed = judge.runner.entry().properties();
-    broken.sort_by_key(|(one, order, _)| {
-        let place = listed.iter().position(|name| *name == one.property);
-        (order.continuation().is_some(), order.turns.len(), one.step.unwrap_or(u64::MAX), place)
+    broken.sort_by_key(|(finding, order, _)| {
+        let place = listed.iter().position(|name| *name == finding.property);
+        (order.continuation().is_some(), order.turns.len(), finding.step.unwrap_or(u64::MAX), place)
     });
+
     let mut all = Vec::new();
     for (finding, order, bounds) in broken {
         let shows = match judge.properties.expect.breaks.contains(&finding.property) {
@@ -122,14 +138,16 @@ fn witnesses<'f>(
             false if judge.counts(finding) => Shows::Violation,
             false => Shows::Unpromised,
         };
-        let mut one = witness(shows, &finding.property, order, bounds);
-        one.why.clone_from(&finding.why);
-        all.push((one, order));
+        let mut shown = witness(shows, &finding.property, order, bounds);
+        shown.why.clone_from(&finding.why);
+        all.push((shown, order));
     }
+
+    // Add the facts that were reached. The sort is stable, so each kind of witness keeps its order.
     for (place, (order, bounds)) in &found.reached {
         all.push((witness(Shows::Reached, &reach[*place], order, bounds), order));
     }
-    all.sort_by_key(|(one, _)| one.shows);
+    all.sort_by_key(|(witness, _)| witness.shows);
     all
 }
 
@@ -155,7 +173,7 @@ pub fn smallest_cluster(entry: &dyn common::Entry) -> u32 {
     nodes.clamp(*entry.sizes().start(), *entry.sizes().end())
 }
 
-/// The first sentence is about the messages.
+/// The assumptions of a search, as sentences for its report. The first one is about the messages.
 fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
     let Model { has_streams, liars, judges_combinations, .. } = &setup.model;
     let Scope { is_timely, stays_down, spared, .. } = &setup.scope;
@@ -163,6 +181,8 @@ fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
     let has_faults =
         !scenario.faults.is_empty() || !scenario.messages.is_empty() || scenario.nemesis.is_some();
     let names = |nodes: &[NodeId]| join(&Vec::from_iter(nodes.iter().map(NodeId::to_string)));
+
+    // Each sentence comes with the condition under which it applies.
     let sentences = [
         (
             *is_timely,
@@ -186,6 +206,7 @@ fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
         (has_faults, "The bounds replace the faults of the scenario."),
         (!scenario.swarm.draws.is_empty(), "[swarm] is not used."),
     ];
+
     sentences
         .into_iter()
         .filter(|(applies, _)| *applies)

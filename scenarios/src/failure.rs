@@ -146,6 +146,7 @@ impl Failure {
         let drawn = runner.drawn(case.seed);
         let choices = (drawn.choices != case.choices).then(|| case.choices.clone());
         let nodes = (drawn.nodes != case.nodes || choices.is_some()).then_some(case.nodes);
+
         let files =
             outcome.files.iter().map(|(name, hash)| (format!("{FILE}{name}"), hash.clone()));
         let mut failure = Failure {
@@ -153,6 +154,8 @@ impl Failure {
             engine: env!("CARGO_PKG_VERSION").into(),
             depends_on: runner.versions().into_iter().chain(files).collect(),
             written_by: "splitbrain".into(),
+
+            // What is needed to run it again.
             protocol: runner.entry().name().into(),
             seed: case.seed,
             name: runner.name.clone(),
@@ -160,6 +163,8 @@ impl Failure {
             overrides: Overrides { bugs: runner.planted.clone(), choices, nodes },
             plan: case.plan.clone(),
             order: order_of(&case.options),
+
+            // What the replay must show.
             verdict: Broke {
                 property: finding.property.clone(),
                 why: finding.why.clone(),
@@ -174,6 +179,7 @@ impl Failure {
             other_runs: None,
             replay: String::new(),
         };
+
         failure.asked = Some(failure.asks());
         if !outcome.rehearsals.is_empty() {
             failure.other_runs.get_or_insert_default().rehearsals.clone_from(&outcome.rehearsals);
@@ -247,12 +253,15 @@ impl Failure {
             let end = if e.is_eof() { "; the file seems to be incomplete" } else { "" };
             format!("{e}{end}")
         })?;
+
         if failure.schema != SCHEMA {
             return Err(format!(
                 "the file has the format `{}`; this version reads `{SCHEMA}`",
                 failure.schema
             ));
         }
+
+        // The file may have been edited, so check what a replay relies on.
         let strikes = failure.plan.strikes.len();
         if strikes as u64 > limits::STRIKES {
             return Err(format!(
@@ -371,17 +380,21 @@ pub fn file_stem(protocol: &str, scenario: &str, property: &str, fingerprint: &s
             format!("{stem}-{:04x}", text_hash(name) >> 48)
         }
     };
+
+    // Split off the variant. Only after a known file can `@` be that separator.
     let plain = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
     let (file, variant) = scenario.rsplit_once('@').unwrap_or((scenario, ""));
     let known = library::named(file).is_some() || file.ends_with(".toml");
     let (file, variant) = if known { (file, variant) } else { (scenario, "") };
     let scenario = format!("{} {variant}", of_its_own(file));
     let scenario: String = scenario.trim().chars().map(plain).collect();
+
     // The message of a rule can be any text.
     let words =
         property.split(|letter: char| !letter.is_ascii_alphanumeric() && !"-_".contains(letter));
     let mut property = Vec::from_iter(words.filter(|word| !word.is_empty())).join("-");
     property.truncate(60);
+
     let parts = [protocol, scenario.trim_matches('-'), &property, fingerprint];
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("-")
 }
@@ -418,6 +431,7 @@ pub fn schema() -> serde_json::Value {
     let overrides = part::<Overrides>();
     let verdict = part::<Broke>();
     let asked = part::<Asked>();
+
     serde_json::json!({
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "A run that violated a property",

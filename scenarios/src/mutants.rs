@@ -60,6 +60,7 @@ pub fn hunt(
     seeds: u64,
     stop: &AtomicBool,
 ) -> Result<Option<Catch>, String> {
+    // Prepare each scenario of the protocol twice: with the bug, and with the same settings without it.
     let id = [bug.id.to_owned()];
     let mut runners = Vec::new();
     for stage in stages {
@@ -72,17 +73,22 @@ pub fn hunt(
     if runners.is_empty() {
         return Ok(None);
     }
+
+    // The runs share all cores, but the result is the first catch in their order.
     let runs = seeds.saturating_mul(runners.len() as u64);
     let found = (0..runs).into_par_iter().find_map_first(|run| {
         let is_stopped = || stop.load(Ordering::Relaxed);
         if is_stopped() {
             return None;
         }
+
         let (broken, sound) = &runners[(run % runners.len() as u64) as usize];
         let seed = run / runners.len() as u64;
         let outcome =
             broken.run_unless(&broken.case(seed), Extras::default(), &is_stopped)?.outcome;
         let (by, why) = convicts(entry, bug, &outcome)?;
+
+        // The violation counts only if the same run passes without the bug.
         let baseline = sound.run_unless(&sound.case(seed), Extras::default(), &is_stopped)?.outcome;
         (baseline.verdict() == Verdict::Holds).then(|| Catch {
             by,

@@ -132,7 +132,8 @@ impl<'a> Search<'a> {
                 self.extend(&mut found, round * self.usual);
             }
         }
-        let (nearby, failed) = (found.runs > 0).then_some((found.runs, found.failed)).unzip();
+        let nearby = (found.runs > 0).then_some(found.runs);
+        let failed = (found.runs > 0).then_some(found.failed);
         Regression { property: Some(self.property.clone()), nearby, failed }
     }
 
@@ -170,8 +171,9 @@ impl<'a> Search<'a> {
         }
     }
 
+    /// Runs one nearby scenario. Returns none if the search was stopped.
     fn run_scenario(&self, near: &Scenario) -> Option<Run> {
-        // Its failure file has this text.
+        // Run the scenario from its text, because a failure file stores that text.
         let text = format::write(near, &self.catalogue, &[]).unwrap_or_default();
         let Ok(scenario) = format::read(text.as_bytes(), "", &self.catalogue) else {
             return Some(Run::NotJudged);
@@ -182,6 +184,8 @@ impl<'a> Search<'a> {
         else {
             return Some(Run::NotJudged);
         };
+
+        // Any violation is a failure, but one of the original property is preferred.
         let case = runner.case(scenario.own_seeds().start);
         let outcome = runner.run_unless(&case, Extras::default(), self.is_stopped)?.outcome;
         let failures = runner.failures(&outcome);
@@ -189,9 +193,11 @@ impl<'a> Search<'a> {
         if let Some(finding) = broken.min_by_key(|one| one.property != self.property) {
             return Some(Run::Fails(Failure::of(&runner, &case, &text, &outcome, finding).into()));
         }
+
+        // A run in which a crash never met its crash point says nothing about the fix.
         let reached =
             Vec::from_iter(outcome.notes.reached_crash_points().into_iter().flatten().cloned());
-        let mut idle = Vec::from_iter(outcome.no_effect.iter().map(|one| one.id.fault));
+        let mut idle = Vec::from_iter(outcome.no_effect.iter().map(|report| report.id.fault));
         idle.retain(|id| {
             scenario
                 .faults
@@ -201,9 +207,11 @@ impl<'a> Search<'a> {
         if !idle.is_empty() {
             return Some(Run::MissesPoint(idle, reached));
         }
+
         // A program may state a rule only where it is violated.
-        let verdict =
-            runner.finding(&outcome, &self.property).map_or(outcome.verdict(), |one| one.verdict);
+        let verdict = runner
+            .finding(&outcome, &self.property)
+            .map_or(outcome.verdict(), |finding| finding.verdict);
         Some(if verdict == Verdict::Holds { Run::Passes } else { Run::NotJudged })
     }
 }
@@ -295,7 +303,7 @@ fn aim_at_other_points(scenario: &mut Scenario, faults: &[u32], reached: &[Strin
     for line in scenario.faults.iter_mut().filter(|line| faults.contains(&line.id)) {
         let Some(gone) = missed_point(line, reached) else { continue };
         let common = |name: &str| {
-            name.split(' ').filter(|word| gone.split(' ').any(|it| it == *word)).count()
+            name.split(' ').filter(|word| gone.split(' ').any(|old| old == *word)).count()
         };
         let mut names = reached.to_vec();
         names.sort_by_key(|name| {

@@ -35,7 +35,8 @@ pub fn draw(
     with_patterns(scenario, ClusterInfo::of(scenario, entry, options, nodes), options, seed, None).0
 }
 
-/// The same, with the name and the description of each pattern. `message_types` runs a program to learn them.
+/// The faults of one seed, with the name and the description of each pattern that its nemesis has drawn.
+/// `message_types` runs a program to learn the types of its messages.
 pub(crate) fn with_patterns(
     scenario: &Scenario,
     cluster: ClusterInfo<'_>,
@@ -43,6 +44,7 @@ pub(crate) fn with_patterns(
     seed: u64,
     message_types: Option<&dyn Fn() -> Vec<String>>,
 ) -> (Plan, Vec<(&'static str, &'static str)>) {
+    // The written faults come first, with nodes in place of the names of services.
     let stream = key(seed, Stream::Plan);
     let mut heal = Time(scenario.duration.0);
     let mut strikes: Vec<PlannedFault> =
@@ -54,20 +56,24 @@ pub(crate) fn with_patterns(
     if let Some(settings) = &scenario.nemesis
         && !is_first_look(scenario, &cluster, seed)
     {
+        // Draw the random faults. After a warm-up, they and the healing come that much later.
         let settings = &nemesis::long::nemesis(settings, scenario, &cluster, seed);
         let mut setup = Setup::new(settings, cluster, Some(scenario));
         setup.message_types = message_types;
         let profile = Profile::of(&setup, seed);
         patterns = profile.patterns();
+
         let warm_up = profile.warm_up().unwrap_or_default();
         let mut random = profile.faults(first_random(scenario));
-        for one in &mut random {
-            one.at = one.at + warm_up;
+        for planned in &mut random {
+            planned.at = planned.at + warm_up;
         }
         heal = heal + warm_up;
-        for one in random.iter_mut().filter(|_| scenario.keys.forever == Some(false)) {
-            if one.lasts == Lasts::Forever && one.fault.kind().is_crash() {
-                one.lasts = Lasts::UntilHealed;
+
+        // Adapt them to what the system tolerates.
+        for planned in random.iter_mut().filter(|_| scenario.keys.forever == Some(false)) {
+            if planned.lasts == Lasts::Forever && planned.fault.kind().is_crash() {
+                planned.lasts = Lasts::UntilHealed;
             }
         }
         nemesis::spare::apply(&mut random, &hosts.spared(scenario), &cluster, seed);

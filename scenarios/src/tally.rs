@@ -23,11 +23,12 @@ use sim_core::drive::replay::stable_hash;
 use sim_core::fault::FaultKind;
 use sim_core::judge::{self, Claim, Excuse, Source};
 use sim_core::latency::SiteLatency;
-use sim_core::measure::with_own;
+use sim_core::measure::{Measure, with_own};
 use sim_core::outcome::{Evidence, Finding, Notes, Outcome, Rule, Samples, Verdict};
 use sim_core::reach::event_name;
 use sim_core::summary::{
-    FiredSummary, Hunt, OpenWaits, PropertyTally, SeedViolation, Summary, Tally,
+    FiredSummary, Hunt, MeasureSummary, OpenWaits, PropertyTally, SeedViolation, Summary, Tally,
+    WarningSummary,
 };
 use sim_core::words::count;
 use std::borrow::Cow;
@@ -75,8 +76,8 @@ pub struct Collector {
     signs: causes::Signs,
     #[serde(default, skip_serializing_if = "known_failures::Occurrences::is_empty")]
     known_failures: known_failures::Occurrences,
-    each: Vec<Kept>,
-    held: BTreeMap<String, Kept>,
+    each: Vec<ExpectationTally>,
+    held: BTreeMap<String, ExpectationTally>,
     measures: BTreeMap<String, Values>,
     /// Only `[expect.between]` needs these sums.
     #[serde(default)]
@@ -113,7 +114,7 @@ pub struct Collector {
 /// The number of seeds that met an expectation, and the measured values.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-struct Kept {
+struct ExpectationTally {
     seeds: u64,
     /// The number of seeds in which the property was not judged, or the measure had no value.
     #[serde(default)]
@@ -139,6 +140,8 @@ impl Collector {
         let seed = outcome.seed;
         self.keep_idle_bugs(idle_bugs);
         self.tally.run += 1;
+
+        // Count the size of the run, and add its digest.
         self.nodes.insert(outcome.nodes);
         self.clients.insert(outcome.clients);
         self.settle = self.settle.max(outcome.settle);
@@ -149,20 +152,10 @@ impl Collector {
         if self.tally.run == 1 {
             self.one = outcome.digest;
         }
-        for id in &outcome.idle {
-            *self.idle.entry(id.clone()).or_default() += 1;
-        }
-        for state in outcome.reached.iter().flat_map(|reached| &reached.states) {
-            let first = self.states.entry(*state).or_insert(seed);
-            *first = seed.min(*first);
-        }
-        for (from, to) in outcome.reached.iter().flat_map(|reached| &reached.transitions) {
-            *self.transitions.entry(u16::from(*from) << 8 | u16::from(*to)).or_default() += 1;
-        }
-        for (kind, times) in outcome.fired.iter() {
-            let fired = self.fired.entry(kind).or_default();
-            *fired = (fired.0 + times, fired.1 + 1);
-        }
+
+        self.add_coverage(&outcome);
+
+        // Count its verdicts, and whether it has met the expectations.
         self.add_findings(&outcome, expect);
         self.excuses.extend(outcome.excuses.iter().cloned());
         for mut claim in outcome.open_claims.iter().cloned() {
@@ -176,6 +169,8 @@ impl Collector {
             self.keep_reason(UNSERVED, seed, &why);
         }
         self.add_expected(&outcome, expect);
+
+        // Keep what a report says besides the verdicts.
         self.warnings.add(&outcome.warnings);
         self.notes.merge(&outcome.notes);
         for (property, evidence) in &outcome.evidence {
@@ -186,6 +181,8 @@ impl Collector {
             OpenWaits::of(waits).into_iter().for_each(|waits| self.add_open_waits(name, waits));
         }
         no_effect::add(&mut self.no_effect, outcome.no_effect);
+
+        // Add its measures.
         self.add_totals(outcome.within_duration);
         for (name, count) in &outcome.counts {
             self.measures.entry(name.clone()).or_default().add(*count);
@@ -196,19 +193,40 @@ impl Collector {
         }
     }
 
+    /// Counts the faults that have occurred in a run, and the states that it has reached.
+    fn add_coverage(&mut self, outcome: &Outcome) {
+        for id in &outcome.idle {
+            *self.idle.entry(id.clone()).or_default() += 1;
+        }
+        for (kind, times) in outcome.fired.iter() {
+            let fired = self.fired.entry(kind).or_default();
+            *fired = (fired.0 + times, fired.1 + 1);
+        }
+
+        let Some(reached) = &outcome.reached else { return };
+        for state in &reached.states {
+            let first = self.states.entry(*state).or_insert(outcome.seed);
+            *first = outcome.seed.min(*first);
+        }
+        for (from, to) in &reached.transitions {
+            *self.transitions.entry(u16::from(*from) << 8 | u16::from(*to)).or_default() += 1;
+        }
+    }
+
     fn latencies(&self, runner: &Runner<'_>) -> Vec<SiteLatency> {
         let sites = sim_core::sites::Sites::of(&runner.scenario.network).unwrap_or_default();
         let mut all = Vec::from_iter(sites.names.iter().flat_map(|site| SiteLatency::all_at(site)));
-        all.retain_mut(|one| {
+        all.retain_mut(|latency| {
             use crate::format::Statistic::{Count, P50, P99};
-            let values = self.measures.get(&one.name());
-            [one.count, one.p50, one.p99] =
-                [Count, P50, P99].map(|it| values.and_then(|all| all.statistic(it)).unwrap_or(0));
-            one.count > 0
+            let values = self.measures.get(&latency.name());
+            [latency.count, latency.p50, latency.p99] = [Count, P50, P99]
+                .map(|statistic| values.and_then(|all| all.statistic(statistic)).unwrap_or(0));
+            latency.count > 0
         });
         all
     }
 
+    /// Counts each finding for its property, and the run for the worst finding that counts.
     fn add_findings(&mut self, outcome: &Outcome, expect: &Expect) {
         let mut worst = Verdict::Holds;
         for finding in &outcome.findings {
@@ -216,6 +234,7 @@ impl Collector {
             if counts && finding.verdict != Verdict::NotJudged {
                 worst = worst.max(finding.verdict);
             }
+
             let tally = self.properties.entry(finding.property.clone()).or_default();
             tally.property.clone_from(&finding.property);
             tally.promised |= finding.promised;
@@ -227,8 +246,10 @@ impl Collector {
                 Verdict::Broken if finding.promised => tally.broken += 1,
                 Verdict::Broken => tally.unpromised += 1,
             }
+
+            // Keep the details that a report shows.
             match finding.verdict {
-                Verdict::Broken => self.keep_breach(breach(outcome, finding)),
+                Verdict::Broken => self.keep_violation(breach(outcome, finding)),
                 Verdict::Unknown if counts => self.keep_undecided(vec![breach(outcome, finding)]),
                 Verdict::NotJudged => {
                     self.keep_reason(&finding.property, outcome.seed, &finding.why)
@@ -236,11 +257,14 @@ impl Collector {
                 _ => {}
             }
         }
-        // The result of `explore` has no measures.
+
+        // A run without a failure may still miss a limit. The result of `explore` has no steps and no measures.
         if worst == Verdict::Holds && outcome.steps > 0 {
             let missed = crate::judge::limits::missed(outcome, expect);
             self.keep_missed(missed.iter().map(|finding| breach(outcome, finding)).collect());
         }
+
+        // A run with a known failure has neither held nor failed.
         match worst {
             Verdict::Holds if !outcome.known_failures.is_empty() => {}
             Verdict::Holds | Verdict::NotJudged => self.tally.held += 1,
@@ -347,8 +371,8 @@ impl Collector {
     }
 
     /// Keeps the violations of the lowest seeds, in whatever order they are found.
-    fn keep_breach(&mut self, breach: SeedViolation) {
-        self.broken.push(breach);
+    fn keep_violation(&mut self, violation: SeedViolation) {
+        self.broken.push(violation);
         if self.broken.len() >= 2 * Summary::MAX_BREACHES {
             trim(&mut self.broken);
         }
@@ -362,6 +386,8 @@ impl Collector {
         if other.tally.run > 0 {
             self.keep_idle_bugs(other.idle_bugs);
         }
+
+        // Add up the runs and their sizes.
         self.tally.run += other.tally.run;
         self.tally.held += other.tally.held;
         self.tally.broken += other.tally.broken;
@@ -369,17 +395,14 @@ impl Collector {
         self.nodes.extend(other.nodes);
         self.clients.extend(other.clients);
         self.settle = self.settle.max(other.settle);
+        self.operations += other.operations;
+        self.keys += other.keys;
+        self.virtual_time += other.virtual_time;
+        self.digest = self.digest.wrapping_add(other.digest);
+
+        // Merge the verdicts.
         for (name, theirs) in other.properties {
-            let mine = self.properties.entry(name.clone()).or_default();
-            mine.property = theirs.property;
-            mine.promised |= theirs.promised;
-            mine.held += theirs.held;
-            mine.broken += theirs.broken;
-            mine.unpromised += theirs.unpromised;
-            mine.unknown += theirs.unknown;
-            mine.not_judged += theirs.not_judged;
-            theirs.rule.iter().for_each(|rule| self.add_rule(&name, rule));
-            theirs.evidence.iter().for_each(|evidence| self.add_evidence(&name, evidence));
+            self.merge_property(&name, theirs);
         }
         self.keep_undecided(other.undecided);
         self.beyond.extend(other.beyond);
@@ -391,6 +414,8 @@ impl Collector {
         for (measure, theirs) in other.unended {
             self.unended.entry(measure).or_default().merge(&theirs);
         }
+
+        // Merge what a report says besides the verdicts.
         self.small.merge(other.small);
         self.signs.merge(other.signs);
         self.known_failures.merge(other.known_failures);
@@ -403,17 +428,23 @@ impl Collector {
             self.keep_reason(&property, seed, &why);
         }
         no_effect::merge(&mut self.no_effect, other.no_effect);
+
+        // Merge the violations and the expectations.
         self.broken.extend(other.broken);
         trim(&mut self.broken);
-        self.each.resize(self.each.len().max(other.each.len()), Kept::default());
+        self.each.resize(self.each.len().max(other.each.len()), ExpectationTally::default());
         self.each.iter_mut().zip(other.each).for_each(|(mine, theirs)| mine.merge(theirs));
         for (property, theirs) in other.held {
             self.held.entry(property).or_default().merge(theirs);
         }
+
+        // Merge the measures.
         self.add_totals(other.within_duration);
         for (name, theirs) in other.measures {
             self.measures.entry(name).and_modify(|mine| mine.merge(&theirs)).or_insert(theirs);
         }
+
+        // Merge the faults that have occurred, and the states that were reached.
         for (kind, (times, seeds)) in other.fired {
             let mine = self.fired.entry(kind).or_default();
             *mine = (mine.0 + times, mine.1 + seeds);
@@ -428,11 +459,22 @@ impl Collector {
         for (transition, seeds) in other.transitions {
             *self.transitions.entry(transition).or_default() += seeds;
         }
-        self.operations += other.operations;
-        self.keys += other.keys;
-        self.virtual_time += other.virtual_time;
-        self.digest = self.digest.wrapping_add(other.digest);
         self
+    }
+
+    /// Adds the results of one property from another tally.
+    fn merge_property(&mut self, name: &str, theirs: PropertyTally) {
+        let mine = self.properties.entry(name.to_owned()).or_default();
+        mine.property = theirs.property;
+        mine.promised |= theirs.promised;
+        mine.held += theirs.held;
+        mine.broken += theirs.broken;
+        mine.unpromised += theirs.unpromised;
+        mine.unknown += theirs.unknown;
+        mine.not_judged += theirs.not_judged;
+
+        theirs.rule.iter().for_each(|rule| self.add_rule(name, rule));
+        theirs.evidence.iter().for_each(|evidence| self.add_evidence(name, evidence));
     }
 
     /// The summary of all runs.
@@ -445,7 +487,7 @@ impl Collector {
         self.sum_up_of(runner, first_seed, (&expect, runner.scenario.seeds))
     }
 
-    /// The same with other expectations, which need this many runs.
+    /// Makes the summary with other expectations than those of the scenario. They need `needs` runs.
     pub(crate) fn sum_up_of(
         &self,
         runner: &Runner<'_>,
@@ -454,52 +496,140 @@ impl Collector {
     ) -> Summary {
         runner.name_nodes();
         let run = self.tally.run;
-        let written = runner.scenario.faults.iter().map(|line| line.id).collect();
+        let scenario = runner.scenario;
+        let written = scenario.faults.iter().map(|line| line.id).collect();
         let own_measures = runner.entry().own_measures();
-        let expectations = self.expectations(expect, runner.entry(), needs);
-        let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
-        let mut broken = self.broken.clone();
-        trim(&mut broken);
-        // A reduced scenario is about one property, so its report starts with that.
-        broken.sort_by_key(|found| (found.seed, runner.regression() != Some(&found.property)));
-        broken.extend(self.missed.iter().cloned());
-        let is_promised = |property: &str| {
-            runner.entry().promises(runner.options()).iter().any(|one| one.property == property)
+        let measures = with_own(&own_measures);
+        let tries_all_points = scenario.keys.crash_points == Some(CrashPoints::All);
+        let why_unserved = self.reasons.get(UNSERVED).map(|(_, why)| why.clone());
+
+        let mut summary = Summary {
+            // What has run.
+            scenario: runner.name.to_owned(),
+            title: scenario.title.clone(),
+            protocol: runner.subject.protocol.clone(),
+            product: warnings::product(runner),
+            planted: runner.planted.clone(),
+            own_bugs: runner.own_bugs(),
+            is_real_time: runner.is_real_time(),
+            nodes: self.nodes.iter().copied().collect(),
+            duration: scenario.duration,
+            settle: self.settle,
+            clients: self.clients.iter().copied().collect(),
+            load: runner.load().unwrap_or_default().to_owned(),
+            listed: runner.listed(),
+            first_seed,
+
+            // The verdicts.
+            seeds: self.tally,
+            expectations: self.expectations(expect, runner.entry(), needs),
+            properties: self.sum_up_properties(runner),
+            broken: self.sum_up_violations(runner),
+            undecided: self.undecided.clone(),
+            known_failures: self.known_failures.sum_up(runner),
+            open_claims: self.open_claims(),
+            excuses: self.excuses.iter().cloned().collect(),
+            why_unserved: why_unserved.unwrap_or_default(),
+
+            // What was measured.
+            measures: self.sum_up_measures(&measures),
+            within_duration: self.totals_within_duration(&measures),
+            upper_bounds: self.upper_bounds(),
+            latencies: self.latencies(runner),
+            operations: self.operations,
+            keys: self.keys,
+            virtual_time: self.virtual_time,
+            digest: if run == 1 { self.one } else { self.digest },
+            own_measures,
+
+            // The faults, bugs and settings that had an effect, or none.
+            fired: self.sum_up_faults(),
+            idle: self.idle.iter().filter(|(_, n)| **n == run).map(|(id, _)| id.clone()).collect(),
+            no_effect: no_effect::sum_up(&self.no_effect, &written),
+            missing_faults: warnings::missing_faults(runner, &self.fired, run),
+            untried_crash_points: tries_all_points.then(|| self.notes.untried_crash_points()),
+            idle_bugs: self.idle_bugs.iter().cloned().collect(),
+            warnings: self.sum_up_warnings(runner),
+            notes: self.notes.clone(),
+
+            // These are filled in below, or by the caller.
+            causes: Vec::new(),
+            small: None,
+            reduced: None,
+            chosen: Vec::new(),
+            never: Vec::new(),
+            hunt: None,
         };
+
+        // These parts follow from the rest of the summary.
+        let advice = slow_network::advice(runner, &summary);
+        for note in advice.iter().chain(&scenario.keys.assumptions) {
+            summary.notes.add(note, None);
+        }
+        summary.causes = self.signs.causes(&summary);
+        let failed = summary.failures().next().map(|failure| failure.seed);
+        summary.small = self.small.choose(runner, failed);
+        summary
+    }
+
+    /// The results of all properties with their explanations, the promised ones first.
+    fn sum_up_properties(&self, runner: &Runner<'_>) -> Vec<PropertyTally> {
+        let run = self.tally.run;
+        let is_promised = |property: &str| {
+            runner
+                .entry()
+                .promises(runner.options())
+                .iter()
+                .any(|promise| promise.property == property)
+        };
+
+        let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         for tally in &mut properties {
             tally.is_never_promised = !tally.promised && !is_promised(&tally.property);
+            tally.is_internal = runner.entry().is_internal(&tally.property);
+
+            // Say why runs have not judged it. Some runs may not even have declared a rule.
             if tally.rule.is_some() {
-                // Some runs may not even have declared it.
-                tally.not_judged = run
-                    .saturating_sub(tally.held + tally.broken + tally.unpromised + tally.unknown);
+                let judged = tally.held + tally.broken + tally.unpromised + tally.unknown;
+                tally.not_judged = run.saturating_sub(judged);
                 tally.why_not = "it was not reached".into();
             }
-            tally.is_internal = runner.entry().is_internal(&tally.property);
             if let Some((_, why)) = self.reasons.get(&tally.property) {
                 tally.why_not.clone_from(why);
             }
+
+            // Say how much the checkers of histories have seen.
             if ["linearizable", "serializable"].contains(&tally.property.as_str()) {
+                let operations = count(self.operations);
                 tally.detail = match runner.scenario.operations {
-                    Some(_) if run > 1 => {
-                        format!("{} operations in all runs", count(self.operations))
-                    }
-                    _ => format!(
-                        "{} operations on {} keys",
-                        count(self.operations),
-                        count(self.keys)
-                    ),
+                    Some(_) if run > 1 => format!("{operations} operations in all runs"),
+                    _ => format!("{operations} operations on {} keys", count(self.keys)),
                 };
             }
         }
+
         unpromised::explain(&mut properties, &self.beyond, &self.nodes, runner);
         properties.sort_by_key(|tally| !tally.promised);
-        let measures = with_own(&own_measures).into_iter().filter_map(|measure| {
-            self.measures.get(measure.name).map(|values| {
-                summary_of(measure, values, self.never_ended.get(measure.name).copied())
-            })
-        });
+        properties
+    }
+
+    /// The violations that a summary lists, and after them the missed limits.
+    fn sum_up_violations(&self, runner: &Runner<'_>) -> Vec<SeedViolation> {
+        let mut broken = self.broken.clone();
+        trim(&mut broken);
+
+        // A reduced scenario is about one property, so its report starts with that.
+        broken.sort_by_key(|found| (found.seed, runner.regression() != Some(&found.property)));
+        broken.extend(self.missed.iter().cloned());
+        broken
+    }
+
+    /// The warnings about settings, and about planted bugs that have not acted or have done no harm.
+    fn sum_up_warnings(&self, runner: &Runner<'_>) -> Vec<WarningSummary> {
+        let run = self.tally.run;
         let mut warnings = self.warnings.sum_up(runner, run);
         warnings.extend(self.idle_bugs.iter().map(|bug| warnings::idle_bug(runner, bug, run)));
+
         if run > 0 && self.broken.is_empty() && self.known_failures.is_empty() {
             let fired: Vec<FaultKind> = self.fired.keys().copied().collect();
             let active = runner.bugs().into_iter().filter(|bug| !self.idle_bugs.contains(bug));
@@ -507,78 +637,30 @@ impl Collector {
                 active.filter_map(|bug| warnings::harmless_bug(runner, &bug, (&fired, run))),
             );
         }
-        let mut summary = Summary {
-            latencies: self.latencies(runner),
-            reduced: None,
-            causes: Vec::new(),
-            known_failures: self.known_failures.sum_up(runner),
-            small: None,
-            upper_bounds: self.upper_bounds(),
-            open_claims: self.open_claims(),
-            excuses: self.excuses.iter().cloned().collect(),
-            why_unserved: self
-                .reasons
-                .get(UNSERVED)
-                .map(|(_, why)| why.clone())
-                .unwrap_or_default(),
-            scenario: runner.name.to_owned(),
-            title: runner.scenario.title.clone(),
-            protocol: runner.subject.protocol.clone(),
-            planted: runner.planted.clone(),
-            own_bugs: runner.own_bugs(),
-            idle_bugs: self.idle_bugs.iter().cloned().collect(),
-            within_duration: with_own(&own_measures)
-                .into_iter()
-                .filter_map(|one| Some((one.name, *self.within_duration.get(one.name)?)))
-                .collect(),
-            chosen: Vec::new(),
-            is_real_time: runner.is_real_time(),
-            notes: self.notes.clone(),
-            untried_crash_points: (runner.scenario.keys.crash_points == Some(CrashPoints::All))
-                .then(|| self.notes.untried_crash_points()),
-            product: warnings::product(runner),
-            nodes: self.nodes.iter().copied().collect(),
-            duration: runner.scenario.duration,
-            settle: self.settle,
-            clients: self.clients.iter().copied().collect(),
-            load: runner.load().unwrap_or_default().to_owned(),
-            listed: runner.listed(),
-            first_seed,
-            seeds: self.tally,
-            properties,
-            broken,
-            undecided: self.undecided.clone(),
-            warnings,
-            never: Vec::new(),
-            missing_faults: warnings::missing_faults(runner, &self.fired, run),
-            expectations,
-            measures: measures.collect(),
-            fired: self
-                .fired
-                .iter()
-                .map(|(kind, (times, seeds))| FiredSummary {
-                    kind: *kind,
-                    times: *times,
-                    seeds: *seeds,
-                })
-                .collect(),
-            idle: self.idle.iter().filter(|(_, n)| **n == run).map(|(id, _)| id.clone()).collect(),
-            no_effect: no_effect::sum_up(&self.no_effect, &written),
-            operations: self.operations,
-            keys: self.keys,
-            virtual_time: self.virtual_time,
-            digest: if run == 1 { self.one } else { self.digest },
-            hunt: None,
-            own_measures,
+        warnings
+    }
+
+    /// The statistics of those measures that have values.
+    fn sum_up_measures(&self, measures: &[&'static Measure]) -> Vec<MeasureSummary> {
+        let sum_up = |measure: &&Measure| {
+            let values = self.measures.get(measure.name)?;
+            Some(summary_of(measure, values, self.never_ended.get(measure.name).copied()))
         };
-        let advice = slow_network::advice(runner, &summary);
-        for note in advice.iter().chain(&runner.scenario.keys.assumptions) {
-            summary.notes.add(note, None);
-        }
-        summary.causes = self.signs.causes(&summary);
-        let failed = summary.failures().next().map(|one| one.seed);
-        summary.small = self.small.choose(runner, failed);
-        summary
+        measures.iter().filter_map(sum_up).collect()
+    }
+
+    fn totals_within_duration(&self, measures: &[&'static Measure]) -> BTreeMap<&'static str, u64> {
+        let total = |measure: &&'static Measure| {
+            Some((measure.name, *self.within_duration.get(measure.name)?))
+        };
+        measures.iter().filter_map(total).collect()
+    }
+
+    fn sum_up_faults(&self) -> Vec<FiredSummary> {
+        self.fired
+            .iter()
+            .map(|(&kind, &(times, seeds))| FiredSummary { kind, times, seeds })
+            .collect()
     }
 
     /// What a search covered: the kinds of fault that were possible, and the states that were reached.

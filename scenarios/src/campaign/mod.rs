@@ -203,13 +203,16 @@ pub fn run_divided(
     search: Search,
     division: Division,
     watch: &dyn Watch,
-    told: &mut dyn FnMut(usize, &SearchResult),
+    report: &mut dyn FnMut(usize, &SearchResult),
 ) -> Vec<SearchResult> {
     let mut results: Vec<SearchResult> = targets.iter().map(|_| SearchResult::default()).collect();
+
     // Short first turns, so that a time limit leaves out no target. A guided search needs whole ranges.
     let first = if division == Division::Seeds && targets.len() > 1 { FIRST_TURN } else { RANGE };
     let mut left: Vec<_> =
-        targets.iter().map(|one| turns(one.portion.rounds(division), first)).collect();
+        targets.iter().map(|target| turns(target.portion.rounds(division), first)).collect();
+
+    // The targets take turns, until each has run all its seeds or was stopped.
     loop {
         let mut goes_on = false;
         for (place, (target, result)) in targets.iter().zip(&mut results).enumerate() {
@@ -218,6 +221,8 @@ pub fn run_divided(
             }
             let Some(seeds) = left[place].next() else { continue };
             goes_on = true;
+
+            // A guided search changes the faults, so it is only for scenarios whose faults are all random.
             let corpus = Corpus::new(&target.known);
             let Scenario { faults, nemesis, .. } = target.course.scenario;
             let search = match faults.is_empty() && nemesis.is_some() {
@@ -233,7 +238,7 @@ pub fn run_divided(
                 last: u64::MAX.into(),
             };
             result.cut = hunt.round(&seeds, result);
-            told(place, result);
+            report(place, result);
         }
         if !goes_on {
             return results;
@@ -280,30 +285,33 @@ impl Hunt<'_> {
             if !self.watch.goes_on() {
                 return Some(at);
             }
+
             let size = match self.search {
                 Search::Uniform => self.watch.batch(),
                 Search::Guided => BATCH,
             };
             let batch;
             (batch, seeds) = seeds.split_at(size.clamp(1, seeds.len() as u64) as usize);
-            let ran = self.batch(batch);
+            let runs = self.batch(batch);
 
             // A run that was stopped after its violation counts, but its seed may have further violations.
-            let is_whole = |ran: &Option<Ran>| {
-                ran.as_ref().is_some_and(|(_, outcome, _)| !outcome.is_cut_short)
+            let is_whole = |run: &Option<Ran>| {
+                run.as_ref().is_some_and(|(_, outcome, _)| !outcome.is_cut_short)
             };
-            let cut = ran.iter().find(|(_, ran)| !is_whole(ran)).map(|(number, _)| *number);
-            for (number, (input, outcome, idle_bugs)) in
-                ran.into_iter().filter_map(|(number, ran)| Some((number, ran?)))
-            {
+            let cut = runs.iter().find(|(_, run)| !is_whole(run)).map(|(number, _)| *number);
+
+            // Add the results in the order of the seeds, and keep the inputs that have reached new states.
+            for (number, run) in runs {
+                let Some((input, outcome, idle_bugs)) = run else { continue };
                 result.after_cut += u64::from(cut.is_some_and(|cut| number >= cut));
                 let found = self.corpus.take(input, &outcome);
                 result.kept.extend(found.filter(|found| result.collected.is_new(&found.states)));
                 let expect = self.runner.expect(outcome.nodes);
                 result.collected.add_run(outcome, idle_bugs, &expect);
             }
-            let kept = result.kept.len();
-            result.kept.drain(..kept.saturating_sub(KEPT));
+            let surplus = result.kept.len().saturating_sub(KEPT);
+            result.kept.drain(..surplus);
+
             if cut.is_some() {
                 return cut;
             }
@@ -332,10 +340,12 @@ impl Hunt<'_> {
         if self.watch.is_stopped() {
             return None;
         }
+
         let case = match self.search {
             Search::Uniform => self.runner.case(number),
             Search::Guided => self.corpus.next(self.runner, number),
         };
+
         let extras = Extras { reach: true, ..Extras::default() };
         let save = |outcome: &Outcome| {
             self.watch.unconfirmed(&Run { target: self.place, number, case: &case, outcome })
@@ -343,6 +353,7 @@ impl Hunt<'_> {
         let mut outcome =
             self.runner.run_until(&case, extras, &|_| self.watch.is_stopped(), &save)?.outcome;
         outcome.seed = number;
+
         if outcome.has_unfit_test {
             self.last.fetch_min(number, Ordering::Relaxed);
         }

@@ -20,11 +20,14 @@ pub(super) fn mutate<'a>(
 ) -> Case<'a> {
     let fresh = runner.case(number);
     let mut input = parent.clone();
+
     // Plans and settings are kept. The random choices during the run are usually new, but sometimes they are kept up to
     // the time from which the inputs differ.
     if rng.below(8) > 0 {
         input.seed = number;
     }
+
+    // Each value of `[swarm]` may be drawn again, or come from the other input.
     for (place, choice) in input.choices.iter_mut().enumerate() {
         match rng.below(8) {
             0 => *choice = fresh.choices.get(place).copied().flatten(),
@@ -32,18 +35,22 @@ pub(super) fn mutate<'a>(
             _ => {}
         }
     }
-    // Each state that both runs reached.
+
+    // Half of the children get the faults of both inputs, and so may reach the states of both. Then change a few.
     if rng.below(2) == 0 {
         input.plan.strikes.extend(other.plan.strikes.iter().cloned());
     }
     for _ in 0..1 + rng.below(3) {
         change(&mut input.plan, other, rare, &fresh, runner, rng);
     }
+
+    // Plans must not grow without a limit from one generation to the next.
     let heavy = 3 * fresh.plan.strikes.len().max(16);
     while input.plan.strikes.len() > heavy {
         let place = rng.index(input.plan.strikes.len());
         input.plan.strikes.swap_remove(place);
     }
+
     let mut case = runner.case_of(&input);
     // Real servers get their time of faults after their start.
     let start = fresh.plan.heal.since(Time(fresh.scenario.duration.0));
@@ -52,6 +59,7 @@ pub(super) fn mutate<'a>(
     case
 }
 
+/// Makes one random change to the faults of a plan.
 fn change(
     plan: &mut Plan,
     other: &Input,
@@ -62,22 +70,26 @@ fn change(
 ) {
     let Plan { strikes, heal, .. } = plan;
     let heal = *heal;
+
     match rng.below(7) {
-        // The end of the plan of another input.
+        // Take the end of the plan from the other input.
         0 => {
             let at = Time(rng.below(heal.0.max(1)));
             strikes.retain(|strike| strike.at < at);
             strikes.extend(other.plan.strikes.iter().filter(|strike| strike.at >= at).cloned());
         }
-        // New faults.
+
+        // Add about a third of the newly drawn faults.
         1 => {
             let fresh = &fresh.plan.strikes;
             let some = (0..fresh.len()).filter(|_| rng.below(3) == 0).collect::<Vec<_>>();
             strikes.extend(some.into_iter().map(|place| fresh[place].clone()));
         }
-        // Fewer faults.
+
+        // Remove about a third of the faults.
         2 => strikes.retain(|_| rng.below(3) > 0),
-        // Faults at other times.
+
+        // Move one fault a little.
         3 => {
             if let Some(place) = any(strikes, rng) {
                 let within = Span(heal.0 / 8 + 1);
@@ -85,7 +97,8 @@ fn change(
                 strikes[place].at = Time(at.min(heal.0.saturating_sub(1)));
             }
         }
-        // Faults at an event that few runs have, or at any event.
+
+        // Aim faults at an event that few runs have, or at any event.
         4 | 5 => {
             let moments = runner.moments();
             let known = rare.filter(|rare| moments.iter().any(|moment| moment == rare));
@@ -96,7 +109,8 @@ fn change(
             };
             aim(strikes, &fresh.plan.strikes, &event, runner.entry(), heal, rng);
         }
-        // Repeated faults.
+
+        // Repeat one fault at another time.
         _ => {
             if let Some(place) = any(strikes, rng) {
                 let mut again = strikes[place].clone();
@@ -120,16 +134,17 @@ fn aim(
 ) {
     for _ in 0..1 + rng.below(3) {
         let from = if rng.below(2) == 0 { fresh } else { &*strikes };
-        let Some(mut one) = any(from, rng).map(|place| from[place].clone()) else { continue };
+        let Some(mut planned) = any(from, rng).map(|place| from[place].clone()) else { continue };
+
         let before = rng.below(2) == 0;
         let after = Span::micros(rng.below(20_000) * u64::from(!before) * rng.below(2));
         let nth = 1 + rng.below(3) as u32;
-        one.on = Some(Moment { event: event.to_owned(), by: Vec::new(), nth, after, before });
-        one.at = Time(rng.below(heal.0.max(1)));
+        planned.on = Some(Moment { event: event.to_owned(), by: Vec::new(), nth, after, before });
+        planned.at = Time(rng.below(heal.0.max(1)));
         if rng.below(3) > 0 {
-            nemesis::aim_at_doer(&mut one.fault, entry);
+            nemesis::aim_at_doer(&mut planned.fault, entry);
         }
-        strikes.push(one);
+        strikes.push(planned);
     }
 }
 
@@ -161,11 +176,13 @@ fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
     for strike in &mut plan.strikes {
         hit_who_is_there(strike, case.nodes + u32::from(has_tests));
     }
+
     if let Some(most) = most_liars(runner.entry(), case) {
         bound_liars(&mut plan.strikes, runner.entry(), most as usize);
     }
     let cluster = runner.cluster(case);
     bound_spoilers(&mut plan.strikes, cluster.lying_clients() as usize);
+
     let hosts =
         crate::services::Hosts::of(&case.scenario, runner.entry(), &case.options, case.nodes);
     crate::nemesis::spare::apply(
@@ -174,6 +191,7 @@ fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
         &cluster,
         case.seed,
     );
+
     let beyond = case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.beyond);
     if !beyond {
         cluster.bound_drift(&mut plan.strikes);

@@ -117,6 +117,7 @@ impl Hunted {
     ///
     /// If the other share has other seeds or another scenario, or is already included.
     pub fn join(&mut self, other: Hunted) -> Result<(), String> {
+        // Only different shares of one campaign with one program can be added.
         if (self.seeds, self.of, self.search) != (other.seeds, other.of, other.search)
             || self.division != other.division
             || self.scenario != other.scenario
@@ -142,6 +143,7 @@ impl Hunted {
                 self.name
             ));
         }
+
         self.shards.extend(other.shards);
         self.shards.sort_unstable();
         self.cut = [self.cut, other.cut].into_iter().flatten().min();
@@ -151,6 +153,7 @@ impl Hunted {
             // All seeds before the first cut ran, and the other shares went further.
             self.after_cut = self.collected.runs().saturating_sub(cut.saturating_sub(self.seeds.0));
         }
+
         self.failures.extend(other.failures);
         self.failures.sort_by_key(|(seed, _)| *seed);
         Ok(())

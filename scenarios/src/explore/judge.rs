@@ -36,10 +36,10 @@ impl<'a> Judge<'a> {
             Case { options: with_order(&self.case.options, order.clone()), ..self.case.clone() };
         let mut outcome = self.runner.run_case(&case, Extras::default()).outcome;
         // A run does not know for which faults its order stands.
-        for one in outcome.findings.iter_mut() {
-            one.promised = one.property == DETERMINISTIC
-                || self.properties.promised.contains(&&*one.property)
-                    && (one.promised || !self.is_goal(one));
+        for finding in outcome.findings.iter_mut() {
+            finding.promised = finding.property == DETERMINISTIC
+                || self.properties.promised.contains(&&*finding.property)
+                    && (finding.promised || !self.is_goal(finding));
         }
         (case, outcome)
     }
@@ -56,7 +56,10 @@ impl<'a> Judge<'a> {
         let fails = |draws| {
             let mut order = order.clone();
             order.turns.last_mut().into_iter().for_each(|turn| turn.draws = draws);
-            self.run(&order).1.finding(goal).is_some_and(|one| one.verdict == Verdict::Broken)
+            self.run(&order)
+                .1
+                .finding(goal)
+                .is_some_and(|finding| finding.verdict == Verdict::Broken)
         };
         order.continuation().is_some() && (0..ATTEMPTS).into_par_iter().all(fails)
     }
@@ -97,7 +100,8 @@ impl<'a> Watching<'a> {
     /// Whether a bug acts is known only if the judge `sees_each_step`.
     pub fn new(judge: &'a Judge<'a>, sees_each_step: bool, stops: Stops<'a>) -> Self {
         let sound = |bug: String| {
-            bugs::without(judge.runner.entry(), &judge.case.options, &bug).map(|it| (bug, it))
+            bugs::without(judge.runner.entry(), &judge.case.options, &bug)
+                .map(|options| (bug, options))
         };
         let idle_bugs =
             judge.runner.bugs().into_iter().filter(|_| sees_each_step).filter_map(sound).collect();
@@ -115,43 +119,79 @@ impl<'a> Watching<'a> {
         }
     }
 
-    /// Returns whether this finding ends the search.
+    /// Keeps a finding if it is the worst of its property so far. Returns whether it ends the search.
     fn add(&mut self, finding: Finding, order: &Order) -> bool {
         let judge = self.judge;
         let is_broken = finding.verdict == Verdict::Broken;
         let is_goal = judge.is_goal(&finding);
         let continues = order.continuation().is_some();
         let is_within = finding.at.is_some_and(|at| at < order.end(judge.case.nodes));
-        // After a panic, no goal is reached.
+
+        // Goals count only for orders that continue as a normal run, and other properties only for orders that do not.
+        // But a violation within the order itself always counts, and so does a panic, after which no goal is reached.
         let is_fatal =
             is_broken && finding.property == "no-panic" || finding.property == DETERMINISTIC;
         if is_goal != continues && !(is_broken && is_within) && !is_fatal {
-            self.found
-                .fails_beyond
-                .extend((is_broken && judge.counts(&finding)).then_some(finding.property));
+            if is_broken && judge.counts(&finding) {
+                self.found.fails_beyond.insert(finding.property);
+            }
             return false;
         }
+
+        // Keep the worst finding. A violation within the order does not need the continuation.
         let fails = (is_broken || finding.verdict == Verdict::Unknown) && judge.counts(&finding);
-        let rank = |one: &Finding| match one.verdict {
-            Verdict::NotJudged => (0, one.promised),
-            Verdict::Holds => (1, one.promised),
-            verdict => (2 + u8::from(one.promised), verdict == Verdict::Broken),
+        let rank = |finding: &Finding| match finding.verdict {
+            Verdict::NotJudged => (0, finding.promised),
+            Verdict::Holds => (1, finding.promised),
+            verdict => (2 + u8::from(finding.promised), verdict == Verdict::Broken),
         };
-        if self
-            .found
-            .worst
-            .get(&finding.property)
-            .is_none_or(|known| rank(&known.0) < rank(&finding))
-        {
+        let worst = self.found.worst.get(&finding.property);
+        if worst.is_none_or(|(known, ..)| rank(known) < rank(&finding)) {
             let mut order = order.clone();
             order.turns.pop_if(|_| continues && is_within);
             self.found.worst.insert(finding.property.clone(), (finding, order, self.bounds));
         }
+
+        // After a missed goal, the search goes on for a while, because it may still find a violation within an order.
         if fails && continues && !is_within {
             self.missed_at.get_or_insert(self.states);
             return false;
         }
         fails
+    }
+}
+
+/// The result of the run of one order.
+struct Examined {
+    findings: Vec<Finding>,
+    /// The planted bugs that have acted for the first time.
+    acting: Vec<String>,
+    /// Whether the run had a recovery time, and missed no goal.
+    ran_out: bool,
+}
+
+impl Judge<'_> {
+    /// Runs an order. `idle_bugs` are the bugs that have not acted yet, each with the options that lack it.
+    fn examine(&self, order: &Order, idle_bugs: &[(String, Options)]) -> Examined {
+        let (case, outcome) = self.run(order);
+        let is_missed_goal =
+            |finding: &Finding| finding.verdict == Verdict::Broken && self.is_goal(finding);
+        let misses_goal = outcome.findings.iter().any(is_missed_goal);
+
+        // A continuation is not a part of the search, so a bug counts there only if a goal is missed.
+        let mut acting = Vec::new();
+        if order.continuation().is_none() || misses_goal {
+            for (bug, sound) in idle_bugs {
+                if self.runner.is_same_with(sound.clone(), (&case, &outcome), &|| false)
+                    != Some(true)
+                {
+                    acting.push(bug.clone());
+                }
+            }
+        }
+
+        let ran_out = outcome.settle > Span::ZERO && !misses_goal;
+        Examined { findings: outcome.findings, acting, ran_out }
     }
 }
 
@@ -162,36 +202,28 @@ impl Watch for Watching<'_> {
             if self.stopped.is_some() {
                 break;
             }
+
+            // Run the orders on all cores. After a missed goal, those that continue are skipped.
             let judge = self.judge;
-            let idle = &self.found.idle_bugs;
+            let idle_bugs = &self.found.idle_bugs;
             let has_missed = self.missed_at.is_some();
             let run = |order: &Order| {
-                let (case, outcome) =
-                    (!has_missed || order.continuation().is_none()).then(|| judge.run(order))?;
-                let misses = |one: &Finding| one.verdict == Verdict::Broken && judge.is_goal(one);
-                let matters = order.continuation().is_none() || outcome.findings.iter().any(misses);
-                let acts = |(_, sound): &&(String, Options)| {
-                    matters
-                        && judge.runner.is_same_with(sound.clone(), (&case, &outcome), &|| false)
-                            != Some(true)
-                };
-                let acting = Vec::from_iter(idle.iter().filter(acts).map(|(bug, _)| bug.clone()));
-                let ran_out = outcome.settle > Span::ZERO && !outcome.findings.iter().any(misses);
-                Some((outcome.findings, acting, ran_out))
+                let is_skipped = has_missed && order.continuation().is_some();
+                (!is_skipped).then(|| judge.examine(order, idle_bugs))
             };
-            for (place, ran) in
-                orders.par_iter().map(run).collect::<Vec<_>>().into_iter().enumerate()
-            {
-                let (Some((findings, acting, ran_out)), order) = (ran, &orders[place]) else {
-                    continue;
-                };
+            let results: Vec<Option<Examined>> = orders.par_iter().map(run).collect();
+
+            // Add the results in their order, so that the search does not depend on the threads.
+            for (place, (result, order)) in results.into_iter().zip(orders).enumerate() {
+                let Some(Examined { findings, acting, ran_out }) = result else { continue };
                 self.found.idle_bugs.retain(|(bug, _)| !acting.contains(bug));
                 self.found.orders += 1;
                 if order.continuation().is_some() {
                     self.found.continued += 1;
                     self.found.ran_out += u64::from(ran_out);
                 }
-                if findings.into_iter().fold(false, |ends, one| self.add(one, order) | ends) {
+                if findings.into_iter().fold(false, |ends, finding| self.add(finding, order) | ends)
+                {
                     return Some(first + place);
                 }
             }

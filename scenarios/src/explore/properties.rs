@@ -71,6 +71,7 @@ pub(super) struct Properties {
 }
 
 impl Properties {
+    /// Decides which properties a search with these bounds checks, and why it leaves out the others.
     pub fn of(
         runner: &Runner<'_>,
         case: &Case<'_>,
@@ -81,6 +82,8 @@ impl Properties {
         let goals = goals(entry);
         let is_late = case.nodes > 1 && !scope.is_timely;
         let has_many_liars = model.liars.len() > entry.liars(&case.options, case.nodes) as usize;
+
+        // A promise applies if it covers each kind of fault for which the orders of the search stand.
         let mut promised = vec!["no-panic"];
         let mut unchecked = Vec::new();
         for promise in entry.promises(&case.options) {
@@ -98,6 +101,7 @@ impl Properties {
                 promise.under.contains(kind)
                     && (*kind != FaultKind::Delay || entry.delay_bound(&case.options).is_none())
             };
+
             let why = match faults.iter().find(|(kind, occurs)| *occurs && !is_covered(kind)) {
                 Some((kind, _)) => format!("not promised under `{kind}`"),
                 None if has_many_liars => "not promised with this many Byzantine nodes".to_owned(),
@@ -108,15 +112,17 @@ impl Properties {
             };
             unchecked.push((promise.property.to_owned(), why));
         }
+
+        // Check the promises that apply, and all that the scenario expects, each once.
+        let expected = expect.holds.iter().chain(&expect.breaks).map(String::as_str);
         let mut wanted: Vec<String> = Vec::new();
-        for name in promised
-            .iter()
-            .copied()
-            .chain(expect.holds.iter().chain(&expect.breaks).map(String::as_str))
-        {
-            wanted.extend(wanted.iter().all(|known| known != name).then(|| name.to_owned()));
+        for name in promised.iter().copied().chain(expected) {
+            if wanted.iter().all(|known| known != name) {
+                wanted.push(name.to_owned());
+            }
         }
         unchecked.retain(|(name, _)| !wanted.contains(name));
+
         let tried =
             FaultKind::ALL.into_iter().filter(|kind| tries(*kind, bounds, model, scope)).collect();
         Properties { expect, promised, wanted, unchecked, goals, tried }

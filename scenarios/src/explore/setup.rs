@@ -53,6 +53,8 @@ impl<'a> Setup<'a> {
     ) -> Result<Setup<'a>, String> {
         let entry = runner.entry();
         let scenario = runner.scenario;
+
+        // The search copies and compares the states of nodes, and has no true time.
         let refused = |why: &str| format!("{} cannot be explored: {why}; use `fuzz`", entry.name());
         let Some(explorable) = entry.explorable() else {
             return Err(refused(match entry.is_foreign() {
@@ -66,6 +68,8 @@ impl<'a> Setup<'a> {
         if entry.drift_bound(&case.options) < 1_000_000 {
             return Err(refused("with these options, its promises depend on clocks"));
         }
+
+        // Describe the cluster. By default, a node crashes only if some promise covers crashes.
         let requests = keys.requests.clone().map_or_else(|| usual_requests(runner), Ok)?;
         let promises = entry.promises(&case.options);
         let tolerates = |kind| promises.iter().any(|promise| promise.under.contains(&kind));
@@ -85,19 +89,26 @@ impl<'a> Setup<'a> {
             samples: keys.samples.unwrap_or(if entry.is_shipped() { 500 } else { 10_000 }),
             ..Model::default()
         };
+
+        // Decide what is checked, and which facts the states must track for that.
         let expect = properties::expected(runner, keys)?;
         let mut scope = scope(runner, &case, keys, &expect)?;
         let properties = Properties::of(runner, &case, (expect, bounds), (&model, &scope));
         model.facts =
             entry.properties().into_iter().flat_map(properties::tracked).copied().collect();
-        // This is slow. It is not needed if the main promises of a shipped protocol follow from its facts.
-        let has_main =
-            promises.iter().any(|one| facts_of(one.property).is_some_and(|all| !all.is_empty()));
+
+        // Judging each step with a normal run is slow. It is not needed if the main promises of a shipped protocol
+        // follow from its facts.
+        let has_main = promises
+            .iter()
+            .any(|promise| facts_of(promise.property).is_some_and(|all| !all.is_empty()));
         scope.judges_steps = entry.is_shipped() && model.samples > 0 && !has_main;
         model.judges_combinations = scope.judges_steps
             || !entry.is_shipped()
                 && model.samples > 0
                 && properties.wanted.iter().any(|name| facts_of(name).is_none());
+
+        // The protocol itself may still refuse these options or requests.
         let operations = Vec::from_iter(model.requests.iter().map(|(text, _)| text.clone()));
         let code = (explorable.code)(&case.options, case.nodes, &operations);
         model.matching = code.matching;
@@ -137,6 +148,7 @@ fn case<'a>(runner: &Runner<'a>, nodes: Option<u32>) -> Result<Case<'a>, String>
     Ok(runner.case_of(&Input { seed: 0, nodes, choices: Vec::new(), plan }))
 }
 
+/// The bounds of `[explore]`, with defaults for the missing ones.
 fn bounds(keys: &Explore, requests: usize, tolerates_crashes: bool) -> Result<Bounds, String> {
     let operations = keys.operations.map_or(requests, usize::from);
     if operations > requests {
@@ -144,6 +156,7 @@ fn bounds(keys: &Explore, requests: usize, tolerates_crashes: bool) -> Result<Bo
             "{operations} operations need as many requests; list them as `requests` in [explore]"
         ));
     }
+
     let crashes = keys.crashes.unwrap_or(tolerates_crashes.into());
     let all = [
         operations as u8,
@@ -152,6 +165,7 @@ fn bounds(keys: &Explore, requests: usize, tolerates_crashes: bool) -> Result<Bo
         keys.duplicates.unwrap_or(0),
         keys.lies.unwrap_or(0),
     ];
+
     let names = ["requests"].into_iter().chain(Bounds::NAMES);
     let values = [requests].into_iter().chain(all.map(usize::from));
     match names.zip(values).find(|(_, value)| *value > MOST.into()) {
@@ -160,14 +174,17 @@ fn bounds(keys: &Explore, requests: usize, tolerates_crashes: bool) -> Result<Bo
     }
 }
 
+/// The requests if `[explore]` names none: those that the scenario lists, or else the first usual ones that the service
+/// can read.
 fn usual_requests(runner: &Runner<'_>) -> Result<Vec<String>, String> {
     let entry = runner.entry();
     let Some(load) = runner.load().filter(|_| runner.scenario.clients.count > 0) else {
         return Ok(Vec::new());
     };
     if let Some(listed) = &runner.scenario.operations {
-        return Ok(listed.iter().map(|one| one.op.clone()).collect());
+        return Ok(listed.iter().map(|operation| operation.op.clone()).collect());
     }
+
     let drawn = entry.example_ops(load).into_iter().take(2).collect();
     let mut lists = USUAL
         .iter()
@@ -207,6 +224,7 @@ fn node(name: &str, nodes: u32) -> Result<NodeId, String> {
         .ok_or_else(|| format!("there is no node `{name}`; write n1 to n{nodes}"))
 }
 
+/// The Byzantine nodes of the search.
 fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<NodeId>, String> {
     let entry = runner.entry();
     let nodes = case.nodes;
@@ -219,9 +237,11 @@ fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<Nod
         Some(names) => names.clone(),
         None => vec!["n1".to_owned()],
     };
+
     if entry.lies().is_empty() {
         return Err(format!("{} defines no wrong messages; set `lies` to 0", entry.name()));
     }
+
     let most = entry.liars(&case.options, nodes);
     if names.len() > most as usize && runner.scenario.expect.holds.is_empty() {
         let help = "name fewer, or require properties with `holds` in [expect]";
@@ -233,13 +253,14 @@ fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<Nod
     names.iter().map(|name| node(name, nodes)).collect()
 }
 
-/// A fact of `reach`: its name, perhaps a detail, and perhaps `@` with a node.
+/// Reads a fact of `reach`: its name, perhaps a detail, and perhaps `@` with a node.
 fn sought(text: &str, nodes: u32) -> Result<Sought, String> {
     let mut sought = Sought::default();
     let lower = text.to_lowercase();
     let (fact, at) = lower.split_once('@').map_or((&*lower, None), |(fact, at)| (fact, Some(at)));
     let (name, detail) = fact.trim().split_once(' ').unwrap_or((fact.trim(), ""));
     let name = if name == "decides" { "commits" } else { name };
+
     sought.node = at.map(|at| node(at.trim(), nodes)).transpose()?;
     sought.name = Fact::EVENTS.into_iter().find(|known| *known == name).ok_or_else(|| {
         let help = near::did_you_mean(name, Fact::EVENTS);
@@ -248,6 +269,8 @@ fn sought(text: &str, nodes: u32) -> Result<Sought, String> {
             help.unwrap_or_else(|| format!("write one of {}", Fact::EVENTS.join(", ")))
         )
     })?;
+
+    // The kind of fact decides which details it can have.
     let wrong = |help: &str| format!("`reach` cannot take `{text}`; after `{name}`, write {help}");
     sought.detail = match (name, detail.trim()) {
         (_, "") => None,
@@ -265,6 +288,7 @@ fn sought(text: &str, nodes: u32) -> Result<Sought, String> {
     Ok(sought)
 }
 
+/// Which orders the search tries, and which facts it looks for.
 fn scope(
     runner: &Runner<'_>,
     case: &Case<'_>,
@@ -278,6 +302,7 @@ fn scope(
             "`explore` starts with empty disks; remove `start`, or use `run` or `fuzz`".into()
         );
     }
+
     scope.is_timely = keys.timely.unwrap_or(entry.delay_bound(&case.options).is_some());
     scope.stays_down = keys.restarts == Some(false);
     if let Some(names) = &keys.crashing {
@@ -285,9 +310,12 @@ fn scope(
             names.iter().map(|name| node(name, case.nodes)).collect::<Result<_, _>>()?;
         scope.spared = (0..case.nodes).map(NodeId).filter(|node| !named.contains(node)).collect();
     }
+
+    // By default, a user's protocol is searched for dead ends only if the scenario expects something of a goal.
     let is_asked =
         expect.holds.iter().chain(&expect.breaks).any(|name| goals(entry).contains(&name.as_str()));
     scope.continues = keys.dead_ends.unwrap_or(entry.is_shipped() || is_asked);
+
     scope.sought = keys
         .reach
         .iter()

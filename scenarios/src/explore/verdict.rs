@@ -23,6 +23,7 @@ pub(super) fn conclude(
     found: &Found,
     reach: &[String],
 ) {
+    // Describe the search as the outcome of one run.
     let mut outcome = Outcome {
         nodes: result.nodes,
         clients: result.requests.len() as u32,
@@ -31,19 +32,24 @@ pub(super) fn conclude(
     outcome.findings = found.worst.values().map(|(finding, ..)| finding.clone()).collect();
     // A bug that needs a certain fault in a run may need only a certain order here.
     FaultKind::ALL.into_iter().for_each(|kind| outcome.fired.count(kind, Time::ZERO));
-    if let Some(one) =
-        outcome.findings.iter().find(|one| one.verdict == Verdict::Unknown && judge.counts(one))
-    {
-        result.stopped =
-            Some(if one.property == DETERMINISTIC { UNSTEADY.into() } else { one.why.clone() });
+
+    // An undecided check makes the search incomplete, unless it has found a violation.
+    let is_undecided =
+        |finding: &&Finding| finding.verdict == Verdict::Unknown && judge.counts(finding);
+    if let Some(finding) = outcome.findings.iter().find(is_undecided) {
+        let is_unsteady = finding.property == DETERMINISTIC;
+        result.stopped = Some(if is_unsteady { UNSTEADY.into() } else { finding.why.clone() });
     }
     result.stopped.take_if(|_| result.violation.is_some());
     let is_complete = result.stopped.is_none() && result.violation.is_none();
     sort_properties(result, judge, &mut outcome);
-    for one in
-        outcome.findings.iter_mut().filter(|one| !is_complete && one.verdict == Verdict::Holds)
-    {
-        (one.verdict, one.why) = (Verdict::NotJudged, ENDED_EARLY.into());
+
+    // Only a complete search shows that a property holds, or that a bound has no effect.
+    for finding in &mut outcome.findings {
+        if !is_complete && finding.verdict == Verdict::Holds {
+            finding.verdict = Verdict::NotJudged;
+            finding.why = ENDED_EARLY.into();
+        }
     }
     let untried = untried(judge);
     result.untried = untried.iter().map(ToString::to_string).collect();
@@ -56,6 +62,7 @@ pub(super) fn conclude(
     result.idle_bounds.retain(|_| is_complete);
     result.fails_beyond.retain(|_| result.violation.is_none());
 
+    // Sum it up like a run. Each fact of `reach` is one more expectation.
     let mut collector = Collector::default();
     collector.add_run(
         outcome,
@@ -63,46 +70,64 @@ pub(super) fn conclude(
         &judge.properties.expect,
     );
     let mut summary = collector.sum_up_of(judge.runner, 0, (&judge.properties.expect, 1));
-    (summary.never, summary.missing_faults) = (untried, Vec::new());
+    summary.never = untried;
+    summary.missing_faults = Vec::new();
     summary.expectations.extend(reach.iter().enumerate().map(|(place, text)| Expectation {
         scope: "reach".into(),
         text: text.clone(),
         met: Some(found.reached.contains_key(&place)),
         ..Expectation::default()
     }));
-    for one in &mut summary.expectations {
-        (one.met, one.measured) = match (one.scope.as_str(), one.met) {
-            ("each" | "all", _) => (None, "only `run` measures".into()),
-            ("holds", _) if one.missed_by.is_some() => (one.met, "it fails".into()),
-            ("breaks" | "reach", Some(true)) => (one.met, String::new()),
-            _ if !is_complete => (None, ENDED_EARLY.into()),
-            ("holds", Some(true)) if !result.untried.is_empty() => {
-                (None, format!("the search did not try {}", join(&result.untried)))
-            }
-            ("reach", _) => (one.met, "it never happens within these bounds".into()),
-            ("breaks", _) => match result.unchecked.iter().find(|(name, _)| *name == one.text) {
-                Some((_, why)) => (one.met, format!("never judged: {why}")),
-                None => (one.met, "it never fails within these bounds".into()),
-            },
-            _ => continue,
-        };
+    for expectation in &mut summary.expectations {
+        reword(expectation, result, is_complete);
     }
+
     result.summary = summary;
     result.conclude();
 }
 
+/// Gives an expectation the result and the words that fit a search instead of a run.
+fn reword(expectation: &mut Expectation, result: &Exploration, is_complete: bool) {
+    let met = expectation.met;
+    (expectation.met, expectation.measured) = match (expectation.scope.as_str(), met) {
+        ("each" | "all", _) => (None, "only `run` measures".into()),
+
+        // One order is enough to decide these.
+        ("holds", _) if expectation.missed_by.is_some() => (met, "it fails".into()),
+        ("breaks" | "reach", Some(true)) => (met, String::new()),
+
+        // The rest needs all orders.
+        _ if !is_complete => (None, ENDED_EARLY.into()),
+        ("holds", Some(true)) if !result.untried.is_empty() => {
+            (None, format!("the search did not try {}", join(&result.untried)))
+        }
+        ("reach", _) => (met, "it never happens within these bounds".into()),
+        ("breaks", _) => {
+            match result.unchecked.iter().find(|(name, _)| *name == expectation.text) {
+                Some((_, why)) => (met, format!("never judged: {why}")),
+                None => (met, "it never fails within these bounds".into()),
+            }
+        }
+        _ => return,
+    };
+}
+
 const ENDED_EARLY: &str = "the search ended early";
 
-/// A goal that no run has pursued gets a finding that says so.
+/// Sorts the wanted properties into the lists of the result, by how far the search has checked them. A goal that no run
+/// has pursued gets a finding that says so.
 fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Outcome) {
     for name in judge.properties.wanted.iter().cloned() {
         let is_goal = judge.properties.goals.contains(&&*name);
-        match outcome.finding(&name).map(|one| (one.verdict, one.why.clone())) {
+        match outcome.finding(&name).map(|finding| (finding.verdict, finding.why.clone())) {
             Some((Verdict::NotJudged, why)) => result.unchecked.push((name, why)),
             Some((Verdict::Holds, _)) if is_goal => result.goals.push(name),
             Some(_) if is_goal => {}
+
+            // A property that follows from facts is checked in every state. The others are judged by samples.
             Some(_) if facts_of(&name).is_some() => result.checked.push(name),
             Some(_) => result.sampled.push(name),
+
             None if is_goal && result.continued == 0 => {
                 let why = "liveness needs the search for dead ends".to_owned();
                 result.unchecked.push((name.clone(), why.clone()));
@@ -118,6 +143,7 @@ fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Ou
                     beyond: Vec::new(),
                 });
             }
+
             None => result
                 .unchecked
                 .push((name, "no check applies with these options, bugs and requests".into())),
@@ -136,6 +162,8 @@ fn untried(judge: &Judge<'_>) -> Vec<FaultKind> {
         Some(FaultKinds::All) => kinds.extend(FaultKind::ALL),
         None => {}
     }
+
+    // The settings of the network and the clocks are faults too.
     let standing = [
         (FaultKind::Loss, scenario.network.loss != Chance::NEVER),
         (FaultKind::Duplicate, scenario.network.duplicate != Chance::NEVER),
@@ -144,7 +172,7 @@ fn untried(judge: &Judge<'_>) -> Vec<FaultKind> {
             runner
                 .entry()
                 .delay_bound(runner.options())
-                .is_some_and(|it| scenario.network.longest_delay() > it.0),
+                .is_some_and(|bound| scenario.network.longest_delay() > bound.0),
         ),
         (FaultKind::ClockDrift, scenario.clocks.drift_ppm != 0),
         (FaultKind::ClockJump, scenario.clocks.skew.0 != 0),

@@ -197,6 +197,8 @@ impl FromStr for Bound {
             return closed_form(rest.trim())
                 .ok_or_else(|| format!("`{text}` is not a bound; write \"closed-form + 5%\""));
         }
+
+        // Split off the comparison. A value without one must be met exactly.
         let sign = OPS.iter().find_map(|(sign, op)| Some((trimmed.strip_prefix(sign)?, *op)));
         let (rest, op) = sign.unwrap_or((trimmed, Op::Equal));
         if !rest.trim().starts_with(|c: char| c.is_ascii_digit()) {
@@ -204,15 +206,19 @@ impl FromStr for Bound {
                 "`{text}` is not a bound; write \">= 2\", \"< 2s\", \"10s..11s\" or a number"
             ));
         }
+
         let Some((from, to)) = rest.split_once("..") else {
             return Ok(Bound::Is(op, rest.parse()?));
         };
+
+        // The rest is a range. Both of its ends must be of one kind, and in order.
         if sign.is_some() {
             return Err(format!(
                 "`{text}` has both a comparison and a range; write only the range: \"{}\"",
                 rest.trim()
             ));
         }
+
         let from: Quantity = from.parse()?;
         let to: Quantity = to.trim_start_matches('=').parse()?;
         let time = |quantity| matches!(quantity, Quantity::Time(_));
@@ -246,15 +252,19 @@ impl<'de> Deserialize<'de> for Bound {
         struct Text;
         impl de::Visitor<'_> for Text {
             type Value = Bound;
+
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a bound such as 0, \">= 2\", \"< 2s\" or \"10s..11s\"")
             }
+
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Bound, E> {
                 text.parse().map_err(E::custom)
             }
+
             fn visit_i64<E: de::Error>(self, number: i64) -> Result<Bound, E> {
                 Ok(Bound::Is(Op::Equal, Quantity::Number(number as f64)))
             }
+
             fn visit_f64<E: de::Error>(self, number: f64) -> Result<Bound, E> {
                 if !number.is_finite() {
                     return Err(E::custom(format!("`{number}` is not a bound; write a number")));
@@ -262,6 +272,7 @@ impl<'de> Deserialize<'de> for Bound {
                 Ok(Bound::Is(Op::Equal, Quantity::Number(number)))
             }
         }
+
         d.deserialize_any(Text)
     }
 }

@@ -10,7 +10,7 @@ use sim_core::Span;
 use sim_core::fault::{FaultKind, Random, Target};
 use sim_core::settings::{Costs, Delay, NetworkSettings};
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 /// `raft`, or `raft and pbft`; empty when there is none.
 pub(super) fn listed(protocols: &[&dyn Entry]) -> String {
@@ -52,7 +52,9 @@ pub(super) fn nodes(
         found.say(Draft::at(place.clone(), message).help(help));
         None
     };
-    let counts: Vec<(u32, &str, std::ops::RangeInclusive<u32>)> = match count {
+
+    // List each number of nodes that each protocol may get.
+    let counts = match count {
         Count::Any(counts) if counts.is_empty() || counts.len() > limits::CHOICES => {
             let message = format!("`any` has {} numbers", counts.len());
             return wrong(message, &format!("list 1 to {} numbers: [3, 5, 7]", limits::CHOICES));
@@ -63,18 +65,9 @@ pub(super) fn nodes(
                 &format!("the maximum is {most} nodes; write nodes = {{ tolerate = 1 }}"),
             );
         }
-        count => subjects
-            .iter()
-            .flat_map(|(entry, _)| {
-                let counts = match count {
-                    Count::N(count) => vec![*count],
-                    Count::Any(counts) => counts.clone(),
-                    Count::Tolerate(faults) => vec![entry.tolerating(*faults)],
-                };
-                counts.into_iter().map(|count| (count, entry.name(), entry.sizes()))
-            })
-            .collect(),
+        count => possible_counts(count, subjects),
     };
+
     // The maximum means that no number of nodes is enough.
     let tolerates_none = |(nodes, ..): &&(u32, &str, _)| *nodes == u32::MAX;
     if let (Count::Tolerate(_), Some((_, name, _))) = (count, counts.iter().find(tolerates_none)) {
@@ -84,29 +77,49 @@ pub(super) fn nodes(
             help,
         );
     }
-    let alone = match count {
+
+    // Each number must be within the limits of the simulator.
+    let numbers = match count {
         Count::N(count) => vec![*count],
         Count::Any(counts) => counts.clone(),
         Count::Tolerate(_) => counts.iter().map(|(count, ..)| *count).collect(),
     };
-    if let Some(bad) = alone.iter().find(|count| !limits::NODES.contains(count)) {
+    if let Some(bad) = numbers.iter().find(|count| !limits::NODES.contains(count)) {
         let message = match bad {
             0 => "a cluster needs at least one node".to_string(),
             _ => "these are too many nodes".to_string(),
         };
         return wrong(message, &format!("write a number from 1 to {most}, such as nodes = 5"));
     }
+
+    // Each number must also suit its protocol.
     for (count, name, works) in counts {
         if !works.contains(&count) {
             let message = format!("{name} does not run on {count} nodes");
-            let least = works.start();
-            let most = works.end();
-            let least = grouped(u64::from(*least));
-            let most = grouped(u64::from(*most));
+            let least = grouped(u64::from(*works.start()));
+            let most = grouped(u64::from(*works.end()));
             return wrong(message, &format!("it runs on {least} to {most} nodes"));
         }
     }
-    Some((alone.iter().copied().min()?, alone.iter().copied().max()?))
+
+    Some((numbers.iter().copied().min()?, numbers.iter().copied().max()?))
+}
+
+/// Each number of nodes that a protocol may get, with the name of the protocol and the sizes that it supports.
+fn possible_counts(
+    count: &Count,
+    subjects: &[Chosen],
+) -> Vec<(u32, &'static str, RangeInclusive<u32>)> {
+    let mut all = Vec::new();
+    for (entry, _) in subjects {
+        let counts = match count {
+            Count::N(count) => vec![*count],
+            Count::Any(counts) => counts.clone(),
+            Count::Tolerate(faults) => vec![entry.tolerating(*faults)],
+        };
+        all.extend(counts.into_iter().map(|count| (count, entry.name(), entry.sizes())));
+    }
+    all
 }
 
 /// Checks the settings of a nemesis. The places are those of `kinds`, `except`, `every`, `for`, `at-once` and
@@ -118,60 +131,17 @@ pub(super) fn nemesis(
     duration: Option<Span>,
     found: &mut Diagnostics,
 ) {
-    let these: &[FaultKind] = match &nemesis.kinds {
-        FaultKinds::These(these) => these,
-        FaultKinds::All => &FaultKind::ALL,
-        FaultKinds::Promised => &[],
-    };
-    let drawn = |kind: &FaultKind| *kind != FaultKind::Restart && !nemesis.except.contains(kind);
-    if matches!(nemesis.kinds, FaultKinds::These(_)) {
-        if these.contains(&FaultKind::Restart) {
-            let wrong = "a nemesis restarts crashed nodes by itself, when `for` has passed";
-            found.say(Draft::at(kinds.clone(), wrong).help("remove `restart` from the list"));
-        }
-        let protocols: Vec<&dyn Entry> = subjects.iter().map(|(entry, _)| *entry).collect();
-        if let Some(wrong) = these.iter().find_map(|kind| refusal(&protocols, *kind)) {
-            return found.say(Draft::at(kinds.clone(), wrong).help("remove it from the list"));
-        }
-        let has_actions = subjects
-            .iter()
-            .all(|(entry, options)| !common::Services::of(*entry, options).actions.is_empty());
-        let needs_settings = |kind: &&FaultKind| match kind {
-            FaultKind::Restart => false,
-            FaultKind::Command => !has_actions,
-            _ => kind.random() == Random::Never,
-        };
-        if let Some(kind) = these.iter().find(needs_settings) {
-            let wrong =
-                Draft::at(kinds.clone(), format!("`{kind}` needs settings, so it cannot be drawn"));
-            return found
-                .say(wrong.help("write it in [[faults]], with a range in `at` or `every`"));
-        }
-        if !these.iter().any(drawn) {
-            let wrong = Draft::at(kinds.clone(), "no kind of fault is left for the nemesis");
-            found.say(
-                wrong.help("write kinds = \"promised\", or name a kind that is not in `except`"),
-            );
-        }
+    // A kind that cannot be drawn ends the checks, because further errors would only follow from it.
+    if let FaultKinds::These(these) = &nemesis.kinds
+        && !check_named_kinds(nemesis, these, kinds, subjects, found)
+    {
+        return;
     }
-    for (entry, options) in subjects.iter().filter(|_| !nemesis.beyond) {
-        let survives = entry.survives(options);
-        let not = these.iter().filter(|kind| drawn(kind) && !survives.contains(kind));
-        let not: Vec<&str> = not.map(|kind| kind.name()).collect();
-        if !not.is_empty() {
-            let name = common::Textbook::of(options).unwrap_or(*entry).name();
-            let message = format!("{name} does not promise to survive {}", not.join(", "));
-            let help = "write kinds = \"promised\", or add beyond = true to allow such faults";
-            found.say(Draft::at(kinds.clone(), message).help(help));
-            break;
-        }
-        if nemesis.kinds == FaultKinds::Promised && !survives.iter().any(drawn) {
-            let name = entry.name();
-            let message = format!("no kind of fault is left that {name} promises to survive");
-            let help = "shorten `except`, or name other kinds and add beyond = true";
-            found.say(Draft::at(except.clone(), message).help(help));
-        }
+    if !nemesis.beyond {
+        check_promises(nemesis, [kinds, except], subjects, found);
     }
+
+    // The shortest pause gives the largest number of faults.
     let step = nemesis.every.from;
     let strikes = duration.map_or(0, |duration| steps(duration, step));
     if step == Span::ZERO {
@@ -183,6 +153,8 @@ pub(super) fn nemesis(
         let wrong = Draft::at(every.clone(), format!("this makes up to {strikes} faults"));
         found.say(wrong.help(format!("the maximum is {most}; use a longer `every`")));
     }
+
+    // The other keys must leave the faults some effect.
     if nemesis.lasts.to == Span::ZERO {
         let wrong = Draft::at(lasts.clone(), "faults of zero length have no effect");
         found.say(wrong.help("write for = \"100ms..2s\""));
@@ -191,6 +163,94 @@ pub(super) fn nemesis(
     if nemesis.at_once == 0 {
         let wrong = Draft::at(at_once.clone(), "with `at-once = 0`, no fault can occur");
         found.say(wrong.help("write at-once = 1 or more"));
+    }
+}
+
+/// Whether a nemesis draws a kind that is in its list.
+fn is_drawn(nemesis: &Nemesis, kind: &FaultKind) -> bool {
+    *kind != FaultKind::Restart && !nemesis.except.contains(kind)
+}
+
+/// Checks the kinds of fault that a nemesis names. Returns false if one of them cannot be drawn at all.
+fn check_named_kinds(
+    nemesis: &Nemesis,
+    named: &[FaultKind],
+    place: &Range<usize>,
+    subjects: &[Chosen],
+    found: &mut Diagnostics,
+) -> bool {
+    if named.contains(&FaultKind::Restart) {
+        let wrong = "a nemesis restarts crashed nodes by itself, when `for` has passed";
+        found.say(Draft::at(place.clone(), wrong).help("remove `restart` from the list"));
+    }
+
+    // Every protocol must be able to take each kind.
+    let protocols: Vec<&dyn Entry> = subjects.iter().map(|(entry, _)| *entry).collect();
+    if let Some(wrong) = named.iter().find_map(|kind| refusal(&protocols, *kind)) {
+        found.say(Draft::at(place.clone(), wrong).help("remove it from the list"));
+        return false;
+    }
+
+    // Some kinds have arguments that only the user can give. A command can be drawn from the listed actions.
+    let has_actions = subjects
+        .iter()
+        .all(|(entry, options)| !common::Services::of(*entry, options).actions.is_empty());
+    let needs_settings = |kind: &&FaultKind| match kind {
+        FaultKind::Restart => false,
+        FaultKind::Command => !has_actions,
+        _ => kind.random() == Random::Never,
+    };
+    if let Some(kind) = named.iter().find(needs_settings) {
+        let wrong =
+            Draft::at(place.clone(), format!("`{kind}` needs settings, so it cannot be drawn"));
+        found.say(wrong.help("write it in [[faults]], with a range in `at` or `every`"));
+        return false;
+    }
+
+    if !named.iter().any(|kind| is_drawn(nemesis, kind)) {
+        let wrong = Draft::at(place.clone(), "no kind of fault is left for the nemesis");
+        found.say(wrong.help("write kinds = \"promised\", or name a kind that is not in `except`"));
+    }
+    true
+}
+
+/// Checks that a nemesis draws only faults that each protocol promises to survive, and that some are left. The places
+/// are those of `kinds` and `except`.
+fn check_promises(
+    nemesis: &Nemesis,
+    [kinds, except]: [&Range<usize>; 2],
+    subjects: &[Chosen],
+    found: &mut Diagnostics,
+) {
+    let named: &[FaultKind] = match &nemesis.kinds {
+        FaultKinds::These(these) => these,
+        FaultKinds::All => &FaultKind::ALL,
+        FaultKinds::Promised => &[],
+    };
+
+    for (entry, options) in subjects {
+        // Report uncovered kinds for the first protocol only, because the help is the same for all.
+        let survives = entry.survives(options);
+        let uncovered =
+            named.iter().filter(|kind| is_drawn(nemesis, kind) && !survives.contains(kind));
+        let uncovered: Vec<&str> = uncovered.map(|kind| kind.name()).collect();
+        if !uncovered.is_empty() {
+            let name = common::Textbook::of(options).unwrap_or(*entry).name();
+            let message = format!("{name} does not promise to survive {}", uncovered.join(", "));
+            let help = "write kinds = \"promised\", or add beyond = true to allow such faults";
+            found.say(Draft::at(kinds.clone(), message).help(help));
+            break;
+        }
+
+        // `except` may remove all that the protocol promises to survive.
+        if nemesis.kinds == FaultKinds::Promised
+            && !survives.iter().any(|kind| is_drawn(nemesis, kind))
+        {
+            let name = entry.name();
+            let message = format!("no kind of fault is left that {name} promises to survive");
+            let help = "shorten `except`, or name other kinds and add beyond = true";
+            found.say(Draft::at(except.clone(), message).help(help));
+        }
     }
 }
 
@@ -267,6 +327,7 @@ impl Run<'_> {
         places: &BTreeMap<String, Range<usize>>,
         found: &mut Diagnostics,
     ) {
+        // The virtual time of a run includes its recovery time.
         let Some((duration, at)) = self.duration else { return };
         let settle = self.settle.as_ref().map_or(Span::ZERO, |(settle, _)| *settle);
         let length = *duration + settle;
@@ -278,12 +339,14 @@ impl Run<'_> {
             );
             return;
         }
+
+        // Even an idle cluster does work, because the shortest timer of each node expires all the time.
         for (entry, options) in self.subjects {
             let name = entry.name();
             let tick = entry.shortest_timer(options);
-            let rings = steps(length, tick).saturating_mul(u64::from(self.nodes));
-            if rings > limits::RINGS {
-                let times = if tick == Span::ZERO { "endless".into() } else { grouped(rings) };
+            let expiries = steps(length, tick).saturating_mul(u64::from(self.nodes));
+            if expiries > limits::RINGS {
+                let times = if tick == Span::ZERO { "endless".into() } else { grouped(expiries) };
                 let length = length.short();
                 let nodes = self.nodes;
                 let message = format!(
@@ -296,6 +359,7 @@ impl Run<'_> {
                 found.say(wrong.help(help));
             }
         }
+
         self.operations(length, shortest_round(network, costs), at, places, found);
     }
 
@@ -308,6 +372,7 @@ impl Run<'_> {
         places: &BTreeMap<String, Range<usize>>,
         found: &mut Diagnostics,
     ) {
+        // Estimate the most operations that the clients can start.
         let Clients { think, interval, operations, .. } = self.clients;
         let step = interval.unwrap_or(think.from + round);
         let each = match operations {
@@ -318,6 +383,7 @@ impl Run<'_> {
         if all <= limits::OPERATIONS {
             return;
         }
+
         let message = if step == Span::ZERO {
             "without pause and delay, clients would send requests without end".to_string()
         } else {

@@ -75,26 +75,14 @@ pub(super) fn read(
     let is_only_pace = table.is_some_and(|keys| keys.len() == 1 && keys.contains_key("interval"));
     let are_wanted = by_default || written.is_some() && !is_only_pace;
 
+    // The keys that all loads share are read here. The others are options of the load.
     let value = written.unwrap_or_else(nothing);
     let place = value.span();
-    let mut own = DeTable::new();
-    let mut rest = DeTable::new();
-    let own = match value.into_inner() {
-        DeValue::Table(table) => {
-            for (key, value) in table {
-                let shared = OWN.contains(&key.get_ref().as_ref());
-                if shared {
-                    own.insert(key, value)
-                } else {
-                    rest.insert(key, value)
-                };
-            }
-            DeValue::Table(own)
-        }
-        other => other,
-    };
+    let (own, rest) = split_keys(value.into_inner());
     let own = section("clients", Spanned::new(place.clone(), own), &[], parse::<Section>, found);
     let own = own.unwrap_or_default();
+
+    // There are four clients by default, if every protocol serves clients.
     let serves = are_wanted && protocols.iter().all(|entry| !entry.loads().is_empty());
     let count = own.count.as_ref().map_or(if serves { 4 } else { 0 }, |count| *count.get_ref());
     if let Some(at) = own.count.as_ref().filter(|_| count > limits::CLIENTS) {
@@ -102,6 +90,8 @@ pub(super) fn read(
         let wrong = Draft::at(at.span(), "these are too many clients");
         found.say(wrong.help(format!("the maximum is {most}")));
     }
+
+    // Each protocol reads the options of the load for itself.
     let load = if count > 0 { load(&own, protocols, found) } else { None };
     let loads = match &load {
         Some(load) => load_options(load.as_deref(), rest, &place, protocols, found),
@@ -113,7 +103,25 @@ pub(super) fn read(
             protocols.iter().map(|_| None).collect()
         }
     };
+
     (own.settings(count, load.flatten(), found), loads)
+}
+
+/// Divides the section into the keys that all loads share and the options of the load. A value that is no table stays
+/// as it is, so that reading it reports the error.
+fn split_keys(section: DeValue<'_>) -> (DeValue<'_>, DeTable<'_>) {
+    let mut rest = DeTable::new();
+    let DeValue::Table(table) = section else { return (section, rest) };
+
+    let mut shared = DeTable::new();
+    for (key, value) in table {
+        if OWN.contains(&key.get_ref().as_ref()) {
+            shared.insert(key, value);
+        } else {
+            rest.insert(key, value);
+        }
+    }
+    (DeValue::Table(shared), rest)
 }
 
 /// The name of the load, if every protocol has it. If the file names no load and the default loads of the protocols
@@ -123,6 +131,7 @@ fn load(
     protocols: &[&dyn Entry],
     found: &mut Diagnostics,
 ) -> Option<Option<String>> {
+    // Report the first protocol that serves no clients, or lacks the named load.
     for entry in protocols {
         let known = entry.loads();
         let (message, at, help) = match (&own.load, &own.count) {
@@ -141,6 +150,8 @@ fn load(
         found.say(Draft::at(at, message).help(help));
         return None;
     }
+
+    // Without a name in the file, use the default load of the first protocol, if all others have it too.
     match &own.load {
         Some(load) => Some(Some(load.get_ref().clone())),
         None => {
@@ -151,6 +162,7 @@ fn load(
     }
 }
 
+/// The options of the load for each protocol. After the first error, the others get none.
 fn load_options(
     load: Option<&str>,
     rest: DeTable<'_>,
@@ -161,6 +173,7 @@ fn load_options(
     let rest = Spanned::new(place.clone(), DeValue::Table(rest));
     let mut loads = Vec::new();
     let mut failed = false;
+
     for entry in protocols {
         let load = load.or(entry.loads().first().copied()).unwrap_or_default();
         if !entry.loads().contains(&load) {
@@ -169,6 +182,7 @@ fn load_options(
             found.say(Draft::at(place.clone(), message).help(format!("choose from {known}")));
             failed = true;
         }
+
         // Errors in the options are reported for one protocol only.
         let read = |value: Value<'_>| entry.read_load(load, value);
         let [_, added] = entry.added_keys();
@@ -186,19 +200,22 @@ impl Clients {
     pub(crate) fn random(&self, listed: Option<&[ScriptedOperation]>) -> impl Iterator<Item = u32> {
         let are_random = self.others_random || listed.is_none();
         let with_own: BTreeSet<u32> =
-            listed.unwrap_or_default().iter().map(|one| one.client).collect();
+            listed.unwrap_or_default().iter().map(|operation| operation.client).collect();
         let others = 0..self.count.min(limits::CLIENTS).saturating_sub(self.guests);
         others.filter(move |client| are_random && !with_own.contains(client))
     }
 }
 
 impl Section {
+    /// The settings of the clients, with defaults for the missing keys. Reports values that cannot work.
     fn settings(self, count: u32, load: Option<String>, found: &mut Diagnostics) -> Clients {
         if let (Some(rate), Some(interval)) = (&self.rate, &self.interval) {
             let wrong =
                 Draft::at(rate.span(), "`rate` and `interval` both set how often clients ask");
             found.say(wrong.also(Some(interval.span()), "the other").help("remove one of them"));
         }
+
+        // A time or a rate of zero would give endless requests, or none.
         for (name, span) in
             [("timeout", &self.timeout), ("patience", &self.patience), ("interval", &self.interval)]
         {
@@ -209,17 +226,21 @@ impl Section {
                 found.say(wrong.help(format!("write {name} = \"1ms\" or more")));
             }
         }
+
         if let Some(zero) = self.rate.as_ref().filter(|rate| *rate.get_ref() == 0) {
             let wrong =
                 Draft::at(zero.span(), "with `rate = 0`, clients would never send a request");
             found.say(wrong.help("write rate = 1 or more, or count = 0 for no clients"));
         }
+
         if let Some(guests) = self.guests.as_ref().filter(|guests| *guests.get_ref() > count) {
             let wrong =
                 format!("{guests} guests are more than all clients", guests = guests.get_ref());
             let wrong = Draft::at(guests.span(), wrong);
             found.say(wrong.help(format!("write a number from 0 to {count}, which is `count`")));
         }
+
+        // A rate is another way to write the interval. It counts requests per second.
         let rated = self
             .rate
             .map(|rate| Span(1_000_000_000 / u64::from(rate.into_inner().clamp(1, 1_000_000_000))));

@@ -32,15 +32,18 @@ impl Comparison {
         contenders: &Contenders<'_>,
     ) -> Result<Comparison, (String, String)> {
         let how = "write it like \"pbft > raft\" or \"pbft > 3 x raft\"";
-        let unclear = |what: &str| Err((what.to_owned(), how.to_owned()));
+        let unclear = |message: &str| Err((message.to_owned(), how.to_owned()));
+
+        // Split the text at its first sign. If two signs start at one place, such as `<` and `<=`, the longer one counts.
         let signs = OPS.iter().filter_map(|(sign, op)| Some((text.find(sign)?, *sign, *op)));
-        // The first sign, and of two at one place the longer.
         let Some((at, sign, op)) = signs.min_by_key(|(at, sign, _)| (*at, usize::MAX - sign.len()))
         else {
             return unclear("this has no comparison such as `<` or `>`");
         };
         let left = text[..at].trim();
         let right = text[at + sign.len()..].trim();
+
+        // The right side may start with a factor.
         let (factor, right) = match right.split_once(" x ") {
             None => (1.0, right),
             Some((factor, right)) => match factor.trim().parse::<f64>() {
@@ -48,6 +51,8 @@ impl Comparison {
                 _ => return unclear("before `x` there must be a positive number"),
             },
         };
+
+        // Both sides must name different contenders of the same kind.
         let left = contenders.spelt(left);
         let right = contenders.spelt(right);
         let kinds = (contenders.kind(&left)?, contenders.kind(&right)?);
@@ -55,12 +60,13 @@ impl Comparison {
             return unclear("both sides are the same");
         }
         if kinds.0 != kinds.1 {
-            let what =
+            let message =
                 format!("`{left}` is {}, but `{right}` is {}", kinds.0.words(), kinds.1.words());
             let help =
                 "compare two protocols, two variants, or two such as \"raft@small > raft@large\"";
-            return Err((what, help.to_owned()));
+            return Err((message, help.to_owned()));
         }
+
         Ok(Comparison { measure: measure.to_owned(), statistic, left, op, factor, right })
     }
 }
@@ -107,8 +113,8 @@ impl Contenders<'_> {
         if self.variants.iter().any(|variant| variant == name) {
             return Ok(Kind::Variant);
         }
-        let is_one = self.protocols.len() < 2 && !self.variants.is_empty();
-        if self.protocols.contains(&name) && !is_one {
+        let has_only_variants = self.protocols.len() < 2 && !self.variants.is_empty();
+        if self.protocols.contains(&name) && !has_only_variants {
             return Ok(Kind::Protocol);
         }
         if let Some((protocol, variant)) = name.split_once('@')
@@ -117,12 +123,13 @@ impl Contenders<'_> {
         {
             return Ok(Kind::One);
         }
+
         let mut known: Vec<&str> = self.variants.iter().map(String::as_str).collect();
-        if !is_one {
+        if !has_only_variants {
             known.extend(self.protocols);
         }
-        let what = format!("`{name}` does not run in this scenario");
-        Err((what, suggestion(name, &known)))
+        let message = format!("`{name}` does not run in this scenario");
+        Err((message, suggestion(name, &known)))
     }
 }
 

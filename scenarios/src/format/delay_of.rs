@@ -26,9 +26,12 @@ pub(super) fn read(
         let wrong = Draft::at(written.span(), "`delay-of` needs a kind of message");
         return found.say(wrong.help("put the kind after a point, as in delay-of.vote = \"5ms\""));
     };
+
+    // Foreign code does not declare its kinds of message, so any name is accepted for it.
     let kinds = protocols.iter().flat_map(|entry| entry.kinds());
     let kinds: Vec<String> = kinds.map(ToString::to_string).collect();
     let are_declared = !protocols.is_empty() && !protocols.iter().any(|entry| entry.is_foreign());
+
     for (kind, own) in table {
         if found.full() {
             return;
@@ -37,6 +40,7 @@ pub(super) fn read(
         if are_declared && known("message kind", &kind, &kinds, found).is_none() {
             continue;
         }
+
         let Some(own) = value::<Delay>(own.clone(), found) else { continue };
         match delay.with_kind(kind.get_ref(), &own) {
             Ok(more) => *delay = more,

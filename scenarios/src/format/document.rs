@@ -3,12 +3,14 @@
 use super::check::Run;
 use super::clients;
 use super::encoding;
-use super::expect::{self, Known};
-use super::file::{Chosen, File, options_of};
+use super::expect::{self, Expect, Known};
+use super::file::{Chosen, File, Nodes, options_of};
 use super::keys::Keys;
+use super::known_failures::{self, KnownFailures};
 use super::problem::{Diagnostics, Problems};
-use super::scenario::{Scenario, Subject};
+use super::scenario::{Clients, Scenario, Subject};
 use super::swarm::{Choices, Laid, Swarm};
+use super::target::NameScope;
 use super::value::read as value;
 use super::variants::Variants;
 use super::written::Around;
@@ -16,6 +18,7 @@ use super::{sites, slips};
 use crate::near::ABBREVIATED;
 use common::{Catalogue, Entry, Options, Services};
 use sim_core::measure::with_own;
+use sim_core::settings::NetworkSettings;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
@@ -34,7 +37,7 @@ pub fn read(
     let scenario = whole(text, catalogue, &mut found);
     if found.is_empty() {
         let each = scenario.iter().flat_map(Scenario::each);
-        each.for_each(|one| each_value(&one.swarm, catalogue, &mut found));
+        each.for_each(|variant| each_value(&variant.swarm, catalogue, &mut found));
     }
     match found.finish(path, text) {
         Some(problems) => Err(problems),
@@ -65,6 +68,8 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<S
     if !["variants", "sweep"].iter().any(|section| table.contains_key(*section)) {
         return document(text, table, None, &[], catalogue, found);
     }
+
+    // Count the variants. Errors in their sections end the reading.
     let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
     let count = Variants::take(&mut table.clone(), text, &names, found).list().len();
     if !found.is_empty() {
@@ -73,6 +78,8 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<S
     if count == 0 {
         return document(text, table, None, &[], catalogue, found);
     }
+
+    // Read the whole file once for each variant, with the changes of that variant.
     let mut variants = Vec::new();
     for which in 0..count {
         variants.extend(document(text, table.clone(), Some(which), &[], catalogue, found));
@@ -80,6 +87,8 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<S
             return None;
         }
     }
+
+    // The first variant stands for the whole file.
     let mut first = variants.first()?.clone();
     first.keys.axes.clear();
     // A variant may have a title of its own.
@@ -155,6 +164,8 @@ pub fn drawn(
             document(&swarm.text, table.clone(), swarm.variant, &choices, catalogue, &mut found);
         scenario.filter(|_| found.is_empty())
     };
+
+    // Drop the first choice that does not fit those before it, until all of them fit.
     let mut fitting = 0;
     loop {
         if let Some(scenario) = with_first(choices.len(), &choices) {
@@ -176,14 +187,19 @@ fn document<'t>(
     catalogue: &Catalogue,
     found: &mut Diagnostics,
 ) -> Option<Scenario> {
+    // Apply the changes of the variant and the choices of `[swarm]` first, so that they get the same checks as all
+    // other values.
     let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
     let variants = Variants::take(&mut table, text, &names, found);
-    let called: Vec<String> = variants.list().into_iter().map(|one| one.name).collect();
+    let variant_names = Vec::from_iter(variants.list().into_iter().map(|variant| variant.name));
     let (variant, axes) = which.and_then(|which| variants.lay(which, &mut table)).unzip();
-    let keys = if choices.is_empty() { Keys::of(&table, text) } else { Keys::default() };
+    let mut keys = if choices.is_empty() { Keys::of(&table, text) } else { Keys::default() };
+    keys.axes = axes.unwrap_or_default();
     let laid = Laid::take(&mut table, &names, found);
     let swarm = if choices.is_empty() { laid.swarm(text, which) } else { Swarm::default() };
     laid.lay(choices, &mut table);
+
+    // Read the keys of the top level. The sites must wait until the nodes and the clients are known.
     let sites = sites::Written::take(&mut table);
     let mut file = File::split(table, catalogue, found)?;
     let title = file.title(found);
@@ -192,105 +208,46 @@ fn document<'t>(
     let settle = file.span("settle", found);
     let seeds = file.seeds(found);
     let seed = file.seed(found);
-    let (protocols, names_at) = file.protocols(catalogue, found);
-    sim_core::id::name_nodes_from(protocols.first().map_or(1, |entry| entry.first_node()));
-    let mut subjects = file.options(&protocols, &names_at, found);
-    for (entry, options) in &mut subjects {
-        *options = crate::run::foreign::with_model(options.clone(), *entry, catalogue);
-    }
-    let runs_servers = |entry: &dyn Entry| entry.adapter().services.is_some();
-    let services = match subjects.iter().find(|(entry, _)| runs_servers(*entry)) {
-        Some((entry, options)) => Some(Services::of(*entry, options)),
-        None if protocols.iter().any(|entry| runs_servers(*entry)) => None,
-        None => Some(Services::default()),
-    };
-    let nodes = file.nodes(&subjects, services.as_ref(), found);
-    let has_names = services.is_some();
-    let services = services.unwrap_or_default();
-    services.label_nodes(nodes.as_ref().map_or(0, |nodes| nodes.most));
-    let mut network = file.network(&protocols, found);
+
+    // Read what runs, and its surroundings.
+    let system = System::read(&mut file, catalogue, found);
+    let mut network = file.network(&system.protocols, found);
     let costs = file.plain("costs", found);
     let clocks = file.plain("clocks", found);
-    let explore = file.plain("explore", found);
-    let regression = file.plain("regression", found);
-    let clients = file.take("clients").map(|(_, clients)| clients);
-    let (clients, loads) = clients::read(
-        clients,
-        &protocols,
-        services.has_client || !services.is_application() && !services.has_terminals,
-        found,
-    );
-    let mut assumptions = Vec::new();
-    if let Some(nodes) = nodes.as_ref().filter(|_| has_names) {
-        let roles = protocols.iter().flat_map(|entry| entry.roles()).map(|role| role.0).collect();
-        assumptions = sites.read(
-            &mut network,
-            &sites::Cluster { nodes, clients: clients.count, services: &services, roles },
-            found,
-        );
-    }
-    let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
-    // Hints list only the first names.
-    let mut measures = with_own(&own);
-    measures.sort_by_key(|measure| own.iter().all(|one| one.measure != *measure));
-    let known = Known {
-        properties: protocols.iter().map(|entry| (entry.name(), entry.properties())).collect(),
-        variants: &called,
-        closed_forms: protocols
-            .iter()
-            .map(|entry| {
-                let forms = entry.closed_forms().iter();
-                (entry.name(), forms.map(|form| form.measure).collect())
-            })
-            .collect(),
-        measures,
-        is_rule: &|name| {
-            let is_sentence =
-                name.contains(|letter: char| !letter.is_ascii_lowercase() && letter != '-');
-            protocols.iter().all(|entry| runs_servers(*entry))
-                && (is_sentence || services.is_application() || !has_names)
-        },
-    };
-    let mut scope =
-        super::file::scope(text, (&protocols, &services), nodes.as_ref(), (&clients, &network));
-    scope.add_services(&subjects);
-    if !has_names {
-        scope.protocols.clear();
-    }
-    let aim = file.aim(&scope, found);
-    let forever = file.forever(found);
-    let crash_points = file.crash_points(&scope, found);
-    let (spared, spared_services) = file.spared(&scope, found).unwrap_or_default();
+    keys.explore = file.plain("explore", found);
+    keys.regression = file.plain("regression", found);
+    let (clients, loads) = system.read_clients(&mut file, found);
+    keys.assumptions = system.read_sites(&sites, &mut network, &clients, found);
+
+    // Faults, messages and operations name nodes and clients, so they come after these.
+    let scope = system.scope(text, &clients, &network);
+    read_nemesis_keys(&mut file, &scope, &mut keys, found);
     let faults = file.faults(scope, duration.clone(), found);
-    let around = Around {
-        nodes: nodes.as_ref(),
-        clients: &clients,
-        transport: network.transport,
-        protocols: &protocols,
-        subjects: &subjects,
-    };
+    let around = system.around(&clients, &network);
     let messages = file.take("messages").map(|list| around.messages(list, found));
     let operations = file.take("operations").and_then(|list| around.operations(list, found));
-    let (nemesis, partitions) = file.nemesis(&subjects, duration.clone(), found).unzip();
-    let expect = file.take("expect").map(|(_, value)| expect::section(value, &known, found));
-    let known_failures = match file.take("known-failures") {
-        Some((_, value)) => super::known_failures::section(value, &known, found),
-        None => Default::default(),
-    };
+    let (nemesis, partitions) = file.nemesis(&system.subjects, duration.clone(), found).unzip();
+    keys.partitions = partitions.flatten();
+
+    let (expect, known_failures) = system.read_expectations(&mut file, &variant_names, found);
+    keys.known_failures = known_failures;
+
+    // Only all settings together show whether a run would take too long.
     let run = Run {
-        subjects: &subjects,
+        subjects: &system.subjects,
         duration: &duration,
         settle: &settle,
         clients: &clients,
         random_clients: clients.random(operations.as_deref()).count() as u32,
-        nodes: nodes.as_ref().map_or(1, |nodes| nodes.most),
+        nodes: system.nodes.as_ref().map_or(1, |nodes| nodes.most),
     };
     run.check(&network, &costs, &file.places, found);
+
     Some(Scenario {
         title: title?,
         claim,
-        subjects: self::subjects(subjects, loads),
-        nodes: nodes?.count,
+        subjects: subjects(system.subjects, loads),
+        nodes: system.nodes?.count,
         duration: duration?.0,
         settle: settle.map(|(settle, _)| settle),
         seeds,
@@ -304,24 +261,163 @@ fn document<'t>(
         operations,
         nemesis,
         swarm,
-        expect: expect.unwrap_or_default(),
+        expect,
         variant,
         variants: Vec::new(),
-        keys: Keys {
-            partitions: partitions.flatten(),
-            spared,
-            spared_services,
-            assumptions,
-            aim,
-            forever,
-            crash_points,
-            explore,
-            regression,
-            known_failures,
-            axes: axes.unwrap_or_default(),
-            ..keys
-        },
+        keys,
     })
+}
+
+/// Takes the keys out of `[nemesis]` for which `Nemesis` has no field.
+fn read_nemesis_keys(
+    file: &mut File<'_>,
+    scope: &NameScope<'_>,
+    keys: &mut Keys,
+    found: &mut Diagnostics,
+) {
+    keys.aim = file.aim(scope, found);
+    keys.forever = file.forever(found);
+    keys.crash_points = file.crash_points(scope, found);
+    (keys.spared, keys.spared_services) = file.spared(scope, found).unwrap_or_default();
+}
+
+/// What a scenario runs. The other sections are checked against it.
+struct System {
+    protocols: Vec<&'static dyn Entry>,
+    /// The protocols whose options have no errors.
+    subjects: Vec<Chosen>,
+    nodes: Option<Nodes>,
+    services: Services,
+    /// Whether the names of the services are known. They are not if the section of real servers has errors.
+    has_names: bool,
+}
+
+impl System {
+    /// Reads the protocols, their options and the number of nodes.
+    fn read(file: &mut File<'_>, catalogue: &Catalogue, found: &mut Diagnostics) -> System {
+        let (protocols, names_at) = file.protocols(catalogue, found);
+        sim_core::id::name_nodes_from(protocols.first().map_or(1, |entry| entry.first_node()));
+        let mut subjects = file.options(&protocols, &names_at, found);
+        for (entry, options) in &mut subjects {
+            *options = crate::run::foreign::with_model(options.clone(), *entry, catalogue);
+        }
+
+        // The services of real servers can give the number of nodes, and they give the nodes their labels.
+        let services = match subjects.iter().find(|(entry, _)| runs_servers(*entry)) {
+            Some((entry, options)) => Some(Services::of(*entry, options)),
+            None if protocols.iter().any(|entry| runs_servers(*entry)) => None,
+            None => Some(Services::default()),
+        };
+        let nodes = file.nodes(&subjects, services.as_ref(), found);
+        let has_names = services.is_some();
+        let services = services.unwrap_or_default();
+        services.label_nodes(nodes.as_ref().map_or(0, |nodes| nodes.most));
+
+        System { protocols, subjects, nodes, services, has_names }
+    }
+
+    /// Reads `[clients]`, with the options of the load for each protocol.
+    fn read_clients(
+        &self,
+        file: &mut File<'_>,
+        found: &mut Diagnostics,
+    ) -> (Clients, Vec<Option<Options>>) {
+        let services = &self.services;
+        let by_default =
+            services.has_client || !services.is_application() && !services.has_terminals;
+        let written = file.take("clients").map(|(_, clients)| clients);
+        clients::read(written, &self.protocols, by_default, found)
+    }
+
+    /// Stores the sites in the network. Returns what was assumed about a table of round trips.
+    fn read_sites(
+        &self,
+        sites: &sites::Written<'_>,
+        network: &mut NetworkSettings,
+        clients: &Clients,
+        found: &mut Diagnostics,
+    ) -> Vec<String> {
+        let Some(nodes) = self.nodes.as_ref().filter(|_| self.has_names) else { return Vec::new() };
+        let roles =
+            self.protocols.iter().flat_map(|entry| entry.roles()).map(|role| role.0).collect();
+        let cluster =
+            sites::Cluster { nodes, clients: clients.count, services: &self.services, roles };
+        sites.read(network, &cluster, found)
+    }
+
+    /// The names that faults can use.
+    fn scope<'a>(
+        &'a self,
+        text: &'a str,
+        clients: &Clients,
+        network: &NetworkSettings,
+    ) -> NameScope<'a> {
+        let System { protocols, subjects, nodes, services, has_names } = self;
+        let mut scope =
+            super::file::scope(text, (protocols, services), nodes.as_ref(), (clients, network));
+        scope.add_services(subjects);
+
+        // A scope without protocols accepts any name.
+        if !has_names {
+            scope.protocols.clear();
+        }
+        scope
+    }
+
+    /// What listed messages and operations are checked against.
+    fn around<'a>(&'a self, clients: &'a Clients, network: &NetworkSettings) -> Around<'a> {
+        Around {
+            nodes: self.nodes.as_ref(),
+            clients,
+            transport: network.transport,
+            protocols: &self.protocols,
+            subjects: &self.subjects,
+        }
+    }
+
+    /// Reads `[expect]` and `[known-failures]`, which may name the properties and measures of these protocols.
+    fn read_expectations(
+        &self,
+        file: &mut File<'_>,
+        variants: &[String],
+        found: &mut Diagnostics,
+    ) -> (Expect, KnownFailures) {
+        let System { protocols, services, has_names, .. } = self;
+
+        // Hints list only the first names, so the protocols' own measures come first.
+        let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
+        let mut measures = with_own(&own);
+        measures.sort_by_key(|measure| own.iter().all(|declared| declared.measure != *measure));
+
+        // Real servers state their rules while they run, so the names of these are not known yet.
+        let is_rule = |name: &str| {
+            let is_sentence =
+                name.contains(|letter: char| !letter.is_ascii_lowercase() && letter != '-');
+            protocols.iter().all(|entry| runs_servers(*entry))
+                && (is_sentence || services.is_application() || !has_names)
+        };
+        let closed_forms = protocols.iter().map(|entry| {
+            let forms = entry.closed_forms().iter();
+            (entry.name(), forms.map(|form| form.measure).collect())
+        });
+        let known = Known {
+            properties: protocols.iter().map(|entry| (entry.name(), entry.properties())).collect(),
+            variants,
+            closed_forms: closed_forms.collect(),
+            measures,
+            is_rule: &is_rule,
+        };
+
+        let expect = file.take("expect").map(|(_, value)| expect::section(value, &known, found));
+        let failures = file
+            .take("known-failures")
+            .map(|(_, value)| known_failures::section(value, &known, found));
+        (expect.unwrap_or_default(), failures.unwrap_or_default())
+    }
+}
+
+fn runs_servers(entry: &dyn Entry) -> bool {
+    entry.adapter().services.is_some()
 }
 
 /// The protocols with their options and the options of their loads.

@@ -23,12 +23,14 @@ pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, P
         found.say(draft);
         Err(found.finish(path, text).expect("there is one error"))
     };
+
     if bytes.len() > limits::FILE {
         let size = limits::grouped(bytes.len() as u64);
         let most = limits::grouped(limits::FILE as u64);
         let wrong = format!("the file has {size} bytes; the maximum is {most}");
         return refuse(Draft::whole(wrong), "");
     }
+
     match decode(bytes) {
         Ok(text) if text.trim().is_empty() => {
             let help = "`splitbrain new` writes a commented scenario to start from";
@@ -39,12 +41,14 @@ pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, P
             refuse(Draft::whole("this is not a text file: it contains zero bytes").help(help), "")
         }
         Ok(text) => Ok(text),
+
         Err(at) => {
             // Most files that are not UTF-8 come from an editor that uses Windows-1252. Read as that, the line looks
             // as its author knows it.
             let start = String::from_utf8_lossy(&bytes[..at]);
             let rest = bytes[at..].iter().map(|byte| windows_1252(*byte));
             let text: String = start.chars().chain(rest).collect();
+
             let byte = bytes[at];
             let wrong = format!("the file is not saved as UTF-8: byte {byte:#04x} is not valid");
             let letter = text[start.len()..].chars().next().map_or(1, char::len_utf8);

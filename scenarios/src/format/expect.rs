@@ -108,7 +108,7 @@ pub(super) struct Known<'a> {
     pub(super) is_rule: &'a dyn Fn(&str) -> bool,
 }
 
-/// Reads the section.
+/// Reads `[expect]`, and reports its errors.
 pub(super) fn section(value: Value<'_>, known: &Known<'_>, found: &mut Diagnostics) -> Expect {
     let place = value.span();
     let DeValue::Table(table) = value.into_inner() else {
@@ -116,6 +116,8 @@ pub(super) fn section(value: Value<'_>, known: &Known<'_>, found: &mut Diagnosti
         found.say(wrong.help("write [expect] on a line of its own and its keys below it"));
         return Expect::default();
     };
+
+    // The two lists of properties keep their places in the file until they are compared.
     let mut expect = Expect::default();
     let mut holds = Vec::new();
     let mut breaks = Vec::new();
@@ -132,6 +134,8 @@ pub(super) fn section(value: Value<'_>, known: &Known<'_>, found: &mut Diagnosti
             other => found.say(known.unknown(key.span(), other)),
         }
     }
+
+    // A property cannot be expected both to hold and to fail.
     for broken in &breaks {
         if let Some(held) = holds.iter().find(|held| held.get_ref() == broken.get_ref()) {
             let message = format!("`{}` is in both `holds` and `breaks`", broken.get_ref());
@@ -139,6 +143,7 @@ pub(super) fn section(value: Value<'_>, known: &Known<'_>, found: &mut Diagnosti
             found.say(wrong.help("remove it from one of the two lists"));
         }
     }
+
     expect.holds = holds.into_iter().map(Spanned::into_inner).collect();
     expect.breaks = breaks.into_iter().map(Spanned::into_inner).collect();
     expect
@@ -177,6 +182,7 @@ impl Known<'_> {
         lacks.is_none()
     }
 
+    /// Reads `[expect.each]` or `[expect.all]`; `of` says which.
     fn bounds(&self, of: &str, value: Value<'_>, found: &mut Diagnostics) -> Vec<Wanted> {
         let place = value.span();
         let DeValue::Table(table) = value.into_inner() else {
@@ -185,6 +191,7 @@ impl Known<'_> {
                 .say(wrong.help(format!("write [expect.{of}], and below it elections = \">= 2\"")));
             return Vec::new();
         };
+
         let mut wanted = Vec::new();
         for (key, value) in table {
             if found.full() {
@@ -202,7 +209,7 @@ impl Known<'_> {
         wanted
     }
 
-    /// Measures, each with a comparison, or with one for each statistic.
+    /// Reads `[expect.between]`: measures, each with a comparison, or with one for each statistic.
     fn comparisons(&self, value: Value<'_>, found: &mut Diagnostics) -> Vec<Comparison> {
         let place = value.span();
         let DeValue::Table(table) = value.into_inner() else {
@@ -211,6 +218,7 @@ impl Known<'_> {
             found.say(wrong.help(how));
             return Vec::new();
         };
+
         let protocols: Vec<&str> = self.properties.iter().map(|(name, _)| *name).collect();
         let contenders = Contenders { protocols: &protocols, variants: self.variants };
         let mut comparisons = Vec::new();
@@ -222,21 +230,24 @@ impl Known<'_> {
                 found.say(unknown(key.span(), "measure", name, names));
                 continue;
             };
-            let mut one = |statistic, value: Value<'_>, found: &mut Diagnostics| {
+
+            let mut add = |statistic, value: Value<'_>, found: &mut Diagnostics| {
                 let place = value.span();
                 let Some(text) = read::<String>(value, found) else { return };
                 match Comparison::read(measure.name, statistic, &text, &contenders) {
                     Ok(comparison) => comparisons.push(comparison),
-                    Err((what, help)) => found.say(Draft::at(place, what).help(help)),
+                    Err((message, help)) => found.say(Draft::at(place, message).help(help)),
                 }
             };
+
+            // A measure with one value in a run has one comparison. A distribution has one for each statistic.
             match (measure.distribution, value.get_ref().is_table()) {
-                (false, _) => one(None, value, found),
+                (false, _) => add(None, value, found),
                 (true, true) => {
                     let DeValue::Table(table) = value.into_inner() else { continue };
                     for (key, value) in table {
                         if let Some(statistic) = statistic(&key, found) {
-                            one(Some(statistic), value, found);
+                            add(Some(statistic), value, found);
                         }
                     }
                 }
@@ -247,6 +258,7 @@ impl Known<'_> {
                     found.say(wrong.help(how));
                 }
             }
+
             if found.full() {
                 break;
             }
@@ -254,7 +266,7 @@ impl Known<'_> {
         comparisons
     }
 
-    /// One measure: a bound, or for a distribution a table of statistics and bounds.
+    /// Reads the limits of one measure: a bound, or for a distribution a table of statistics and bounds.
     fn measure(
         &self,
         measure: Measure,
@@ -268,6 +280,8 @@ impl Known<'_> {
             Unit::Count => "\">= 2\"",
             Unit::Ratio => "\"< 10%\"",
         };
+
+        // Statistics must be written exactly if the measure has many values in a run.
         let place = value.span();
         match (measure.distribution, value.get_ref().is_table()) {
             (false, false) => {
@@ -277,6 +291,7 @@ impl Known<'_> {
                 let DeValue::Table(table) = value.into_inner() else { return };
                 self.statistics(measure, table, wanted, found);
             }
+
             (true, false) => {
                 let wrong = Draft::at(place, format!("`{name}` has many values in a run"));
                 found.say(wrong.help(format!("choose a statistic: {name}.p99 = {example}")));
@@ -291,6 +306,7 @@ impl Known<'_> {
         }
     }
 
+    /// Reads one bound. It must be a time if the measured value is one, and a number otherwise.
     fn bound(
         &self,
         measure: Measure,
@@ -300,15 +316,18 @@ impl Known<'_> {
     ) -> Option<Wanted> {
         let place = value.span();
         let bound: Bound = read(value, found)?;
+
         let time = measure.unit == Unit::Time && statistic != Some(Statistic::Count);
         let name = measure.name;
         if bound.of_time().is_some_and(|of_time| of_time != time) {
-            let (what, example) = if time { ("a time", "< 2s") } else { ("a number", ">= 2") };
-            let dot = statistic.map(|one| format!(".{}", one.name())).unwrap_or_default();
-            let wrong = Draft::at(place, format!("`{name}{dot}` is {what}"));
+            let (kind, example) = if time { ("a time", "< 2s") } else { ("a number", ">= 2") };
+            let dot =
+                statistic.map(|statistic| format!(".{}", statistic.name())).unwrap_or_default();
+            let wrong = Draft::at(place, format!("`{name}{dot}` is {kind}"));
             found.say(wrong.fix(format!("\"{example}\""), ""));
             return None;
         }
+
         if let Bound::ClosedForm { .. } = bound {
             self.closed_form(name, place, found);
         }

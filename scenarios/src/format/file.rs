@@ -60,8 +60,7 @@ impl<'t> File<'t> {
     ) -> Option<File<'t>> {
         // A newer format may have other keys, so errors about them would mislead.
         if let Some(format) = table.get("format") {
-            let number: Option<u64> = value(format.clone(), found);
-            let number = number?;
+            let number: u64 = value(format.clone(), found)?;
             if number != FORMAT {
                 let wrong =
                     format!("this file has format {number}; this splitbrain reads format {FORMAT}");
@@ -73,6 +72,8 @@ impl<'t> File<'t> {
                 return None;
             }
         }
+
+        // Each key is a known key of the top level, the section of a protocol, or an error.
         let protocols: Vec<&str> = catalogue.iter().map(|protocol| protocol.name()).collect();
         let mut file =
             File { known: BTreeMap::new(), sections: Vec::new(), places: BTreeMap::new() };
@@ -80,6 +81,7 @@ impl<'t> File<'t> {
             if found.full() {
                 return None;
             }
+
             let name = key.get_ref().as_ref();
             let at = key.span();
             if let Some(name) = TOP.into_iter().find(|known| *known == name) {
@@ -173,20 +175,16 @@ impl<'t> File<'t> {
         seeds
     }
 
-    /// The protocols that the scenario runs, and the place of each name.
-    pub(super) fn protocols(
-        &mut self,
-        catalogue: &Catalogue,
-        found: &mut Diagnostics,
-    ) -> (Vec<&'static dyn Entry>, Vec<Range<usize>>) {
-        let names: Vec<Spanned<String>> = match (self.take("protocol"), self.take("protocols")) {
-            (Some((one, _)), Some((many, _))) => {
+    /// The names in `protocol` or in `protocols`. A file must have exactly one of these keys.
+    fn protocol_names(&mut self, found: &mut Diagnostics) -> Vec<Spanned<String>> {
+        match (self.take("protocol"), self.take("protocols")) {
+            (Some((single, _)), Some((many, _))) => {
                 let wrong = Draft::at(many, "a file has either `protocol` or `protocols`");
-                let wrong = wrong.also(Some(one), "the other");
+                let wrong = wrong.also(Some(single), "the other");
                 found.say(wrong.help("list all protocols in `protocols`, and remove `protocol`"));
                 Vec::new()
             }
-            (Some((_, one)), None) => value(one, found).into_iter().collect(),
+            (Some((_, single)), None) => value(single, found).into_iter().collect(),
             (None, Some((_, many))) => {
                 let place = many.span();
                 let names: Option<Vec<Spanned<String>>> = value(many, found);
@@ -201,18 +199,28 @@ impl<'t> File<'t> {
                 found.say(Draft::whole("`protocol` is missing").help(help));
                 Vec::new()
             }
-        };
+        }
+    }
+
+    /// The protocols that the scenario runs, and the place of each name.
+    pub(super) fn protocols(
+        &mut self,
+        catalogue: &Catalogue,
+        found: &mut Diagnostics,
+    ) -> (Vec<&'static dyn Entry>, Vec<Range<usize>>) {
         let mut protocols = Vec::<&dyn Entry>::new();
         let mut places = Vec::new();
-        for name in names {
+        for name in self.protocol_names(found) {
             if found.full() {
                 break;
             }
+
             // `RAFT` and `Multi_Paxos` can only mean one protocol.
             let written = name.get_ref().as_str();
             let at = name.span();
             let spelt = plain(written);
             let word = if catalogue.get(written).is_some() { written } else { &spelt };
+
             if let Some(first) = protocols.iter().position(|known| known.name() == word) {
                 let first = places.get(first).cloned();
                 let wrong = Draft::at(at, format!("`{word}` is in the list twice"));
@@ -238,6 +246,7 @@ impl<'t> File<'t> {
         places: &[Range<usize>],
         found: &mut Diagnostics,
     ) -> Vec<Chosen> {
+        // A section is only allowed for a protocol that runs.
         let mut written = BTreeMap::new();
         for (name, at, value) in std::mem::take(&mut self.sections) {
             if protocols.iter().any(|entry| entry.name() == name) {
@@ -249,6 +258,8 @@ impl<'t> File<'t> {
                 found.say(wrong.help(format!("remove [{name}], or run it: protocol = \"{name}\"")));
             }
         }
+
+        // A product in `like` at the top counts as the same key in the section, unless the section has its own.
         let like = self.take(LIKE);
         let products = like::read(like.as_ref().map(|(_, value)| value), protocols, found);
         let mut chosen: Vec<Chosen> = Vec::new();
@@ -269,6 +280,7 @@ impl<'t> File<'t> {
         services: Option<&Services>,
         found: &mut Diagnostics,
     ) -> Option<Nodes> {
+        // Without the key, the services of real servers may give the number.
         let Some((_, written)) = self.take("nodes") else {
             if let count @ 1.. = services?.nodes {
                 let place = self.places.get(subjects[0].0.name()).cloned().unwrap_or_default();
@@ -278,35 +290,35 @@ impl<'t> File<'t> {
             found.say(Draft::whole("`nodes` is missing").help(help));
             return None;
         };
+
         let place = written.span();
         let count: Count = value(written, found)?;
         let (least, most) = check::nodes(&count, &place, subjects, found)?;
+
+        // Given start states fix the number of nodes.
         let mut given = subjects.iter().filter_map(|(entry, options)| entry.given_nodes(options));
         if let Some(given) = given.find(|given| (least, most) != (*given, *given)) {
             let wrong =
                 Draft::at(place.clone(), format!("`start` has the states of {given} nodes"));
             found.say(wrong.help(format!("write nodes = {given}, or give each node a state")));
         }
-        if services.is_some_and(|it| it.has_terminals && (least, most) != (it.nodes, it.nodes)) {
-            found.say(
-                Draft::at(place.clone(), "`terminals` has another number of commands")
-                    .help("remove `nodes`"),
-            );
-        } else if services
-            .is_some_and(|it| it.is_application() && (least < it.nodes || least < most))
-        {
-            let wrong = Draft::at(
-                place.clone(),
-                "this number of nodes does not fit the services or their tests",
-            );
-            found.say(wrong.help(format!(
-                "remove `nodes`, or write one number of at least {}",
-                services?.nodes
-            )));
+
+        // Terminals fix the number too, and an application needs a node for each of its services.
+        if let Some(services) = services {
+            if services.has_terminals && (least, most) != (services.nodes, services.nodes) {
+                let wrong = Draft::at(place.clone(), "`terminals` has another number of commands");
+                found.say(wrong.help("remove `nodes`"));
+            } else if services.is_application() && (least < services.nodes || least < most) {
+                let wrong = "this number of nodes does not fit the services or their tests";
+                let help =
+                    format!("remove `nodes`, or write one number of at least {}", services.nodes);
+                found.say(Draft::at(place.clone(), wrong).help(help));
+            }
         }
         Some(Nodes { count, least, most, place })
     }
 
+    /// Reads `[network]`, except its sites.
     pub(super) fn network(
         &mut self,
         protocols: &[&dyn Entry],
@@ -315,6 +327,8 @@ impl<'t> File<'t> {
         let Some((key, mut value)) = self.take("network") else {
             return NetworkSettings::default();
         };
+
+        // Reading consumes the section, so note the places of some keys for later errors.
         let delay_of = super::delay_of::take(&mut value);
         let place = |name| {
             let table = value.get_ref().as_table()?;
@@ -323,6 +337,7 @@ impl<'t> File<'t> {
         let topology_at = place("topology");
         let delay_at = place("delay");
         let bandwidth_at = place("bandwidth");
+
         let network = section(
             "network",
             value,
@@ -332,6 +347,8 @@ impl<'t> File<'t> {
         );
         let mut network = network.unwrap_or_default();
         super::delay_of::read(delay_of, &mut network.delay, protocols, found);
+
+        // A topology must be a shipped one, and it sets all delays.
         let known: Vec<&str> = TOPOLOGIES.iter().map(|topology| topology.name).collect();
         if let Some(topology) = &network.topology {
             let at = topology_at.unwrap_or(key.clone());
@@ -344,6 +361,7 @@ impl<'t> File<'t> {
                 found.say(wrong.also(delay_at, "the other").help("remove one of them"));
             }
         }
+
         if network.bandwidth == Some(0) {
             let wrong = Draft::at(
                 bandwidth_at.unwrap_or(key),
@@ -354,6 +372,7 @@ impl<'t> File<'t> {
         network
     }
 
+    /// Reads `[[faults]]`, and leaves out the faults with errors.
     pub(super) fn faults(
         &mut self,
         mut scope: NameScope<'_>,
@@ -372,6 +391,8 @@ impl<'t> File<'t> {
                 return Vec::new();
             }
         };
+
+        // Read all tables first, so that an error can point out a name that only a later fault gives.
         let mut lines: Vec<Unresolved<'t>> = Vec::new();
         for (id, table) in (1..).zip(tables) {
             if found.full() {
@@ -379,6 +400,8 @@ impl<'t> File<'t> {
             }
             lines.extend(line::read(id, table, found));
         }
+
+        // Then look up their nodes and events, and check their times.
         scope.names = lines.iter().filter_map(|line| line.name.clone()).collect();
         let mut bounds =
             Bounds { duration, protocols: scope.entries, strikes: 0, ids: BTreeMap::new() };
@@ -400,6 +423,7 @@ impl<'t> File<'t> {
     ) -> Option<CrashPoints> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
         let written = table.remove("crash-points")?;
+
         if let Some(entry) = scope.entries.iter().find(|entry| entry.adapter().services.is_none()) {
             let wrong = format!("{} has no crash points: they are for real servers", entry.name());
             found.say(
@@ -407,6 +431,7 @@ impl<'t> File<'t> {
                     .help("write swarm = true, which aims faults at syncs"),
             );
         }
+
         if !written.get_ref().is_str() {
             found.say(
                 Draft::at(written.span(), "`crash-points` needs a word")
@@ -450,6 +475,8 @@ impl<'t> File<'t> {
         let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
         let written = table.remove("spare")?;
         let place = written.span();
+
+        // The targets must be the same in every run, so roles such as `leader` are not allowed.
         let mut spared = Vec::new();
         let mut services = Vec::new();
         for target in scope.nodes(&value(written, found)?, found)? {
@@ -464,6 +491,7 @@ impl<'t> File<'t> {
                 ),
             }
         }
+
         if (0..scope.nodes?).all(|node| spared.contains(&NodeId(node))) {
             found.say(
                 Draft::at(place, "this leaves no node for random faults").help("spare fewer nodes"),
@@ -472,7 +500,7 @@ impl<'t> File<'t> {
         Some((spared, services))
     }
 
-    /// `[nemesis]`, and its key `partitions`.
+    /// Reads `[nemesis]`. Returns its key `partitions` separately, because `Nemesis` has no field for it.
     pub(super) fn nemesis(
         &mut self,
         subjects: &[Chosen],
@@ -484,6 +512,8 @@ impl<'t> File<'t> {
             DeValue::Table(table) => table.remove("partitions"),
             _ => None,
         };
+
+        // Reading consumes the section, so note the places of its keys for later errors.
         let place = |name: &str| {
             let table = value.get_ref().as_table()?;
             table.get(name).map(Spanned::span)
@@ -496,9 +526,12 @@ impl<'t> File<'t> {
             parse::<Nemesis>,
             found,
         )?;
+
+        // An error about a missing key points to the heading.
         let places = places.map(|place| place.unwrap_or(key.clone()));
         let duration = duration.map(|(span, _)| span);
         check::nemesis(&nemesis, &places, subjects, duration, found);
+
         let partitions = partitions.and_then(|written| {
             let place = written.span();
             let interval = super::value::read(written, found)?;
@@ -530,11 +563,14 @@ pub(super) fn scope<'t>(
     let (roles, foreign) = check::roles(protocols);
     let kinds = protocols.iter().flat_map(|entry| entry.kinds()).map(ToString::to_string);
     let lies = protocols.iter().flat_map(|entry| entry.lies()).map(|(lie, _)| lie.to_string());
+
     NameScope {
         kinds: kinds.collect(),
         entries: protocols,
         lies: lies.collect(),
         text,
+
+        // Faults may name only the nodes that every seed has.
         nodes: nodes.map(|nodes| nodes.least),
         nodes_at: nodes.map(|nodes| nodes.place.clone()),
         clients: clients.count,
@@ -543,10 +579,13 @@ pub(super) fn scope<'t>(
         roles,
         foreign,
         protocols: check::listed(protocols),
+
+        // The faults fill these in while they are read.
         waits: false,
         named: BTreeMap::new(),
         givers: BTreeMap::new(),
         names: Default::default(),
+
         services,
         hosted: Vec::new(),
     }

@@ -35,10 +35,10 @@ pub struct Keys {
     /// The section `[explore]`. `Scenario` cannot get a field for it either.
     #[doc(hidden)]
     pub explore: super::Explore,
-    /// The same for `[regression]`.
+    /// The section `[regression]`.
     #[doc(hidden)]
     pub regression: super::Regression,
-    /// The same for `[known-failures]`.
+    /// The section `[known-failures]`.
     #[doc(hidden)]
     pub known_failures: super::known_failures::KnownFailures,
 }
@@ -100,7 +100,7 @@ impl Keys {
                 self.drawn.extend(table.keys().map(|key| format!("{section}.{key}")))
             }
             DeValue::Array(values) => {
-                values.iter().for_each(|one| self.draw(section, one.get_ref()))
+                values.iter().for_each(|table| self.draw(section, table.get_ref()))
             }
             _ => {}
         }

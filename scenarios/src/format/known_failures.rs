@@ -36,6 +36,7 @@ fn one_case() -> u32 {
     1
 }
 
+/// Reads the section, and reports entries that would accept too much or nothing.
 pub(super) fn section(
     value: Value<'_>,
     known: &Known<'_>,
@@ -59,8 +60,8 @@ pub(super) fn section(
         let Some(entry) = read::<Accepted>(value.clone(), found) else { continue };
 
         known.has_property(&Spanned::new(place_of("property"), entry.property.clone()), found);
-        if let Some((key, what, help)) = entry.mistake() {
-            found.say(Draft::at(place_of(key), what).help(help));
+        if let Some((key, message, help)) = entry.mistake() {
+            found.say(Draft::at(place_of(key), message).help(help));
         }
         all.insert(name.into_inner().into_owned(), entry);
     }
@@ -85,8 +86,8 @@ impl Accepted {
         } else if self.property == common::run::DETERMINISTIC {
             Some(("property", "runs that differ cannot be judged", "remove this entry"))
         } else if self.fingerprint.is_none() && self.message.is_none() {
-            let what = "this would accept each failure of the property";
-            Some(("property", what, "add `fingerprint` or `message`"))
+            let message = "this would accept each failure of the property";
+            Some(("property", message, "add `fingerprint` or `message`"))
         } else if !self.fingerprint.as_ref().is_none_or(is_fingerprint) {
             let help = "copy the six digits from the report, such as \"c5fcc6\"";
             Some(("fingerprint", "this is not a fingerprint", help))

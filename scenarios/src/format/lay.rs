@@ -58,6 +58,7 @@ pub(super) fn walk<'t>(
     }
 }
 
+/// Collects the lists of values below a key, each with its path, and reports all other values.
 fn descend<'t>(
     path: &mut Vec<Cow<'t, str>>,
     at: Range<usize>,
@@ -75,14 +76,17 @@ fn descend<'t>(
                 path.pop();
             }
         }
+
         DeValue::Array(values) if (1..=limits::CHOICES).contains(&values.len()) => {
             lists.push(Key { path: path.clone(), at, value: values.into_iter().collect() });
         }
+
         DeValue::Array(values) => {
             let wrong = format!("this list has {} values", values.len());
             let help = format!("list 1 to {} values", limits::CHOICES);
             found.say(Draft::at(place, wrong).help(help));
         }
+
         _ => {
             let key = path.last().map_or("", |key| key.as_ref());
             let wrong = format!("in {}, every value is a list", of.name);
@@ -99,10 +103,12 @@ pub(super) fn lay<'t>(
     table: &mut DeTable<'t>,
 ) {
     let Some((first, rest)) = path.split_first() else { return };
+    // Create a missing section on the way.
     if !rest.is_empty() && !table.contains_key(first.as_ref()) {
         let key = Spanned::new(at.clone(), first.clone());
         table.insert(key, Spanned::new(at.clone(), DeValue::Table(DeTable::new())));
     }
+
     let there = table.get_mut(first.as_ref()).map(Spanned::get_mut);
     match (there, value.get_ref()) {
         (Some(DeValue::Table(inner)), _) if !rest.is_empty() => lay(rest, at, value, inner),

@@ -12,23 +12,26 @@ pub(super) fn read<'t>(
 ) -> Vec<Option<Value<'t>>> {
     let mut chosen: Vec<Option<Value<'t>>> = vec![None; protocols.len()];
     let Some(written) = written.filter(|_| !protocols.is_empty()) else { return chosen };
+
     let names = written.get_ref().as_array().map_or(std::slice::from_ref(written), |list| list);
-    for one in names {
-        let Some(name) = value::<String>(one.clone(), found) else { continue };
+    for product_name in names {
+        let Some(name) = value::<String>(product_name.clone(), found) else { continue };
         let mut is_known = false;
         for (entry, chosen) in protocols.iter().zip(&mut chosen) {
             if !entry.products().iter().any(|product| product.name.eq_ignore_ascii_case(&name)) {
                 continue;
             }
             is_known = true;
-            if let Some(other) = chosen.replace(one.clone()) {
+            if let Some(earlier) = chosen.replace(product_name.clone()) {
                 let wrong = format!("`{}` can be like only one product", entry.name());
-                let wrong = Draft::at(one.span(), wrong).also(Some(other.span()), "the other");
+                let wrong =
+                    Draft::at(product_name.span(), wrong).also(Some(earlier.span()), "the other");
                 found.say(wrong.help("remove one of them, or compare them with [variants]"));
             }
         }
+
         if !is_known {
-            found.say(unknown(one, &name, protocols));
+            found.say(unknown(product_name, &name, protocols));
         }
     }
     chosen
@@ -36,7 +39,7 @@ pub(super) fn read<'t>(
 
 fn unknown(written: &Value<'_>, name: &str, protocols: &[&dyn Entry]) -> Draft {
     let mut known: Vec<&str> =
-        protocols.iter().flat_map(|entry| entry.products()).map(|one| one.name).collect();
+        protocols.iter().flat_map(|entry| entry.products()).map(|product| product.name).collect();
     known.dedup();
     let wrong = format!("no protocol of this scenario is a model of `{}`", clip(name, 60));
     let help = match known.is_empty() {

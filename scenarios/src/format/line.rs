@@ -116,10 +116,14 @@ pub(super) fn read<'t>(
         found.say(wrong.help("write { at = \"5s\", crash = \"leader\" }"));
         return None;
     };
+
+    // Keep the name apart, so that later faults can use it even if this one has errors.
     let name = table.get("as").and_then(|name| name.get_ref().as_str()).map(str::to_string);
+
+    // Sort the keys into those that say when the fault occurs, and its one verb.
     let mut head = DeTable::new();
     let mut verb: Option<Verb<'t>> = None;
-    let mut strange = false;
+    let mut has_unknown_key = false;
     for (key, value) in table {
         if found.full() {
             return None;
@@ -138,16 +142,19 @@ pub(super) fn read<'t>(
             let wrong = Draft::at(key.span(), message).also(at, "the first");
             found.say(wrong.help("write [[faults]] above each of them"));
         } else {
-            strange = true;
+            has_unknown_key = true;
             found.say(stranger(key.span(), word));
         }
     }
-    if verb.is_none() && !strange {
+
+    // An unknown key may be a misspelt verb, and it has its error already.
+    if verb.is_none() && !has_unknown_key {
         let verbs: Vec<&str> = verbs().collect();
         let wrong = Draft::at(place.clone(), "this fault does not say what happens");
         let help = "add a line such as crash = \"leader\"; you can choose from";
         found.say(wrong.help(format!("{help} {}", verbs.join(", "))));
     }
+
     let head = Spanned::new(place.clone(), DeValue::Table(head));
     let when = section("faults", head, &[], parse::<When>, found);
     Some(Unresolved { id, place, when, verb, name })
@@ -187,10 +194,12 @@ impl Unresolved<'_> {
         let verb = self.verb.as_ref().map(Verb::name);
         scope.waits = self.when.as_ref().is_some_and(|when| when.on.is_some());
         let what = self.verb.and_then(|verb| verb.resolve(scope, found));
+
         let given = self.when.as_ref().and_then(|when| when.name.clone());
         let line = self.when.and_then(|when| {
             when.resolve(self.id, self.place, (verb?, what), scope, bounds, found)
         });
+
         match (&given, self.name) {
             (Some(name), _) => {
                 let id = line.as_ref().map_or(self.id, |line| line.id);
@@ -200,6 +209,7 @@ impl Unresolved<'_> {
             (None, Some(name)) => drop(scope.named.entry(name).or_insert(0..0)),
             (None, None) => {}
         }
+
         line.filter(|_| found.len() == before)
     }
 }
@@ -221,6 +231,7 @@ fn name(name: &Spanned<String>, id: u32, scope: &mut NameScope<'_>, found: &mut 
 }
 
 impl When {
+    /// Checks the times of a fault, and joins them with what it does. `id` is its place in the file.
     fn resolve(
         self,
         id: u32,
@@ -235,6 +246,8 @@ impl When {
                 Draft::at(place.clone(), format!("this `{verb}` does not say when it happens"));
             found.say(wrong.help("add at = \"5s\", or on = \"leads\" to wait for an event"));
         }
+
+        // A fault that waits for an event needs no `at`: it then waits from the start.
         let at = self.at.as_ref().map_or(SpanRange::default(), |at| *at.get_ref());
         if let (Some(at), Some((duration, end))) = (&self.at, &bounds.duration)
             && at.get_ref().to > *duration
@@ -243,12 +256,13 @@ impl When {
             let wrong = wrong.also(Some(end.clone()), "all faults end then");
             found.say(wrong.help("use a longer `duration` or an earlier time"));
         }
+
+        // Check all other keys before giving up, so that all errors are reported at once.
         let lasts = self.lasts(verb, found);
         let repeat = self.repeat(at, bounds, found);
         let (id, nth) = self.number(id, place, bounds, found);
-        let on = self.on.map(|moment| moment.resolve(scope, bounds, found));
-        let on = match on {
-            Some(moment) => Some(moment?),
+        let on = match self.on {
+            Some(moment) => Some(moment.resolve(scope, bounds, found)?),
             None => None,
         };
         let name = self.name.map(Spanned::into_inner);
@@ -274,15 +288,20 @@ impl When {
                 return (place_in_file, 1);
             }
         }
+
         let id = self.id.as_ref();
         let nth = self.nth.as_ref();
         if let (Some(nth), Some(every)) = (nth, &self.every) {
             let wrong = Draft::at(nth.span(), "a fault with `every` counts its repetitions itself");
             found.say(wrong.also(Some(every.span()), "it repeats").help("remove `nth`"));
         }
+
+        // By default, the id is the place in the file.
         let place = id.map_or(place, Spanned::span);
         let id = id.map_or(place_in_file, |id| *id.get_ref());
         let nth = nth.map_or(1, |n| *n.get_ref());
+
+        // Two faults may share an id only if their `nth` differs and neither repeats.
         let repeats = self.every.is_some();
         let others = bounds.ids.entry(id).or_default();
         let same = others.iter().find(|(other, repeat, _)| *other == nth || *repeat || repeats);
@@ -295,11 +314,13 @@ impl When {
         (id, nth)
     }
 
+    /// How long the fault lasts. Without `for`, Byzantine behaviour lasts for ever, and all else until the faults heal.
     fn lasts(&self, verb: &str, found: &mut Diagnostics) -> LineLasts {
         let Some(lasts) = &self.lasts else {
             let is_lie = FaultKind::named(verb).is_some_and(FaultKind::is_lie);
             return if is_lie { LineLasts::Forever } else { LineLasts::UntilHealed };
         };
+
         if FaultKind::named(verb).is_some_and(|kind| !kind.lasts()) {
             let wrong = Draft::at(
                 lasts.span(),
@@ -307,6 +328,7 @@ impl When {
             );
             found.say(wrong.help("remove `for`"));
         }
+
         match *lasts.get_ref() {
             Lasting::Forever => LineLasts::Forever,
             Lasting::For(span) => {
@@ -319,6 +341,7 @@ impl When {
         }
     }
 
+    /// How the fault repeats; none if it occurs once. Adds its occurrences to the total in `bounds`.
     fn repeat(
         &self,
         at: SpanRange,
@@ -334,6 +357,8 @@ impl When {
             }
             return None;
         };
+
+        // The repetitions must end between the first occurrence and the end of `duration`.
         let (duration, end) = bounds.duration.clone().unzip();
         let last = duration.map_or(Time::NEVER, |duration| Time(duration.0));
         let until = self.until.as_ref().map_or(last, |until| *until.get_ref());
@@ -348,12 +373,15 @@ impl When {
                 found.say(wrong.also(at, "they start then").help("use a later `until`"));
             }
         }
+
         let step = every.get_ref().from;
         if step == Span::ZERO {
             let wrong = Draft::at(every.span(), "the time between two repetitions cannot be zero");
             found.say(wrong.help("write every = \"100ms\" or more"));
             return None;
         }
+
+        // All faults together have a limit. Start the count again after an error, so that later faults are not blamed.
         if until < Time::NEVER {
             let strikes = 1 + limits::steps(Span(until.0.saturating_sub(at.from.0)), step);
             bounds.strikes = bounds.strikes.saturating_add(strikes);
@@ -373,12 +401,14 @@ impl When {
 }
 
 impl Moment {
+    /// Checks the event that a fault waits for, and looks up the nodes at which it counts.
     fn resolve(
         self,
         scope: &NameScope<'_>,
         bounds: &Bounds<'_>,
         found: &mut Diagnostics,
     ) -> Option<Wait> {
+        // Every protocol must have the event.
         let event = self.event.get_ref();
         let place = self.event.span();
         let missing = bounds.protocols.iter().find(|entry| !has_event(**entry, event));
@@ -391,16 +421,19 @@ impl Moment {
             let wrong = Draft::at(place, format!("{protocol} has no event `{}`", clip(event, 60)));
             found.say(wrong.help(event_suggestion(event, events)));
         }
+
         let nth = self.nth.as_ref().map_or(1, |nth| *nth.get_ref());
         if let (0, Some(nth)) = (nth, &self.nth) {
             found.say(Draft::at(nth.span(), "events are counted from 1").fix("1", ""));
         }
+
         let after = self.after.as_ref().map_or(SpanRange::default(), |after| *after.get_ref());
         if let (true, Some(after)) = (self.before, &self.after) {
             let wrong =
                 Draft::at(after.span(), "a fault cannot start both before and after its event");
             found.say(wrong.help("remove `after` or `before`"));
         }
+
         let by = match &self.by {
             Some(by) => scope.nodes(by, found)?,
             None => Vec::new(),
@@ -414,23 +447,27 @@ impl<'de> Deserialize<'de> for Lasting {
         struct Text;
         impl de::Visitor<'_> for Text {
             type Value = Lasting;
+
             fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 f.write_str(
                     "a length of time such as \"5s\", a range such as \"1s..2s\", or \"forever\"",
                 )
             }
+
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Lasting, E> {
                 match text {
                     "forever" => Ok(Lasting::Forever),
                     span => span.parse().map(Lasting::For).map_err(E::custom),
                 }
             }
+
             fn visit_i64<E: de::Error>(self, n: i64) -> Result<Lasting, E> {
                 Err(E::custom(format!(
                     "a length of time needs a unit; write \"{n}s\" or \"{n}ms\""
                 )))
             }
         }
+
         d.deserialize_any(Text)
     }
 }

@@ -24,16 +24,17 @@ pub fn include(
 ) -> Result<String, String> {
     let mut all = text.to_owned();
     let mut paths = BTreeSet::new();
-    let Ok(table) = DeTable::parse(text).map(|it| DeValue::Table(it.into_inner())) else {
+    let Ok(table) = DeTable::parse(text).map(|table| DeValue::Table(table.into_inner())) else {
         return Ok(all);
     };
+
     find_paths(&table, false, &mut paths);
-    for path in paths
-        .iter()
-        .filter(|path| table.get(SECTION).and_then(|it| it.get_ref().get(**path)).is_none())
-    {
+    for path in paths.iter().filter(|path| {
+        table.get(SECTION).and_then(|section| section.get_ref().get(**path)).is_none()
+    }) {
         let content = super::encoding::spreadsheet(&read(path)?);
         let [path, content] = [path, &*content].map(super::write::quoted);
+
         all += &format!("\n[{SECTION}.{path}]\ntext = {content}\n");
     }
     Ok(all)
@@ -48,10 +49,10 @@ fn find_paths<'a>(value: &'a DeValue<'_>, is_named: bool, paths: &mut BTreeSet<&
     match value {
         DeValue::String(path) if is_named && is_path(path) => _ = paths.insert(path),
         DeValue::Array(all) => {
-            all.iter().for_each(|one| find_paths(one.get_ref(), is_named, paths))
+            all.iter().for_each(|item| find_paths(item.get_ref(), is_named, paths))
         }
-        DeValue::Table(all) => all.iter().for_each(|(key, one)| {
-            find_paths(one.get_ref(), key.get_ref() == "round-trips", paths)
+        DeValue::Table(all) => all.iter().for_each(|(key, inner)| {
+            find_paths(inner.get_ref(), key.get_ref() == "round-trips", paths)
         }),
         _ => {}
     }
@@ -60,8 +61,10 @@ fn find_paths<'a>(value: &'a DeValue<'_>, is_named: bool, paths: &mut BTreeSet<&
 /// `East US` as `east-us`.
 pub(super) fn plain(name: &str) -> String {
     let name = name.to_lowercase();
-    Vec::from_iter(name.split(|it: char| !it.is_alphanumeric()).filter(|part| !part.is_empty()))
-        .join("-")
+    Vec::from_iter(
+        name.split(|letter: char| !letter.is_alphanumeric()).filter(|part| !part.is_empty()),
+    )
+    .join("-")
 }
 
 /// The tables of one file. Manuals divide a wide matrix into several.

@@ -261,9 +261,11 @@ impl Diagnostics {
         if self.drafts.is_empty() {
             return None;
         }
+
         let newlines = text.bytes().enumerate().filter(|(_, byte)| *byte == b'\n');
         let lines: Vec<usize> = newlines.map(|(place, _)| place + 1).collect();
         let mark = |span, label: String| Mark::new(text, &lines, span, label);
+
         let mut problems: Vec<Problem> = self
             .drafts
             .into_iter()
@@ -275,6 +277,7 @@ impl Diagnostics {
                 also: draft.also.map(|also| mark(also.0, also.1)),
             })
             .collect();
+
         problems.sort_by_key(|problem| problem.at.as_ref().map(|mark| mark.span.start));
         Some(Problems { problems, stopped: self.stopped, text: text.to_string() })
     }

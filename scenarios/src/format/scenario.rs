@@ -128,14 +128,16 @@ impl Scenario {
 
     /// Each protocol in each variant.
     pub fn members(&self) -> impl Iterator<Item = (&Scenario, &Subject)> {
-        self.each().iter().flat_map(|one| one.subjects.iter().map(move |subject| (one, subject)))
+        self.each()
+            .iter()
+            .flat_map(|variant| variant.subjects.iter().map(move |subject| (variant, subject)))
     }
 
     /// Names for the members in their order: the protocol, the variant, or both if both differ.
     pub fn names(&self) -> Vec<String> {
-        let name = |(one, subject): (&Scenario, &Subject)| match &one.variant {
+        let name = |(member, subject): (&Scenario, &Subject)| match &member.variant {
             None => subject.protocol.clone(),
-            Some(variant) if one.subjects.len() == 1 => variant.name.clone(),
+            Some(variant) if member.subjects.len() == 1 => variant.name.clone(),
             Some(variant) => format!("{}@{}", subject.protocol, variant.name),
         };
         self.members().map(name).collect()
@@ -144,8 +146,9 @@ impl Scenario {
     /// Selects a variant by a name such as `raft/reads@lease`. Returns the name without the variant, and that variant.
     pub fn called(mut self, name: &str) -> (&str, Scenario) {
         if let Some((file, variant)) = name.rsplit_once('@') {
-            let is_it = |one: &Scenario| one.variant.as_ref().is_some_and(|it| it.name == variant);
-            if let Some(place) = self.variants.iter().position(is_it) {
+            let is_named =
+                |member: &Scenario| member.variant.as_ref().is_some_and(|own| own.name == variant);
+            if let Some(place) = self.variants.iter().position(is_named) {
                 return (file, self.variants.swap_remove(place));
             }
         }
@@ -321,9 +324,11 @@ impl<'de> Deserialize<'de> for FaultKinds {
         struct Either;
         impl<'de> de::Visitor<'de> for Either {
             type Value = FaultKinds;
+
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("\"promised\", \"all\" or a list of kinds such as [\"crash\", \"cut\"]")
             }
+
             fn visit_str<E: de::Error>(self, text: &str) -> Result<FaultKinds, E> {
                 match text {
                     "promised" => Ok(FaultKinds::Promised),
@@ -333,6 +338,7 @@ impl<'de> Deserialize<'de> for FaultKinds {
                     ))),
                 }
             }
+
             fn visit_seq<A: de::SeqAccess<'de>>(self, mut list: A) -> Result<FaultKinds, A::Error> {
                 let mut these = Vec::new();
                 while let Some(Kind(kind)) = list.next_element()? {
@@ -341,6 +347,7 @@ impl<'de> Deserialize<'de> for FaultKinds {
                 Ok(FaultKinds::These(these))
             }
         }
+
         d.deserialize_any(Either)
     }
 }
@@ -367,15 +374,18 @@ impl<'de> Deserialize<'de> for Count {
             Any(Vec<u32>),
             Tolerate(u32),
         }
+
         impl<'de> de::Visitor<'de> for Either {
             type Value = Count;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a number of nodes: 5, { tolerate = 1 } or { any = [3, 5, 7] }")
             }
+
             fn visit_i64<E: de::Error>(self, count: i64) -> Result<Count, E> {
                 // Numbers that do not fit are out of range, which is reported later with the range.
                 Ok(Count::N(u32::try_from(count.max(0)).unwrap_or(u32::MAX)))
             }
+
             fn visit_map<A: de::MapAccess<'de>>(self, map: A) -> Result<Count, A::Error> {
                 let table = de::value::MapAccessDeserializer::new(map);
                 Ok(match Table::deserialize(table)? {
@@ -384,6 +394,7 @@ impl<'de> Deserialize<'de> for Count {
                 })
             }
         }
+
         d.deserialize_any(Either)
     }
 }

@@ -23,108 +23,24 @@ use std::collections::{BTreeMap, BTreeSet};
 pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     let catalogue = catalogue.as_ref();
     let mut generator = SchemaSettings::draft07().for_deserialize().into_generator();
-    let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
+
+    // The keys of the top level, with a section for each protocol.
     let mut keys = Map::new();
-    let mut key = |name: &str, about: &str, schema: Value| {
-        keys.insert(name.to_string(), described(schema, about));
-    };
-    let g = &mut generator;
-    key(
-        "$schema",
-        "The location of this schema. splitbrain ignores it.",
-        json!({ "type": "string" }),
-    );
-    key("format", "The version of the file format. Default: `1`.", json!({ "const": 1 }));
-    key(
-        "title",
-        "What the scenario shows, in one sentence. Required.",
-        json!({ "type": "string" }),
-    );
-    key(
-        "claim",
-        "The name of the claim that the scenario demonstrates.",
-        json!({ "type": "string" }),
-    );
-    key("protocol", "The protocol to run. Required, or `protocols`.", json!({ "enum": names }));
-    let several = json!({ "type": "array", "items": { "enum": names }, "minItems": 1 });
-    key("protocols", "Several protocols to run on the same seeds, faults and clients.", several);
-    key(
-        "nodes",
-        "The number of nodes. `{ any = [3, 5] }`: each seed draws one. `{ tolerate = 1 }`: the \
-         size that the protocol needs to survive this many faulty nodes. Required.",
-        of::<Count>(g),
-    );
-    key("duration", "How long faults may occur. Then all of them heal. Required.", of::<Span>(g));
-    key(
-        "settle",
-        "The recovery time after all faults have healed. Default: set by the protocol.",
-        of::<Span>(g),
-    );
-    let seeds = json!({ "type": "integer", "minimum": 1, "maximum": 10_000_000 });
-    key("seeds", "The number of seeds, from seed 0. Default: `100`.", seeds);
-    let seed = json!({ "type": "integer", "minimum": 0 });
-    key("seed", "Run only this seed.", seed);
-    key(
-        "network",
-        "The network between all nodes: delay, loss, bandwidth.",
-        of::<NetworkSettings>(g),
-    );
-    key("costs", "How long disks and processors take.", of::<Costs>(g));
-    key("clocks", "Clock errors from the start.", of::<Clocks>(g));
-    key("clients", "The clients and their requests.", clients(catalogue, g));
-    let faults = json!({ "type": "array", "items": fault(g) });
-    key("faults", "Faults. Each has a time or an event, and exactly one verb.", faults);
-    let messages = json!({ "type": "array", "items": message(g) });
-    key("messages", "Faults of single messages.", messages);
-    let operations = json!({ "type": "array", "items": operation(g) });
-    key("operations", "Exact requests at exact times. Clients then draw none.", operations);
-    let products = catalogue.iter().flat_map(|entry| entry.products()).map(|one| one.name);
-    let product = json!({ "enum": products.collect::<BTreeSet<_>>() });
-    let like = json!({ "anyOf": [product, { "type": "array", "items": product }] });
-    key(
-        "like",
-        "The product whose defaults and limits apply, such as `\"zookeeper-3.8\"`; short for the \
-         same key in the section of the protocol. A list names one product for each protocol that \
-         has one.",
-        like,
-    );
-    key("nemesis", "Random faults.", nemesis(g));
-    key(
-        "explore",
-        "The requests and the bounds of the command `explore`.",
-        of::<super::Explore>(g),
-    );
-    key(
-        "known-failures",
-        "Failures that are counted and shown, but do not fail the build, by name.",
-        of::<super::known_failures::KnownFailures>(g),
-    );
-    key("regression", "What `shrink` has measured before the fix.", of::<super::Regression>(g));
-    key(
-        "expect",
-        "Required results, in addition to the promises of the protocol.",
-        expect(catalogue, g),
-    );
+    add_run_keys(&mut keys, catalogue, &mut generator);
+    add_workload_keys(&mut keys, catalogue, &mut generator);
+    add_result_keys(&mut keys, catalogue, &mut generator);
     for entry in catalogue.iter() {
         let about = format!("The options of {}.", entry.name());
-        key(entry.name(), &about, entry.options_schema(g).to_value());
+        add_key(&mut keys, entry.name(), &about, entry.options_schema(&mut generator).to_value());
     }
-    let about = "Settings that each seed draws: keys of the scenario, each with a list of values.";
-    let mut swarm = described(lists(&keys, &generator), about);
-    let about = "Settings that one seed in 16 draws, all together. Only [swarm] has this section.";
-    swarm["properties"][super::swarm::RARE] =
-        described(json!({ "$ref": "#/properties/swarm" }), about);
-    let about = "One variant for each value: keys of the scenario, each with a list of values.";
-    let sweep = described(json!({ "$ref": "#/properties/swarm" }), about);
-    let variants = variants(&keys);
-    keys.insert("swarm".into(), swarm);
-    keys.insert("sweep".into(), sweep);
-    keys.insert("variants".into(), variants);
+    add_overrides(&mut keys, &generator);
+
+    // A file needs its size, or variants that give it. The services of real servers give the number of nodes.
     let mut sized = vec![vec!["nodes", "duration"], vec!["variants"], vec!["sweep"]];
-    // The services of real servers give the number of nodes.
     let with_services = catalogue.iter().filter(|entry| entry.adapter().services.is_some());
     sized.extend(with_services.map(|entry| vec![entry.name(), "duration"]));
     let sized = Vec::from_iter(sized.iter().map(|keys| json!({ "required": keys })));
+
     let mut whole = json!({
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "A splitbrain scenario",
@@ -148,6 +64,111 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     whole
 }
 
+fn add_key(keys: &mut Map<String, Value>, name: &str, about: &str, schema: Value) {
+    keys.insert(name.to_string(), described(schema, about));
+}
+
+/// Adds the keys that say what runs, for how long, and on which network and machines.
+fn add_run_keys(
+    keys: &mut Map<String, Value>,
+    catalogue: &Catalogue,
+    generator: &mut SchemaGenerator,
+) {
+    let mut key = |name, about, schema| add_key(keys, name, about, schema);
+
+    // The file itself.
+    let text = || json!({ "type": "string" });
+    key("$schema", "The location of this schema. splitbrain ignores it.", text());
+    key("format", "The version of the file format. Default: `1`.", json!({ "const": 1 }));
+    key("title", "What the scenario shows, in one sentence. Required.", text());
+    key("claim", "The name of the claim that the scenario demonstrates.", text());
+
+    // The cluster.
+    let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
+    key("protocol", "The protocol to run. Required, or `protocols`.", json!({ "enum": names }));
+    let several = json!({ "type": "array", "items": { "enum": names }, "minItems": 1 });
+    key("protocols", "Several protocols to run on the same seeds, faults and clients.", several);
+    let about = "The number of nodes. `{ any = [3, 5] }`: each seed draws one. `{ tolerate = 1 }`: the \
+                 size that the protocol needs to survive this many faulty nodes. Required.";
+    key("nodes", about, of::<Count>(generator));
+
+    // The length and the number of runs.
+    let about = "How long faults may occur. Then all of them heal. Required.";
+    key("duration", about, of::<Span>(generator));
+    let about = "The recovery time after all faults have healed. Default: set by the protocol.";
+    key("settle", about, of::<Span>(generator));
+    let seeds = json!({ "type": "integer", "minimum": 1, "maximum": 10_000_000 });
+    key("seeds", "The number of seeds, from seed 0. Default: `100`.", seeds);
+    key("seed", "Run only this seed.", json!({ "type": "integer", "minimum": 0 }));
+
+    // The surroundings of the nodes.
+    let about = "The network between all nodes: delay, loss, bandwidth.";
+    key("network", about, of::<NetworkSettings>(generator));
+    key("costs", "How long disks and processors take.", of::<Costs>(generator));
+    key("clocks", "Clock errors from the start.", of::<Clocks>(generator));
+}
+
+/// Adds the keys for requests and faults, and `like`.
+fn add_workload_keys(
+    keys: &mut Map<String, Value>,
+    catalogue: &Catalogue,
+    generator: &mut SchemaGenerator,
+) {
+    let mut key = |name, about, schema| add_key(keys, name, about, schema);
+
+    key("clients", "The clients and their requests.", clients(catalogue, generator));
+    let faults = json!({ "type": "array", "items": fault(generator) });
+    key("faults", "Faults. Each has a time or an event, and exactly one verb.", faults);
+    let messages = json!({ "type": "array", "items": message(generator) });
+    key("messages", "Faults of single messages.", messages);
+    let operations = json!({ "type": "array", "items": operation(generator) });
+    key("operations", "Exact requests at exact times. Clients then draw none.", operations);
+
+    let products = catalogue.iter().flat_map(|entry| entry.products()).map(|product| product.name);
+    let product = json!({ "enum": products.collect::<BTreeSet<_>>() });
+    let about = "The product whose defaults and limits apply, such as `\"zookeeper-3.8\"`; short for the \
+                 same key in the section of the protocol. A list names one product for each protocol that \
+                 has one.";
+    key("like", about, json!({ "anyOf": [product, { "type": "array", "items": product }] }));
+
+    key("nemesis", "Random faults.", nemesis(generator));
+    let about = "The requests and the bounds of the command `explore`.";
+    key("explore", about, of::<super::Explore>(generator));
+}
+
+/// Adds the keys that say how results are judged.
+fn add_result_keys(
+    keys: &mut Map<String, Value>,
+    catalogue: &Catalogue,
+    generator: &mut SchemaGenerator,
+) {
+    let mut key = |name, about, schema| add_key(keys, name, about, schema);
+
+    let about = "Failures that are counted and shown, but do not fail the build, by name.";
+    key("known-failures", about, of::<super::known_failures::KnownFailures>(generator));
+    let about = "What `shrink` has measured before the fix.";
+    key("regression", about, of::<super::Regression>(generator));
+    let about = "Required results, in addition to the promises of the protocol.";
+    key("expect", about, expect(catalogue, generator));
+}
+
+/// Adds `[swarm]`, `[sweep]` and `[variants]`, which replace the values of the keys so far.
+fn add_overrides(keys: &mut Map<String, Value>, generator: &SchemaGenerator) {
+    let about = "Settings that each seed draws: keys of the scenario, each with a list of values.";
+    let mut swarm = described(lists(keys, generator), about);
+    let about = "Settings that one seed in 16 draws, all together. Only [swarm] has this section.";
+    swarm["properties"][super::swarm::RARE] =
+        described(json!({ "$ref": "#/properties/swarm" }), about);
+
+    let about = "One variant for each value: keys of the scenario, each with a list of values.";
+    let sweep = described(json!({ "$ref": "#/properties/swarm" }), about);
+    let variants = variants(keys);
+
+    keys.insert("swarm".into(), swarm);
+    keys.insert("sweep".into(), sweep);
+    keys.insert("variants".into(), variants);
+}
+
 fn of<T: JsonSchema>(generator: &mut SchemaGenerator) -> Value {
     generator.subschema_for::<T>().to_value()
 }
@@ -169,24 +190,31 @@ fn described(schema: Value, about: &str) -> Value {
     }
 }
 
+/// The section `[nemesis]`, with the keys for which `Nemesis` has no field.
 fn nemesis(generator: &mut SchemaGenerator) -> Value {
     let mut table = Nemesis::json_schema(generator).to_value();
+
     let about = "Cuts come and go as in Jepsen, and not as `every` and `for` say: the mean time for \
                  which a partition lasts, and until the next one.";
     table["properties"]["partitions"] = described(of::<Span>(generator), about);
+
     let about = "Whether half of the seeds [aim their faults](programs.md#faults-at-messages) at the messages of a \
                  program. Default: in a swarm without `moments`.";
     table["properties"]["aim"] = described(of::<bool>(generator), about);
+
     let about = "Whether a swarm may crash one node for the rest of a run. Write `false` if the system needs all its \
                  nodes. Default: `true`.";
     table["properties"]["forever"] = described(of::<bool>(generator), about);
+
     let about = "Nodes or services at which no random fault is aimed. Other nodes can still be cut off from them.";
     table["properties"]["spare"] = described(of::<Nodes>(generator), about);
+
     let about = "Crashes of real servers at their [crash points](machine.md#crash-points): `none`, `some` in each \
                  seed that has crashes, or `all` and no other random fault. Default: some in a part of the seeds \
                  of a swarm.";
     table["properties"]["crash-points"] =
         described(of::<crate::nemesis::crash_points::CrashPoints>(generator), about);
+
     define("Nemesis", table, generator)
 }
 
@@ -219,42 +247,51 @@ fn arguments(verb: Verb, generator: &mut SchemaGenerator) -> Value {
     let mut fault = verb.fault();
     let arguments = fault.arguments();
     let is_bare = is_bare(&arguments);
+
     let mut keys = Map::new();
     let mut required = Vec::new();
     for argument in arguments {
         if !argument.value.is_optional() {
             required.push(argument.key);
         }
-        let number =
-            |least: i64, most: i64| json!({ "type": "integer", "minimum": least, "maximum": most });
-        let schema = match argument.value {
-            ArgumentValue::One(_)
-            | ArgumentValue::Some(_)
-            | ArgumentValue::Others(_)
-            | ArgumentValue::Sides(_)
-            | ArgumentValue::Links(_) => of::<Nodes>(generator),
-            ArgumentValue::Kinds(_) => of::<Vec<String>>(generator),
-            ArgumentValue::Rate(..) | ArgumentValue::Share(..) => of::<Chance>(generator),
-            ArgumentValue::Time(..) | ArgumentValue::Later(_) => of::<SpanRange>(generator),
-            ArgumentValue::Factor(..) => {
-                number((*limits::FACTOR.start()).into(), (*limits::FACTOR.end()).into())
-            }
-            ArgumentValue::Disk(_) => of::<DiskLoss>(generator),
-            ArgumentValue::Jump(..) => of::<Leap>(generator),
-            ArgumentValue::Drift(_) => {
-                number((*limits::PPM.start()).into(), (*limits::PPM.end()).into())
-            }
-            ArgumentValue::Lie(_)
-            | ArgumentValue::Version(_)
-            | ArgumentValue::Action(_)
-            | ArgumentValue::Text(_, []) => of::<String>(generator),
-            ArgumentValue::Text(_, words) => json!({ "enum": words }),
-        };
+        let schema = argument_value(argument.value, generator);
         keys.insert(argument.key.to_string(), described(schema, argument.about));
     }
+
     let mut whole = table(keys);
     whole["required"] = json!(required);
     if is_bare { json!({ "anyOf": [of::<Nodes>(generator), whole] }) } else { whole }
+}
+
+/// The values that one argument of a fault may have.
+fn argument_value(value: ArgumentValue<'_>, generator: &mut SchemaGenerator) -> Value {
+    let number =
+        |least: i64, most: i64| json!({ "type": "integer", "minimum": least, "maximum": most });
+    match value {
+        ArgumentValue::One(_)
+        | ArgumentValue::Some(_)
+        | ArgumentValue::Others(_)
+        | ArgumentValue::Sides(_)
+        | ArgumentValue::Links(_) => of::<Nodes>(generator),
+        ArgumentValue::Kinds(_) => of::<Vec<String>>(generator),
+
+        ArgumentValue::Rate(..) | ArgumentValue::Share(..) => of::<Chance>(generator),
+        ArgumentValue::Time(..) | ArgumentValue::Later(_) => of::<SpanRange>(generator),
+        ArgumentValue::Factor(..) => {
+            number((*limits::FACTOR.start()).into(), (*limits::FACTOR.end()).into())
+        }
+        ArgumentValue::Disk(_) => of::<DiskLoss>(generator),
+        ArgumentValue::Jump(..) => of::<Leap>(generator),
+        ArgumentValue::Drift(_) => {
+            number((*limits::PPM.start()).into(), (*limits::PPM.end()).into())
+        }
+
+        ArgumentValue::Lie(_)
+        | ArgumentValue::Version(_)
+        | ArgumentValue::Action(_)
+        | ArgumentValue::Text(_, []) => of::<String>(generator),
+        ArgumentValue::Text(_, words) => json!({ "enum": words }),
+    }
 }
 
 /// Variants by their names, each with the keys that it changes.
@@ -279,11 +316,14 @@ fn lists(keys: &Map<String, Value>, generator: &SchemaGenerator) -> Value {
         if !DRAWN.contains(&key.as_str()) && !is_section(key, keys) {
             continue;
         }
+
         let path = format!("#/properties/{key}");
         let (section_path, section) = match schema["allOf"][0]["$ref"].as_str() {
             Some(definition) => (definition, resolved(&schema["allOf"][0], generator)),
             None => (path.as_str(), schema),
         };
+
+        // A section may have a list of whole tables, or a list for each of its keys.
         let mut allowed = list(&path);
         if let Some(own) = section["properties"].as_object() {
             let mut each = Map::new();
@@ -320,7 +360,8 @@ fn operation(generator: &mut SchemaGenerator) -> Value {
 /// The keys that all loads share, and all keys that any load has.
 fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let mut section = Section::json_schema(generator).to_value();
-    // Two loads may have different values for one key; both are allowed.
+
+    // Collect the names and the keys of all loads. Two loads may have different values for one key; both are allowed.
     let mut own: BTreeMap<String, Vec<Value>> = BTreeMap::new();
     let mut loads: Vec<String> = Vec::new();
     for entry in catalogue.iter() {
@@ -338,6 +379,8 @@ fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
             }
         }
     }
+
+    // A key that all loads share keeps its own schema.
     for (key, forms) in own {
         if section["properties"].get(&key).is_none() {
             section["properties"][key] = match forms.as_slice() {
@@ -346,6 +389,7 @@ fn clients(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
             };
         }
     }
+
     let about = section["properties"]["load"]["description"].take();
     section["properties"]["load"] = json!({ "description": about, "enum": loads });
     section
@@ -369,18 +413,22 @@ fn measures_of(
     name: &str,
     generator: &mut SchemaGenerator,
 ) -> Value {
-    let statistics = Statistic::ALL.iter().map(|one| (one.name().to_string(), value.clone()));
+    let statistics =
+        Statistic::ALL.iter().map(|statistic| (statistic.name().to_string(), value.clone()));
     let statistics = define(name, table(statistics.collect()), generator);
     let of = |distribution| if distribution { &statistics } else { value };
     let all = catalogue.all_measures();
-    let measures = all.iter().map(|one| (one.name.to_string(), of(one.distribution).clone()));
+    let measures =
+        all.iter().map(|measure| (measure.name.to_string(), of(measure.distribution).clone()));
     table(measures.collect())
 }
 
+/// The section `[expect]`.
 fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let bound = of::<Bound>(generator);
     let measures = measures_of(catalogue, &bound, "BoundsOfStatistics", generator);
     let measures = define("BoundsOfMeasures", measures, generator);
+
     let mut properties: Vec<&str> = Vec::new();
     for entry in catalogue.iter() {
         properties.extend(entry.properties());
@@ -389,6 +437,7 @@ fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     properties.dedup();
     let property = define("PropertyName", json!({ "enum": properties }), generator);
     let properties = json!({ "type": "array", "items": property });
+
     let mut keys = Map::new();
     let mut key = |name: &str, about: &str, schema: &Value| {
         keys.insert(name.to_string(), described(schema.clone(), about));
@@ -402,6 +451,8 @@ fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     key("breaks", "Properties of which each must be violated in at least one run.", &properties);
     key("each", "Bounds for every single run.", &measures);
     key("all", "Bounds for all runs together.", &measures);
+
+    // A comparison is a text, so the schema can only give an example.
     let comparison = json!({ "type": "string", "examples": ["pbft > 3 x raft"] });
     let comparison = define("ComparisonOfMeasure", comparison, generator);
     let about = "Comparisons between the protocols or variants, over all runs.";
@@ -419,23 +470,27 @@ fn strip_nulls(schema: &mut Value) {
         Value::Array(items) => items.iter_mut().for_each(strip_nulls),
         Value::Object(fields) => {
             fields.retain(|key, value| key != "default" || !value.is_null());
+
             if let Some(Value::Array(types)) = fields.get_mut("type") {
-                types.retain(|one| one != "null");
-                if let [one] = types.as_slice() {
-                    let one = one.clone();
-                    fields.insert("type".into(), one);
+                types.retain(|name| name != "null");
+                if let [only] = types.as_slice() {
+                    let only = only.clone();
+                    fields.insert("type".into(), only);
                 }
             }
+
             if let Some(Value::Array(choices)) = fields.get_mut("anyOf") {
-                choices.retain(|one| *one != json!({ "type": "null" }));
+                choices.retain(|choice| *choice != json!({ "type": "null" }));
                 if choices.len() == 1 {
-                    let one = fields.remove("anyOf").unwrap_or_default();
-                    fields.insert("allOf".into(), one);
+                    let only = fields.remove("anyOf").unwrap_or_default();
+                    fields.insert("allOf".into(), only);
                 }
             }
+
             if let Some(Value::Array(choices)) = fields.get_mut("enum") {
-                choices.retain(|one| !one.is_null());
+                choices.retain(|choice| !choice.is_null());
             }
+
             fields.values_mut().for_each(strip_nulls);
         }
         _ => {}

@@ -41,9 +41,9 @@ fn converted<'a>(
             return DeValue::parse(digits).ok();
         }
         Value::String(text) => DeValue::String(text.into()),
-        Value::Array(items) => {
-            DeValue::Array(DeArray::from_iter(items.iter().filter_map(|it| converted(it, digits))))
-        }
+        Value::Array(items) => DeValue::Array(DeArray::from_iter(
+            items.iter().filter_map(|item| converted(item, digits)),
+        )),
         Value::Object(keys) => return Some(table(keys, digits)),
     };
     Some(Spanned::new(0..0, value))

@@ -26,6 +26,7 @@ impl FromStr for Setting {
             .iter()
             .map(|key| key.get().to_owned())
             .collect();
+
         let value = match value.trim().parse() {
             Ok(value) => value,
             Err(_) if value.trim().starts_with(['[', '{']) => {
@@ -71,10 +72,14 @@ impl Setting {
     /// If the text is not TOML, or if it lacks an entry of a list that the key names.
     pub fn apply(&self, scenario: &str) -> Result<String, String> {
         let mut file: DocumentMut = scenario.parse().map_err(|why| format!("{why}"))?;
+
+        // The section of a protocol may have its short or its full name.
         let mut path = Vec::from_iter(self.path.iter().map(String::as_str));
         let (short, full) = ABBREVIATED;
         let names =
             if [short, full].contains(&path[0]) { vec![short, full] } else { vec![path[0]] };
+
+        // Remove all that would replace the new value, and a key that cannot stand beside it.
         for name in &names {
             for section in OVERRIDES {
                 remove(file.as_item_mut(), &[section, &[name], &path[1..]].concat());
@@ -85,6 +90,8 @@ impl Setting {
                 remove(file.as_item_mut(), &[section, &rival].concat());
             }
         }
+
+        // Use the name that the file has, and follow the path. Missing tables are created on the way.
         path[0] =
             names.iter().find(|name| file.contains_key(name)).unwrap_or(&names[names.len() - 1]);
         let mut item = file.as_item_mut();
@@ -101,6 +108,7 @@ impl Setting {
                 format!("there is no entry `{key}`; lists count from 1, as in faults.1.at")
             })?;
         }
+
         *item = Item::Value(self.value.clone());
         Ok(file.to_string())
     }

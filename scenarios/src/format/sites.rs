@@ -56,9 +56,11 @@ impl<'t> Written<'t> {
             trips: None,
             delay_at: None,
         };
-        if let Some(DeValue::Table(network)) = file.get_mut("network").map(|it| it.get_mut()) {
-            (taken.sites, taken.trips) = (network.remove("sites"), network.remove("round-trips"));
-            taken.delay_at = network.get("delay").map(|it| it.span());
+        if let Some(DeValue::Table(network)) = file.get_mut("network").map(|value| value.get_mut())
+        {
+            taken.sites = network.remove("sites");
+            taken.trips = network.remove("round-trips");
+            taken.delay_at = network.get("delay").map(|delay| delay.span());
         }
         taken
     }
@@ -72,7 +74,7 @@ impl<'t> Written<'t> {
         found: &mut Diagnostics,
     ) -> Vec<String> {
         let mut assumptions = Vec::new();
-        let Some(at) = self.sites.as_ref().or(self.trips.as_ref()).map(|it| it.span()) else {
+        let Some(at) = self.sites.as_ref().or(self.trips.as_ref()).map(|value| value.span()) else {
             return assumptions;
         };
         let listed = match self.listed(at.clone(), cluster) {
@@ -82,20 +84,24 @@ impl<'t> Written<'t> {
                 return assumptions;
             }
         };
+
+        // Place the nodes and clients, and give each pair of sites its delay.
         let mut sites = Sites::default();
         sites.names = listed.iter().map(|site| site.0.to_lowercase()).collect();
         let result = place(&mut sites, &listed, cluster).and_then(|()| {
             let trips = self.trips(&listed, Sites::of(network), &mut assumptions, found)?;
             add_delays(&mut sites, &trips)
-                .map_err(|why| wrong(self.trips.as_ref().map_or(at, |it| it.span()), &why))
+                .map_err(|why| wrong(self.trips.as_ref().map_or(at, |trips| trips.span()), &why))
         });
         result.unwrap_or_else(|error| found.say(error));
+
         network.topology = sites.stored();
         assumptions
     }
 
+    /// The sites that the file lists, as a table with their members or as names alone. Their names must be valid.
     fn listed(&self, at: Range<usize>, cluster: &Cluster<'_>) -> Result<Vec<Site<'_, 't>>, Draft> {
-        let all: Vec<Site<'_, 't>> = match self.sites.as_ref().map(|it| it.get_ref()) {
+        let all: Vec<Site<'_, 't>> = match self.sites.as_ref().map(|sites| sites.get_ref()) {
             Some(DeValue::Table(all)) => all
                 .iter()
                 .map(|(name, members)| (&**name.get_ref(), name.span(), Some(members)))
@@ -107,41 +113,39 @@ impl<'t> Written<'t> {
             _ => Vec::new(),
         };
         if !(1..=MOST_SITES).contains(&all.len()) {
-            return Err(wrong(
-                at,
-                &format!(
-                    "the network needs 1 to {MOST_SITES} sites; write sites = {{ west = \"n1 n2\", east = \"n3\" }}"
-                ),
-            ));
+            let why = format!(
+                "the network needs 1 to {MOST_SITES} sites; write sites = {{ west = \"n1 n2\", east = \"n3\" }}"
+            );
+            return Err(wrong(at, &why));
         }
+
+        // Faults can name a site, so its name must be one word that means nothing else.
         for (place, (name, at, _)) in all.iter().enumerate() {
             let word = &*name.to_lowercase();
-            let is_taken = RESERVED
-                .split(' ')
-                .chain(cluster.roles.iter().copied())
-                .any(|it| it == word)
+            let mut reserved = RESERVED.split(' ').chain(cluster.roles.iter().copied());
+            let is_taken = reserved.any(|reserved| reserved == word)
                 || !members(word, cluster.services).is_empty()
-                || all[..place].iter().any(|other| matrix::plain(other.0) == matrix::plain(word));
+                || all[..place]
+                    .iter()
+                    .any(|earlier| matrix::plain(earlier.0) == matrix::plain(word));
             if is_taken {
-                return Err(wrong(
-                    at.clone(),
-                    &format!(
-                        "`{name}` already names nodes or a site; choose another name for this site"
-                    ),
-                ));
+                let why = format!(
+                    "`{name}` already names nodes or a site; choose another name for this site"
+                );
+                return Err(wrong(at.clone(), &why));
             }
-            if !(1..=40).contains(&word.len())
-                || !word.chars().all(|it| it.is_alphanumeric() || "-_".contains(it))
-            {
-                return Err(wrong(
-                    at.clone(),
-                    "this cannot be the name of a site; use 1 to 40 letters, digits, `-` and `_`, as in east-us",
-                ));
+
+            let is_allowed = |letter: char| letter.is_alphanumeric() || "-_".contains(letter);
+            if !(1..=40).contains(&word.len()) || !word.chars().all(is_allowed) {
+                let why = "this cannot be the name of a site; use 1 to 40 letters, digits, `-` and `_`, as in east-us";
+                return Err(wrong(at.clone(), why));
             }
         }
         Ok(all)
     }
 
+    /// The round trips between the sites. They come from a shipped topology, from a table in the file, or from a
+    /// matrix.
     fn trips(
         &self,
         sites: &[Site<'_, '_>],
@@ -155,26 +159,28 @@ impl<'t> Written<'t> {
                 "`sites` and `delay` both set how long messages take; remove `delay`",
             ));
         }
+
+        // Round trips of sites that the scenario does not list are ignored.
         let mut all = Trips::new();
         let place =
             |name: &str| sites.iter().position(|site| matrix::plain(site.0) == matrix::plain(name));
         let mut add = |from: &str, to: &str, trip| {
             all.extend(place(from).zip(place(to)).map(|pair| (pair, trip)))
         };
+
+        // A topology has one-way delays, row by row.
         let mut known = Vec::new();
         if let Some(shipped) = shipped {
+            let count = shipped.names.len();
             for (at, SpanRange { from, to }) in shipped.delays.iter().enumerate() {
-                let count = shipped.names.len();
-                add(
-                    &shipped.names[at / count],
-                    &shipped.names[at % count],
-                    SpanRange { from: *from * 2, to: *to * 2 },
-                );
+                let trip = SpanRange { from: *from * 2, to: *to * 2 };
+                add(&shipped.names[at / count], &shipped.names[at % count], trip);
             }
             known = shipped.names;
         }
+
         let how = "this is no table of round trips; write west.east = \"65ms\", or the path of a .csv file";
-        match self.trips.as_ref().map(|it| (it.get_ref(), it.span())) {
+        match self.trips.as_ref().map(|trips| (trips.get_ref(), trips.span())) {
             Some((_, at)) if !known.is_empty() => {
                 return Err(wrong(
                     at,
@@ -186,14 +192,10 @@ impl<'t> Written<'t> {
             }
             Some((DeValue::Table(rows), _)) => {
                 for (from, row) in rows {
-                    for (to, trip) in
-                        row.get_ref().as_table().ok_or_else(|| wrong(row.span(), how))?
-                    {
-                        add(
-                            from.get_ref(),
-                            to.get_ref(),
-                            value(trip.clone(), found).unwrap_or_default(),
-                        );
+                    let targets = row.get_ref().as_table().ok_or_else(|| wrong(row.span(), how))?;
+                    for (to, trip) in targets {
+                        let trip = value(trip.clone(), found).unwrap_or_default();
+                        add(from.get_ref(), to.get_ref(), trip);
                         known.extend([from, to].map(|name| matrix::plain(name.get_ref())));
                     }
                 }
@@ -201,6 +203,8 @@ impl<'t> Written<'t> {
             Some((_, at)) => return Err(wrong(at, how)),
             None => {}
         }
+
+        // If there are round trips at all, each site must have some.
         match sites.iter().find(|site| !known.is_empty() && !known.contains(&matrix::plain(site.0)))
         {
             Some(site) => Err(unknown(site, known.into_iter().collect())),
@@ -208,6 +212,7 @@ impl<'t> Written<'t> {
         }
     }
 
+    /// The round trips between the sites from a matrix, whose text `matrix::include` has put into the file.
     fn of_matrix(
         &self,
         path: &str,
@@ -228,6 +233,7 @@ impl<'t> Written<'t> {
             )
         })?;
 
+        // Find the row and the column of each site.
         let matrix = Matrix::read(text).map_err(failed)?;
         let mut labelled = Vec::new();
         for site in sites {
@@ -258,8 +264,8 @@ fn unknown((name, at, _): &Site<'_, '_>, known: std::collections::BTreeSet<Strin
 
 /// The nodes or the client with this name.
 fn members(word: &str, services: &Services) -> Vec<NodeId> {
-    let group = services.groups.iter().find(|one| one.0 == word).map(|one| one.1.clone());
-    let labelled = services.labels.iter().find(|one| one.1 == word).map(|one| one.0);
+    let group = services.groups.iter().find(|group| group.0 == word).map(|group| group.1.clone());
+    let labelled = services.labels.iter().find(|label| label.1 == word).map(|label| label.0);
     let number = |letter| {
         numbered(&word.to_lowercase(), letter).flatten().filter(|number| *number < 1 << 24)
     };
@@ -269,67 +275,91 @@ fn members(word: &str, services: &Services) -> Vec<NodeId> {
     })
 }
 
+/// The site of each node and of each client that the file places, by its index.
+#[derive(Default)]
+struct Placement {
+    nodes: BTreeMap<usize, usize>,
+    clients: BTreeMap<usize, usize>,
+}
+
+/// Stores the site of each node and client. If the file places any node, it must place all.
 fn place(sites: &mut Sites, listed: &[Site<'_, '_>], cluster: &Cluster<'_>) -> Result<(), Draft> {
-    let mut placed: [BTreeMap<usize, usize>; 2] = Default::default();
+    let Placement { nodes, clients } = placement(listed, cluster)?;
+    let missing = |member: NodeId, key: &str| {
+        let why = format!("{member} is at no site; add it to one, or lower `{key}`");
+        wrong(listed[0].1.clone(), &why)
+    };
+
+    if !nodes.is_empty() {
+        for node in (0..cluster.nodes.most).map(NodeId) {
+            sites.nodes.push(*nodes.get(&node.index()).ok_or_else(|| missing(node, "nodes"))?);
+        }
+    }
+
+    // Further clients are often idle, and take the sites in turn.
+    for client in (0..clients.len() as u32).map(NodeId::client) {
+        let site = clients.get(&client.index()).ok_or_else(|| missing(client, "clients.count"))?;
+        sites.clients.push(*site);
+    }
+    Ok(())
+}
+
+/// Reads the members of all sites. A node or a client can be at only one site.
+fn placement(listed: &[Site<'_, '_>], cluster: &Cluster<'_>) -> Result<Placement, Draft> {
+    let mut placement = Placement::default();
     for (site, (name, _, written)) in listed.iter().enumerate() {
-        let items = written.map_or(Vec::new(), |it| {
-            it.get_ref().as_array().map_or(vec![it], |all| all.iter().collect())
-        });
+        // The members are one text, or a list of texts.
+        let Some(written) = *written else { continue };
+        let items = written.get_ref().as_array().map_or(vec![written], |all| all.iter().collect());
+
         for item in items {
             let text = item.get_ref().as_str().ok_or_else(|| {
                 wrong(item.span(), "a site names its nodes and clients; write \"n1 n2 c1\"")
             })?;
             for word in text.split([' ', ',']).filter(|word| !word.is_empty()) {
-                let all = members(word, cluster.services);
-                let nodes = cluster.nodes.most;
-                let clients = cluster.clients;
-                if all.is_empty()
-                    || all.iter().any(|one| {
-                        one.index() as u32 >= if one.is_client() { clients } else { nodes }
-                    })
-                {
-                    let why = format!(
-                        "there is no node or client `{}`; the scenario has nodes = {nodes} and \
-                            clients.count = {clients}",
-                        clip(word, 60)
-                    );
-                    return Err(wrong(item.span(), &why));
-                }
-                for one in all {
-                    if let Some(other) = placed[usize::from(one.is_client())]
-                        .insert(one.index(), site)
-                        .filter(|other| *other != site)
+                for member in existing_members(word, item.span(), cluster)? {
+                    let placed = if member.is_client() {
+                        &mut placement.clients
+                    } else {
+                        &mut placement.nodes
+                    };
+                    if let Some(earlier) = placed.insert(member.index(), site)
+                        && earlier != site
                     {
-                        return Err(wrong(
-                            item.span(),
-                            &format!(
-                                "{one} is at the sites `{}` and `{name}`; name it only once",
-                                listed[other].0
-                            ),
-                        ));
+                        let earlier = listed[earlier].0;
+                        let why = format!(
+                            "{member} is at the sites `{earlier}` and `{name}`; name it only once"
+                        );
+                        return Err(wrong(item.span(), &why));
                     }
                 }
             }
         }
     }
-    // Further clients are often idle, and take the sites in turn.
-    let all =
-        (0..cluster.nodes.most).map(NodeId).chain((0..placed[1].len() as u32).map(NodeId::client));
-    for one in all.filter(|one| !placed[usize::from(one.is_client())].is_empty()) {
-        let (list, key) = if one.is_client() {
-            (&mut sites.clients, "clients.count")
-        } else {
-            (&mut sites.nodes, "nodes")
-        };
-        let site = placed[usize::from(one.is_client())].get(&one.index());
-        list.push(*site.ok_or_else(|| {
-            wrong(
-                listed[0].1.clone(),
-                &format!("{one} is at no site; add it to one, or lower `{key}`"),
-            )
-        })?);
+    Ok(placement)
+}
+
+/// The nodes or the client with this name. The scenario must have all of them.
+fn existing_members(
+    word: &str,
+    at: Range<usize>,
+    cluster: &Cluster<'_>,
+) -> Result<Vec<NodeId>, Draft> {
+    let nodes = cluster.nodes.most;
+    let clients = cluster.clients;
+    let exists = |member: &NodeId| {
+        (member.index() as u32) < if member.is_client() { clients } else { nodes }
+    };
+
+    let all = members(word, cluster.services);
+    if all.is_empty() || !all.iter().all(exists) {
+        let why = format!(
+            "there is no node or client `{}`; the scenario has nodes = {nodes} and clients.count = {clients}",
+            clip(word, 60)
+        );
+        return Err(wrong(at, &why));
     }
-    Ok(())
+    Ok(all)
 }
 
 /// Each direction takes half of its own round trip, or else of that of the other direction.

@@ -21,12 +21,14 @@ pub(super) fn report(text: &str, errors: &[Error], found: &mut Diagnostics) {
         if known || found.full() || heading && duplicates {
             continue;
         }
+
         let line = line_at(text, place.start);
         reported = Some(line.end);
         heading |= duplicates && text[line.clone()].trim_start().starts_with('[');
         let written = text[line.clone()].trim_end();
         let indent = written.len() - written.trim_start().len();
         let whole = line.start + indent..line.start + written.len();
+
         found.say(match repaired(written) {
             _ if duplicates => duplicate(text, place),
             _ if written.trim_start().starts_with("```") => {
@@ -69,6 +71,7 @@ fn repaired(line: &str) -> Option<(&'static str, String)> {
         return None;
     }
     let first = |lines: &[String]| lines.iter().find(|line| is_toml(line)).cloned();
+
     let plain = straight(line);
     if plain != line {
         let curly =
@@ -76,9 +79,11 @@ fn repaired(line: &str) -> Option<(&'static str, String)> {
         let why = if curly { "TOML needs straight quotes" } else { "TOML needs plain spaces" };
         return Some((why, first(&[plain.clone(), quoted(&plain)])?));
     }
+
     if line.matches('"').count() % 2 == 1 {
         return Some(("this text has no closing quote", first(&[format!("{line}\"")])?));
     }
+
     let assigned = assigned(line);
     let fixed = first(&[assigned.clone(), quoted(&assigned)])?;
     let why = if assigned != line {
@@ -132,12 +137,14 @@ fn quoted(line: &str) -> String {
     if line.starts_with('[') {
         return line.to_owned();
     }
+
     let mut fixed = String::new();
     let mut rest = line;
     // Whether each open bracket is one of a list, and whether a value comes next.
     let mut lists = Vec::new();
     let mut value = line.starts_with('{');
     while let Some(letter) = rest.chars().next() {
+        // Cut off the next part: a value without quotes, a quoted text, or one letter.
         let bare =
             value && !letter.is_whitespace() && !matches!(letter, '"' | '\'' | '[' | '{' | ']');
         let length = match letter {
@@ -146,12 +153,15 @@ fn quoted(line: &str) -> String {
             '"' | '\'' => rest[1..].find(letter).map_or(rest.len(), |end| end + 2),
             letter => letter.len_utf8(),
         };
+
         let (part, after) = rest.split_at(length.max(1));
         if bare {
             fixed += &with_quotes(part);
         } else {
             fixed += part;
         }
+
+        // A value follows after `=`, and at the start and after each comma of a list.
         value = match letter {
             _ if bare => false,
             '=' => true,

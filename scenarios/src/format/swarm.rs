@@ -110,6 +110,8 @@ impl<'t> Laid<'t> {
             );
             return laid;
         };
+
+        // Collect the usual keys. `rare` is among the known names only for the sake of suggestions.
         let known: Vec<&str> = DRAWN.into_iter().chain(protocols.iter().copied()).collect();
         let what = "the values to draw from";
         let of = OfLists { name: "[swarm]", what, known: &known };
@@ -120,6 +122,8 @@ impl<'t> Laid<'t> {
             &mut laid.draws,
             found,
         );
+
+        // The rare keys come last, and their paths start with `rare`.
         let usual = laid.draws.len();
         match rare.map(|(key, section)| (key, section.into_inner())) {
             Some((_, DeValue::Table(rare))) => walk(rare, &of, &mut laid.draws, found),
@@ -130,6 +134,7 @@ impl<'t> Laid<'t> {
             None => {}
         }
         laid.draws[usual..].iter_mut().for_each(|key| key.path.insert(0, RARE.into()));
+
         if laid.draws.len() > limits::DRAWS {
             let wrong =
                 format!("[swarm] has {} keys; the maximum is {}", laid.draws.len(), limits::DRAWS);

@@ -122,31 +122,19 @@ impl NameScope<'_> {
         let Words { text, items } = nodes.0.get_ref();
         let one_way = text.contains('>');
         let whole = if items.len() > 1 { place.whole.clone() } else { place.span(0, text.len()) };
+
         if one_way && (text.contains('|') || text.matches('>').count() > 1) {
             let wrong = Draft::at(whole, "a cut in one direction has exactly two sides");
             found.say(wrong.help("write \"A > B\", and another fault for each other direction"));
             return None;
         }
+
         if !text.contains(['|', '>']) {
-            let wrong = Draft::at(whole, "a cut needs at least two sides");
-            let side = clip(text.trim(), 60);
-            found.say(match items.len() {
-                0 | 1 => wrong
-                    .fix(format!("{side} | rest"), "")
-                    .fix(format!("{side} > rest"), "to cut one direction only"),
-                _ => {
-                    let starts =
-                        items.iter().map(|(start, _)| *start).skip(1).chain([text.len() + 1]);
-                    let items =
-                        items.iter().zip(starts).map(|((start, _), end)| &text[*start..end - 1]);
-                    let apart = items.collect::<Vec<_>>().join(" | ");
-                    wrong
-                        .fix(clip(&apart, 60), "")
-                        .fix(format!("{side} | rest"), "to keep them together")
-                }
-            });
+            found.say(only_one_side(nodes.0.get_ref(), whole));
             return None;
         }
+
+        // Read all sides before giving up, so that all wrong names are reported.
         let mut groups = Vec::new();
         let mut start = 0;
         for side in text.split(['|', '>']) {
@@ -157,6 +145,7 @@ impl NameScope<'_> {
             start += side.len() + 1;
         }
         let groups = groups.into_iter().collect::<Option<Vec<Targets>>>()?;
+
         if groups.iter().filter(|group| group.contains(&Target::Rest)).count() > 1 {
             let wrong = "`rest` is on two sides, but it means all nodes that no other side names";
             found.say(Draft::at(whole, wrong).help("write it on one side only"));
@@ -199,6 +188,7 @@ impl NameScope<'_> {
         has_other: bool,
         found: &mut Diagnostics,
     ) -> Option<Targets> {
+        // An error makes the result none, but the other names are still checked.
         let mut targets = Some(Vec::new());
         let mut at = start;
         for word in side.split(|letter: char| letter.is_whitespace() || letter == ',') {
@@ -206,7 +196,7 @@ impl NameScope<'_> {
                 // Stored scenarios can have a group with the name of a role or of a fault.
                 let target = self
                     .word(word, has_other)
-                    .map(|one| vec![one])
+                    .map(|target| vec![target])
                     .or_else(|wrong| self.group(word).ok_or(wrong));
                 let problem = |wrong: Draft| wrong.relocate(place.span(at, word.len()));
                 match target {
@@ -220,9 +210,12 @@ impl NameScope<'_> {
                     return None;
                 }
             }
+
+            // Skip the word and its separator, which may have several bytes.
             at += word.len()
                 + side[at + word.len() - start..].chars().next().map_or(0, char::len_utf8);
         }
+
         if targets.as_ref().is_some_and(Vec::is_empty) {
             let (wrong, help) = match has_other {
                 true => ("this side of the cut is empty", "name nodes on both: \"leader | rest\""),
@@ -248,6 +241,8 @@ impl NameScope<'_> {
         let wrong = |message: String| Draft::at(0..0, message);
         let word = plain(written);
         let word = word.as_str();
+
+        // Two words have a meaning only in some faults.
         if word == "rest" && !has_other {
             let message = "`rest` means all nodes that no other side names, and there are no sides";
             return Err(wrong(message.into()).help("write `all`, or a cut: \"leader | rest\""));
@@ -256,6 +251,8 @@ impl NameScope<'_> {
             let message = "`doer` means the node of the event in `on`, and this fault has no `on`";
             return Err(wrong(message.into()).help("add on = \"leads\", or name the node"));
         }
+
+        // Fixed words and numbered names come first.
         if let Some((_, target)) = SHAPES.iter().find(|(name, _)| *name == word) {
             return Ok(target.clone());
         }
@@ -271,14 +268,18 @@ impl NameScope<'_> {
                     .help(range_help("clients", 'c', self.clients))),
             };
         }
+
+        // Then come the names that earlier faults have given, and the roles of the protocol.
         if self.named.contains_key(word) {
             return Ok(Target::Named(word.to_string()));
         }
         if let Some(target) = self.roles.get(word) {
             return Ok(target.clone());
         }
+
+        // Then come sites and services, whose names must be unambiguous.
         let sites =
-            Vec::from_iter(self.topology.iter().flat_map(|it| &it.names).map(String::as_str));
+            Vec::from_iter(self.topology.iter().flat_map(|sites| &sites.names).map(String::as_str));
         if self.names.contains(word) && sites.contains(&word) {
             return Err(wrong(format!("`{word}` is a site, and also the name of a fault"))
                 .help(format!("choose another name in as = \"{word}\"")));
@@ -294,54 +295,65 @@ impl NameScope<'_> {
                     .help("spell a service in the same way in all steps, or rename one"));
             }
         }
+
         if self.names.contains(word) {
             return Err(wrong(format!("only a later fault has the name `{word}`"))
                 .help(format!("move the fault with as = \"{word}\" above this one")));
         }
+
+        // If the protocols or their services are unknown because of another error, any word may be right.
         if self.protocols.is_empty() {
             return Ok(Target::Named(word.to_string()));
         }
+        Err(self.unknown_word(written, word, &sites))
+    }
+
+    /// The error for a name that stands for no target. `word` is its plain spelling.
+    fn unknown_word(&self, written: &str, word: &str, sites: &[&str]) -> Draft {
+        let wrong = |message: String| Draft::at(0..0, message);
+
+        // The word may be a role of only some protocols, or a role without its article.
         if let Some(protocol) = self.foreign.get(word) {
             let all = &self.protocols;
-            return Err(wrong(format!("`{word}` does not mean the same nodes in {all}"))
-                .help(format!("{protocol} does not have this role, or uses it for other nodes")));
+            return wrong(format!("`{word}` does not mean the same nodes in {all}"))
+                .help(format!("{protocol} does not have this role, or uses it for other nodes"));
         }
-        let one = format!("a-{word}");
+        let single = format!("a-{word}");
         let all = format!("{word}s");
-        if self.roles.contains_key(&one) && self.roles.contains_key(&all) {
-            return Err(wrong(format!("`{word}` may mean one node or all of them"))
-                .fix(one, "for one of them")
-                .fix(all, "for all"));
+        if self.roles.contains_key(&single) && self.roles.contains_key(&all) {
+            return wrong(format!("`{word}` may mean one node or all of them"))
+                .fix(single, "for one of them")
+                .fix(all, "for all");
         }
-        let shapes = SHAPES.iter().map(|(name, _)| *name);
-        let services = self
-            .services
-            .groups
-            .iter()
-            .map(|it| &it.0)
-            .chain(self.services.labels.iter().map(|it| &it.1));
-        let words = BTreeSet::from_iter(services)
+
+        // Otherwise, suggest the nearest of all known names.
+        let groups = self.services.groups.iter().map(|(name, _)| name);
+        let labels = self.services.labels.iter().map(|(_, label)| label);
+        let words = BTreeSet::from_iter(groups.chain(labels))
             .into_iter()
             .chain(&self.hosted)
             .chain(self.roles.keys())
             .chain(self.named.keys())
             .map(String::as_str);
+        let shapes = SHAPES.iter().map(|(name, _)| *name);
         let known: Vec<&str> = sites.iter().copied().chain(words).chain(shapes).collect();
-        let kinds = match () {
-            () if !self.services.groups.is_empty() || !self.hosted.is_empty() => {
-                "node, role or service"
-            }
-            () if sites.is_empty() => "node or role",
-            () => "node, role or site",
-        };
-        let message = format!("{} has no {kinds} `{}`", self.protocols, clip(written, 60));
         let mut help = suggestion(word, &known);
+
         // Without a similar name, the help lists all names already.
         if self.hosted.iter().any(|name| !help.contains(name)) {
             let services = sim_core::words::join(&self.hosted);
             help = format!("the services are {services}; {help}");
         }
-        Err(self.site_elsewhere(word).unwrap_or_else(|| wrong(message).help(help)))
+
+        let kinds = if !self.services.groups.is_empty() || !self.hosted.is_empty() {
+            "node, role or service"
+        } else if sites.is_empty() {
+            "node or role"
+        } else {
+            "node, role or site"
+        };
+        let message = format!("{} has no {kinds} `{}`", self.protocols, clip(written, 60));
+        self.site_elsewhere(word).unwrap_or_else(|| wrong(message).help(help))
     }
 
     /// The site at this place in the topology, from 0. It must have a node in every run.
@@ -451,6 +463,23 @@ impl<'a> Place<'a> {
     }
 }
 
+/// The error for a cut without `|` or `>`, with the cuts that the user may have meant.
+fn only_one_side(Words { text, items }: &Words, at: Range<usize>) -> Draft {
+    let wrong = Draft::at(at, "a cut needs at least two sides");
+    let side = clip(text.trim(), 60);
+    if items.len() < 2 {
+        return wrong
+            .fix(format!("{side} | rest"), "")
+            .fix(format!("{side} > rest"), "to cut one direction only");
+    }
+
+    // The items of a list may be meant as the sides. In the text, one space follows each of them.
+    let next_starts = items.iter().map(|(start, _)| *start).skip(1).chain([text.len() + 1]);
+    let sides = items.iter().zip(next_starts).map(|((start, _), next)| &text[*start..next - 1]);
+    let apart = sides.collect::<Vec<_>>().join(" | ");
+    wrong.fix(clip(&apart, 60), "").fix(format!("{side} | rest"), "to keep them together")
+}
+
 impl<'de> Deserialize<'de> for Nodes {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Nodes, D::Error> {
         Spanned::<Words>::deserialize(d).map(Nodes)
@@ -462,12 +491,15 @@ impl<'de> Deserialize<'de> for Words {
         struct Text;
         impl<'de> de::Visitor<'de> for Text {
             type Value = Words;
+
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("nodes such as \"n3\", \"leader\" or \"n1 n2 | rest\"")
             }
+
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Words, E> {
                 Ok(Words { text: text.to_string(), items: Vec::new() })
             }
+
             fn visit_seq<A: de::SeqAccess<'de>>(self, mut list: A) -> Result<Words, A::Error> {
                 let mut words = Words::default();
                 while let Some(item) = list.next_element::<Spanned<Words>>()? {
@@ -479,10 +511,12 @@ impl<'de> Deserialize<'de> for Words {
                 }
                 Ok(words)
             }
+
             fn visit_i64<E: de::Error>(self, number: i64) -> Result<Words, E> {
                 Err(E::custom(format!("a node is named by text; write \"n{number}\"")))
             }
         }
+
         d.deserialize_any(Text)
     }
 }

@@ -73,31 +73,40 @@ pub(super) fn section<'t, T>(
         found.say(wrong.help(format!("write [{name}] on a line of its own and its keys below it")));
         return None;
     };
+
     let error = match read(value.clone()) {
         Ok(read) => return Some(read),
         Err(error) => error,
     };
+
+    // The error may be about a key of an inner table.
     let stays = |rest| read(rest).is_err_and(|other| other.message() == error.message());
     if let Some(place) = inner_place(&value, &error, &stays) {
         found.say(explain(&error, place, beside));
         return None;
     }
+
+    // Read each key alone. The error of an empty section shows which message only means that other keys are missing.
     let before = found.len();
     let lacking = read(nothing()).err();
     for (key, value) in table {
         if found.full() {
             return None;
         }
+
         let mut alone = DeTable::new();
         alone.insert(key.clone(), value.clone());
         let alone = Spanned::new(place.clone(), DeValue::Table(alone));
         let Err(alone) = read(alone) else { continue };
+
         let has_place = error.span().is_some() || alone.span().is_some();
-        let only_lacks = lacking.as_ref().is_some_and(|it| it.message() == alone.message());
+        let only_lacks = lacking.as_ref().is_some_and(|error| error.message() == alone.message());
         if !only_lacks && (has_place || alone.message() == error.message()) {
             found.say(explain(&alone, value.span(), beside));
         }
     }
+
+    // If no key is wrong alone, the error is in their combination.
     if found.len() == before {
         found.say(explain(&error, place, beside));
     }
@@ -137,7 +146,9 @@ pub(super) fn nothing<'t>() -> Value<'t> {
 pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Draft {
     let message = error.message().trim();
     let place = error.span().unwrap_or(place);
-    for (what, name) in [("unknown field `", "key"), ("unknown variant `", "value")] {
+
+    // For an unknown key or value, the parser lists the known ones between backticks.
+    for (prefix, name) in [("unknown field `", "key"), ("unknown variant `", "value")] {
         if let Some((bad, rest)) =
             message.strip_prefix(what).and_then(|rest| rest.split_once("`, "))
         {
@@ -146,6 +157,8 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
             return unknown(place, name, bad, known);
         }
     }
+
+    // A value of the wrong type often has only too many or too few quotes.
     if let Some((got, wanted)) = message
         .strip_prefix("invalid type: ")
         .or(message.strip_prefix("invalid value: "))
@@ -157,6 +170,7 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
             None => draft,
         };
     }
+
     // A list where a table is needed: the parser reads it as the table's values.
     if message.starts_with("invalid length") && message.contains("expected struct") {
         return Draft::at(place, "this key takes one value, not a list")
@@ -165,6 +179,7 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
     if let Some(missing) = message.strip_prefix("missing field ") {
         return Draft::at(place, format!("{missing} is missing"));
     }
+
     // The messages of this project's types have the help after a semicolon.
     match stored_text::error_and_help(message) {
         // A percentage above 100 has its sign already.
@@ -174,7 +189,7 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
         Some((message, help)) => {
             let draft = Draft::at(place, message);
             match stored_text::suggested_values(help) {
-                Some(values) => values.into_iter().fold(draft, |draft, one| draft.fix(one, "")),
+                Some(values) => values.into_iter().fold(draft, |draft, value| draft.fix(value, "")),
                 None => draft.help(help),
             }
         }

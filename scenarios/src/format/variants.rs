@@ -69,6 +69,9 @@ impl<'t> Variants<'t> {
             Some((key, section)) => named(key.span(), section, text, protocols, found),
             None => Vec::new(),
         };
+
+        // A sweep multiplies the variants by the values of each of its keys. Without variants, it starts from the file
+        // itself.
         if let Some((key, section)) = swept {
             if all.is_empty() {
                 all.push(Over::default());
@@ -80,29 +83,34 @@ impl<'t> Variants<'t> {
                 }
             }
         }
-        let place = all.get(limits::VARIANTS).and_then(|one| one.values.last());
+
+        // The first variant beyond the limit shows the key to blame.
+        let place = all.get(limits::VARIANTS).and_then(|over| over.values.last());
         if let Some(key) = place {
             let wrong = format!("these are more than {} variants", limits::VARIANTS);
             let wrong = Draft::at(key.at.clone(), wrong);
             found.say(wrong.help("sweep fewer values: each combination is one variant"));
             all.clear();
         }
-        for (place, one) in all.iter().enumerate() {
-            let name = &one.variant.name;
+
+        // Names select variants, so they must differ.
+        for (place, over) in all.iter().enumerate() {
+            let name = &over.variant.name;
             if all[..place].iter().any(|before| before.variant.name == *name) {
-                let at = one.values.last().map_or(0..0, |key| key.at.clone());
+                let at = over.values.last().map_or(0..0, |key| key.at.clone());
                 let wrong = format!("two variants have the name `{}`", clip(name, 60));
                 found.say(Draft::at(at, wrong).help("remove values that appear twice"));
                 break;
             }
         }
-        all.retain(|one| !one.variant.name.is_empty());
+
+        all.retain(|over| !over.variant.name.is_empty());
         Variants { all }
     }
 
     /// The variants in the order of the file.
     pub(super) fn list(&self) -> Vec<Variant> {
-        self.all.iter().map(|one| one.variant.clone()).collect()
+        self.all.iter().map(|over| over.variant.clone()).collect()
     }
 
     /// Applies the changes of one variant to the file.
@@ -147,8 +155,10 @@ fn named<'t>(
         found.say(Draft::at(at, "`variants` is a section").help(how));
         return Vec::new();
     };
+
     let mut all = Vec::new();
     for (key, over) in section {
+        // The name must be usable after `@`. It is the name of a protocol only if the variant runs that protocol.
         let name = key.get_ref().as_ref();
         let place = key.span();
         if !is_name(name) {
@@ -163,36 +173,52 @@ fn named<'t>(
             found.say(wrong.help("give the variant another name"));
             continue;
         }
+
         let DeValue::Table(over) = over.into_inner() else {
             found.say(Draft::at(place, format!("the variant `{name}` is a section")).help(how));
             continue;
         };
-        let mut one = Over::default();
-        one.variant.name = name.to_owned();
-        one.variant.family = name.to_owned();
-        for (key, value) in over {
-            let first = key.get_ref().as_ref();
-            let known = || DRAWN.into_iter().chain(ALSO).chain(protocols.iter().copied());
-            if !known().any(|known| known == first) {
-                found.say(not_here(key.span(), first, known().collect()));
-                continue;
-            }
-            let before = found.len();
-            if first == "expect"
-                && value.get_ref().as_table().is_some_and(|it| it.contains_key("between"))
-            {
-                let wrong = "comparisons between variants do not belong to one of them";
-                found.say(Draft::at(key.span(), wrong).help("move them to [expect.between]"));
-            }
-            if found.len() == before {
-                tell(&mut vec![first.to_owned()], &value, text, &mut one.variant.laid);
-                let path = vec![key.get_ref().clone()];
-                one.values.push(Key { path, at: key.span(), value });
-            }
-        }
-        all.push(one);
+        all.push(changes(name, over, text, protocols, found));
     }
     all
+}
+
+/// Reads the keys that one variant changes, and reports those that it may not change.
+fn changes<'t>(
+    name: &str,
+    table: DeTable<'t>,
+    text: &'t str,
+    protocols: &[&str],
+    found: &mut Diagnostics,
+) -> Over<'t> {
+    let mut over = Over::default();
+    over.variant.name = name.to_owned();
+    over.variant.family = name.to_owned();
+
+    for (key, value) in table {
+        let first = key.get_ref().as_ref();
+        let known = || DRAWN.into_iter().chain(ALSO).chain(protocols.iter().copied());
+        if !known().any(|known| known == first) {
+            found.say(not_here(key.span(), first, known().collect()));
+            continue;
+        }
+
+        let before = found.len();
+        let has_between =
+            value.get_ref().as_table().is_some_and(|keys| keys.contains_key("between"));
+        if first == "expect" && has_between {
+            let wrong = "comparisons between variants do not belong to one of them";
+            found.say(Draft::at(key.span(), wrong).help("move them to [expect.between]"));
+        }
+
+        // Keep the value, and its text for reports.
+        if found.len() == before {
+            tell(&mut vec![first.to_owned()], &value, text, &mut over.variant.laid);
+            let path = vec![key.get_ref().clone()];
+            over.values.push(Key { path, at: key.span(), value });
+        }
+    }
+    over
 }
 
 /// The error for a key that a variant cannot change.
@@ -232,9 +258,10 @@ fn cross<'t>(
     values: &[Spanned<DeValue<'t>>],
     text: &str,
 ) -> Vec<Over<'t>> {
-    let each = all.iter().flat_map(|one| values.iter().map(move |value| (one, value)));
-    let with = each.map(|(one, value)| {
-        let Over { mut variant, mut axes, values: mut laid } = one.clone();
+    let each = all.iter().flat_map(|over| values.iter().map(move |value| (over, value)));
+    let with = each.map(|(over, value)| {
+        let Over { mut variant, mut axes, values: mut laid } = over.clone();
+
         let written = &text[value.span()];
         let last = key.path.last().map_or("", |last| last);
         let name = format!("{last}-{}", plain(written));
@@ -242,6 +269,7 @@ fn cross<'t>(
             "" => name,
             before => format!("{before}-{name}"),
         };
+
         variant.laid.push(format!("{} = {written}", key.name()));
         axes.push((key.name(), written.replace(['"', '\''], "")));
         let number = match value.get_ref() {
@@ -249,6 +277,7 @@ fn cross<'t>(
             _ => None,
         };
         variant.swept.extend(number.map(|number: f64| (key.name(), number)));
+
         laid.push(Key { path: key.path.clone(), at: value.span(), value: value.clone() });
         Over { variant, axes, values: laid }
     });

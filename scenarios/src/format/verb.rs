@@ -48,23 +48,28 @@ impl<'t> Verb<'t> {
     pub(super) fn resolve(self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<What> {
         let word = self.word;
         let kind = self.word.kind();
+
+        // Every protocol must be able to take this kind of fault.
         if let Some(wrong) = refusal(scope.entries, kind) {
             found.say(Draft::at(self.key, wrong).help("remove this fault"));
             return None;
         }
         if let (Fault::Damage { .. }, Some(entry)) =
-            (word.fault(), scope.entries.iter().find(|it| !it.is_foreign()))
+            (word.fault(), scope.entries.iter().find(|entry| !entry.is_foreign()))
         {
             let wrong = format!("{} has records on its disk, and no files", entry.name());
             found.say(Draft::at(self.key, wrong).help(format!("write {}", kind.example())));
             return None;
         }
+
+        // Start from the fault with its default arguments. The file may set only these.
         let place = self.value.span();
         let mut fault = word.fault();
         let mut arguments = fault.arguments();
         // The name of such a kind already says what the disk keeps.
         let is_fixed = |value: &ArgumentValue<'_>| matches!(value, ArgumentValue::Disk(_));
         arguments.retain(|argument| kind == kind.verb() || !is_fixed(&argument.value));
+
         let mut table = self.table(&arguments, found)?;
         let keys: Vec<&str> = arguments.iter().map(|argument| argument.key).collect();
         if let Some((key, _)) =
@@ -73,6 +78,8 @@ impl<'t> Verb<'t> {
             found.say(unknown(key.span(), "key", key.get_ref(), keys));
             return None;
         }
+
+        // Read all arguments before giving up, so that all errors are reported.
         let mut reader = Reader { word, scope, found, leap: None };
         let mut is_complete = true;
         for Argument { key, value, .. } in arguments {
@@ -90,6 +97,8 @@ impl<'t> Verb<'t> {
         if !is_complete {
             return None;
         }
+
+        // A fault has one fixed jump, so a line keeps the range of a clock jump apart.
         Some(match (fault, leap) {
             (Fault::ClockJump { nodes, .. }, Some(by)) => What::ClockJump { nodes, by },
             (fault, _) => What::Fixed(fault),
@@ -103,6 +112,7 @@ impl<'t> Verb<'t> {
         let Verb { word, key, value } = self;
         let place = value.span();
         let first = arguments[0].key;
+
         let wrong = match value.get_ref() {
             DeValue::String(sides) if kind == FaultKind::OneWayCut && !sides.contains('>') => {
                 Draft::at(place, "a cut in one direction has `>` between its sides")
@@ -115,6 +125,7 @@ impl<'t> Verb<'t> {
                 let DeValue::Table(table) = value.into_inner() else { return None };
                 return Some(table);
             }
+
             DeValue::Integer(number) if first == "nodes" && is_bare(arguments) => {
                 Draft::at(place, "a node is named by text").fix(format!("\"n{number}\""), "")
             }
@@ -146,6 +157,7 @@ impl Reader<'_, '_> {
     fn read(&mut self, key: &str, value: ArgumentValue<'_>, written: Value<'_>) -> Option<()> {
         let scope = self.scope;
         match value {
+            // These arguments name nodes or messages, which must exist.
             ArgumentValue::One(targets) | ArgumentValue::Some(targets) => {
                 let nodes: Nodes = self.parse(written)?;
                 *targets = scope.nodes(&nodes, self.found)?;
@@ -163,6 +175,8 @@ impl Reader<'_, '_> {
             ArgumentValue::Kinds(kinds) => {
                 *kinds = scope.kinds(self.parse(written)?, self.found)?;
             }
+
+            // These are plain values, some with a limited range.
             ArgumentValue::Rate(rate, _) | ArgumentValue::Share(rate, _) => {
                 *rate = self.parse(written)?;
             }
@@ -178,6 +192,8 @@ impl Reader<'_, '_> {
                 let wrong = "a clock runs at most 50% fast or slow";
                 *ppm = self.number(key, written, limits::PPM, wrong)?;
             }
+
+            // These are names from a list.
             ArgumentValue::Version(name) => {
                 *name = Some(self.entry("versions", &scope.services.versions, written)?)
             }
@@ -252,13 +268,14 @@ impl Reader<'_, '_> {
             _ => false,
         };
         let kind = self.word.kind();
-        let tester = self.scope.nodes.and_then(|it| self.scope.services.tester(it));
+        let tester = self.scope.nodes.and_then(|nodes| self.scope.services.tester(nodes));
+        let is_no_server = |target: &Target| {
+            is_client(target) || tester.map(Target::Node).as_ref() == Some(target)
+        };
+
+        // The first rule that the targets break gives the error. The tester is the node that runs an application's tests.
         let wrong = match kind.verb().disturbs() {
-            _ if kind.is_of_connection()
-                && targets
-                    .iter()
-                    .any(|it| is_client(it) || tester.map(Target::Node).as_ref() == Some(it)) =>
-            {
+            _ if kind.is_of_connection() && targets.iter().any(is_no_server) => {
                 Draft::at(place, "this fault takes only a message that a server sends")
                     .help("name the server that answers")
             }

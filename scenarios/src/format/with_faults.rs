@@ -32,6 +32,7 @@ pub fn with_faults(text: &str, scenario: &Scenario, catalogue: &Catalogue) -> Op
     if subject.protocol != "server" || !scenario.variants.is_empty() || scenario.variant.is_some() {
         return None;
     }
+
     let services = Services::of(catalogue.get(&subject.protocol)?, &subject.options);
     let needs_all_nodes = scenario.keys.forever == Some(false)
         || services.is_application() && (services.needs_all_nodes || services.algorithm.is_none());
@@ -48,6 +49,7 @@ pub fn with_faults(text: &str, scenario: &Scenario, catalogue: &Catalogue) -> Op
     // A table would sort the variants by their names.
     let mut text = table.to_string();
     for (name, title, kinds) in CLASSES {
+        // Leave out the classes that these servers cannot survive by design.
         let stays_down = name == "crashes";
         let restarts = ["restarts", "disks"].contains(&name);
         if stays_down && needs_all_nodes || restarts && services.has_no_disk {

@@ -24,13 +24,15 @@ const EQUALS: [(&str, &str); 2] = [("freeze", "pause"), ("stop", "kill")];
 
 /// The text of such a scenario. None if it has variants, or if its nodes count from zero.
 pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<String> {
-    let counts_from_zero = scenario.subjects.iter().any(|one| one.protocol == "program");
+    let counts_from_zero = scenario.subjects.iter().any(|subject| subject.protocol == "program");
     if counts_from_zero || !scenario.variants.is_empty() || scenario.variant.is_some() {
         return None;
     }
+
+    // Remove the keys that only the old protocol understands.
     let mut table: Table = text.parse().ok()?;
     let mut clients = table.get("clients").and_then(Value::as_table).cloned().unwrap_or_default();
-    if scenario.subjects.iter().any(|one| one.protocol == "server") {
+    if scenario.subjects.iter().any(|subject| subject.protocol == "server") {
         clients.retain(|key, _| OF_CLIENTS.contains(&key));
         if scenario.clients.count == 0 && !clients.contains_key("count") {
             clients.remove("interval");
@@ -38,7 +40,7 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
         table.retain(|key, _| KEPT.contains(&key));
     } else {
         // Two models get the same requests and requirements. What the second one cannot take is an error.
-        let is_own = |key: &str| scenario.subjects.iter().any(|one| one.protocol == key);
+        let is_own = |key: &str| scenario.subjects.iter().any(|subject| subject.protocol == key);
         let options = options_of_form(&table, scenario, entry);
         table.retain(|key, _| {
             !is_own(key) && !["protocols", "like", "known-failures"].contains(&key)
@@ -52,17 +54,21 @@ pub fn with_model(text: &str, scenario: &Scenario, entry: &dyn Entry) -> Option<
             clients.retain(|key, _| super::clients::OWN.contains(&key) && key != "load");
         }
     }
+
     // Only an election has work without clients.
     if scenario.clients.count > 0 || entry.loads() == ["who-leads"] {
         clients.insert("count".into(), scenario.clients.count.into());
     } else {
         clients.remove("count");
     }
+
     table.insert("protocol".into(), entry.name().into());
     table.insert("clients".into(), clients.into());
     if let Count::N(nodes) = scenario.nodes {
         table.insert("nodes".into(), nodes.into());
     }
+
+    // Replace the faults of real servers by their equals in a model.
     let faults = table.get_mut("faults").and_then(Value::as_array_mut);
     for fault in faults.into_iter().flatten().filter_map(Value::as_table_mut) {
         fault.remove("grace");

@@ -6,9 +6,10 @@ mod parts;
 mod verbs;
 
 use super::fault::{FaultLine, LineLasts};
+use super::known_failures::KnownFailures;
 use super::scenario::{Clients, Count, FaultKinds, Nemesis, Scenario};
 use super::swarm::Swarm;
-use super::{Bound, Expect, Op, Quantity};
+use super::{Bound, Expect, Explore, Op, Quantity, Regression};
 use common::catalogue::Section;
 use common::{Catalogue, Entry};
 pub(super) use parts::quoted;
@@ -40,16 +41,21 @@ pub fn write(
     }
     let first = *protocols.first().ok_or("the scenario runs no protocol")?;
     scenario.name_nodes(first, &scenario.subjects[0].options);
+
+    // The keys of the top level must come before all sections.
     let mut out = String::new();
     for line in comment {
         let _ = writeln!(out, "{}", format!("# {line}").trim_end());
     }
     out.push_str(&head(scenario)?);
+
     for (entry, subject) in protocols.iter().zip(&scenario.subjects) {
         let mut block = Block::section(entry.name());
         block.options(&entry.write_options(&subject.options));
         block.end(&mut out);
     }
+
+    // Write the surroundings of the nodes, and then the faults.
     network(scenario, &mut out);
     costs(&scenario.costs, &mut out);
     clocks(&scenario.clocks, &mut out);
@@ -61,34 +67,45 @@ pub fn write(
     if let Some(nemesis) = &scenario.nemesis {
         self::nemesis(nemesis, &scenario.keys, &mut out);
     }
-    if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(&scenario.keys.explore) {
-        let mut block = Block::section("explore");
-        let is_default = |key: &str, value| {
-            matches!((key, value), ("timeouts", Some(1)) | ("duplicates" | "lies", Some(0)))
-        };
-        block.options(
-            &keys
-                .into_iter()
-                .filter(|(key, value)| !value.is_null() && !is_default(key, value.as_u64()))
-                .collect(),
-        );
-        block.end(&mut out);
-    }
+    explore(&scenario.keys.explore, &mut out);
     swarm(&scenario.swarm, &mut out);
+
+    // Write how the results are judged.
     expect(&scenario.expect, &mut out);
-    for (name, entry) in &scenario.keys.known_failures {
+    known_failures(&scenario.keys.known_failures, &mut out);
+    regression(&scenario.keys.regression, &mut out);
+    Ok(out)
+}
+
+fn explore(settings: &Explore, out: &mut String) {
+    let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(settings) else { return };
+    let is_default = |key: &str, value| {
+        matches!((key, value), ("timeouts", Some(1)) | ("duplicates" | "lies", Some(0)))
+    };
+    let changed = keys
+        .into_iter()
+        .filter(|(key, value)| !value.is_null() && !is_default(key, value.as_u64()));
+
+    let mut block = Block::section("explore");
+    block.options(&changed.collect());
+    block.end(out);
+}
+
+fn known_failures(failures: &KnownFailures, out: &mut String) {
+    for (name, entry) in failures {
         let mut block = Block::section(&format!("known-failures.{}", parts::quoted(name)));
         if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(entry) {
             block.options(&keys);
         }
-        block.end(&mut out);
+        block.end(out);
     }
-    if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(&scenario.keys.regression) {
-        let mut block = Block::section("regression");
-        block.options(&keys.into_iter().filter(|(_, value)| !value.is_null()).collect());
-        block.end(&mut out);
-    }
-    Ok(out)
+}
+
+fn regression(measured: &Regression, out: &mut String) {
+    let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(measured) else { return };
+    let mut block = Block::section("regression");
+    block.options(&keys.into_iter().filter(|(_, value)| !value.is_null()).collect());
+    block.end(out);
 }
 
 /// The keys of the top level. `messages` and `operations` come last, with one line for each entry.
@@ -98,16 +115,21 @@ fn head(scenario: &Scenario) -> Result<String, String> {
     if let Some(claim) = &scenario.claim {
         block.text("claim", claim);
     }
-    let names: Vec<&str> = scenario.subjects.iter().map(|one| one.protocol.as_str()).collect();
+
+    let names: Vec<&str> =
+        scenario.subjects.iter().map(|subject| subject.protocol.as_str()).collect();
     match names.as_slice() {
         [only] => block.text("protocol", only),
         several => block.value("protocols", list(several.iter().copied())),
     }
     block.value("nodes", count(&scenario.nodes));
+
     block.text("duration", &scenario.duration.to_string());
     if let Some(settle) = scenario.settle {
         block.text("settle", &settle.to_string());
     }
+
+    // The numbers of TOML have a sign, so not every seed fits.
     match scenario.seed {
         Some(seed) if i64::try_from(seed).is_err() => {
             return Err(format!("seed {seed} is too large for a scenario file"));
@@ -115,8 +137,11 @@ fn head(scenario: &Scenario) -> Result<String, String> {
         Some(seed) => block.value("seed", seed.to_string()),
         None => block.value("seeds", scenario.seeds.to_string()),
     }
+
     let mut out = String::new();
     block.end(&mut out);
+
+    // An empty list of operations is written too, because without it the clients would draw theirs.
     if let Some(operations) = &scenario.operations {
         let lines = operations.iter().map(operation);
         out.push('\n');
@@ -180,10 +205,11 @@ fn list<'a>(texts: impl Iterator<Item = &'a str>) -> String {
 
 /// The keys whose values differ from the defaults.
 fn departures<T: serde::Serialize + Default>(settings: &T) -> Section {
-    let [first, now] = [&T::default(), settings].map(|one| match serde_json::to_value(one) {
-        Ok(serde_json::Value::Object(keys)) => keys,
-        _ => Section::new(),
-    });
+    let [first, now] =
+        [&T::default(), settings].map(|settings| match serde_json::to_value(settings) {
+            Ok(serde_json::Value::Object(keys)) => keys,
+            _ => Section::new(),
+        });
     now.into_iter()
         .filter(|(key, value)| !value.is_null() && first.get(key) != Some(value))
         .collect()
@@ -200,12 +226,17 @@ fn sites(scenario: &Scenario, sites: &Sites, block: &mut Block) {
             Vec::from_iter(sites.at(name, nodes, clients).iter().map(ToString::to_string));
         block.text(&format!("sites.{}", key(name)), &members.join(" "));
     }
-    for (from, one) in sites.names.iter().enumerate() {
-        for (to, other) in sites.names.iter().enumerate() {
+
+    // Write the way back only if it differs.
+    for (from, source) in sites.names.iter().enumerate() {
+        for (to, target) in sites.names.iter().enumerate() {
             let delay = sites.delay(from, to);
             if from <= to || delay != sites.delay(to, from) {
                 let trip = SpanRange { from: delay.from * 2, to: delay.to * 2 };
-                block.text(&format!("round-trips.{}.{}", key(one), key(other)), &trip.to_string());
+                block.text(
+                    &format!("round-trips.{}.{}", key(source), key(target)),
+                    &trip.to_string(),
+                );
             }
         }
     }
@@ -225,6 +256,7 @@ fn network(scenario: &Scenario, out: &mut String) {
     }
     block.options(&keys);
     block.end(out);
+
     let mut block = Block::section("network.delay-of");
     for (kind, own) in network.delay.of_kinds() {
         let is_bare = |letter: char| letter.is_ascii_alphanumeric() || "-_".contains(letter);
@@ -246,6 +278,7 @@ fn clocks(clocks: &Clocks, out: &mut String) {
     block.end(out);
 }
 
+/// Writes the keys of `[clients]` that differ from their defaults. `first` is the first of the protocols.
 fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out: &mut String) {
     let Clients {
         count,
@@ -258,8 +291,11 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
         others_random,
         guests,
     } = &scenario.clients;
+
     let serves = protocols.iter().all(|entry| !entry.loads().is_empty());
     let mut block = Block::section("clients");
+
+    // The defaults of the number and of the load depend on the protocols.
     if *count != if serves { 4 } else { 0 } {
         block.value("count", count.to_string());
     }
@@ -268,6 +304,8 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
     {
         block.text("load", load);
     }
+
+    // The pace of the requests.
     if *think != Clients::NONE.think {
         block.text("think", &think.to_string());
     }
@@ -280,6 +318,8 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
     if *patience != Clients::NONE.patience {
         block.text("patience", &patience.to_string());
     }
+
+    // Which clients ask, and how often.
     if *operations != 0 {
         block.value("operations", operations.to_string());
     }
@@ -289,6 +329,8 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
     if *guests != 0 {
         block.value("guests", guests.to_string());
     }
+
+    // The options of the load share this section.
     let options = scenario.subjects.first().and_then(|subject| subject.load.as_ref());
     if let (Some(load), Some(options)) = (load, options) {
         block.options(&first.write_load(load, options));
@@ -296,7 +338,7 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
     block.end(out);
 }
 
-/// The fault at this place of the file, from 1.
+/// Writes the fault at this place of the file. Places count from 1.
 fn fault(
     line: &FaultLine,
     place: u32,
@@ -305,12 +347,15 @@ fn fault(
     out: &mut String,
 ) -> Result<(), String> {
     let mut block = Block::element("faults");
+
     if line.id != place {
         block.value("id", line.id.to_string());
     }
     if line.nth != 1 {
         block.value("nth", line.nth.to_string());
     }
+
+    // When it starts, and what it does.
     if line.on.is_none() || line.at != SpanRange::default() {
         block.text("at", &line.at.to_string());
     }
@@ -319,6 +364,8 @@ fn fault(
     }
     let (verb, value) = speaker.verb(&line.what)?;
     block.value(verb, value);
+
+    // How long it lasts. By default, Byzantine behaviour lasts for ever, and all else until the faults heal.
     match line.lasts {
         LineLasts::For(span) => block.text("for", &span.to_string()),
         LineLasts::Forever if !line.what.kind().is_lie() => block.text("for", "forever"),
@@ -327,6 +374,7 @@ fn fault(
         }
         LineLasts::Forever | LineLasts::UntilHealed => {}
     }
+
     if let Some(repeat) = &line.repeat {
         block.text("every", &repeat.every.to_string());
         if repeat.until != Time(duration.0) {
@@ -340,10 +388,12 @@ fn fault(
     Ok(())
 }
 
+/// Writes `[nemesis]`. Its kinds are always written, so that the section exists; other keys only if they are set.
 fn nemesis(nemesis: &Nemesis, keys: &super::Keys, out: &mut String) {
     let Nemesis { kinds, except, every, lasts, at_once, beyond, moments, swarm } = nemesis;
-    let first = Nemesis::default();
+    let defaults = Nemesis::default();
     let mut block = Block::section("nemesis");
+
     match kinds {
         FaultKinds::Promised => block.text("kinds", "promised"),
         FaultKinds::All => block.text("kinds", "all"),
@@ -354,6 +404,8 @@ fn nemesis(nemesis: &Nemesis, keys: &super::Keys, out: &mut String) {
     if !except.is_empty() {
         block.value("except", list(except.iter().map(|kind| kind.name())));
     }
+
+    // These keys have no field in `Nemesis`.
     if let Some(how) = keys.crash_points {
         block.text("crash-points", &format!("{how:?}").to_lowercase());
     }
@@ -371,15 +423,18 @@ fn nemesis(nemesis: &Nemesis, keys: &super::Keys, out: &mut String) {
     if let Some(interval) = keys.partitions {
         block.text("partitions", &interval.to_string());
     }
-    if *every != first.every {
+
+    // The pace of the faults.
+    if *every != defaults.every {
         block.text("every", &every.to_string());
     }
-    if *lasts != first.lasts {
+    if *lasts != defaults.lasts {
         block.text("for", &lasts.to_string());
     }
-    if *at_once != first.at_once {
+    if *at_once != defaults.at_once {
         block.value("at-once", at_once.to_string());
     }
+
     if *beyond {
         block.value("beyond", "true".into());
     }
@@ -408,6 +463,7 @@ fn expect(expect: &Expect, out: &mut String) {
         }
     }
     block.end(out);
+
     for (name, wanted) in [("expect.each", &expect.each), ("expect.all", &expect.all)] {
         let mut block = Block::section(name);
         for wanted in wanted {
@@ -415,6 +471,7 @@ fn expect(expect: &Expect, out: &mut String) {
         }
         block.end(out);
     }
+
     let mut block = Block::section("expect.between");
     for comparison in &expect.between {
         block.text(&measure(&comparison.measure, comparison.statistic), &comparison.relation());
@@ -423,7 +480,7 @@ fn expect(expect: &Expect, out: &mut String) {
 }
 
 fn measure(name: &str, statistic: Option<super::Statistic>) -> String {
-    statistic.map_or_else(|| name.to_owned(), |one| format!("{name}.{}", one.name()))
+    statistic.map_or_else(|| name.to_owned(), |statistic| format!("{name}.{}", statistic.name()))
 }
 
 /// The bound as a plain number, where this is possible.

@@ -94,6 +94,7 @@ impl Around<'_> {
         lines("messages", list, limits::MESSAGES, check, found).unwrap_or_default()
     }
 
+    /// Checks one entry of `messages`.
     fn message(
         &self,
         line: MessageLine,
@@ -107,6 +108,7 @@ impl Around<'_> {
             found.say(wrong.help(help));
             return None;
         };
+
         let (from, to) = self.link(&link, found)?;
         let nth = line.nth.as_ref().map_or(1, |nth| *nth.get_ref());
         if let Some(nth) = line.nth.filter(|nth| *nth.get_ref() == 0) {
@@ -134,6 +136,7 @@ impl Around<'_> {
         Some((ids.0?, ids.1?))
     }
 
+    /// The node or the client at one end of a link.
     fn address(
         &self,
         word: &str,
@@ -143,6 +146,7 @@ impl Around<'_> {
         if let Some(node) = NodeId::labelled(word) {
             return Some(node);
         }
+
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         let clients = self.clients.count;
         let node = numbered(word, 'n');
@@ -152,6 +156,8 @@ impl Around<'_> {
             (_, Some(n)) if (1..=clients).contains(&n) => return Some(NodeId::client(n - 1)),
             _ => {}
         }
+
+        // The name is wrong. Its form shows what the user has meant.
         let word = clip(word, 60);
         found.say(if client.is_some() {
             Draft::at(link.span(), format!("there is no client `{word}`"))
@@ -174,6 +180,7 @@ impl Around<'_> {
         place: &Range<usize>,
         found: &mut Diagnostics,
     ) -> Option<Trouble> {
+        // Each key that is set gives its place, its effect, and whether that happens.
         let flag = |flag: &Option<Spanned<bool>>, trouble| {
             flag.as_ref().map(|flag| (flag.span(), trouble, *flag.get_ref()))
         };
@@ -181,7 +188,7 @@ impl Around<'_> {
         let span = |span: &Option<Spanned<Span>>, trouble: fn(Span) -> Trouble| {
             span.as_ref().map(|s| (s.span(), trouble(*s.get_ref()), true))
         };
-        let said = [
+        let written = [
             ("lose", flag(&line.lose, Trouble::Lost)),
             ("damage", flag(&line.damage, Trouble::Damaged)),
             ("late", span(&line.late, Trouble::Late)),
@@ -189,8 +196,10 @@ impl Around<'_> {
             ("again", span(&line.again, Trouble::Again)),
             ("stale", span(&line.stale, Trouble::Stale)),
         ];
-        let mut said = said.into_iter().filter_map(|(key, said)| Some((key, said?)));
-        let Some((first, (at, what, happens))) = said.next() else {
+
+        // Exactly one of them must be set.
+        let mut written = written.into_iter().filter_map(|(key, written)| Some((key, written?)));
+        let Some((first, (at, trouble, happens))) = written.next() else {
             let wrong = Draft::at(place.clone(), "this does not say what happens to the message");
             found.say(wrong.help(
                 "add one of lose = true, damage = true, late = \"5ms\", held-back = \"5ms\", \
@@ -198,19 +207,21 @@ impl Around<'_> {
             ));
             return None;
         };
-        if let Some((other, (place, ..))) = said.next() {
-            let message = format!("one table cannot have both `{first}` and `{other}`");
+        if let Some((second, (place, ..))) = written.next() {
+            let message = format!("one table cannot have both `{first}` and `{second}`");
             let wrong = Draft::at(place, message).also(Some(at), "the first");
             found.say(wrong.help("write two tables for the same message"));
             return None;
         }
+
         if !happens {
             let wrong = Draft::at(at, "`false` means that nothing happens to the message");
             found.say(wrong.help("write `true`, or remove the whole table"));
             return None;
         }
+
         if self.transport == Transport::Stream
-            && matches!(what, Trouble::Again(_) | Trouble::Stale(_) | Trouble::HeldBack(_))
+            && matches!(trouble, Trouble::Again(_) | Trouble::Stale(_) | Trouble::HeldBack(_))
         {
             let wrong = Draft::at(at, "on a stream, no message arrives twice or is overtaken");
             found.say(
@@ -218,7 +229,7 @@ impl Around<'_> {
             );
             return None;
         }
-        Some(what)
+        Some(trouble)
     }
 
     /// `operations = […]`.
@@ -231,6 +242,7 @@ impl Around<'_> {
         lines("operations", list, limits::WRITTEN, check, found)
     }
 
+    /// Checks one entry of `operations`: its client must exist, and every protocol must understand its request.
     fn operation(
         &self,
         line: OperationLine,
@@ -242,11 +254,13 @@ impl Around<'_> {
             None => None,
         };
         let client = line.client.unwrap_or_else(|| Spanned::new(place.clone(), "c1".to_owned()));
-        let (Some(at), Some(what)) = (line.at, line.what) else {
+        let (Some(at), Some(written)) = (line.at, line.what) else {
             let wrong = Draft::at(place, "an operation needs `at` and `do`");
             found.say(wrong.help("write { at = \"1s\", client = \"c1\", do = \"get x\" }"));
             return None;
         };
+
+        // Go on after a wrong client, so that a wrong request is reported too.
         let count = self.clients.count;
         let number = numbered(client.get_ref(), 'c').flatten();
         let number = number.filter(|number| (1..=count).contains(number));
@@ -255,13 +269,15 @@ impl Around<'_> {
             let wrong = Draft::at(client.span(), message);
             found.say(wrong.help(range_help("clients", 'c', count)));
         }
-        let request = self.without_node(&what, found)?;
+
+        // For an unknown request, show some that the load would draw.
+        let request = self.without_node(&written, found)?;
         let refuses = |entry: &&&dyn Entry| entry.reads_op(request).is_none();
         if let Some(entry) = self.protocols.iter().find(refuses) {
             let name = entry.name();
-            let text = clip(what.get_ref(), 60);
+            let text = clip(written.get_ref(), 60);
             let wrong =
-                Draft::at(what.span(), format!("{name} does not know the request `{text}`"));
+                Draft::at(written.span(), format!("{name} does not know the request `{text}`"));
             let own = entry.loads().first().copied();
             let load = self.clients.load.as_deref().or(own).unwrap_or_default();
             let examples: Vec<String> = entry.example_ops(load);
@@ -271,39 +287,44 @@ impl Around<'_> {
             });
             return None;
         }
+
+        // A known request may still not fit the options.
         if let Some(why) =
             self.subjects.iter().find_map(|(entry, options)| entry.objection(options, request))
         {
-            found.say(super::sites::wrong(what.span(), &why));
+            found.say(super::sites::wrong(written.span(), &why));
         }
+
         let at = at.into_inner();
-        let op = what.into_inner();
+        let op = written.into_inner();
         Some(ScriptedOperation { at, client: number? - 1, op, draws })
     }
 
     /// The text of a request without `@ n2` at its end, if its client can ask this node.
     fn without_node<'t>(
         &self,
-        what: &'t Spanned<String>,
+        written: &'t Spanned<String>,
         found: &mut Diagnostics,
     ) -> Option<&'t str> {
-        let text = what.get_ref();
+        // `@` may also be a part of the request itself.
+        let text = written.get_ref();
         let is_part =
             |entry: &&dyn Entry| entry.reads_op(text).is_some_and(|shown| shown.contains('@'));
         if !text.contains('@') || self.protocols.iter().all(is_part) {
             return Some(text);
         }
+
         let (request, node) = ScriptedOperation::split(text);
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         if self.protocols.iter().any(|entry| entry.is_foreign()) {
             let wrong = Draft::at(
-                what.span(),
+                written.span(),
                 "the clients of this protocol choose their nodes themselves",
             );
             found.say(wrong.help("remove `@` and the node"));
         } else if node.is_none_or(|node| node.0 >= nodes) {
             let wrong =
-                Draft::at(what.span(), "`@` needs the name of a node, as in `put x 1 @ n1`");
+                Draft::at(written.span(), "`@` needs the name of a node, as in `put x 1 @ n1`");
             found.say(wrong.help(range_help("nodes", 'n', nodes)));
         } else {
             return Some(request);
@@ -325,6 +346,7 @@ fn lines<'t, L: Deserialize<'t>, T>(
         found.say(wrong.help(format!("write {name} = [{{ at = \"1s\", … }}]")));
         return None;
     };
+
     if tables.len() > most {
         let count = limits::grouped(tables.len() as u64);
         let most = limits::grouped(most as u64);
@@ -334,12 +356,15 @@ fn lines<'t, L: Deserialize<'t>, T>(
         );
         return None;
     }
+
+    // Report the entries that are no tables, and read the rest.
     let is_table = |item: &Value<'t>| item.get_ref().as_table().is_some();
     let (tables, others): (Vec<_>, Vec<_>) = tables.into_iter().partition(is_table);
     for other in others {
         let wrong = Draft::at(other.span(), format!("each entry of `{name}` is a table"));
         found.say(wrong.help("write { at = \"1s\", … }"));
     }
+
     let mut lines = Vec::new();
     for table in tables {
         if found.full() {

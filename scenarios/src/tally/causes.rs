@@ -25,7 +25,7 @@ impl Signs {
         let Some(signs) = &outcome.signs else { return };
         match outcome.verdict() {
             Verdict::Holds if outcome.known_failures.is_empty() => {
-                drop(self.passed.insert(outcome.seed, signs.iter().map(|one| one.id).collect()))
+                drop(self.passed.insert(outcome.seed, signs.iter().map(|sign| sign.id).collect()))
             }
             Verdict::Broken => drop(self.failed.insert(outcome.seed, signs.clone())),
             _ => {}
@@ -48,15 +48,20 @@ impl Signs {
         }
     }
 
-    /// Those of the tests and rules. The text of another violation says enough.
+    /// The causes of the failed tests and rules. The text of another violation says enough.
     pub fn causes(&self, summary: &Summary) -> Vec<Cause> {
-        let is_own = |one: &&SeedViolation| {
-            summary.properties.iter().any(|it| it.property == one.property && it.rule.is_some())
+        let is_own = |failure: &&SeedViolation| {
+            summary
+                .properties
+                .iter()
+                .any(|tally| tally.property == failure.property && tally.rule.is_some())
         };
+
         let mut groups = BTreeMap::<_, Vec<u64>>::new();
-        for one in summary.failures().filter(is_own) {
-            groups.entry((&one.property, &one.fingerprint)).or_default().push(one.seed);
+        for failure in summary.failures().filter(is_own) {
+            groups.entry((&failure.property, &failure.fingerprint)).or_default().push(failure.seed);
         }
+
         let mut all = Vec::new();
         for ((property, fingerprint), seeds) in groups {
             for mut cause in self.divide(seeds) {

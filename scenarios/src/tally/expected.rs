@@ -1,6 +1,6 @@
 //! What a scenario expects, and whether many runs met it.
 
-use super::{Collector, Kept};
+use super::{Collector, ExpectationTally};
 use crate::format::{Expect, Quantity, Statistic, Wanted};
 use crate::judge::limits::{self, Reading, is_met, quantity};
 use common::Entry;
@@ -11,7 +11,7 @@ use sim_core::summary::{Expectation, OpenWaits};
 use sim_core::words::count;
 use std::collections::BTreeSet;
 
-impl Kept {
+impl ExpectationTally {
     fn add(&mut self, seed: u64, met: Option<bool>, measured: Option<u64>) {
         self.seeds += u64::from(met == Some(true));
         if met == Some(false) {
@@ -20,7 +20,7 @@ impl Kept {
         self.least = [self.least, measured].into_iter().flatten().min();
         self.most = self.most.max(measured);
     }
-    pub(super) fn merge(&mut self, other: Kept) {
+    pub(super) fn merge(&mut self, other: ExpectationTally) {
         self.seeds += other.seeds;
         self.not_judged += other.not_judged;
         self.missed_by = [self.missed_by, other.missed_by].into_iter().flatten().min();
@@ -30,26 +30,29 @@ impl Kept {
 }
 
 impl Collector {
+    /// Counts whether one run has met `holds` and `each`, and keeps the waits without an end that a limit needs.
     pub(super) fn add_expected(&mut self, outcome: &Outcome, expect: &Expect) {
         for property in &expect.holds {
-            let kept = self.held.entry(property.clone()).or_default();
+            let tally = self.held.entry(property.clone()).or_default();
             match outcome.finding(property).map(|finding| finding.verdict) {
-                Some(Verdict::NotJudged) | None => kept.not_judged += 1,
-                verdict => kept.add(outcome.seed, Some(verdict == Some(Verdict::Holds)), None),
+                Some(Verdict::NotJudged) | None => tally.not_judged += 1,
+                verdict => tally.add(outcome.seed, Some(verdict == Some(Verdict::Holds)), None),
             }
         }
-        self.each.resize(expect.each.len(), Kept::default());
-        for (kept, wanted) in self.each.iter_mut().zip(&expect.each) {
+
+        self.each.resize(expect.each.len(), ExpectationTally::default());
+        for (tally, wanted) in self.each.iter_mut().zip(&expect.each) {
             let unit = unit(&wanted.measure, &outcome.own_measures);
             let reading = Reading::of_run(outcome, wanted);
             let met = limits::meets(wanted, unit, reading)
                 .filter(|_| !outcome.is_cut_short && limits::is_judged(outcome, wanted));
-            kept.not_judged += u64::from(reading.is_none());
-            kept.add(outcome.seed, met, reading.map(|it| it.value));
+            tally.not_judged += u64::from(reading.is_none());
+            tally.add(outcome.seed, met, reading.map(|reading| reading.value));
         }
-        let limited = expect.each.iter().chain(&expect.all).map(|one| &one.measure);
+
+        let limited = expect.each.iter().chain(&expect.all).map(|limit| &limit.measure);
         for measure in
-            BTreeSet::from_iter(limited.chain(expect.between.iter().map(|one| &one.measure)))
+            BTreeSet::from_iter(limited.chain(expect.between.iter().map(|limit| &limit.measure)))
         {
             if let Some(more) = limits::unended(outcome, measure) {
                 self.unended.entry(measure.to_owned()).or_default().merge(&more);
@@ -75,9 +78,13 @@ impl Collector {
         let mut all = Vec::new();
         for (measure, unended) in &self.unended {
             for statistic in Statistic::ALL {
-                let reading =
-                    self.measures.get(measure).and_then(|it| it.reading(statistic, Some(unended)));
-                all.extend(reading.map(|it| (measure.clone(), statistic.name(), it.at_most)));
+                let reading = self
+                    .measures
+                    .get(measure)
+                    .and_then(|values| values.reading(statistic, Some(unended)));
+                all.extend(
+                    reading.map(|reading| (measure.clone(), statistic.name(), reading.at_most)),
+                );
             }
         }
         all
@@ -86,7 +93,7 @@ impl Collector {
     /// The waits that never ended, with the requests that were given up.
     fn open_waits(&self, wanted: &Wanted) -> Option<OpenWaits> {
         let unended = self.unended.get(&wanted.measure).filter(|_| wanted.measure == "latency");
-        let given_up = unended.and_then(|it| it.given_up());
+        let given_up = unended.and_then(|waits| waits.given_up());
         self.never_ended
             .get(&wanted.measure)
             .copied()
@@ -117,90 +124,113 @@ impl Collector {
         entry: &dyn Entry,
         needs: u64,
     ) -> Vec<Expectation> {
-        let run = self.tally.run;
-        let own = &entry.own_measures();
-        let judged = self.judged_runs();
-        let enough = run >= needs;
-        let needs = (!enough).then_some(needs);
+        let own_measures = &entry.own_measures();
+        let unit_of = |wanted: &Wanted| unit(&wanted.measure, own_measures);
+        let needs = (self.tally.run < needs).then_some(needs);
+
         let mut list = Vec::new();
         for property in &expect.holds {
-            let kept = self.held.get(property).cloned().unwrap_or_default();
-            let why_not = self
-                .reasons
-                .get(property)
-                .map_or("it does not apply to these settings and operations", |(_, why)| {
-                    why.as_str()
-                });
-            let measured = match (kept.seeds, kept.not_judged) {
-                (_, 0) => String::new(),
-                (0, _) if kept.missed_by.is_none() => format!("never judged: {why_not}"),
-                (_, some) => format!("not judged in {} of {} runs", count(some), count(run)),
-            };
-            list.push(Expectation {
-                scope: "holds".into(),
-                text: property.clone(),
-                measured,
-                met: match (kept.missed_by, kept.seeds) {
-                    (None, 0) if run == 0 || judged < run || entry.is_internal(property) => None,
-                    (missed_by, seeds) => Some(missed_by.is_none() && seeds > 0),
-                },
-                seeds: kept.seeds,
-                missed_by: kept.missed_by,
-                needs: None,
-            });
+            list.push(self.of_holds(property, entry));
         }
         for property in &expect.breaks {
-            let tally = self.properties.get(property);
-            let broke = tally.map_or(0, |tally| tally.broken + tally.unpromised);
-            list.push(Expectation {
-                scope: "breaks".into(),
-                text: property.clone(),
-                measured: format!("failed in {broke} of {run} seeds"),
-                met: if broke > 0 { Some(true) } else { enough.then_some(false) },
-                seeds: broke,
-                missed_by: None,
-                needs: needs.filter(|_| broke == 0),
-            });
+            list.push(self.of_breaks(property, needs));
         }
-        let nothing = Kept::default();
         for (place, wanted) in expect.each.iter().enumerate() {
-            let kept = self.each.get(place).unwrap_or(&nothing);
-            let unit = unit(&wanted.measure, own);
-            let mut measured =
-                span_of(wanted, unit, self.open_waits(wanted), kept.least, kept.most);
-            if kept.not_judged > 0 && kept.most.is_some() {
-                measured +=
-                    &format!("; nothing in {} of {} runs", count(kept.not_judged), count(run));
-            }
-            let met = if kept.missed_by.is_some() {
-                Some(false)
-            } else {
-                (judged > 0 && kept.seeds == judged).then_some(true)
-            };
-            if met.is_none() {
-                measured += &self.doubt(wanted);
-            }
-            list.push(Expectation {
-                scope: "each".into(),
-                text: wanted.to_string(),
-                measured,
-                met,
-                seeds: kept.seeds,
-                missed_by: kept.missed_by,
-                needs: None,
-            });
+            list.push(self.of_each_run(place, wanted, unit_of(wanted)));
         }
         for wanted in &expect.all {
-            list.push(self.of_all_runs(wanted, unit(&wanted.measure, own), needs));
+            list.push(self.of_all_runs(wanted, unit_of(wanted), needs));
         }
         list
     }
 
-    /// `needs` is the number of runs of the scenario, if there are fewer.
+    /// The result of a property that must hold in every run.
+    fn of_holds(&self, property: &str, entry: &dyn Entry) -> Expectation {
+        let run = self.tally.run;
+        let tally = self.held.get(property).cloned().unwrap_or_default();
+
+        // Say in how many runs it was not judged, or why in none.
+        let why_not = match self.reasons.get(property) {
+            Some((_, why)) => why.as_str(),
+            None => "it does not apply to these settings and operations",
+        };
+        let measured = match (tally.seeds, tally.not_judged) {
+            (_, 0) => String::new(),
+            (0, _) if tally.missed_by.is_none() => format!("never judged: {why_not}"),
+            (_, some) => format!("not judged in {} of {} runs", count(some), count(run)),
+        };
+
+        let met = match (tally.missed_by, tally.seeds) {
+            (None, 0) if run == 0 || self.judged_runs() < run || entry.is_internal(property) => {
+                None
+            }
+            (missed_by, seeds) => Some(missed_by.is_none() && seeds > 0),
+        };
+        Expectation {
+            scope: "holds".into(),
+            text: property.to_owned(),
+            measured,
+            met,
+            seeds: tally.seeds,
+            missed_by: tally.missed_by,
+            needs: None,
+        }
+    }
+
+    /// The result of a property that must fail in some run. `needs` is the number of runs of the scenario, if there are
+    /// fewer.
+    fn of_breaks(&self, property: &str, needs: Option<u64>) -> Expectation {
+        let tally = self.properties.get(property);
+        let failed = tally.map_or(0, |tally| tally.broken + tally.unpromised);
+        Expectation {
+            scope: "breaks".into(),
+            text: property.to_owned(),
+            measured: format!("failed in {failed} of {} seeds", self.tally.run),
+            met: if failed > 0 { Some(true) } else { needs.is_none().then_some(false) },
+            seeds: failed,
+            missed_by: None,
+            needs: needs.filter(|_| failed == 0),
+        }
+    }
+
+    /// The result of the limit at this place of `[expect.each]`.
+    fn of_each_run(&self, place: usize, wanted: &Wanted, unit: Unit) -> Expectation {
+        let tally = self.each.get(place).cloned().unwrap_or_default();
+        let mut measured = span_of(wanted, unit, self.open_waits(wanted), tally.least, tally.most);
+        if tally.not_judged > 0 && tally.most.is_some() {
+            let runs = count(self.tally.run);
+            measured += &format!("; nothing in {} of {runs} runs", count(tally.not_judged));
+        }
+
+        // One run can miss the limit, but it is met only if all judged runs have met it.
+        let judged = self.judged_runs();
+        let met = if tally.missed_by.is_some() {
+            Some(false)
+        } else {
+            (judged > 0 && tally.seeds == judged).then_some(true)
+        };
+        if met.is_none() {
+            measured += &self.doubt(wanted);
+        }
+
+        Expectation {
+            scope: "each".into(),
+            text: wanted.to_string(),
+            measured,
+            met,
+            seeds: tally.seeds,
+            missed_by: tally.missed_by,
+            needs: None,
+        }
+    }
+
+    /// The result of a limit on all runs together. `needs` is the number of runs of the scenario, if there are fewer.
     fn of_all_runs(&self, wanted: &Wanted, unit: Unit, mut needs: Option<u64>) -> Expectation {
         let reading = self.reading(wanted, unit);
-        let value = reading.map(|it| it.value);
+        let value = reading.map(|reading| reading.value);
         let mut measured = span_of(wanted, unit, self.open_waits(wanted), value, value);
+
+        // With too few runs, the limit stays open, unless further runs cannot meet it.
         let mut met = limits::meets(wanted, unit, reading);
         if met.is_none() {
             measured += &self.doubt(wanted);
@@ -214,9 +244,14 @@ impl Collector {
             }
             met = None;
         }
+
         let text = wanted.to_string();
-        let missed_by =
-            self.missed.iter().filter(|one| one.property == text).map(|one| one.seed).min();
+        let missed_by = self
+            .missed
+            .iter()
+            .filter(|violation| violation.property == text)
+            .map(|violation| violation.seed)
+            .min();
         Expectation {
             scope: "all".into(),
             text,

@@ -24,6 +24,7 @@ pub(super) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
         return None;
     }
 
+    // The protocol states its timeouts in round trips.
     let trip = round_up(delay * 2);
     let mut settings = Vec::new();
     for (option, trips) in timeouts {
@@ -31,6 +32,7 @@ pub(super) fn advice(runner: &Runner<'_>, summary: &Summary) -> Option<String> {
         settings.push(format!("{}.{option}={value}", entry.name()));
     }
 
+    // The clients may need more time as well.
     let clients = &runner.scenario.clients;
     for (key, written, needed) in [
         ("timeout", clients.timeout, trip * CLIENT_TIMEOUT_IN_TRIPS),

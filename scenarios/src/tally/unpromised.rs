@@ -13,14 +13,13 @@ pub(super) fn explain(
     sizes: &BTreeSet<u32>,
     runner: &Runner<'_>,
 ) {
-    if properties
-        .iter()
-        .any(|one| one.promised && !["no-panic", "leader-again"].contains(&one.property.as_str()))
-    {
+    if properties.iter().any(|tally| {
+        tally.promised && !["no-panic", "leader-again"].contains(&tally.property.as_str())
+    }) {
         return;
     }
     let why = too_many_liars(beyond, sizes, runner).unwrap_or_else(|| reason(beyond, runner));
-    for tally in properties.iter_mut().filter(|one| !one.promised && one.not_judged == 0) {
+    for tally in properties.iter_mut().filter(|tally| !tally.promised && tally.not_judged == 0) {
         tally.why_not.clone_from(&why);
     }
 }
@@ -28,6 +27,8 @@ pub(super) fn explain(
 /// The part of a sentence after "because".
 fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
     let name = common::Textbook::of(runner.options()).unwrap_or(runner.entry()).name();
+
+    // The network may be slower than the protocol assumes.
     let network = &runner.scenario.network;
     let handling = common::run::handling_time(&runner.scenario.costs);
     let longest = network.longest_delay() + handling;
@@ -47,9 +48,11 @@ fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
             bound.short()
         );
     }
+
+    // Otherwise, the faults or the options are the reason.
     let kinds: Vec<String> = beyond.iter().map(|kind| format!("`{kind}`")).collect();
     let promises = runner.entry().promises(runner.options());
-    match kinds.is_empty() || promises.iter().all(|one| one.property == "no-panic") {
+    match kinds.is_empty() || promises.iter().all(|promise| promise.property == "no-panic") {
         true => format!("{name} makes no other promise with these options"),
         false => format!("the promises of {name} do not cover {}", join(&kinds)),
     }

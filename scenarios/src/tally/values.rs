@@ -106,7 +106,7 @@ impl Values {
         let mut values = self.histogram.quantiles(&parts).into_iter();
         parts.map(|_| values.next().unwrap_or(0).max(self.min).min(self.max))
     }
-    /// A statistic, and the same if the waits without an end are longer than all others.
+    /// A statistic, and the value that it has if the waits without an end are longer than all others.
     pub(crate) fn reading(
         &self,
         statistic: Statistic,
@@ -116,10 +116,13 @@ impl Values {
         let Some(unended) = unended.filter(|_| statistic != Statistic::Count) else {
             return Some(Reading { value, at_most: value });
         };
+
         // A wait that was given up has taken at least its time so far.
         let mut all = self.clone();
         all.merge(&unended.others);
         let value = value.max(all.statistic(statistic)?);
+
+        // Only a percentile can have an upper bound. The mean and the maximum grow with any endless wait.
         let thousandths = match statistic {
             Statistic::Min => 0,
             Statistic::P50 => 500,
@@ -128,6 +131,8 @@ impl Values {
             Statistic::P999 => 999,
             _ => return Some(Reading { value, at_most: Reading::ENDLESS }),
         };
+
+        // Find the length that this many waits have reached, counting only those that have ended.
         let rank = (all.histogram.count() * thousandths).div_ceil(1_000).max(1);
         let open = BTreeMap::from_iter(unended.sampled.histogram.recorded());
         let mut ended = 0;
@@ -169,6 +174,7 @@ pub(super) fn summary_of(
         false => Vec::new(),
     };
     let [p50, p90, p99, p999] = values.quantiles([0.5, 0.9, 0.99, 0.999]);
+
     MeasureSummary {
         name: measure.name.into(),
         unit: measure.unit.name().into(),

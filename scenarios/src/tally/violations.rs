@@ -13,34 +13,38 @@ const SHAPES: usize = 200;
 /// The order in which violations are reported: by seed, and within a run by time, because the first violation is the
 /// most likely cause of the others.
 pub(super) fn in_order(a: &SeedViolation, b: &SeedViolation) -> Ordering {
-    let key = |one: &SeedViolation| {
-        (one.seed, one.at.unwrap_or(Time::NEVER), one.step.unwrap_or(u64::MAX))
+    let key = |violation: &SeedViolation| {
+        (violation.seed, violation.at.unwrap_or(Time::NEVER), violation.step.unwrap_or(u64::MAX))
     };
     key(a).cmp(&key(b)).then_with(|| a.property.cmp(&b.property))
 }
 
 /// Keeps the violation with the lowest seed for each fingerprint. Of the rest it keeps those with the lowest seeds,
 /// violated promises first. The result does not depend on the order of merging.
-pub(super) fn trim(breaches: &mut Vec<SeedViolation>) {
-    breaches.sort_by(in_order);
-    if breaches.len() <= Summary::MAX_BREACHES {
+pub(super) fn trim(violations: &mut Vec<SeedViolation>) {
+    violations.sort_by(in_order);
+    if violations.len() <= Summary::MAX_BREACHES {
         return;
     }
+
     let mut shapes = BTreeSet::new();
     let (mut first, mut rest): (Vec<SeedViolation>, Vec<SeedViolation>) =
-        std::mem::take(breaches).into_iter().partition(|breach| {
-            let shape = (breach.promised, breach.property.clone(), breach.fingerprint.clone());
+        std::mem::take(violations).into_iter().partition(|violation| {
+            let shape =
+                (violation.promised, violation.property.clone(), violation.fingerprint.clone());
             shapes.insert(shape)
         });
-    first.sort_by_key(|breach| (!breach.promised, breach.seed));
+
+    first.sort_by_key(|violation| (!violation.promised, violation.seed));
     rest.extend(first.drain(first.len().min(SHAPES)..));
     rest.sort_by(|a, b| {
         (!a.promised, a.seed, &a.property).cmp(&(!b.promised, b.seed, &b.property))
     });
     rest.truncate(Summary::MAX_BREACHES - first.len());
-    breaches.append(&mut first);
-    breaches.append(&mut rest);
-    breaches.sort_by(in_order);
+
+    violations.append(&mut first);
+    violations.append(&mut rest);
+    violations.sort_by(in_order);
 }
 
 /// A violation for the summary, without the command that replays it.

@@ -22,7 +22,10 @@ impl Warnings {
     /// Adds the warnings of one run.
     pub fn add(&mut self, of_run: &[SettingWarning]) {
         let mut seen = BTreeSet::new();
-        of_run.iter().filter(|one| seen.insert(&one.key)).for_each(|one| self.count(1, one));
+        of_run
+            .iter()
+            .filter(|warning| seen.insert(&warning.key))
+            .for_each(|warning| self.count(1, warning));
     }
 
     pub fn merge(&mut self, other: &Warnings) {
@@ -30,7 +33,7 @@ impl Warnings {
             .changed
             .values()
             .chain(other.ignored.values())
-            .for_each(|(runs, one)| self.count(*runs, one));
+            .for_each(|(runs, warning)| self.count(*runs, warning));
     }
 
     /// Keeps the smallest warning, so that the order of the runs does not matter.
@@ -51,6 +54,9 @@ impl Warnings {
         let has_draws = !scenario.swarm.draws.is_empty();
         let is_always =
             |seeds| seeds == runs && (!has_draws || runs >= scenario.seeds.min(ENOUGH_DRAWS));
+
+        // The first warning about a key counts. It is strict if the file sets the key, or draws it and all runs have
+        // the warning.
         let mut all: BTreeMap<String, WarningSummary> = BTreeMap::new();
         let mut add = |key: &String, seeds: u64, warning: &SettingWarning| {
             let fixed = keys.set.get(key).filter(|_| !keys.drawn.contains(key));
@@ -61,28 +67,34 @@ impl Warnings {
                 strict: fixed.is_some() || keys.drawn.contains(key) && is_always(seeds),
             });
         };
-        let written = || keys.set.keys().chain(&keys.drawn);
+
+        // Report all settings that runs have changed, also those that would hide a planted bug.
         for (seeds, warning) in self.changed.values() {
             add(&full_key(&warning.key, runner), *seeds, warning);
         }
         for warning in
-            for_bugs(runner).iter().filter(|one| runs > 0 && !keys.drawn.contains(&one.key))
+            for_bugs(runner).iter().filter(|warning| runs > 0 && !keys.drawn.contains(&warning.key))
         {
             add(&warning.key, runs, warning);
         }
+
+        // Report an ignored setting only if the file has it, and no run has used it.
+        let written = || keys.set.keys().chain(&keys.drawn);
         for (seeds, warning) in self.ignored.values().filter(|(seeds, _)| is_always(*seeds)) {
             let pattern = full_key(&warning.key, runner);
             written().filter(|key| means(&pattern, key)).for_each(|key| add(key, *seeds, warning));
         }
+
         if keys.forever.is_some()
             && !has_draws
-            && scenario.nemesis.as_ref().is_some_and(|it| !it.swarm)
+            && scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.swarm)
         {
             let key = "nemesis.forever".to_owned();
             add(&key, runs, &SettingWarning::ignored(&key, "only a swarm crashes a node for ever"));
             // The runs still do what the key asks for.
-            all.entry(key).and_modify(|one| one.strict = false);
+            all.entry(key).and_modify(|summary| summary.strict = false);
         }
+
         // `new --terminals` writes the pace for a later `put` and `get`.
         if scenario.clients.count == 0
             && common::Services::of(runner.entry(), runner.options()).has_terminals
@@ -167,7 +179,7 @@ fn for_bugs(runner: &Runner<'_>) -> Vec<SettingWarning> {
     let entry = runner.entry();
     let defaults = runner.entry().defaults();
     let [written, used] =
-        [&runner.subject.options, runner.options()].map(|one| entry.write_options(one));
+        [&runner.subject.options, runner.options()].map(|options| entry.write_options(options));
     let changed = defaults
         .iter()
         .filter(|(key, _)| !key.ends_with("bugs") && written.get(*key) != used.get(*key));
@@ -194,7 +206,9 @@ pub(super) fn missing_faults(
     {
         kinds.extend(named.iter().filter(|kind| !except.contains(kind)));
     }
-    kinds.retain(|kind| runs > 0 && !scenario.has_occurred(*kind, &|one| fired.contains_key(&one)));
+    kinds.retain(|kind| {
+        runs > 0 && !scenario.has_occurred(*kind, &|kind| fired.contains_key(&kind))
+    });
     kinds.sort_unstable();
     kinds.dedup();
     kinds

@@ -50,6 +50,7 @@ fn is_rule(line: &str) -> bool {
     line.contains('|') && line.contains('-') && line.chars().all(|sign| "|-: \t".contains(sign))
 }
 
+/// The tables of a Markdown text. Each gets the lines outside of tables that name a unit as its captions.
 fn markdown(text: &str) -> Vec<Grid> {
     let lines = Vec::from_iter(text.lines().map(str::trim));
     let captions =
@@ -117,6 +118,7 @@ fn is_name(cell: &str) -> bool {
 
 /// The columns of the source, the target and the time, if these rows are a list of pairs.
 fn columns_of_pairs(rows: &[StringRecord]) -> Result<Option<[usize; 3]>, String> {
+    // Find the two columns of sites by their headings. Three columns need no headings.
     let headings = &rows[0];
     let is_headed = |column: usize, list: &str| {
         times::words(&headings[column]).iter().any(|word| is_among(word, list))
@@ -130,11 +132,14 @@ fn columns_of_pairs(rows: &[StringRecord]) -> Result<Option<[usize; 3]>, String>
         None if width(headings) == 3 => (0, 1),
         None => return Ok(None),
     };
+
+    // In a matrix, that column would have numbers.
     let names = rows.iter().filter(|row| is_name(cell(row, target))).count();
     if 4 * names < 3 * rows.len() {
         return Ok(None);
     }
 
+    // Of the other columns, prefer those whose heading names a round trip.
     let mut values = Vec::from_iter(columns().filter(|column| ![source, target].contains(column)));
     if let Some(list) =
         VALUE.iter().find(|list| values.iter().any(|column| is_headed(*column, list)))
@@ -148,6 +153,7 @@ fn columns_of_pairs(rows: &[StringRecord]) -> Result<Option<[usize; 3]>, String>
 }
 
 impl Table {
+    /// Recognizes the layout and the unit of a grid of cells.
     fn of(Grid { mut rows, mut captions, has_semicolons }: Grid) -> Result<Table, String> {
         let headings = rows.first().ok_or(NO_SITES)?.clone();
         if let Some(row) = rows.iter().find(|row| width(row) > width(&headings)) {
@@ -178,6 +184,7 @@ impl Table {
             );
         }
 
+        // Index the rows by the site at which their round trips start.
         let mut by_source = BTreeMap::<_, Vec<_>>::new();
         for row in rows {
             by_source.entry(plain(cell(&row, source))).or_default().push(row);

@@ -80,6 +80,7 @@ pub(super) fn read(
         return Ok(None);
     }
 
+    // Split the cell into a number and a unit. Its own unit wins over that of the headings.
     let time = text.trim_start_matches(['<', '~', '≈']);
     let digits = time.trim_end_matches(char::is_alphabetic);
     let own_unit = unit_named(&time[digits.len()..]);
@@ -92,6 +93,7 @@ pub(super) fn read(
         );
     }
 
+    // What is no plain number may still be a time as scenario files write it.
     let mut trip = match number.replace(',', ".").parse::<f64>() {
         Ok(count @ 0.0..1e12) => Trip {
             length: Span((count * unit.0 as f64).round() as u64),
@@ -103,6 +105,8 @@ pub(super) fn read(
             Trip { length, has_unit: true }
         }
     };
+
+    // For an upper limit such as `<1`, take half of it.
     if text.starts_with('<') {
         trip.length.0 /= 2;
     }

@@ -33,7 +33,7 @@ impl<'v> Speaker<'v> {
 
     fn nodes(&self, targets: &Targets) -> Result<String, String> {
         let words: Vec<String> =
-            targets.iter().map(|one| self.word(one)).collect::<Result<_, _>>()?;
+            targets.iter().map(|target| self.word(target)).collect::<Result<_, _>>()?;
         if words.is_empty() { Err("a fault without nodes".into()) } else { Ok(words.join(" ")) }
     }
 
@@ -96,6 +96,7 @@ impl<'v> Speaker<'v> {
         leap: Option<Leap>,
     ) -> Result<Option<String>, String> {
         Ok(Some(match value {
+            // Nodes and messages are written with their names. An empty list is the default.
             ArgumentValue::Others(targets) if targets.is_empty() => return Ok(None),
             ArgumentValue::One(targets)
             | ArgumentValue::Some(targets)
@@ -104,6 +105,8 @@ impl<'v> Speaker<'v> {
             ArgumentValue::Links(links) => quoted(&self.links(links)?),
             ArgumentValue::Kinds(kinds) if kinds.is_empty() => return Ok(None),
             ArgumentValue::Kinds(kinds) => super::list(kinds.iter().map(String::as_str)),
+
+            // Numbers and times.
             ArgumentValue::Share(rate, _) if *rate == Chance::ALWAYS => return Ok(None),
             ArgumentValue::Rate(rate, _) | ArgumentValue::Share(rate, _) => {
                 quoted(&rate.to_string())
@@ -111,18 +114,22 @@ impl<'v> Speaker<'v> {
             ArgumentValue::Time(by, _) => quoted(&by.to_string()),
             ArgumentValue::Later(by) => return Ok(by.map(|by| quoted(&by.to_string()))),
             ArgumentValue::Factor(factor, _) => factor.to_string(),
+
             ArgumentValue::Disk(disk) => match disk {
                 DiskLoss::Synced => return Ok(None),
                 DiskLoss::Kept => quoted("kept"),
                 DiskLoss::Torn => quoted("torn"),
                 DiskLoss::Wiped => quoted("wiped"),
             },
+
             ArgumentValue::Jump(by, back) => {
                 let by = by.0.min(i64::MAX as u64) as i64;
                 let by = if *back { -by } else { by };
                 quoted(&jump(leap.unwrap_or(Leap { from: by, to: by })))
             }
             ArgumentValue::Drift(ppm) => ppm.to_string(),
+
+            // Names from a list.
             ArgumentValue::Action(name) => quoted(name),
             ArgumentValue::Lie(name)
             | ArgumentValue::Version(name)
