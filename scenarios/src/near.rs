@@ -7,9 +7,9 @@ const MOST: usize = 3;
 pub(crate) const ABBREVIATED: (&str, &str) = ("2pc", "two-phase-commit");
 
 /// Whether two names differ only in the case of their letters, in `_` or a space instead of `-`, or in an abbreviation.
-pub fn is_same(one: &str, other_name: &str) -> bool {
-    let may_be_short = [one, other_name].iter().any(|name| name.starts_with('2'));
-    (one.len() == other_name.len() || may_be_short) && plain(one) == plain(other_name)
+pub fn is_same(left: &str, right: &str) -> bool {
+    let may_be_short = [left, right].iter().any(|name| name.starts_with('2'));
+    (left.len() == right.len() || may_be_short) && plain(left) == plain(right)
 }
 
 /// A name as this project writes names: `Two_Phase Commit` and `2pc` are `two-phase-commit`.

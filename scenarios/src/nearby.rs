@@ -189,8 +189,8 @@ impl<'a> Search<'a> {
         let case = runner.case(scenario.own_seeds().start);
         let outcome = runner.run_unless(&case, Extras::default(), self.is_stopped)?.outcome;
         let failures = runner.failures(&outcome);
-        let broken = failures.iter().filter(|one| one.verdict == Verdict::Broken);
-        if let Some(finding) = broken.min_by_key(|one| one.property != self.property) {
+        let broken = failures.iter().filter(|finding| finding.verdict == Verdict::Broken);
+        if let Some(finding) = broken.min_by_key(|finding| finding.property != self.property) {
             return Some(Run::Fails(Failure::of(&runner, &case, &text, &outcome, finding).into()));
         }
 

@@ -57,6 +57,7 @@ pub(crate) fn fastest(calls: &[Call]) -> Span {
 }
 
 impl Client {
+    /// The clients that have requests in the window, each with its limits for a stall and its usual pace.
     pub fn all(case: &Case<'_>, requests: &Requests, window: &Range<Time>) -> Vec<Client> {
         let Scenario { clients, network, operations, .. } = case.scenario.as_ref();
         let mut by_client: BTreeMap<NodeId, Vec<Call>> = BTreeMap::new();
@@ -64,6 +65,7 @@ impl Client {
             by_client.entry(call.client).or_default().push(*call);
         }
 
+        // Reads and writes each have a limit, beyond which a request has stalled.
         let delay = network.longest_delay();
         let fastest = fastest(&requests.calls);
         let mut all = Vec::new();
@@ -73,6 +75,7 @@ impl Client {
             all.push(Client::new(id, calls, limits, &Clock::of(id, requests), window));
         }
 
+        // Only a client that waits for each answer before its next request can be blocked, so only it gets a pace.
         let is_closed_loop = clients.interval.is_none() && clients.operations == 0;
         let with_load =
             BTreeSet::from_iter(clients.random(operations.as_deref()).map(NodeId::client));

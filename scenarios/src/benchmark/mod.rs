@@ -54,6 +54,7 @@ pub(crate) fn add(case: &Case<'_>, outcome: &mut Outcome) {
         return;
     }
 
+    // Measure the speed. The measures are collected apart from the outcome until the end.
     let sites = Sites::of(&case.scenario.network);
     let mut each = weighted_waits(&clients, sites.is_some());
     let mut measured = Outcome::default();
@@ -129,6 +130,7 @@ fn add_response_times(
             continue;
         }
 
+        // Each wait counts for all requests and for its kind, and again for both at its site.
         let mut names = vec!["response-time".to_owned(), measure.to_owned()];
         if let Some(site) = site {
             names.extend([
@@ -148,7 +150,8 @@ fn add_response_times(
     }
 }
 
-/// An unsent request fails if it would have waited too long. The others get the shares of the answered ones.
+/// Adds the shares of the requests that succeeded, were aborted and were refused. An unsent request fails if it would
+/// have waited too long. The other unsent ones get the shares of the answered ones.
 fn add_shares(waits: &[Wait], patience: Span, outcome: &mut Outcome) {
     if waits.is_empty() {
         return;

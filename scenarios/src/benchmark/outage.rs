@@ -20,12 +20,14 @@ struct Gap {
     never_ended: bool,
 }
 
+/// Adds the longest time without service at any client, and an outage that names the clients or sites that had one.
 pub(super) fn add(
     clients: &[Client],
     sites: Option<&Sites>,
     has_faults: bool,
     outcome: &mut Outcome,
 ) {
+    // Find the longest gap of each client. It is an outage if it is longer than a stall, or never ends.
     let mut longest = Gap::default();
     let mut outages = Vec::new();
     for client in clients {
@@ -102,6 +104,8 @@ fn longest_gap(client: &Client, calls: &[Call], limit: Span) -> Gap {
     let mut previous = window.start;
     let mut busy_until = Time::ZERO;
     for end in ends.into_iter().map(Time).filter(|end| *end > window.start) {
+        // Take the calls up to this service. The gap starts with the first of them, or at once if an earlier call still
+        // waits.
         let mut since = (busy_until > previous).then_some(previous);
         let mut pause = Span::ZERO;
         let mut count = 0;

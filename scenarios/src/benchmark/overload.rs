@@ -35,6 +35,7 @@ fn has_growing_queue(calls: &[Call], time: Range<Time>) -> bool {
             .filter(|call| call.called <= at && (call.ended > at || !is_answered(call)));
         queues.push(waiting.count());
     }
+
     if queues[3] < queues[0] + FEWEST || queues.windows(2).any(|pair| pair[1] * 10 <= pair[0] * 11)
     {
         return false;

@@ -22,12 +22,14 @@ pub(super) struct Wait {
     pub has_stalled: bool,
 }
 
+/// The waits of all requests of a client that were due in the window, whether it has sent them or not.
 pub(super) fn of(client: &Client) -> Vec<Wait> {
     let window = &client.window;
     let kinds = [false, true].map(|is_read| Kind::of(client, is_read));
     let mut waits = Vec::new();
 
     for (place, call) in client.calls.iter().enumerate() {
+        // A request that is merely young at the end of the run says nothing.
         let has_stalled = client.has_stalled(call);
         if call.called >= window.end || call.fate == Fate::Open && !has_stalled {
             continue;
@@ -36,9 +38,8 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
         let is_open = !is_answered(call);
         let mut length = call.ended - call.called;
         if has_stalled {
-            length = kinds[usize::from(call.is_read)]
-                .wait(call, call.called.max(window.start), window)
-                .0;
+            let due = call.called.max(window.start);
+            (length, _) = kinds[usize::from(call.is_read)].wait(call, due, window);
         }
         waits.push(Wait {
             is_read: call.is_read,
@@ -86,6 +87,7 @@ fn add_unsent(
         least = Span::ZERO;
     }
 
+    // One request was due at each step of the client's pace, until it could ask again.
     let next_call = client.calls.get(place + 1).map_or(Time::NEVER, |next| next.called);
     let mut due = call.called.max(window.start) + pace;
     while due < call.ended.min(next_call).min(window.end) {

@@ -46,14 +46,15 @@ pub use CorpusEntry as Found;
 
 /// The inputs that a range has kept so far, with the states that they reached.
 pub(super) struct Corpus {
-    kept: Vec<Kept>,
+    kept: Vec<Parent>,
     /// The number of runs that reached each state.
     met: Vec<u32>,
     /// The number of runs that had an event of each kind.
     events: [u32; 256],
 }
 
-struct Kept {
+/// An input from which changed copies can be made.
+struct Parent {
     input: Input,
     states: Vec<u16>,
     /// The kinds of event that its nodes had.
@@ -68,7 +69,7 @@ const RIVALS: usize = 6;
 impl Corpus {
     /// A corpus that starts with known inputs.
     pub(super) fn new(known: &[CorpusEntry]) -> Corpus {
-        let kept = |CorpusEntry { input, states }: &CorpusEntry| Kept {
+        let kept = |CorpusEntry { input, states }: &CorpusEntry| Parent {
             input: input.clone(),
             states: states.clone(),
             events: Vec::new(),
@@ -89,28 +90,29 @@ impl Corpus {
     }
 
     /// Draws some kept inputs and returns the one whose run reached most.
-    fn choose(&self, rng: &mut Rng) -> &Kept {
+    fn choose(&self, rng: &mut Rng) -> &Parent {
         let mut best = &self.kept[rng.index(self.kept.len())];
         let mut most = self.worth(best);
         for _ in 1..RIVALS {
             let rival = &self.kept[rng.index(self.kept.len())];
             let worth = self.worth(rival);
             if worth > most {
-                (best, most) = (rival, worth);
+                best = rival;
+                most = worth;
             }
         }
         best
     }
 
     /// The value of a run: the number of states that it reached. States that few runs reach count more.
-    fn worth(&self, kept: &Kept) -> u64 {
+    fn worth(&self, parent: &Parent) -> u64 {
         let met = |state: &u16| u64::from(self.met[usize::from(*state)].max(1));
-        kept.states.iter().map(|state| (1 << 16) / met(state)).sum()
+        parent.states.iter().map(|state| (1 << 16) / met(state)).sum()
     }
 
     /// The event of an input's nodes that the fewest runs had.
-    fn rarest_event(&self, kept: &Kept) -> Option<&'static str> {
-        let rarest = kept.events.iter().min_by_key(|event| self.events[usize::from(**event)]);
+    fn rarest_event(&self, parent: &Parent) -> Option<&'static str> {
+        let rarest = parent.events.iter().min_by_key(|event| self.events[usize::from(**event)]);
         rarest.map(|event| event_name(*event))
     }
 
@@ -123,12 +125,14 @@ impl Corpus {
             is_first |= *met == 0;
             *met += 1;
         }
+
         let mut events: Vec<u8> = reached.transitions.iter().map(|(_, to)| *to).collect();
         events.sort_unstable();
         events.dedup();
         events.iter().for_each(|event| self.events[usize::from(*event)] += 1);
+
         let states = reached.states.clone();
-        self.kept.push(Kept { input: input.clone(), states: states.clone(), events });
+        self.kept.push(Parent { input: input.clone(), states: states.clone(), events });
         is_first.then_some(CorpusEntry { input, states })
     }
 }

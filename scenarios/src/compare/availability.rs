@@ -22,32 +22,19 @@ pub(super) fn outages(
     outcome: &Outcome,
     latency: Span,
 ) -> Vec<Outage> {
-    let count = |name| outcome.counts.get(name).copied().unwrap_or(0);
     let usual = usual_wait(case, outcome, latency);
     let mut all = outcome.outages.clone();
     all.retain_mut(|outage| {
+        // A benchmark has already applied its own limit.
         if outage.measure == "client-outage" {
             return true;
         }
         if outage.length <= usual {
             return false;
         }
-        // A transaction needs its own nodes, and no quorum.
-        if count("transactions") > 0 && outage.groups.is_some() {
-            outage.cause = outage.cause.min(Cause::MissingNode);
-        }
-        if let Some(groups) =
-            outage.groups.take().filter(|_| count("transactions") + count("reconfigurations") == 0)
-        {
-            let has_majority = groups.iter().any(|group| 2 * group.len() > case.nodes as usize);
-            match are_quorums(runner.entry(), &case.job(Extras::default()), groups) {
-                Some(answers) if !answers.contains(&true) => outage.cause = Cause::NoQuorum,
-                None if !has_majority && outage.cause == Cause::DeadNode => {
-                    outage.cause = Cause::Unknown
-                }
-                _ => {}
-            }
-        }
+        correct_cause(outage, runner, case, outcome);
+
+        // With a quorum and a leader, a wait counts only if it is long and the cluster has really stopped.
         if matches!(outage.cause, Cause::DeadNode | Cause::Unknown)
             && spares_a_client(outage, outcome, usual)
         {
@@ -56,8 +43,11 @@ pub(super) fn outages(
         matches!(outage.cause, Cause::NoQuorum | Cause::NoLeader)
             || outage.length >= SHORTEST[usize::from(!outage.has_fault)]
     });
+
     // Writes may have a quorum of their own.
-    for outage in all.iter_mut().filter(|it| it.is_behind_reads && it.cause == Cause::NoQuorum) {
+    for outage in
+        all.iter_mut().filter(|outage| outage.is_behind_reads && outage.cause == Cause::NoQuorum)
+    {
         outage.cause = Cause::BehindReads;
     }
 
@@ -68,6 +58,29 @@ pub(super) fn outages(
         }
     }
     all
+}
+
+/// Corrects the cause of an outage by asking the protocol whether any group of connected nodes was a quorum.
+fn correct_cause(outage: &mut Outage, runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) {
+    let Some(groups) = outage.groups.take() else { return };
+    let count = |name| outcome.counts.get(name).copied().unwrap_or(0);
+
+    // A transaction needs its own nodes, and no quorum.
+    if count("transactions") > 0 {
+        outage.cause = outage.cause.min(Cause::MissingNode);
+        return;
+    }
+
+    // Only the quorums of the first configuration are known.
+    if count("reconfigurations") > 0 {
+        return;
+    }
+    let has_majority = groups.iter().any(|group| 2 * group.len() > case.nodes as usize);
+    match are_quorums(runner.entry(), &case.job(Extras::default()), groups) {
+        Some(answers) if !answers.contains(&true) => outage.cause = Cause::NoQuorum,
+        None if !has_majority && outage.cause == Cause::DeadNode => outage.cause = Cause::Unknown,
+        _ => {}
+    }
 }
 
 /// The longest wait that is no outage. `latency` is the median of the slower kind of request.
@@ -95,7 +108,8 @@ fn spares_a_client(outage: &Outage, outcome: &Outcome, usual: Span) -> bool {
     during.all(|call| call.fate == Fate::Succeeded && call.ended - call.called <= usual)
 }
 
-/// `sizes` are those that the seeds have drawn, and `times` the options that are times.
+/// What a contender tolerates by design, and its timeouts that are shorter than a round trip. `sizes` are those that the
+/// seeds have drawn, and `times` the options that are times.
 pub(super) fn declared(runner: &Runner<'_>, sizes: &[u32], times: &[(String, String)]) -> Declared {
     let entry = runner.entry();
     let mut declared = Declared::default();
@@ -105,17 +119,19 @@ pub(super) fn declared(runner: &Runner<'_>, sizes: &[u32], times: &[(String, Str
         declared.crashes = crashes(runner, nodes);
         declared.byzantine_nodes = Some(entry.liars(runner.options(), nodes));
     }
+
     let mut timeouts = Vec::from_iter(
         entry.timeouts(runner.options()).into_iter().map(|(key, time)| (key.to_owned(), time)),
     );
-    declared.timeout = timeouts.first().map(|one| one.1);
+    declared.timeout = timeouts.first().map(|timeout| timeout.1);
     for (key, text) in times {
         if key == "clients.timeout" || key.ends_with("timeout") && !entry.is_shipped() {
             timeouts.extend(text.parse().map(|range: SpanRange| (key.clone(), range.from)));
         }
     }
+
     declared.round_trip = runner.scenario.network.longest_delay() * 2;
-    timeouts.retain(|one| one.1 < declared.round_trip);
+    timeouts.retain(|timeout| timeout.1 < declared.round_trip);
     declared.short_timeouts = timeouts;
     declared
 }
@@ -127,21 +143,24 @@ fn crashes(runner: &Runner<'_>, nodes: u32) -> Option<u32> {
     };
     let promises = runner.entry().promises(runner.options());
     if nodes > SIZES[1]
-        || !promises
-            .iter()
-            .any(|one| one.property != "no-panic" && one.under.contains(&FaultKind::Crash))
+        || !promises.iter().any(|promise| {
+            promise.property != "no-panic" && promise.under.contains(&FaultKind::Crash)
+        })
     {
         return None;
     }
+
     let groups: Vec<Vec<NodeId>> = match nodes <= SIZES[0] {
         true => (1..1u32 << nodes).map(|set| group(&|node| set >> node & 1 == 1)).collect(),
         false => (0..nodes)
             .flat_map(|end| [group(&|node| node <= end), group(&|node| node >= end)])
             .collect(),
     };
+
+    // The largest group that is no quorum needs the fewest crashes.
     let case = Case { nodes, ..runner.drawn(0) };
     let answers = are_quorums(runner.entry(), &case.job(Extras::default()), groups.clone())?;
-    let largest =
-        groups.iter().zip(answers).filter(|one| !one.1).map(|one| one.0.len() as u32).max();
+    let too_small = groups.iter().zip(answers).filter(|(_, is_quorum)| !is_quorum);
+    let largest = too_small.map(|(group, _)| group.len() as u32).max();
     (nodes - largest.unwrap_or(0)).checked_sub(1)
 }

@@ -7,70 +7,82 @@ pub(super) type Axis = (String, Vec<String>);
 
 /// The axes that vary independently. The first one names the alternatives, and the others the conditions.
 pub(super) fn of(runners: &[(String, Runner<'_>)]) -> Vec<Axis> {
-    let variants = Vec::from_iter(
-        runners.iter().map(|one| one.1.scenario.variant.clone().unwrap_or_default()),
-    );
-    let axes = || runners.iter().map(|one| &one.1.scenario.keys.axes);
-    let mut swept: Vec<Axis> = Vec::new();
-    for (key, _) in axes().flatten() {
-        if swept.iter().all(|axis| axis.0 != *key) {
-            let values = axes().map(|own| own.iter().find(|one| one.0 == *key));
-            swept.push((
-                key.clone(),
-                values.map(|it| it.map_or(String::new(), |it| it.1.clone())).collect(),
-            ));
-        }
-    }
+    let axis = |name: &str, value: &dyn Fn(usize, &Runner<'_>) -> String| -> Axis {
+        let values = runners.iter().enumerate().map(|(place, (_, runner))| value(place, runner));
+        (name.to_owned(), values.collect())
+    };
+    let family = |runner: &Runner<'_>| runner.scenario.variant.clone().unwrap_or_default().family;
+
     // An option with named values, such as the form of an algorithm, is an alternative.
     let (options, conditions): (Vec<Axis>, Vec<Axis>) =
-        swept.into_iter().partition(|(key, values)| {
-            runners.iter().any(|one| key.starts_with(one.1.entry().name()))
+        swept(runners).into_iter().partition(|(key, values)| {
+            runners.iter().any(|(_, runner)| key.starts_with(runner.entry().name()))
                 && values[0].starts_with(char::is_alphabetic)
         });
+
     // The first of these that varies gives the columns: protocol, such an option, variant, scenario, other swept key.
-    let mut all = vec![(
-        "protocol".to_owned(),
-        Vec::from_iter(runners.iter().map(|one| one.1.entry().name().to_owned())),
-    )];
+    let mut all = vec![axis("protocol", &|_, runner| runner.entry().name().to_owned())];
     all.extend(options);
-    all.push(("variant".to_owned(), variants.into_iter().map(|one| one.family).collect()));
-    all.push((
-        "scenario".to_owned(),
-        (0..runners.len()).map(|place| file(runners, place)).collect(),
-    ));
+    all.push(axis("variant", &|_, runner| family(runner)));
+    all.push(axis("scenario", &|place, _| file(runners, place)));
     all.extend(conditions);
     all.retain(|(_, values)| values.iter().any(|value| *value != values[0]));
+
+    // An axis that follows from another adds nothing. But the scenario gives way only to the protocol, because the
+    // variants of two files answer two questions.
     for name in ["protocol", "variant", "scenario"] {
-        let Some(own) = all.iter().find(|axis| axis.0 == name) else { continue };
-        // The variants of two files answer two questions.
-        let mut others = all
-            .iter()
-            .filter(|other| other.0 != name && (name != "scenario" || other.0 == "protocol"));
-        if others.any(|other| follows(&own.1, &other.1)) {
-            all.retain(|axis| axis.0 != name);
+        let Some((_, own)) = all.iter().find(|(key, _)| key == name) else { continue };
+        let mut others =
+            all.iter().filter(|(key, _)| key != name && (name != "scenario" || key == "protocol"));
+        if others.any(|(_, values)| follows(own, values)) {
+            all.retain(|(key, _)| key != name);
         }
     }
     all
 }
 
+/// An axis for each swept key. A contender that does not sweep the key has an empty value.
+fn swept(runners: &[(String, Runner<'_>)]) -> Vec<Axis> {
+    let each = || runners.iter().map(|(_, runner)| &runner.scenario.keys.axes);
+    let mut swept: Vec<Axis> = Vec::new();
+    for (key, _) in each().flatten() {
+        if swept.iter().all(|(known, _)| known != key) {
+            let values = each().map(|axes| match axes.iter().find(|(own, _)| own == key) {
+                Some((_, value)) => value.clone(),
+                None => String::new(),
+            });
+            swept.push((key.clone(), values.collect()));
+        }
+    }
+    swept
+}
+
 /// Whether the value on the other axis determines that on this one.
 fn follows(own: &[String], other: &[String]) -> bool {
-    (0..own.len()).all(|one| (0..one).all(|two| other[one] != other[two] || own[one] == own[two]))
+    (0..own.len()).all(|a| (0..a).all(|b| other[a] != other[b] || own[a] == own[b]))
 }
 
 /// The scenario without its variant. A copy gets a number.
 fn file(runners: &[(String, Runner<'_>)], place: usize) -> String {
     let own = &runners[place].1;
-    let file =
-        own.scenario.variant.as_ref().and(own.name.rsplit_once('@')).map_or(&*own.name, |it| it.0);
+    let file = own
+        .scenario
+        .variant
+        .as_ref()
+        .and(own.name.rsplit_once('@'))
+        .map_or(&*own.name, |parts| parts.0);
+
     // `mine.toml+pbft` is the scenario of the model in `mine.toml`, with another protocol.
-    let is_model =
-        |name: &&str| runners.iter().all(|it| it.1.name != *name || it.1.external().is_none());
+    let is_model = |name: &&str| {
+        runners.iter().all(|(_, runner)| runner.name != *name || runner.external().is_none())
+    };
     let file =
         file.strip_suffix(&format!("+{}", own.entry().name())).filter(is_model).unwrap_or(file);
-    let is_same =
-        |one: &Runner<'_>| one.name == own.name && one.entry().name() == own.entry().name();
-    match runners[..place].iter().filter(|one| is_same(&one.1)).count() {
+
+    let is_same = |runner: &Runner<'_>| {
+        runner.name == own.name && runner.entry().name() == own.entry().name()
+    };
+    match runners[..place].iter().filter(|(_, runner)| is_same(runner)).count() {
         0 => file.to_owned(),
         copies => format!("{file}#{}", copies + 1),
     }

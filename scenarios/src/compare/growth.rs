@@ -12,11 +12,12 @@ use sim_core::measure::Unit;
 /// The growth of every measure with every key that was swept.
 pub(super) fn growth(runners: &[(String, Runner<'_>)], contenders: &[Contender]) -> Vec<Growth> {
     let mut keys: Vec<String> = Vec::new();
-    for (key, _) in contenders.iter().flat_map(|one| &one.swept) {
+    for (key, _) in contenders.iter().flat_map(|contender| &contender.swept) {
         if !keys.contains(key) {
             keys.push(key.clone());
         }
     }
+
     let mut found = Vec::new();
     for key in keys {
         let families = families(&key, contenders);
@@ -55,6 +56,7 @@ fn families(key: &str, contenders: &[Contender]) -> Vec<Family> {
     families
 }
 
+/// The growth of one measure in one family. None if a member lacks the measure, or if it is always zero.
 fn line(
     key: &str,
     measure: &str,
@@ -63,11 +65,12 @@ fn line(
     runners: &[(String, Runner<'_>)],
     contenders: &[Contender],
 ) -> Option<Line> {
+    // Each member gives one point: the median of its seeds.
     let mut points = Vec::new();
     for (x, place) in &family.members {
-        let one = contenders.get(*place)?;
+        let contender = contenders.get(*place)?;
         let values: Vec<u64> =
-            one.measured.values().filter_map(|seed| seed.get(measure)).copied().collect();
+            contender.measured.values().filter_map(|seed| seed.get(measure)).copied().collect();
         if values.is_empty() {
             return None;
         }
@@ -76,7 +79,10 @@ fn line(
     if points.iter().all(|point| point.value.median == 0 && point.value.to == 0) {
         return None;
     }
+
     let power = power(measure, family, contenders);
+
+    // Put the protocol's formula beside the points if it has one, and otherwise what its runs predict.
     let form = runners.get(family.members[0].1).and_then(|(_, runner)| {
         let forms = runner.entry().closed_forms();
         forms.iter().find(|form| key == "nodes" && form.measure == measure)
@@ -89,15 +95,17 @@ fn line(
         Closed { formula, about, values: values.collect() }
     });
     let closed = closed.or_else(|| predicted(measure, unit, &points, contenders));
+
     Some(Line { name: family.name.clone(), points, power, closed })
 }
 
 /// The predictions for the points of a line, if one formula gives all of them.
 fn predicted(measure: &str, unit: Unit, points: &[Point], all: &[Contender]) -> Option<Closed> {
-    let of = |point: &Point| all[point.contender].theory.iter().find(|one| one.measure == measure);
+    let of =
+        |point: &Point| all[point.contender].theory.iter().find(|theory| theory.measure == measure);
     let first = of(points.first()?)?;
     let value = |point| {
-        let same = of(point).filter(|one| one.formula == first.formula)?;
+        let same = of(point).filter(|theory| theory.formula == first.formula)?;
         Some(libm::round(same.predicted * theory::scale(unit)) as u64)
     };
     let values = points.iter().map(value).collect::<Option<_>>()?;

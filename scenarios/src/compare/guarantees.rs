@@ -83,73 +83,103 @@ pub fn guarantees(
     runners: &[(String, Runner<'_>)],
     host: &dyn Host,
 ) -> Vec<Guarantee> {
+    // Only the guarantees that apply to the services of all contenders can be compared.
     let services = Service::all_of(&compared.contenders);
-    let rows =
-        Vec::from_iter(ALL.iter().filter(|row| services.iter().all(|one| row.0.contains(one))));
+    let rows = Vec::from_iter(
+        ALL.iter().filter(|row| services.iter().all(|service| row.0.contains(service))),
+    );
     let mut all = vec![Guarantee::default(); rows.len()];
+
     let mut files = Files::new();
     for (place, (contender, (_, runner))) in compared.contenders.iter().zip(runners).enumerate() {
-        let summary = &contender.summary;
+        // Guarantees with the same fault share the runs of one probe.
         let mut probes = BTreeMap::new();
         for (guarantee, (_, words, names, fault)) in all.iter_mut().zip(&rows) {
-            (guarantee.faults, guarantee.about) = (fault.name.into(), fault.about.into());
+            guarantee.faults = fault.name.into();
+            guarantee.about = fault.about.into();
             guarantee.label = format!("{words} {}", fault.about).trim_end().to_owned();
-            let (names, fault) = match has_leading_clients(summary) {
+
+            // If the clients are the leaders, one leader means mutual exclusion among them.
+            let (names, fault) = match has_leading_clients(&contender.summary) {
                 true => (&["mutual-exclusion"][..], &SPLIT_CLIENTS),
                 false => (*names, fault),
             };
-            let tallies = names
-                .iter()
-                .filter_map(|name| summary.properties.iter().find(|one| one.property == *name));
-            let property = tallies
-                .min_by_key(|one| one.not_judged == summary.seeds.run)
-                .map(|one| &one.property);
 
-            // The summary has no line for a promise that this load does not test.
-            let checked = runner.entry().properties();
-            let untested =
-                names.iter().find(|name| *words == "isolation" && checked.contains(name));
-            let untested = untested.map(|name| (*name).to_owned());
-            let property = property.or(untested.as_ref());
             let mut result = Survival::default();
-            (result.contender, result.is_unchecked) = (place, property.is_none());
-            if let Some(property) = property {
-                let promises = runner.entry().promises(runner.options());
-                let covers = |kind: FaultKind| {
-                    promises.iter().any(|promise| {
-                        promise.property == *property && promise.under.contains(&kind)
-                    })
-                };
-
-                // The scenario may have a harder form of the fault, such as a crash that wipes the disk.
-                let mut forms =
-                    summary.fired.iter().filter(|fired| fired.kind.verb() == fault.kind);
-                result.is_promised = covers(fault.kind) && forms.all(|fired| covers(fired.kind));
-                let runs = probes
-                    .entry(fault.forms)
-                    .or_insert_with(|| probe(contender, runner, fault, host, &mut files));
-                runs.iter()
-                    .flatten()
-                    .for_each(|(outcome, replay)| add_run(&mut result, property, outcome, replay));
-                if !fault.forms.is_empty() {
-                    add_own_runs(&mut result, property, contender, fault.kind);
+            result.contender = place;
+            match checked_property(contender, runner, words, names) {
+                Some(property) => {
+                    let runs = probes
+                        .entry(fault.forms)
+                        .or_insert_with(|| probe(contender, runner, fault, host, &mut files));
+                    let runs = runs.as_deref().unwrap_or_default();
+                    add_results(&mut result, &property, (contender, runner), fault, runs);
                 }
-                // ZooKeeper's check covers only writes. Its reads have this weaker promise.
-                result.is_promised &= property != "linearizable"
-                    || promises.iter().all(|one| one.property != "true-reads");
+                None => result.is_unchecked = true,
             }
             guarantee.results.push(result);
         }
         host.step();
     }
-    all.retain(|one| one.results.iter().any(|result| !result.is_unchecked));
+
+    all.retain(|guarantee| guarantee.results.iter().any(|result| !result.is_unchecked));
     all
+}
+
+/// The name under which a contender checks a guarantee. A property that some run has judged is preferred.
+fn checked_property(
+    contender: &Contender,
+    runner: &Runner<'_>,
+    words: &str,
+    names: &[&str],
+) -> Option<String> {
+    let summary = &contender.summary;
+    let tallies = names
+        .iter()
+        .filter_map(|name| summary.properties.iter().find(|tally| tally.property == *name));
+    if let Some(tally) = tallies.min_by_key(|tally| tally.not_judged == summary.seeds.run) {
+        return Some(tally.property.clone());
+    }
+
+    // The summary has no line for a promise that this load does not test.
+    let checked = runner.entry().properties();
+    let untested = names.iter().find(|name| words == "isolation" && checked.contains(name));
+    untested.map(|name| (*name).to_owned())
+}
+
+/// Records whether a contender promises a property under a fault, and how it has fared in the runs of the probe.
+fn add_results(
+    result: &mut Survival,
+    property: &str,
+    (contender, runner): (&Contender, &Runner<'_>),
+    fault: &Fault,
+    runs: &[(Outcome, String)],
+) {
+    // The scenario may have a harder form of the fault, such as a crash that wipes the disk.
+    let promises = runner.entry().promises(runner.options());
+    let covers = |kind: FaultKind| {
+        promises.iter().any(|promise| promise.property == property && promise.under.contains(&kind))
+    };
+    let mut forms = contender.summary.fired.iter().filter(|fired| fired.kind.verb() == fault.kind);
+    result.is_promised = covers(fault.kind) && forms.all(|fired| covers(fired.kind));
+
+    for (outcome, replay) in runs {
+        add_run(result, property, outcome, replay);
+    }
+    if !fault.forms.is_empty() {
+        add_own_runs(result, property, contender, fault.kind);
+    }
+
+    // ZooKeeper's check covers only writes. Its reads have this weaker promise.
+    result.is_promised &= property != "linearizable"
+        || promises.iter().all(|promise| promise.property != "true-reads");
 }
 
 /// By file and settings. The variants of a file are read together.
 type Files<'a> = BTreeMap<(&'a str, [String; 2]), Option<Scenario>>;
 
-/// Each run with its command. None if the fault cannot replace those of the scenario, or if runs are slow.
+/// Runs a few seeds of a contender with a standard fault, and returns each run with its command. None if the fault
+/// cannot replace those of the scenario, or if runs are slow.
 fn probe<'a>(
     contender: &Contender,
     runner: &Runner<'_>,
@@ -166,31 +196,31 @@ fn probe<'a>(
     {
         return None;
     }
-    // The fault must outlast the timeouts, and the sessions of a lock.
+
+    // The fault must outlast the timeouts, and the sessions of a lock. `quarter` is a quarter of the run, in seconds.
     let least = if Service::of(summary) == Lock || has_leading_clients(summary) { 15 } else { 1 };
     let quarter = contender
         .declared
         .timeout
         .map_or(0, |time| (3 * time.0).div_ceil(1_000_000_000))
         .clamp(least, 60);
+
+    // Use the first form of the fault that the scenario accepts, and that occurs.
     fault.forms.iter().find_map(|form| {
         let settings = [
             format!("duration={}s", 4 * quarter),
             format!(r#"faults=[{{at="{quarter}s",{form}}}]"#),
         ];
-        let file =
-            files.entry((host.text(runner), settings.clone())).or_insert_with_key(|(text, _)| {
-                let text = settings
-                    .iter()
-                    .try_fold((*text).to_owned(), |text, one| one.parse::<Setting>()?.apply(&text));
-                format::read(text.ok()?.as_bytes(), "", &runner.catalogue).ok()
-            });
+        let file = files.entry((host.text(runner), settings.clone()));
+        let file = file.or_insert_with_key(|(text, _)| read_with(text, &settings, runner));
         let (scenario, subject) = file.as_ref()?.members().find(|(scenario, subject)| {
-            scenario.variant.as_ref().map(|it| &it.name) == contender.variant.as_ref()
+            scenario.variant.as_ref().map(|variant| &variant.name) == contender.variant.as_ref()
                 && subject.protocol == summary.protocol
         })?;
         let probe = Runner::new(runner.catalogue, "", scenario, subject, &runner.planted).ok()?;
         probe.join_comparison();
+
+        // A run in which the fault has not occurred shows nothing.
         let run = |seed: &u64| {
             let outcome = probe
                 .run_unless(&probe.case(*seed), Extras::default(), &|| host.is_stopped())?
@@ -206,11 +236,24 @@ fn probe<'a>(
     })
 }
 
+/// Reads the text of a scenario with these settings. None if they do not fit it.
+fn read_with(text: &str, settings: &[String], runner: &Runner<'_>) -> Option<Scenario> {
+    let mut text = text.to_owned();
+    for setting in settings {
+        text = setting.parse::<Setting>().ok()?.apply(&text).ok()?;
+    }
+    format::read(text.as_bytes(), "", &runner.catalogue).ok()
+}
+
+/// Counts one run of a probe as unsafe, blocked or neither.
 fn add_run(result: &mut Survival, property: &str, outcome: &Outcome, replay: &str) {
     let Some(finding) = outcome.finding(property) else { return };
+
+    // The fault lasts three quarters of the run, and this is half of that.
     let half = outcome.rhythm.heal.0 / 8 * 3;
     let has_two_leaders =
         ONE_LEADER.contains(&property) && outcome.counts.get("leaders-overlap") > Some(&half);
+
     if finding.verdict == Verdict::Broken || has_two_leaders {
         result.is_promised &= finding.promised && finding.verdict == Verdict::Broken;
         result.unsafe_runs += 1;
@@ -220,7 +263,7 @@ fn add_run(result: &mut Survival, property: &str, outcome: &Outcome, replay: &st
     } else if finding.verdict == Verdict::Holds {
         result.is_promised &= finding.promised;
         result.blocked_runs +=
-            u64::from(outcome.outages.first().is_some_and(|one| one.length.0 > half));
+            u64::from(outcome.outages.first().is_some_and(|outage| outage.length.0 > half));
     } else {
         return;
     }
@@ -234,27 +277,32 @@ fn add_own_runs(
     Contender { summary, .. }: &Contender,
     kind: FaultKind,
 ) {
-    let has_no_other = summary.fired.iter().all(|one| one.kind == kind);
+    // A failure counts if it is promised, or if only this kind of fault can have caused it.
+    let has_no_other = summary.fired.iter().all(|fired| fired.kind == kind);
     let is_due_to_it = |beyond: &[FaultKind]| {
-        !beyond.is_empty() && beyond.iter().all(|other| other.verb() == kind)
+        !beyond.is_empty() && beyond.iter().all(|lifting| lifting.verb() == kind)
     };
-    let failures = summary.broken.iter().filter(|one| {
-        one.property == property && (one.promised || has_no_other || is_due_to_it(&one.beyond))
+    let failures = summary.broken.iter().filter(|failure| {
+        failure.property == property
+            && (failure.promised || has_no_other || is_due_to_it(&failure.beyond))
     });
+
     if let Some(first) = failures.clone().next().filter(|_| result.unsafe_runs == 0) {
         result.is_promised &= first.promised;
         (result.runs, result.unsafe_runs) = (summary.seeds.run, failures.count() as u64);
         (result.property, result.replay) = (property.to_owned(), first.replay.clone());
     } else if result.runs == 0 && !ONE_LEADER.contains(&property) {
+        // Without probes, the own runs with this fault count, but only if the property has held in all runs.
         let held = summary
             .properties
             .iter()
-            .find(|one| one.property == property)
-            .map_or(0, |one| one.held);
+            .find(|tally| tally.property == property)
+            .map_or(0, |tally| tally.held);
         let with_fault =
-            summary.fired.iter().find(|one| one.kind == kind).map_or(0, |one| one.seeds);
+            summary.fired.iter().find(|fired| fired.kind == kind).map_or(0, |fired| fired.seeds);
         result.runs = if held == summary.seeds.run { with_fault } else { 0 };
     }
+
     // A planted bug voids the promise, even if these few runs do not show it.
     result.is_promised &= summary.bugs().is_empty() || result.unsafe_runs > 0;
 }

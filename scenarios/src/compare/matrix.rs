@@ -48,11 +48,14 @@ pub fn matrix(
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Matrix {
-    let class = |one: &Scenario| FaultClass {
-        name: one.variant.as_ref().map_or(String::new(), |variant| variant.name.clone()),
-        about: one.title.clone(),
+    // Each variant is a column.
+    let class = |member: &Scenario| FaultClass {
+        name: member.variant.as_ref().map_or(String::new(), |variant| variant.name.clone()),
+        about: member.title.clone(),
     };
     let faults: Vec<FaultClass> = scenario.each().iter().map(class).collect();
+
+    // Each runner fills one cell. The first runner of a protocol adds its row.
     let mut rows: Vec<Row> = Vec::new();
     let mut doubts = Vec::new();
     for runner in runners {
@@ -88,15 +91,18 @@ fn cell(
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> (Cell, u32, Vec<Claim>) {
+    // A property counts if the protocol promises it under any faults.
     let endings = runner.entry().endings();
     let promises = runner.entry().promises(runner.options());
-    let is_promised = |property: &str| promises.iter().any(|one| one.property == property);
+    let is_promised = |property: &str| promises.iter().any(|promise| promise.property == property);
     let has_servers = runner.entry().adapter().services.is_some();
     let counts = |finding: &Finding| {
         let property = finding.property.as_str();
         is_promised(property) || property == "linearizable" || has_servers && finding.promised
     };
     let is_ending = |finding: &Finding| endings.contains(&finding.property.as_str());
+
+    // Classify each seed as soon as it has run.
     let each: Mutex<BTreeMap<u64, Seed>> = Mutex::default();
     let summary = runner.run_all(seeds.clone(), stop, &|_, outcome| {
         seen(outcome);
@@ -108,11 +114,13 @@ fn cell(
             each.insert(outcome.seed, seed);
         }
     });
+
     let each = each.into_inner().unwrap_or_default();
     let each: Vec<Seed> = each.into_values().collect();
     let nodes = summary.nodes.first().copied().unwrap_or_default();
     let cell = together(&each, summary.seeds.broken == 0);
 
+    // For real servers, a cell that nothing has tested must not look live.
     let mut open = Vec::new();
     if has_servers {
         open.extend(summary.judgement().claims.into_iter().filter(Claim::withholds));
@@ -137,7 +145,7 @@ fn withhold(rows: &mut [Row], all: &[Doubts]) {
         let stays_open = |claim: &&Claim| {
             let mut others = all.iter().filter(|other| other.row == own.row && other.has_faults);
             claim.source != Source::Evidence
-                || others.all(|other| other.claims.iter().any(|it| it.name == claim.name))
+                || others.all(|other| other.claims.iter().any(|theirs| theirs.name == claim.name))
         };
 
         let cell = &mut rows[own.row].cells[own.place];
@@ -157,7 +165,9 @@ impl Seed {
             return;
         }
         let excused = outcome.excuses.iter().find(|(_, excuse)| *excuse == Excuse::TooFewNodes);
-        if let Some(finding) = outcome.findings.iter().find(|one| one.verdict == Verdict::Unknown) {
+        if let Some(finding) =
+            outcome.findings.iter().find(|found| found.verdict == Verdict::Unknown)
+        {
             self.state = State::Undecided;
             self.shown = Some(tally::breach(outcome, finding));
         } else if let Some(finding) = excused.and_then(|(property, _)| outcome.finding(property)) {
@@ -174,6 +184,7 @@ fn together(each: &[Seed], kept: bool) -> Cell {
     let count = |state| each.iter().filter(|seed| seed.state == state).count() as u64;
     let seeds = [State::Live, State::Blocked, State::Unsafe, State::Undecided].map(count);
     let [live, blocked, broken, undecided] = seeds;
+
     let state = match () {
         () if each.is_empty() => State::None,
         () if broken > 0 => State::Unsafe,
@@ -181,6 +192,7 @@ fn together(each: &[Seed], kept: bool) -> Cell {
         () if blocked > live || each.iter().any(|seed| seed.is_stuck) => State::Blocked,
         () => State::Live,
     };
+
     let mut unserved: Vec<Span> = each.iter().filter_map(|seed| seed.unserved).collect();
     unserved.sort_unstable();
     let mut showing = each.iter().filter(|seed| seed.state == state && state != State::Live);
@@ -197,17 +209,22 @@ fn together(each: &[Seed], kept: bool) -> Cell {
     }
 }
 
+/// Classifies one run. `counts` selects the findings that matter, and `is_ending` those that say that something
+/// finishes.
 fn seed(
     outcome: &Outcome,
     counts: &dyn Fn(&Finding) -> bool,
     is_ending: &dyn Fn(&Finding) -> bool,
 ) -> Seed {
     let first = |verdict, ending| {
-        let is_it =
-            |one: &&Finding| one.verdict == verdict && counts(one) && is_ending(one) == ending;
-        outcome.findings.iter().filter(is_it).min_by_key(|finding| finding.step)
+        let is_wanted = |finding: &&Finding| {
+            finding.verdict == verdict && counts(finding) && is_ending(finding) == ending
+        };
+        outcome.findings.iter().filter(is_wanted).min_by_key(|finding| finding.step)
     };
-    let unserved = outcome.samples.get("unavailable").and_then(|Samples(one)| one.first());
+
+    // The worst kind of failure gives the state.
+    let unserved = outcome.samples.get("unavailable").and_then(|Samples(samples)| samples.first());
     let unserved = unserved.map(|span| Span(*span));
     let stuck = first(Verdict::Broken, true);
     let stood_still = unserved.and_then(|longest| standstill(&outcome.rhythm, longest));
@@ -218,6 +235,8 @@ fn seed(
         () if stuck.is_some() || stood_still.is_some() => State::Blocked,
         () => State::Live,
     };
+
+    // Show the violation, or else the standstill.
     let why = stood_still.map(|why| SeedViolation {
         seed: outcome.seed,
         property: "unavailable".into(),
@@ -225,9 +244,12 @@ fn seed(
         ..SeedViolation::default()
     });
     let shown = broken.or(stuck).map(|finding| tally::breach(outcome, finding)).or(why);
+
     let promised = |ending| {
-        let mut counted =
-            outcome.findings.iter().filter(|one| counts(one) && is_ending(one) == ending);
+        let mut counted = outcome
+            .findings
+            .iter()
+            .filter(|finding| counts(finding) && is_ending(finding) == ending);
         counted.all(|finding| finding.promised)
     };
     Seed {
@@ -240,8 +262,8 @@ fn seed(
         not_judged: outcome
             .findings
             .iter()
-            .find(|one| one.verdict == Verdict::NotJudged && counts(one))
-            .map(|one| (one.property.clone(), one.why.clone())),
+            .find(|finding| finding.verdict == Verdict::NotJudged && counts(finding))
+            .map(|finding| (finding.property.clone(), finding.why.clone())),
     }
 }
 

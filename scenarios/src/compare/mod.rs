@@ -30,6 +30,7 @@ use sim_core::measured::Measured as Number;
 use sim_core::outage::Outage;
 use sim_core::outcome::{Outcome, Prediction, Rhythm, Samples};
 use sim_core::requests::Route;
+use sim_core::summary::Summary;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Mutex;
@@ -50,13 +51,13 @@ const ACTIVITY: [&str; 6] =
 const FIRST_TURN: u64 = 8;
 
 /// The runs of a contender: all together, and by seed.
-type Runs = (Collector, Mutex<BTreeMap<u64, Kept>>);
+type Runs = (Collector, Mutex<BTreeMap<u64, RunRecord>>);
 
 /// The measures of one seed by name.
 type Measured = BTreeMap<String, u64>;
 
 /// What a comparison keeps of one run.
-struct Kept {
+struct RunRecord {
     measured: Measured,
     rhythm: Rhythm,
     outages: Vec<Outage>,
@@ -66,19 +67,21 @@ struct Kept {
     predictions: Vec<Prediction>,
 }
 
-impl Kept {
+impl RunRecord {
+    /// Takes the measures, the outages and the rhythm from the outcome of a run.
     fn of(
         runner: &Runner<'_>,
         case: &Case<'_>,
         outcome: &Outcome,
         wanted: &[(String, Statistic)],
-    ) -> Kept {
+    ) -> RunRecord {
         // Each contender ends its runs at another time after `duration`.
         let mut measured = of_one(outcome, wanted);
         for (name, value) in &outcome.within_duration {
             measured.insert((*name).to_owned(), *value);
         }
 
+        // A wait without an end gives only a lower bound.
         let mut lower_bounds = Vec::new();
         for (name, value) in measured.iter().filter(|(name, _)| benchmark::has_measure(name)) {
             let measure = name.split('.').next().unwrap_or(name);
@@ -90,13 +93,9 @@ impl Kept {
 
         let latencies = ["latency.p50", "read-latency.p50", "write-latency.p50"];
         let latency = latencies.iter().filter_map(|name| measured.get(*name)).max();
-        Kept {
-            outages: availability::outages(
-                runner,
-                case,
-                outcome,
-                Span(latency.copied().unwrap_or(0)),
-            ),
+        let latency = Span(latency.copied().unwrap_or(0));
+        RunRecord {
+            outages: availability::outages(runner, case, outcome, latency),
             measured,
             lower_bounds,
             routes: outcome.requests.routes,
@@ -116,7 +115,7 @@ pub fn compare(
     compare_showing(runners, seeds, &[], stop, seen)
 }
 
-/// The same for a report that shows these measures, such as `latency.max`.
+/// Like [`compare`], for a report that shows these measures, such as `latency.max`.
 #[doc(hidden)]
 pub fn compare_showing(
     runners: &[(String, Runner<'_>)],
@@ -125,83 +124,111 @@ pub fn compare_showing(
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Compared {
-    let mut contenders = Vec::new();
+    // Decide which statistics are compared in addition to the usual ones.
     let mut wanted = expected_statistics(runners);
     wanted.extend(LONGEST.map(|name| (name.to_owned(), Statistic::Max)));
+    for (name, statistic) in chosen.iter().filter_map(|measure| measure.split_once('.')) {
+        let statistic = Statistic::ALL.into_iter().find(|known| known.name() == statistic);
+        wanted.extend(statistic.map(|statistic| (name.to_owned(), statistic)));
+    }
+
+    // Run all contenders on the same seeds.
     let axes = axes::of(runners);
     for (_, runner) in runners {
         runner.join_comparison();
         runner.measure("response-time");
     }
-    for (name, statistic) in chosen.iter().filter_map(|one| one.split_once('.')) {
-        let statistic = Statistic::ALL.into_iter().find(|known| known.name() == statistic);
-        wanted.extend(statistic.map(|statistic| (name.to_owned(), statistic)));
-    }
-    for ((name, runner), (collected, each)) in
-        runners.iter().zip(in_turns(runners, &seeds, &wanted, stop, seen))
-    {
+    let runs = in_turns(runners, &seeds, &wanted, stop, seen);
+
+    // Sum up each of them alone.
+    let mut contenders = Vec::new();
+    for (place, ((name, runner), (collected, each))) in runners.iter().zip(runs).enumerate() {
         let mut summary = collected.sum_up(runner, seeds.start);
         summary.chosen = chosen.to_vec();
+        let own_axes = axes.iter().map(|(key, values)| (key.clone(), values[place].clone()));
         let each = each.into_inner().unwrap_or_default();
-        let rhythms = together(each.values().map(|run| &run.rhythm));
-        let predictions: Vec<_> = each.values().map(|run| &run.predictions[..]).collect();
-        let theory = theory::beside(&predictions, &summary.own_measures, |name| {
-            each.values().filter_map(|run| run.measured.get(name).copied()).collect()
-        });
-        let outages = each.iter().map(|(seed, run)| (*seed, run.outages.clone())).collect();
-        let lower_bounds = lower_bounds(&each);
-        let routes = [0, 1].map(|kind| each.values().find_map(|run| run.routes[kind]));
-        let caveats = terms::caveats(runner, &summary, routes, &outages);
-        let mut measured = each.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
-        if !runner.entry().is_shipped() {
-            forget_unclaimed(&mut measured);
-        }
-        let variant = runner.scenario.variant.clone().unwrap_or_default();
-        let timeouts = setup::timeouts(runner);
-        contenders.push(Contender {
-            axes: axes
-                .iter()
-                .map(|(key, values)| (key.clone(), values[contenders.len()].clone()))
-                .collect(),
-            asked: asked(runner),
-            outages,
-            lower_bounds,
-            caveats,
-            routes: terms::routes(routes, &summary),
-            settings: terms::settings(runner, &timeouts),
-            sites: sim_core::sites::Sites::of(&runner.scenario.network).unwrap_or_default().names,
-            declared: availability::declared(runner, &summary.nodes, &timeouts),
-            name: name.clone(),
-            variant: Some(variant.name).filter(|name| !name.is_empty()),
-            laid: variant.laid,
-            family: variant.family,
-            swept: variant.swept,
-            replay: String::new(),
-            summary,
-            measured,
-            rhythms,
-            theory,
-            timeouts,
-        });
+        contenders.push(contender(name, runner, own_axes.collect(), summary, each));
     }
-    let mut differences = Vec::new();
-    if let [first, others @ ..] = contenders.as_slice() {
-        let quantities = quantities(&contenders);
-        for (place, other) in others.iter().enumerate() {
-            for (name, unit) in quantities.iter().filter(|one| first.compares_with(other, &one.0)) {
-                let first = &first.measured;
-                let other = &other.measured;
-                differences.extend(difference(name, *unit, place + 1, first, other));
-            }
-        }
-    }
+
+    // Set them against each other.
+    let differences = differences(&contenders);
     let growth = growth::growth(runners, &contenders);
     let seeds = (seeds.start, seeds.end);
     let compared = Compared { seeds, contenders, differences, growth, ..Compared::default() };
     Compared { setup: setup::of(&compared, runners, &axes), ..compared }
 }
 
-fn lower_bounds(runs: &BTreeMap<u64, Kept>) -> Vec<(String, Vec<u64>)> {
+/// Describes one contender from its runs, by seed. `axes` has its value on each axis.
+fn contender(
+    name: &str,
+    runner: &Runner<'_>,
+    axes: Vec<(String, String)>,
+    summary: Summary,
+    each: BTreeMap<u64, RunRecord>,
+) -> Contender {
+    let rhythms = together(each.values().map(|run| &run.rhythm));
+    let predictions: Vec<_> = each.values().map(|run| &run.predictions[..]).collect();
+    let theory = theory::beside(&predictions, &summary.own_measures, |name| {
+        each.values().filter_map(|run| run.measured.get(name).copied()).collect()
+    });
+
+    // Find what a reader must know to interpret the figures.
+    let outages = each.iter().map(|(seed, run)| (*seed, run.outages.clone())).collect();
+    let lower_bounds = lower_bounds(&each);
+    let routes = [0, 1].map(|kind| each.values().find_map(|run| run.routes[kind]));
+    let caveats = terms::caveats(runner, &summary, routes, &outages);
+
+    let mut measured = each.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
+    if !runner.entry().is_shipped() {
+        forget_unclaimed(&mut measured);
+    }
+
+    let variant = runner.scenario.variant.clone().unwrap_or_default();
+    let timeouts = setup::timeouts(runner);
+    Contender {
+        // Which contender it is.
+        name: name.to_owned(),
+        axes,
+        variant: Some(variant.name).filter(|name| !name.is_empty()),
+        laid: variant.laid,
+        family: variant.family,
+        swept: variant.swept,
+        replay: String::new(),
+
+        // The terms on which it has run.
+        asked: asked(runner),
+        routes: terms::routes(routes, &summary),
+        settings: terms::settings(runner, &timeouts),
+        sites: sim_core::sites::Sites::of(&runner.scenario.network).unwrap_or_default().names,
+        declared: availability::declared(runner, &summary.nodes, &timeouts),
+        timeouts,
+        caveats,
+
+        // Its results.
+        summary,
+        measured,
+        lower_bounds,
+        outages,
+        rhythms,
+        theory,
+    }
+}
+
+/// The differences between the first contender and each other one, in all measures that can be compared.
+fn differences(contenders: &[Contender]) -> Vec<Difference> {
+    let [first, others @ ..] = contenders else { return Vec::new() };
+    let quantities = quantities(contenders);
+
+    let mut all = Vec::new();
+    for (place, other) in (1..).zip(others) {
+        for (name, unit) in quantities.iter().filter(|(name, _)| first.compares_with(other, name)) {
+            all.extend(difference(name, *unit, place, &first.measured, &other.measured));
+        }
+    }
+    all
+}
+
+fn lower_bounds(runs: &BTreeMap<u64, RunRecord>) -> Vec<(String, Vec<u64>)> {
     let mut seeds: BTreeMap<String, Vec<u64>> = BTreeMap::new();
     for (seed, run) in runs {
         for name in &run.lower_bounds {
@@ -215,9 +242,10 @@ fn lower_bounds(runs: &BTreeMap<u64, Kept>) -> Vec<(String, Vec<u64>)> {
 fn asked(runner: &Runner<'_>) -> Vec<String> {
     let expect = &runner.scenario.expect;
     let bounds =
-        expect.each.iter().chain(&expect.all).filter(|one| !ACTIVITY.contains(&&*one.measure));
-    let between = expect.between.iter().map(|one| (&one.measure, one.statistic));
-    let all = between.chain(bounds.map(|one| (&one.measure, one.statistic)));
+        expect.each.iter().chain(&expect.all).filter(|limit| !ACTIVITY.contains(&&*limit.measure));
+    let between =
+        expect.between.iter().map(|comparison| (&comparison.measure, comparison.statistic));
+    let all = between.chain(bounds.map(|limit| (&limit.measure, limit.statistic)));
     all.filter_map(|(name, statistic)| match statistic {
         Some(Statistic::Count) => None,
         Some(statistic) => Some(format!("{name}.{}", statistic.name())),
@@ -237,20 +265,22 @@ fn in_turns(
     let mut all: Vec<Runs> = runners.iter().map(|_| Runs::default()).collect();
     let mut from = seeds.start;
     let mut count = FIRST_TURN * rayon::current_num_threads() as u64;
+
     while from < seeds.end {
         let to = from.saturating_add(count).min(seeds.end);
         for ((_, runner), (collected, each)) in runners.iter().zip(&mut all) {
             let each = &*each;
             let more = runner.collect(from..to, stop, &|_, _| (), &|case, outcome| {
                 seen(outcome);
-                let kept = Kept::of(runner, case, outcome, wanted);
+                let record = RunRecord::of(runner, case, outcome, wanted);
                 if let Ok(mut each) = each.lock() {
-                    each.insert(outcome.seed, kept);
+                    each.insert(outcome.seed, record);
                 }
             });
             *collected = std::mem::take(collected).merge(more);
         }
-        (from, count) = (to, count.saturating_mul(2));
+        from = to;
+        count = count.saturating_mul(2);
     }
     all
 }
@@ -265,6 +295,7 @@ fn together<'a>(each: impl Iterator<Item = &'a Rhythm>) -> Rhythms {
         if (all.bin, all.heal) != (*bin, *heal) {
             continue;
         }
+
         let bins = ok.len().max(all.ran.len());
         for list in [&mut all.ok, &mut all.ran, &mut all.struck] {
             list.resize(bins, 0);
@@ -285,8 +316,10 @@ fn expected_statistics(runners: &[(String, Runner<'_>)]) -> Vec<(String, Statist
     let mut all = Vec::new();
     for (_, runner) in runners {
         let expect = &runner.scenario.expect;
-        let bounds = expect.each.iter().chain(&expect.all).map(|one| (&one.measure, one.statistic));
-        let between = expect.between.iter().map(|one| (&one.measure, one.statistic));
+        let bounds =
+            expect.each.iter().chain(&expect.all).map(|limit| (&limit.measure, limit.statistic));
+        let between =
+            expect.between.iter().map(|comparison| (&comparison.measure, comparison.statistic));
         for (measure, statistic) in bounds.chain(between) {
             let wanted = statistic.map(|statistic| (measure.clone(), statistic));
             all.extend(wanted.filter(|wanted| !all.contains(wanted)));
@@ -307,7 +340,7 @@ fn forget_unclaimed(runs: &mut BTreeMap<u64, Measured>) {
 
 /// The measures to compare, in the order of the catalogue.
 fn quantities(contenders: &[Contender]) -> Vec<(String, Unit)> {
-    let runs = || contenders.iter().flat_map(|one| one.measured.values());
+    let runs = || contenders.iter().flat_map(|contender| contender.measured.values());
     let measured: BTreeSet<&String> = runs().flat_map(BTreeMap::keys).collect();
     let mut all = Vec::new();
     for &Measure { name, unit, .. } in with_own(&own_measures(contenders)) {
@@ -323,15 +356,18 @@ fn quantities(contenders: &[Contender]) -> Vec<(String, Unit)> {
 
 /// The values of these measures in a run.
 fn of_one(outcome: &Outcome, wanted: &[(String, Statistic)]) -> Measured {
-    let is_compared = |one: &&Number| {
-        let is_it = |(name, of): &(String, Statistic)| {
-            name == one.measure.name && of.name() == one.statistic
+    let is_compared = |number: &&Number| {
+        let is_named = |(name, of): &(String, Statistic)| {
+            name == number.measure.name && of.name() == number.statistic
         };
-        one.statistic.is_empty() || STATISTICS.contains(&one.statistic) || wanted.iter().any(is_it)
+        number.statistic.is_empty()
+            || STATISTICS.contains(&number.statistic)
+            || wanted.iter().any(is_named)
     };
     let measured = measured::of_run(outcome);
     let mut all: Measured =
-        measured.iter().filter(is_compared).map(|one| (one.name(), one.value)).collect();
+        measured.iter().filter(is_compared).map(|number| (number.name(), number.value)).collect();
+
     // The latencies by site are not in the catalogue.
     for (name, Samples(samples)) in outcome
         .samples
@@ -340,15 +376,18 @@ fn of_one(outcome: &Outcome, wanted: &[(String, Statistic)]) -> Measured {
     {
         all.insert(name.clone(), between(samples.clone()).median);
     }
+
+    // A mean is computed only if it is wanted.
     for (name, _) in wanted.iter().filter(|(_, statistic)| *statistic == Statistic::Mean) {
         let Some(Samples(samples)) = outcome.samples.get(name) else { continue };
         let sum: u128 = samples.iter().copied().map(u128::from).sum();
         let mean = sum.checked_div(samples.len() as u128);
         all.extend(mean.map(|mean| (format!("{name}.mean"), mean as u64)));
     }
+
     // An operation that gets stuck would seem cheap.
     let mut operations = outcome.small.iter().flat_map(|run| &run.operations);
-    if operations.any(|one| one.at.is_some() && one.answer.is_none()) {
+    if operations.any(|operation| operation.at.is_some() && operation.answer.is_none()) {
         let costs = ["request-messages.", "request-syncs."];
         all.retain(|name, _| !costs.iter().any(|cost| name.starts_with(cost)));
     }
@@ -363,19 +402,25 @@ fn difference(
     first: &BTreeMap<u64, Measured>,
     other: &BTreeMap<u64, Measured>,
 ) -> Option<Difference> {
+    // Pair the two values of each seed: (seed, first, other).
     let pairs: Vec<(u64, u64, u64)> = first
         .iter()
-        .filter_map(|(seed, one)| Some((*seed, *one.get(name)?, *other.get(seed)?.get(name)?)))
+        .filter_map(|(seed, measured)| {
+            Some((*seed, *measured.get(name)?, *other.get(seed)?.get(name)?))
+        })
         .collect();
     let more = |pair: &(u64, u64, u64)| pair.2 as i64 - pair.1 as i64;
-    let is_idle = pairs.iter().all(|(_, one, other)| (*one, *other) == (0, 0));
+    let is_idle = pairs.iter().all(|(_, base, other)| (*base, *other) == (0, 0));
     if pairs.len() < FEWEST || is_idle {
         return None;
     }
+
+    // The factor is in thousandths. There is none if any value of the first contender is zero.
     let times: Option<Vec<u64>> = pairs
         .iter()
-        .map(|(_, one, other)| (other.saturating_mul(1_000)).checked_div(*one))
+        .map(|(_, base, other)| (other.saturating_mul(1_000)).checked_div(*base))
         .collect();
+
     let count = |is: fn(i64) -> bool| pairs.iter().filter(|pair| is(more(pair))).count() as u64;
     let widest = pairs.iter().max_by_key(|pair| (more(pair).abs(), std::cmp::Reverse(pair.0)));
     Some(Difference {

@@ -31,26 +31,29 @@ pub(super) fn of(
     runners: &[(String, Runner<'_>)],
     axes: &[Axis],
 ) -> Vec<(String, String)> {
+    // A line whose value differs between the contenders counts as varying too.
     let mut varies = Vec::from_iter(axes.iter().map(|axis| axis.0.clone()));
     let mut line = |name: &str, value: &dyn Fn(&Contender, &Runner<'_>) -> String| {
+        let pairs = compared.contenders.iter().zip(runners);
         let each = Vec::from_iter(
-            compared
-                .contenders
-                .iter()
-                .zip(runners)
-                .map(|(one, (_, runner))| (one, value(one, runner))),
+            pairs.map(|(contender, (_, runner))| (contender, value(contender, runner))),
         );
-        if each.iter().any(|one| one.1 != each[0].1) && !varies.iter().any(|known| known == name) {
+        let differs = each.iter().any(|(_, own)| *own != each[0].1);
+        if differs && !varies.iter().any(|known| known == name) {
             varies.push(name.to_owned());
         }
         (name.to_owned(), together(each.into_iter()))
     };
-    let fired = || compared.contenders.iter().flat_map(|one| &one.summary.fired);
-    let untried =
-        FAMILIES.iter().filter(|(_, is_it)| !fired().any(|one| one.times > 0 && is_it(one.kind)));
+
+    // Name the families of faults that no contender has met.
+    let fired = || compared.contenders.iter().flat_map(|contender| &contender.summary.fired);
+    let untried = FAMILIES
+        .iter()
+        .filter(|(_, includes)| !fired().any(|fault| fault.times > 0 && includes(fault.kind)));
+
     let mut all = vec![
-        line("nodes", &|one, _| drawn(&one.summary.nodes, "node")),
-        line("duration", &|one, _| one.summary.duration.short()),
+        line("nodes", &|contender, _| drawn(&contender.summary.nodes, "node")),
+        line("duration", &|contender, _| contender.summary.duration.short()),
         line("options", &|_, runner| {
             sections(runner, &format!("[{}]", runner.entry().name())).concat().join(", ")
         }),
@@ -60,13 +63,14 @@ pub(super) fn of(
         line("clients ask", &|contender, _| contender.routes.clone()),
         line("load options", &|_, runner| load_options(runner)),
         line("written faults", &|_, runner| written_faults(runner)),
-        line("faults tried", &|one, _| faults(one)),
+        line("faults tried", &|contender, _| faults(contender)),
         ("not tried".to_owned(), Vec::from_iter(untried.map(|(name, _)| *name)).join(", ")),
-        line("timeouts", &|one, _| {
-            Vec::from_iter(one.timeouts.iter().map(|(key, value)| format!("{key} {value}")))
+        line("timeouts", &|contender, _| {
+            Vec::from_iter(contender.timeouts.iter().map(|(key, value)| format!("{key} {value}")))
                 .join(", ")
         }),
     ];
+
     all.insert(0, ("varies".to_owned(), varies.join(", ")));
     all.retain(|(_, value)| !value.is_empty());
     all
@@ -86,10 +90,12 @@ fn together<'a>(each: impl Iterator<Item = (&'a Contender, String)>) -> String {
             None => values.push((value, vec![contender.name.clone()])),
         }
     }
+
     if let [(value, _)] = values.as_slice() {
         return value.clone();
     }
-    values.iter_mut().filter(|one| one.0.is_empty()).for_each(|one| one.0 = "none".into());
+
+    values.iter_mut().filter(|group| group.0.is_empty()).for_each(|group| group.0 = "none".into());
     let shown = if values.len() > MOST_VALUES { 1 } else { values.len() };
     let mut lines = Vec::from_iter(
         values[..shown].iter().map(|(value, names)| format!("{}: {value}", join(names))),
@@ -165,8 +171,8 @@ fn load(Contender { summary, .. }: &Contender, runner: &Runner<'_>) -> String {
 }
 
 fn faults(contender: &Contender) -> String {
-    let fired = contender.summary.fired.iter().filter(|one| one.times > 0);
-    let kinds = Vec::from_iter(fired.map(|one| one.kind.name()));
+    let fired = contender.summary.fired.iter().filter(|fault| fault.times > 0);
+    let kinds = Vec::from_iter(fired.map(|fault| fault.kind.name()));
     if kinds.is_empty() { "none".to_owned() } else { kinds.join(", ") }
 }
 
@@ -174,6 +180,7 @@ fn faults(contender: &Contender) -> String {
 pub(super) fn timeouts(runner: &Runner<'_>) -> Vec<(String, String)> {
     let entry = runner.entry();
     let mut all = Vec::new();
+
     // A product has defaults of its own.
     let product = entry.product(runner.options());
     all.extend(product.map(|product| ("like".to_owned(), product.name.to_owned())));
@@ -186,6 +193,7 @@ pub(super) fn timeouts(runner: &Runner<'_>) -> Vec<(String, String)> {
             all.push((key, text.to_owned()));
         }
     }
+
     let clients = &runner.scenario.clients;
     all.extend(
         (clients.count > 0).then(|| ("clients.timeout".to_owned(), clients.timeout.to_string())),

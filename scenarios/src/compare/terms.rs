@@ -67,6 +67,7 @@ pub(super) fn caveats(
 ) -> Vec<String> {
     let mut all = Vec::new();
 
+    // If most runs wait about one timeout of the clients, the outage measures that timeout.
     let timeout = runner.scenario.clients.timeout;
     let is_timeout = |outage: &&Outage| {
         let is_as_long = outage.length * 5 >= timeout * 4 && outage.length * 4 <= timeout * 5;
@@ -77,6 +78,7 @@ pub(super) fn caveats(
         all.push(format!("the outage is as long as `clients.timeout` ({timeout}); lower it to see the cluster's own"));
     }
 
+    // Across sites, the route of reads decides their latency.
     let is_store = runner.entry().service() == Some(TypeId::of::<Kv>());
     if is_store && routes[1] == Some(Route::Random) && runner.scenario.network.topology.is_some() {
         all.push(
@@ -85,6 +87,7 @@ pub(super) fn caveats(
         );
     }
 
+    // A load that the protocol does not support gives aborts.
     let entry = runner.entry();
     let bank = runner.subject.load.as_ref().and_then(common::catalogue::options_as::<BankLoad>);
     let has_lists =
@@ -96,6 +99,7 @@ pub(super) fn caveats(
         );
     }
 
+    // A Byzantine protocol in a small cluster tolerates nothing.
     let needed = entry.tolerating(1);
     if entry.liars(runner.options(), needed) > 0
         && summary.nodes.iter().any(|nodes| *nodes < needed)

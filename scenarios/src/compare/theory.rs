@@ -11,16 +11,17 @@ pub(super) fn beside(
     measured: impl Fn(&str) -> Vec<u64>,
 ) -> Vec<Theory> {
     let first = runs.first().copied().unwrap_or_default();
-    let shared = first.iter().filter(|one| runs.iter().all(|run| run.contains(one)));
-    let theory = |one: &Prediction| {
-        let scale = scale(Measure::find(one.measure, own)?.unit);
-        let values: Vec<f64> = measured(one.measure).iter().map(|n| *n as f64 / scale).collect();
+    let shared = first.iter().filter(|prediction| runs.iter().all(|run| run.contains(prediction)));
+    let theory = |prediction: &Prediction| {
+        let scale = scale(Measure::find(prediction.measure, own)?.unit);
+        let values: Vec<f64> =
+            measured(prediction.measure).iter().map(|n| *n as f64 / scale).collect();
         let (mean, margin) = mean(&values)?;
         Some(Theory {
-            measure: one.measure.to_owned(),
-            formula: one.formula.to_owned(),
-            about: one.about.to_owned(),
-            predicted: one.millionths as f64 / 1e6,
+            measure: prediction.measure.to_owned(),
+            formula: prediction.formula.to_owned(),
+            about: prediction.about.to_owned(),
+            predicted: prediction.millionths as f64 / 1e6,
             mean,
             margin,
         })

@@ -213,7 +213,7 @@ fn changes<'t>(
 
         // Keep the value, and its text for reports.
         if found.len() == before {
-            tell(&mut vec![first.to_owned()], &value, text, &mut over.variant.laid);
+            list_changes(&mut vec![first.to_owned()], &value, text, &mut over.variant.laid);
             let path = vec![key.get_ref().clone()];
             over.values.push(Key { path, at: key.span(), value });
         }
@@ -300,12 +300,17 @@ fn plain(written: &str) -> String {
 }
 
 /// The changed keys of a value, one line each.
-fn tell(path: &mut Vec<String>, value: &Spanned<DeValue<'_>>, text: &str, lines: &mut Vec<String>) {
+fn list_changes(
+    path: &mut Vec<String>,
+    value: &Spanned<DeValue<'_>>,
+    text: &str,
+    lines: &mut Vec<String>,
+) {
     match value.get_ref() {
         DeValue::Table(table) => {
             for (key, value) in table {
                 path.push(Cow::from(key.get_ref().as_ref()).into_owned());
-                tell(path, value, text, lines);
+                list_changes(path, value, text, lines);
                 path.pop();
             }
         }

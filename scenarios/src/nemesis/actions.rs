@@ -13,6 +13,7 @@ const INTERRUPTIONS: [FaultKind; 3] = [Kill, Crash, Cut];
 impl Setup<'_> {
     /// The actions that a seed can draw, each with its nodes.
     pub(super) fn random_actions(&self) -> Vec<(String, Vec<Target>)> {
+        // `kinds` may name commands, exclude them, or leave them to the actions.
         let is_listed = match &self.nemesis.kinds {
             _ if self.nemesis.except.contains(&Command) => return Vec::new(),
             FaultKinds::These(kinds) if !kinds.contains(&Command) => return Vec::new(),
@@ -20,20 +21,24 @@ impl Setup<'_> {
             _ => false,
         };
 
+        // If a written fault removes a node, no random action may remove another.
         let services = self.cluster.services();
         let removes = |line: &FaultLine| match &line.what {
             What::Fixed(Fault::Command { run, .. }) => services.removals.contains(run),
             _ => false,
         };
-        let has_removal = self.scenario.is_some_and(|it| it.faults.iter().any(removes));
+        let has_removal = self.scenario.is_some_and(|scenario| scenario.faults.iter().any(removes));
 
+        // An action runs at the nodes that it names for random use. Other actions run only if `kinds` names commands.
         let mut all = Vec::new();
         for name in &services.actions {
             let mut targets = self.targets();
-            match services.random_actions.iter().find(|(other, _)| other == name) {
+            match services.random_actions.iter().find(|(action, _)| action == name) {
                 _ if has_removal && services.removals.contains(name) => continue,
                 Some((_, nodes)) => {
-                    targets.retain(|it| matches!(it, Target::Node(node) if nodes.contains(node)));
+                    targets.retain(
+                        |target| matches!(target, Target::Node(node) if nodes.contains(node)),
+                    );
                 }
                 None if is_listed => {}
                 None => continue,
@@ -47,6 +52,7 @@ impl Setup<'_> {
 }
 
 impl Draft<'_> {
+    /// Runs one to four actions at random times and nodes. A fault interrupts about half of them.
     pub(super) fn run_actions(&mut self, rng: &mut Rng) {
         let removals = self.cluster.services().removals;
         let mut actions = self.random_actions();
@@ -67,6 +73,7 @@ impl Draft<'_> {
             }
             self.add(at, None, command, Lasts::UntilHealed);
 
+            // The fault comes soon after the action, at its node or at the leader.
             let kinds = self.allowed_of(&INTERRUPTIONS);
             if !kinds.is_empty() && rng.below(2) == 0 {
                 let longest = Span::millis([10, 100, 1_000][rng.index(3)]);

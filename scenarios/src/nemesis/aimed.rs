@@ -19,7 +19,7 @@ impl Setup<'_> {
     pub(super) fn aimed_kinds(&self) -> Vec<FaultKind> {
         let Setup { nemesis, cluster, scenario, .. } = self;
         let is_wanted = scenario
-            .and_then(|it| it.keys.aim)
+            .and_then(|scenario| scenario.keys.aim)
             .unwrap_or(nemesis.swarm && nemesis.moments.is_empty());
         if !is_wanted || self.message_types.is_none() || cluster.nodes < 2 {
             return Vec::new();
@@ -45,9 +45,9 @@ impl Draft<'_> {
 
     /// The new faults have the first ids. Kinds such as a slow disk cannot aim, and keep their times.
     pub(super) fn replace_timed(&mut self, mut faults: Vec<PlannedFault>) {
-        self.faults.retain(|one| !KINDS.contains(&one.fault.kind()));
-        for other in &mut self.faults {
-            other.id.fault += faults.len() as u32;
+        self.faults.retain(|planned| !KINDS.contains(&planned.fault.kind()));
+        for planned in &mut self.faults {
+            planned.id.fault += faults.len() as u32;
         }
         self.faults.append(&mut faults);
     }
@@ -70,12 +70,14 @@ fn draw(
             (_, 0) => rng.within(Span::millis(20), Span::millis(600)),
             _ => rng.within(Span(duration.0 / 8), Span(duration.0 / 5)),
         };
+
         let fault = match kind {
             FaultKind::Crash => Fault::Crash { nodes: vec![Target::Doer], disk: DiskLoss::Synced },
             FaultKind::Pause => Fault::Pause { nodes: vec![Target::Doer] },
             FaultKind::Delay => Fault::Hold { links: Links::Of(vec![Target::Doer]) },
             _ => cut(vec![Target::Doer], kind == FaultKind::OneWayCut),
         };
+
         let drawn = numbered((at, fault, Lasts::For(lasts)), &mut next);
         faults.push(PlannedFault { on: moment(types, rng), ..drawn });
         at = at + lasts + rng.within(Span::millis(100), Span::millis(500));

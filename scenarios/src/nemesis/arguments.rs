@@ -39,6 +39,7 @@ impl Hunt<'_> {
             | Disturbs::SyncedData
             | Disturbs::Clock => None,
         };
+
         let room = if kind.takes_down() { room } else { self.nodes };
         let bounds = Bounds { kind, room, beyond, byzantine };
         let mut fault = kind.fault();
@@ -48,9 +49,11 @@ impl Hunt<'_> {
         Some(fault)
     }
 
+    /// Draws the value of one argument of a fault.
     fn draw(&self, value: ArgumentValue<'_>, bounds: &Bounds, rng: &mut Rng) {
         let Bounds { kind, room, beyond, byzantine } = bounds;
         match (value, byzantine) {
+            // Faults that only a Byzantine node can cause always hit such a node.
             (ArgumentValue::One(nodes) | ArgumentValue::Some(nodes), Some(byzantine)) => {
                 nodes.clone_from(byzantine);
             }
@@ -59,6 +62,7 @@ impl Hunt<'_> {
             (ArgumentValue::Sides(sides), _) if sides.one_way => *sides = self.one_way(rng),
             (ArgumentValue::Sides(sides), _) => *sides = self.cut(rng),
             (ArgumentValue::Links(links), _) => *links = self.links(rng),
+
             // Only Byzantine nodes choose the receivers and the kinds of message.
             (ArgumentValue::Others(nodes), _) => {
                 if kind.makes_liars() && rng.below(2) == 0 {
@@ -68,15 +72,33 @@ impl Hunt<'_> {
             }
             (ArgumentValue::Kinds(kinds), _) => {
                 if kind.makes_liars() && rng.below(3) == 0 {
-                    let one = rng.choose(self.kinds_of_message(), 1);
-                    *kinds = one.into_iter().map(str::to_owned).collect();
+                    let chosen = rng.choose(self.kinds_of_message(), 1);
+                    *kinds = chosen.into_iter().map(str::to_owned).collect();
                 }
             }
+
+            // Numbers and times come from the range that the kind of fault declares.
             (ArgumentValue::Rate(rate, range), _) => *rate = percent(range, rng),
             (ArgumentValue::Share(rate, range), _) => {
                 *rate = if rng.below(2) == 0 { Chance::ALWAYS } else { percent(range, rng) };
             }
             (ArgumentValue::Time(by, range), _) => *by = millis(range, rng),
+            (ArgumentValue::Factor(factor, range), _) => {
+                *factor = between(*range.start(), *range.end(), rng);
+            }
+
+            // Half of the plain crashes keep the writes that were not synced.
+            (ArgumentValue::Disk(disk), _) => {
+                if *kind == FaultKind::Crash && rng.below(2) != 0 {
+                    *disk = DiskLoss::Kept;
+                }
+            }
+
+            (ArgumentValue::Jump(by, back), _) => (*by, *back) = (leap(rng), rng.below(2) == 0),
+            (ArgumentValue::Drift(ppm), _) => *ppm = self.drift(*beyond, rng),
+            (ArgumentValue::Lie(name), _) => *name = self.own_lie(rng),
+
+            // These keep their defaults.
             (
                 ArgumentValue::Later(_)
                 | ArgumentValue::Version(_)
@@ -84,17 +106,6 @@ impl Hunt<'_> {
                 | ArgumentValue::Text(..),
                 _,
             ) => {}
-            (ArgumentValue::Factor(factor, range), _) => {
-                *factor = between(*range.start(), *range.end(), rng);
-            }
-            (ArgumentValue::Disk(disk), _) => {
-                if *kind == FaultKind::Crash && rng.below(2) != 0 {
-                    *disk = DiskLoss::Kept;
-                }
-            }
-            (ArgumentValue::Jump(by, back), _) => (*by, *back) = (leap(rng), rng.below(2) == 0),
-            (ArgumentValue::Drift(ppm), _) => *ppm = self.drift(*beyond, rng),
-            (ArgumentValue::Lie(name), _) => *name = self.own_lie(rng),
         }
     }
 

@@ -16,8 +16,10 @@ pub(super) fn draw(
     mut next: u32,
     rng: &mut Rng,
 ) -> Vec<PlannedFault> {
-    // It should be near the time after which nodes try again, which is not known.
+    // The longest hold should be near the time after which nodes try again, which is not known.
     let longest = rng.within(Span::millis(60), Span::millis(200));
+
+    // Each direction of each link has its own series of holds. `due` has the next time of each series.
     let nodes =
         Vec::from_iter((0..cluster.nodes.min(MOST_NODES)).map(|node| Target::Node(NodeId(node))));
     let mut due = Vec::new();
@@ -27,6 +29,7 @@ pub(super) fn draw(
             due.push((Time::ZERO, Fault::Hold { links: Links::Between(sides) }));
         }
     }
+
     // A third of these seeds also have quick restarts.
     if kinds.contains(&FaultKind::Crash) && rng.below(3) == 0 {
         due.push((
@@ -34,6 +37,8 @@ pub(super) fn draw(
             Fault::Crash { nodes: vec![Target::Random], disk: DiskLoss::Synced },
         ));
     }
+
+    // Merge the series in the order of time.
     let mut faults = Vec::new();
     while let Some((at, fault)) = due.iter_mut().min_by_key(|(at, _)| *at)
         && at.0 < cluster.duration.0

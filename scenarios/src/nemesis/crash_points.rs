@@ -97,12 +97,16 @@ pub(crate) fn name(faults: &mut Vec<PlannedFault>, outcome: &Outcome) {
     let is_chosen = |event: &str| event == CRASH_POINT || requests::read(event).is_some();
     faults.retain_mut(|fault| {
         let Some(on) = fault.on.as_mut().filter(|on| is_chosen(&on.event)) else { return true };
-        let Some((_, at, node, name)) = outcome.crash_points.iter().find(|it| it.0 == fault.id)
+        let Some((_, at, node, name)) =
+            outcome.crash_points.iter().find(|point| point.0 == fault.id)
         else {
             // Without any of them, machines would not stop at their points, which changes the run.
             return outcome.crash_points.is_empty();
         };
-        (on.event, on.by, on.nth) = (format!("{CRASH_POINT} {name}"), vec![Target::Node(*node)], 1);
+
+        on.event = format!("{CRASH_POINT} {name}");
+        on.by = vec![Target::Node(*node)];
+        on.nth = 1;
         fault.at = Time(at.0.saturating_sub(1));
         true
     });

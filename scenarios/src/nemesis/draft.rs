@@ -31,18 +31,21 @@ impl<'a> Setup<'a> {
         scenario: Option<&'a Scenario>,
     ) -> Setup<'a> {
         let mut allowed = allowed(nemesis, &cluster);
-        let keys = scenario.map(|it| &it.keys);
+
+        // If partitions have a rhythm of their own, the other patterns draw no cuts.
+        let keys = scenario.map(|scenario| &scenario.keys);
         let partitions =
-            keys.and_then(|it| it.partitions).filter(|_| allowed.contains(&FaultKind::Cut));
+            keys.and_then(|keys| keys.partitions).filter(|_| allowed.contains(&FaultKind::Cut));
         allowed.retain(|kind| partitions.is_none() || *kind != FaultKind::Cut);
+
         Setup {
             nemesis,
             cluster,
             scenario,
             allowed,
             partitions,
-            crash_points: keys.and_then(|it| it.crash_points),
-            spared: keys.map_or(&[], |it| &it.spared),
+            crash_points: keys.and_then(|keys| keys.crash_points),
+            spared: keys.map_or(&[], |keys| &keys.spared),
             is_application: cluster.nodes > 1
                 && cluster.services().is_application()
                 && cluster.services().facts.is_empty(),
@@ -71,7 +74,7 @@ impl<'a> Setup<'a> {
     pub(super) fn targets(&self) -> Vec<Target> {
         (0..self.cluster.nodes)
             .map(NodeId)
-            .filter(|it| !self.spared.contains(it))
+            .filter(|node| !self.spared.contains(node))
             .map(Target::Node)
             .collect()
     }
@@ -124,7 +127,8 @@ impl Draft<'_> {
         if !nemesis.beyond {
             cluster.bound_drift(&mut self.faults);
         }
-        self.next = self.faults.iter().map(|it| it.id.fault + 1).fold(self.first, u32::max);
+        self.next =
+            self.faults.iter().map(|planned| planned.id.fault + 1).fold(self.first, u32::max);
     }
 }
 

@@ -16,9 +16,12 @@ pub(super) const SEEDS: &[u64] = &[1, 3, 6, 8];
 pub(super) const LOSSES: &[u64] = &[2, 5, 9];
 
 impl Draft<'_> {
+    /// Replaces all faults by a series of one kind, each at the server that states one fact.
     pub(super) fn at_facts(&mut self, rng: &mut Rng) {
         let facts = self.cluster.services().facts;
         let kinds = self.allowed_of(&KINDS);
+
+        // The seeds with this pattern take turns: first through all facts, and then through all kinds.
         let earlier = SEEDS.iter().filter(|digit| **digit < self.seed % 10).count();
         let turn = (self.seed / 10 % 1_000) as usize * SEEDS.len() + earlier;
         let fact = &facts[turn % facts.len()];
@@ -26,6 +29,7 @@ impl Draft<'_> {
         let round = turn / facts.len() / kinds.len();
         let is_long = self.has_default_times() && (turn < facts.len() || rng.below(2) == 0);
         self.clear();
+
         // With `faults-at-start`, the first one meets an algorithm that runs only once.
         let mut at = Time::ZERO;
         while at.0 < self.cluster.duration.0 {
@@ -36,8 +40,11 @@ impl Draft<'_> {
                 Kill | Crash if is_early => rng.within(Span::ZERO, Span::micros(500)),
                 _ => rng.within(Span::ZERO, Span::millis(15)),
             };
+
             let on = Some(Moment { after, nth: 1 + rng.below(2) as u32, ..moment(fact) });
             let lasts = self.nemesis.lasts.draw(rng);
+
+            // In a long variant, the second fault lasts until all faults heal, and ends the series.
             if is_long && at > Time::ZERO {
                 self.add(at, on, fault_of(kind, vec![Target::Doer]), Lasts::UntilHealed);
                 break;
@@ -45,6 +52,7 @@ impl Draft<'_> {
             self.add(at, on, fault_of(kind, vec![Target::Doer]), Lasts::For(lasts));
             at = at + self.part(6) + if is_long { Span::ZERO } else { lasts };
         }
+
         self.remove_leader(turn, rng);
     }
 
@@ -71,9 +79,10 @@ impl Draft<'_> {
     }
 
     fn end_crashes_before(&mut self, end: Time) {
-        self.faults.retain(|one| {
-            let kind = one.fault.kind();
-            let ends_in_time = matches!(one.lasts, Lasts::For(lasts) if one.at + lasts < end);
+        self.faults.retain(|planned| {
+            let kind = planned.fault.kind();
+            let ends_in_time =
+                matches!(planned.lasts, Lasts::For(lasts) if planned.at + lasts < end);
             ends_in_time || !kind.is_crash() && kind != FaultKind::Stop
         });
     }

@@ -19,7 +19,7 @@ impl Setup<'_> {
     }
 
     pub(super) fn reads_mostly(&self) -> bool {
-        let subjects = self.scenario.iter().flat_map(|it| &it.subjects);
+        let subjects = self.scenario.iter().flat_map(|scenario| &scenario.subjects);
         subjects.filter_map(|subject| subject.load.as_ref()).any(reads_mostly)
     }
 }

@@ -82,7 +82,7 @@ impl Setup<'_> {
             && !services.has_terminals
             && !self.allowed_of(&KINDS).is_empty()
             // Listed operations have their own times.
-            && self.scenario.is_some_and(|it| it.operations.is_none())
+            && self.scenario.is_some_and(|scenario| scenario.operations.is_none())
     }
 
     fn lead(&self) -> Span {
@@ -96,31 +96,37 @@ impl Setup<'_> {
 }
 
 impl Draft<'_> {
-    /// Its times count from the end of the warm-up.
+    /// Adds the one attempt that this seed makes at the periodic jobs. Its times count from the end of the warm-up.
     pub(super) fn late_work(&mut self, rng: &mut Rng) {
-        let attempts = Vec::from_iter(ATTEMPTS.iter().filter(|it| self.allows(&[it.kind()])));
+        // The seeds take turns at the allowed attempts.
+        let attempts =
+            Vec::from_iter(ATTEMPTS.iter().filter(|attempt| self.allows(&[attempt.kind()])));
         let round = self.turn / attempts.len() as u64;
         let place = self.turn % attempts.len() as u64;
         let at = Time::ZERO + (self.lead() - EARLY.min(self.part(5)));
         let lasts = Lasts::For(self.nemesis.lasts.to + EARLY);
+
         match *attempts[place as usize] {
             Attempt::At((kind, stage), write) => {
                 // Later rounds reach further into a job, and also have late messages and power cuts.
                 let pick = Pick::Late { write: write + (round % 4) as u32 };
-                let other = match (kind, round % 3) {
+                let harder = match (kind, round % 3) {
                     (Reset, 2) => HoldConnection,
                     (Kill, 1) => TornCrash,
                     _ => kind,
                 };
-                let kind = if self.allows(&[other]) { other } else { kind };
+                let kind = if self.allows(&[harder]) { harder } else { kind };
                 for _ in 0..FAULTS {
                     self.at_request(at, (kind, stage), pick, rng);
                 }
+
                 // The lease of a job is often longer than other leases.
                 if kind == Freeze && self.has_default_times() {
                     self.faults.iter_mut().for_each(|fault| fault.lasts = Lasts::UntilHealed);
                 }
             }
+
+            // Kill all nodes in the first round, if `at-once` allows it, and otherwise one.
             Attempt::Outage => {
                 let is_total = round == 0 && self.nemesis.at_once > 1;
                 let mut nodes = self.targets();
@@ -129,8 +135,11 @@ impl Draft<'_> {
                 }
                 self.add(at, None, fault_of(Kill, nodes), lasts);
             }
+
+            // Cut each node off from all others. Spared nodes stay together.
             Attempt::Partition => {
-                let mut groups = Vec::from_iter(self.targets().into_iter().map(|it| vec![it]));
+                let mut groups =
+                    Vec::from_iter(self.targets().into_iter().map(|target| vec![target]));
                 if groups.len() < self.cluster.nodes as usize {
                     groups.push(vec![Target::Rest]);
                 }

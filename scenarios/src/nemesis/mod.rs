@@ -125,12 +125,14 @@ impl<'a> ClusterInfo<'a> {
         if bound >= UNBOUNDED {
             return;
         }
+
         let most = bound.saturating_sub(self.drift_ppm) as i32;
         let mut drifts: Vec<(Time, Time, i32, Targets)> = Vec::new();
         strikes.retain_mut(|strike| {
             let from = strike.at;
             let until = self.ends(strike);
             let Fault::ClockDrift { ppm, nodes } = &mut strike.fault else { return true };
+
             let meanwhile = drifts.iter().filter(|(began, ends, _, others)| {
                 *began < until && from < *ends && may_meet(nodes, others)
             });
@@ -190,16 +192,22 @@ impl Draft<'_> {
     fn nemeses(&mut self, allowed: &[FaultKind]) {
         let Setup { nemesis, cluster, .. } = self.setup;
         let stream = key(self.seed, Stream::Nemesis);
+
+        // Partitions with a rhythm of their own come first.
         if let Some(interval) = self.partitions {
             self.faults = partitions::draw(interval, cluster, self.seed, self.first);
             self.next += self.faults.len() as u32;
         }
+
+        // All nemeses share the Byzantine nodes, so that there are never too many.
         let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
         if nemesis.swarm && allowed.contains(&FaultKind::Forge) {
             for drawn in liars.conspiracy(cluster, &mut Rng::named(stream, u64::MAX - 6)) {
                 self.faults.push(numbered(drawn, &mut self.next));
             }
         }
+
+        // Each nemesis has its own random numbers, its own style, and its own subset of the kinds.
         for which in 0..several(self, &mut Rng::named(stream, u64::MAX - 5)) {
             let stream = match which {
                 0 => stream,
@@ -209,12 +217,14 @@ impl Draft<'_> {
                 true => NemesisStyle::draw(nemesis, cluster, &mut Rng::named(stream, u64::MAX - 1)),
                 false => NemesisStyle::steady(nemesis),
             };
+
             let mut clock = Rng::named(stream, 0);
             let kinds = subset(allowed, &mut clock);
             let hunt =
                 Hunt { cluster, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
             let room = MOST.saturating_sub(self.faults.len());
             let mut more = hunt.strikes(clock, &mut self.next, room);
+
             if nemesis.swarm && which == 0 && !cluster.services().is_application() {
                 style.lose_one_for_good(&mut more, cluster, &mut Rng::named(stream, u64::MAX - 2));
             }
@@ -243,31 +253,40 @@ pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
         FaultKinds::All => true,
         FaultKinds::These(these) => these.contains(kind),
     };
+
     // A single server still has connections to its clients and tests.
     let has_callers = || cluster.clients > 0 || cluster.services().has_tests;
     let cuts = |kind: &FaultKind| {
         kind.disturbs() == Disturbs::Links && !(kind.is_of_connection() && has_callers())
     };
+
     // A server that cannot survive a crash must not get its other forms by default.
     let is_listed = matches!(nemesis.kinds, FaultKinds::These(_));
     let has_no_disk = cluster.services().has_no_disk;
-    FaultKind::every()
-        .filter(|kind| is_listed || !nemesis.except.contains(&kind.general()))
-        .filter(|kind| {
-            let adapter = cluster.words.adapter();
-            !kind.is_for_servers() || adapter.services.is_some() || adapter.takes_io_errors
-        })
-        .filter(|kind| kind.random() != Random::Never && named(kind))
-        .filter(|kind| nemesis.beyond || survives.contains(kind))
-        .filter(|kind| !nemesis.except.contains(kind) && cluster.words.refuses(*kind).is_none())
-        .filter(|kind| !has_no_disk || !no_disk::restarts(*kind))
-        .filter(|kind| cluster.nodes > 1 || !cuts(kind))
-        .filter(|kind| {
-            nemesis.beyond
-                || !cluster.words.makes_liars(*kind)
-                || cluster.words.liars(cluster.options, cluster.nodes) > 0
-        })
-        .collect()
+
+    // Start from the kinds that the scenario asks for.
+    let mut kinds = Vec::from_iter(FaultKind::every());
+    kinds.retain(|kind| kind.random() != Random::Never && named(kind));
+    kinds.retain(|kind| !nemesis.except.contains(kind));
+    kinds.retain(|kind| is_listed || !nemesis.except.contains(&kind.general()));
+
+    // Remove those that cannot occur in this cluster.
+    let adapter = cluster.words.adapter();
+    kinds.retain(|kind| {
+        !kind.is_for_servers() || adapter.services.is_some() || adapter.takes_io_errors
+    });
+    kinds.retain(|kind| cluster.words.refuses(*kind).is_none());
+    kinds.retain(|kind| !has_no_disk || !no_disk::restarts(*kind));
+    kinds.retain(|kind| cluster.nodes > 1 || !cuts(kind));
+
+    // Without `beyond`, stay within what the protocol promises to survive.
+    if !nemesis.beyond {
+        let has_liars = || cluster.words.liars(cluster.options, cluster.nodes) > 0;
+        kinds.retain(|kind| {
+            survives.contains(kind) && (!cluster.words.makes_liars(*kind) || has_liars())
+        });
+    }
+    kinds
 }
 
 /// The events that faults may wait for: those of the file, or messages, syncs and restarts.
@@ -353,6 +372,8 @@ impl Hunt<'_> {
         if kinds.is_empty() {
             return strikes;
         }
+
+        // Draw one fault after the other. `down` limits how many nodes are out of service at once.
         let mut down = Down::default();
         let mut place: u64 = 0;
         let mut at = style.out_of_calm(Time::ZERO + style.every.draw(&mut clock));
@@ -363,6 +384,7 @@ impl Hunt<'_> {
             if let Some(mut fault) = self.conjure(kinds, room, nemesis.beyond, liars, &mut rng) {
                 down.takes(self.weight(&mut fault), at + lasts);
                 place += 1;
+
                 // Byzantine behaviour may last to the end, also after all other faults have healed.
                 let forever = fault.kind().is_lie() && rng.below(3) == 0;
                 let lasts = match fault.kind().lasts() {
@@ -370,14 +392,18 @@ impl Hunt<'_> {
                     true => Lasts::For(lasts),
                     false => Lasts::UntilHealed,
                 };
-                let one = numbered((at, fault, lasts), next);
+
+                // The style of a swarm may aim the fault, or turn it into several.
+                let planned = numbered((at, fault, lasts), next);
                 match nemesis.swarm {
-                    true => strikes.extend(style.strikes(one, self.cluster, &mut rng)),
-                    false => strikes.push(one),
+                    true => strikes.extend(style.strikes(planned, self.cluster, &mut rng)),
+                    false => strikes.push(planned),
                 }
             }
             at = style.out_of_calm(at + style.every.draw(&mut clock).max(Span(1)));
         }
+
+        // A swarm adds nodes that always lie, and old messages that arrive very late.
         if nemesis.swarm {
             let mut more = self.always_lying(kinds, liars, &mut Rng::named(stream, u64::MAX - 3));
             if kinds.contains(&FaultKind::Delay) {

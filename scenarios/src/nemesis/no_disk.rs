@@ -11,6 +11,7 @@ pub(super) fn restarts(kind: FaultKind) -> bool {
     kind == FaultKind::Stop || !kind.is_crash() && kind.disturbs() == Disturbs::Disk
 }
 
+/// Makes crashes last for ever if the program has no disk, and removes those that the cluster cannot tolerate.
 pub(crate) fn apply(
     faults: &mut Vec<PlannedFault>,
     scenario: &Scenario,
@@ -20,16 +21,18 @@ pub(crate) fn apply(
     if !cluster.services().has_no_disk {
         return;
     }
+
     let model = Textbook::of(cluster.options).unwrap_or(cluster.words);
     let tolerated = (1..cluster.nodes).take_while(|down| model.tolerating(*down) <= cluster.nodes);
     let most = if scenario.keys.forever == Some(false) { 0 } else { tolerated.count().max(1) };
 
     // A pattern may have chosen a node to stay down.
-    let crashes = Vec::from_iter(faults.extract_if(.., |one| one.fault.kind().is_crash()));
+    let crashes = Vec::from_iter(faults.extract_if(.., |planned| planned.fault.kind().is_crash()));
     let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 34);
     let mut places = rng.choose(&Vec::from_iter(0..crashes.len()), crashes.len());
     places.sort_by_key(|place| crashes[*place].lasts != Lasts::Forever);
 
+    // Each crash that stays hits a single node.
     for place in places.into_iter().take(most) {
         let mut crash = PlannedFault { lasts: Lasts::Forever, ..crashes[place].clone() };
         crash.fault.each_targets(&mut |targets| {

@@ -72,14 +72,17 @@ pub(super) fn draw(
     let mut lasts = rhythm.first.draw(rng);
     // The last two shapes share a turn.
     let mut shape = SHAPES[seed as usize % 4 + if seed % 4 == 3 { rng.index(2) } else { 0 }];
+
     let mut faults = Vec::new();
     while at.0 < cluster.duration.0 && faults.len() < super::MOST {
         lasts = lasts.max(Span(1));
         for sides in cuts(shape, cluster, rng) {
             faults.push(numbered((at, Fault::Cut { sides }, Lasts::For(lasts)), &mut next));
         }
+
         at = at + lasts + rhythm.calm.draw(rng);
-        (lasts, shape) = (rhythm.lasts.draw(rng), SHAPES[rng.index(SHAPES.len())]);
+        lasts = rhythm.lasts.draw(rng);
+        shape = SHAPES[rng.index(SHAPES.len())];
     }
     faults
 }
@@ -87,22 +90,29 @@ pub(super) fn draw(
 /// The cuts that together have this shape.
 fn cuts(shape: Shape, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Sides> {
     let both_ways = |groups| vec![Sides { groups, one_way: false }];
+    // In a large cluster, the run chooses the nodes, and there are only two sides.
     if cluster.nodes > NAMED {
         let some = if matches!(shape, Shape::One) { Target::Random } else { Target::Minority };
         return both_ways(vec![vec![some], vec![Target::Rest]]);
     }
+
+    // Put the nodes into a random order. A shape is then a rule about their places.
     let count = cluster.nodes as usize;
     let order = rng.choose(&Vec::from_iter(0..cluster.nodes), count);
     // The nodes at the places for which `is_in` is true.
     let group = |is_in: &dyn Fn(usize) -> bool| -> Targets {
-        let is_chosen = |node: &u32| order.iter().position(|one| one == node).is_some_and(is_in);
+        let is_chosen =
+            |node: &u32| order.iter().position(|placed| placed == node).is_some_and(is_in);
         (0..cluster.nodes).filter(is_chosen).map(|node| Target::Node(NodeId(node))).collect()
     };
     let split = |size: usize| both_ways(vec![group(&|at| at < size), group(&|at| at >= size)]);
+
+    // A shape that needs more nodes falls back to a simpler one.
     let takes_one_way = cluster.words.survives(cluster.options).contains(&FaultKind::OneWayCut);
     match shape {
         Shape::One => split(1),
         Shape::Third => split(((count - 1) / 3).max(1)),
+        // The ring has up to five arcs, and each reaches only its neighbours.
         Shape::Ring if count > 3 => {
             let arcs = count.min(5);
             let neighbours =
@@ -114,6 +124,7 @@ fn cuts(shape: Shape, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Sides> {
             let groups = |from| vec![group(&|at| at == from), group(&|at| at == (from + 1) % 3)];
             (0..3).map(|from| Sides { groups: groups(from), one_way: true }).collect()
         }
+        // The node in the middle reaches both halves.
         Shape::Ring | Shape::Bridge if count > 2 => {
             both_ways(vec![group(&|at| at <= count / 2), group(&|at| at >= count / 2)])
         }

@@ -25,6 +25,7 @@ impl Draft<'_> {
         let bound = words.drift_bound(options);
         let most = bound.saturating_sub(drift_ppm) as i32;
         self.faults.retain(|strike| strike.fault.kind() != FaultKind::ClockDrift);
+
         let longest = [1_000, 2_500, 6_000][rng.index(3)];
         let all: Vec<u32> = (0..nodes).collect();
         let mut at = Time::ZERO;
@@ -33,6 +34,7 @@ impl Draft<'_> {
             let few = rng.choose(&all, few);
             let are_slow = rng.below(4) > 0;
             let lasts = rng.within(Span::millis(longest / 2), Span::millis(longest));
+
             for node in &all {
                 let ppm = if few.contains(node) == are_slow { -most } else { most };
                 let fault = Fault::ClockDrift { nodes: vec![Target::Node(NodeId(*node))], ppm };
@@ -54,6 +56,7 @@ impl Draft<'_> {
             if at.0 >= duration.0 {
                 return;
             }
+
             let after = [Span::ZERO, rng.within(Span::micros(10), Span::millis(5))][rng.index(2)];
             let nth = 1 + rng.below(3) as u32;
             let on = Moment { nth, after, ..moment(&event) };
@@ -97,12 +100,14 @@ impl Draft<'_> {
             at = at + rng.within(Span::millis(40), Span::millis(600));
             let kept = rng.within(Span::millis(5), Span::millis(60));
             let down = rng.within(Span::millis(1), Span::millis(20));
+
             let links = Links::Between(Sides {
                 groups: vec![vec![Target::Rest], vec![node.clone()]],
                 one_way: true,
             });
             let by = SpanRange { from: kept + down, to: kept + down + Span::millis(longest) };
             self.add(at, None, Fault::Delay { of: links.into(), by }, Lasts::For(kept));
+
             at = at + kept;
             self.add(
                 at,

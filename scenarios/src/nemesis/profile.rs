@@ -31,7 +31,7 @@ impl<'a> Profile<'a> {
     pub(crate) fn of(setup: &'a Setup<'a>, seed: u64) -> Profile<'a> {
         let (main, turn) = main_pattern(setup, seed);
         let mut additions = Vec::new();
-        for pattern in ADDITIONS.iter().filter(|it| it.share.fits(main)) {
+        for pattern in ADDITIONS.iter().filter(|pattern| pattern.share.fits(main)) {
             let (is_drawn, rng) = pattern.share.draw(seed);
             let is_due = is_drawn || seed < BLOCK && pattern.share.stand_in(setup) == Some(seed);
             if is_due && (pattern.applies)(setup) {
@@ -44,7 +44,7 @@ impl<'a> Profile<'a> {
     /// The name and the description of each pattern.
     pub(crate) fn patterns(&self) -> Vec<(&'static str, &'static str)> {
         let mut all = vec![(self.main.name, self.main.about)];
-        all.extend(self.additions.iter().map(|(it, _)| (it.name, it.about)));
+        all.extend(self.additions.iter().map(|(pattern, _)| (pattern.name, pattern.about)));
         all
     }
 
@@ -70,7 +70,7 @@ impl<'a> Profile<'a> {
     }
 }
 
-/// With the number of its earlier turns.
+/// The main pattern of a seed, with the number of its earlier turns.
 fn main_pattern(setup: &Setup<'_>, mut seed: u64) -> (&'static Pattern<Dealt>, u64) {
     if setup.has_servers() {
         if seed >= BLOCK && (LATE_WORK.applies)(setup) {
@@ -79,6 +79,7 @@ fn main_pattern(setup: &Setup<'_>, mut seed: u64) -> (&'static Pattern<Dealt>, u
                 Place::Usual(place) => seed = place,
             }
         }
+
         let mut card = card(seed);
         for pattern in MAIN {
             let Dealt { applications, servers } = pattern.share;
@@ -90,7 +91,13 @@ fn main_pattern(setup: &Setup<'_>, mut seed: u64) -> (&'static Pattern<Dealt>, u
             }
         }
     }
-    (MAIN.iter().find(|it| (it.applies)(setup)).expect("one of the first three applies"), seed)
+
+    (
+        MAIN.iter()
+            .find(|pattern| (pattern.applies)(setup))
+            .expect("one of the first three applies"),
+        seed,
+    )
 }
 
 /// The place of a seed among the shares. Each block is shuffled anew, so that a pattern meets all other choices of a
@@ -135,12 +142,15 @@ impl Added {
 impl Draft<'_> {
     /// Real servers may never reach an event, and faults during their start are left out.
     fn ensure_a_fault(&mut self, rng: &mut Rng) {
-        let is_sure = |one: &PlannedFault| {
-            one.on.is_none() && one.at.0 >= self.part(10).0 && SURE.contains(&one.fault.kind())
+        let is_sure = |planned: &PlannedFault| {
+            planned.on.is_none()
+                && planned.at.0 >= self.part(10).0
+                && SURE.contains(&planned.fault.kind())
         };
         if !self.has_servers() && !self.faults.is_empty() || self.faults.iter().any(is_sure) {
             return;
         }
+
         let at = self.time(90, 95, rng);
         let lasts = self.nemesis.lasts.draw(rng);
         if let Some(kind) = self.allowed_of(&SURE).first() {

@@ -117,7 +117,7 @@ impl Draft<'_> {
             let pick = Pick::InTurn { round: self.turn as u32, times: 1 };
             self.at_request(Time::ZERO + self.part(start), (Kill, BeforeAnswer), pick, rng);
         }
-        for on in self.faults[first..].iter_mut().flat_map(|it| &mut it.on) {
+        for on in self.faults[first..].iter_mut().flat_map(|planned| &mut planned.on) {
             on.by.clone_from(&by);
         }
     }
@@ -147,6 +147,7 @@ impl Draft<'_> {
         let place = turn % actions.len() as u64;
         let action = actions[place as usize];
         let pick = Pick::InTurn { round: round as u32, times };
+
         let mut at = Time::ZERO + self.part(START);
         while at < Time::ZERO + self.part(90) {
             for _ in 0..times {
@@ -163,6 +164,7 @@ impl Draft<'_> {
         }
     }
 
+    /// Adds a fault that waits until the run gives it a request at this stage, and then hits the node of that request.
     pub(super) fn at_request(
         &mut self,
         at: Time,
@@ -172,6 +174,7 @@ impl Draft<'_> {
     ) {
         let mut fault = fault_of(kind, vec![Target::Doer]);
         let mut on = moment(event(stage, pick));
+
         // Stalls and holds must outlast leases and timeouts. Short outages leave time for more kinds.
         let lasts = match kind {
             HoldConnection if rng.below(6) == 0 && self.has_default_times() => {
@@ -181,6 +184,8 @@ impl Draft<'_> {
             _ if rng.below(16) == 0 => self.nemesis.lasts.draw(rng),
             _ => self.nemesis.lasts.from,
         };
+
+        // Two of three faults come a little later, or last a little longer.
         let is_late = rng.below(3) > 0;
         match &mut fault {
             Fault::HoldConnection { longer, .. } if is_late => {

@@ -15,55 +15,87 @@ pub(crate) fn apply(
     if spared.is_empty() {
         return;
     }
-    let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 33);
-    let is_server = |node: &NodeId| node.0 < cluster.nodes;
-    let others =
-        Vec::from_iter((0..cluster.nodes).map(NodeId).filter(|node| !spared.contains(node)));
-    let never_lead = cluster.services().never_lead;
-    let may_lead = spared.iter().any(|node| is_server(node) && !never_lead.contains(node));
-    faults.retain_mut(|planned| {
+
+    let mut sparing = Sparing::new(spared, cluster, seed);
+    faults.retain_mut(|planned| sparing.retarget(planned));
+}
+
+/// Replaces the targets that could be a spared node by fixed other nodes.
+struct Sparing<'a> {
+    spared: &'a [NodeId],
+    /// The nodes that are not spared.
+    others: Vec<NodeId>,
+    nodes: u32,
+    /// Whether a spared node can become the leader.
+    may_lead: bool,
+    rng: Rng,
+}
+
+impl<'a> Sparing<'a> {
+    fn new(spared: &'a [NodeId], cluster: &ClusterInfo<'_>, seed: u64) -> Sparing<'a> {
+        let nodes = cluster.nodes;
+        let never_lead = cluster.services().never_lead;
+        Sparing {
+            spared,
+            others: (0..nodes).map(NodeId).filter(|node| !spared.contains(node)).collect(),
+            nodes,
+            may_lead: spared.iter().any(|node| node.0 < nodes && !never_lead.contains(node)),
+            rng: Rng::named(key(seed, Stream::Nemesis), u64::MAX - 33),
+        }
+    }
+
+    /// Aims one fault away from the spared nodes. Returns whether it still has targets.
+    fn retarget(&mut self, planned: &mut PlannedFault) -> bool {
         // The other end of a connection must cope with its faults, also if this end is spared.
         if planned.fault.kind().is_of_connection() && planned.on.is_some() {
             return true;
         }
+
         let mut is_left = true;
         let mut is_first = true;
         planned.fault.each_targets(&mut |targets| {
-            // The other side of a cut is only what the first one cannot reach.
-            if targets.is_empty()
-                || targets.contains(&Target::Rest)
-                || !std::mem::take(&mut is_first)
-            {
+            // Only the first list changes. The other side of a cut is only what the first one cannot reach.
+            if targets.is_empty() || targets.contains(&Target::Rest) || !is_first {
                 return;
             }
+            is_first = false;
+
             for target in std::mem::take(targets) {
-                let count = match target {
-                    Target::Node(node) if spared.contains(&node) => u32::from(is_server(&node)),
-                    Target::The(_) if may_lead => 1,
-                    Target::Random | Target::A(_) => 1,
-                    Target::Minority => cluster.nodes.saturating_sub(1) / 2,
-                    Target::Majority => cluster.nodes / 2 + 1,
-                    Target::All | Target::Every(_) => cluster.nodes,
-                    _ => {
-                        if let (Target::Doer, Some(on)) = (&target, &mut planned.on) {
-                            on.by.retain(|by| others.iter().any(|it| *by == Target::Node(*it)));
-                            if on.by.is_empty() {
-                                on.by = others.iter().copied().map(Target::Node).collect();
-                            }
-                            is_left &= !others.is_empty();
-                        }
-                        targets.push(target);
-                        continue;
+                if let Some(count) = self.replacements(&target) {
+                    let chosen =
+                        self.rng.choose(&self.others, self.others.len().min(count as usize));
+                    targets.extend(chosen.into_iter().map(Target::Node));
+                    continue;
+                }
+
+                // A fault at the node of an event waits for that event at the other nodes only.
+                if let (Target::Doer, Some(on)) = (&target, &mut planned.on) {
+                    on.by.retain(|by| self.others.iter().any(|node| *by == Target::Node(*node)));
+                    if on.by.is_empty() {
+                        on.by = self.others.iter().copied().map(Target::Node).collect();
                     }
-                };
-                targets.extend(
-                    rng.choose(&others, others.len().min(count as usize))
-                        .into_iter()
-                        .map(Target::Node),
-                );
+                    is_left &= !self.others.is_empty();
+                }
+                targets.push(target);
             }
             is_left &= !targets.is_empty();
         });
         is_left
-    });
+    }
+
+    /// The number of nodes that replace a target. None if the target stays.
+    fn replacements(&self, target: &Target) -> Option<u32> {
+        match target {
+            // A spared client gets no replacement.
+            Target::Node(node) if self.spared.contains(node) => {
+                Some(u32::from(node.0 < self.nodes))
+            }
+            Target::The(_) if self.may_lead => Some(1),
+            Target::Random | Target::A(_) => Some(1),
+            Target::Minority => Some(self.nodes.saturating_sub(1) / 2),
+            Target::Majority => Some(self.nodes / 2 + 1),
+            Target::All | Target::Every(_) => Some(self.nodes),
+            _ => None,
+        }
+    }
 }

@@ -87,6 +87,7 @@ impl NemesisStyle {
         cluster: &ClusterInfo<'_>,
         rng: &mut Rng,
     ) -> NemesisStyle {
+        // In half of the seeds, periods with faults and calm periods take turns.
         let calm = (rng.below(2) == 0).then(|| {
             let part = |rng: &mut Rng, most: u64| {
                 let length = cluster.duration.0 / (2 + rng.below(most));
@@ -94,18 +95,23 @@ impl NemesisStyle {
             };
             (part(rng, 7), part(rng, 5))
         });
+
         let target_choice = match rng.below(3) {
             0 => TargetChoice::Anybody,
             1 => TargetChoice::Leader,
             _ => TargetChoice::One(NodeId(rng.below(u64::from(cluster.nodes)) as u32)),
         };
+
         let count = 1 + rng.index(3);
         let moments = super::moments(nemesis, cluster.words);
         NemesisStyle {
+            // The pace is that of the file, scaled by a percentage.
             every: scaled(nemesis.every, [25, 50, 100, 100, 200][rng.index(5)]),
             lasts: scaled(nemesis.lasts, [10, 30, 100, 100, 200][rng.index(5)]),
             at_once: 1 + rng.below(u64::from(nemesis.at_once)) as u32,
             calm,
+
+            // Which nodes the faults hit, and for which events they wait.
             target_choice,
             company: Chance::percent([0, 50, 100][rng.index(3)]),
             partial: Chance::percent([0, 50, 100][rng.index(3)]),
@@ -115,6 +121,8 @@ impl NemesisStyle {
                 .map(|place| moments[place].clone())
                 .collect(),
             aimed: Chance::percent([0, 25, 50, 75][rng.index(4)]),
+
+            // How often a fault takes a special form. Many seeds switch each form off.
             flapping: Chance::percent([0, 0, 20, 50][rng.index(4)]),
             swizzled: Chance::percent([0, 0, 50][rng.index(3)]),
             stale: Chance::percent([0, 50, 80][rng.index(3)]),
@@ -150,26 +158,27 @@ impl NemesisStyle {
     /// one.
     pub(super) fn strikes(
         &self,
-        mut one: PlannedFault,
+        mut planned: PlannedFault,
         cluster: &ClusterInfo<'_>,
         rng: &mut Rng,
     ) -> Vec<PlannedFault> {
         if self.swizzled != Chance::NEVER
-            && one.fault.kind() == FaultKind::Cut
+            && planned.fault.kind() == FaultKind::Cut
             && cluster.nodes > 2
             && rng.chance(self.swizzled)
         {
-            return swizzle(&one, cluster, rng);
+            return swizzle(&planned, cluster, rng);
         }
-        if rng.chance(self.flapping) && one.fault.kind().random() == Random::Repeated {
-            return flap(&one, rng);
+        if rng.chance(self.flapping) && planned.fault.kind().random() == Random::Repeated {
+            return flap(&planned, rng);
         }
+
         if rng.chance(self.aimed) && !self.moments.is_empty() {
-            self.aim(&mut one, cluster.words, rng);
+            self.aim(&mut planned, cluster.words, rng);
         }
-        self.hold_back(&mut one, rng);
-        self.be_particular(&mut one, cluster, rng);
-        vec![one]
+        self.hold_back(&mut planned, rng);
+        self.be_particular(&mut planned, cluster, rng);
+        vec![planned]
     }
 
     /// In one of eight seeds, the last crash of a single node lasts forever, if the other nodes are enough to continue.
@@ -184,6 +193,7 @@ impl NemesisStyle {
         if rng.below(8) > 0 || cluster.nodes < 3 {
             return;
         }
+
         let single = |strike: &&mut PlannedFault| {
             let Fault::Crash { nodes, .. } = &strike.fault else { return false };
             let kind = strike.fault.kind();
@@ -198,31 +208,33 @@ impl NemesisStyle {
     }
 
     /// Sometimes makes a few messages take much longer, so that old messages arrive.
-    fn hold_back(&self, one: &mut PlannedFault, rng: &mut Rng) {
-        if let Fault::Delay { by, .. } = &mut one.fault
+    fn hold_back(&self, planned: &mut PlannedFault, rng: &mut Rng) {
+        if let Fault::Delay { by, .. } = &mut planned.fault
             && rng.chance(self.stale)
         {
             let least = 300 + rng.below(700);
             *by = SpanRange::millis(least, least + rng.below(3_000));
-            one.lasts = Lasts::For(rng.within(Span::millis(1), Span::millis(50)));
+            planned.lasts = Lasts::For(rng.within(Span::millis(1), Span::millis(50)));
         }
     }
 
     /// Sometimes restricts a fault to messages of one kind, and affects many of them. They are late only if the
     /// protocol tolerates that.
-    fn be_particular(&self, one: &mut PlannedFault, cluster: &ClusterInfo<'_>, rng: &mut Rng) {
-        let kind = one.fault.kind();
-        let Some(messages) = one.fault.messages().filter(|_| !self.kinds.is_empty()) else {
+    fn be_particular(&self, planned: &mut PlannedFault, cluster: &ClusterInfo<'_>, rng: &mut Rng) {
+        let kind = planned.fault.kind();
+        let Some(messages) = planned.fault.messages().filter(|_| !self.kinds.is_empty()) else {
             return;
         };
         if !rng.chance(self.particular) {
             return;
         }
+
         messages.kinds = vec![self.kinds[rng.index(self.kinds.len())].clone()];
         let many = Chance::percent([30, 60, 100][rng.index(3)]);
         let late = [SpanRange::millis(20, 200), SpanRange::millis(200, 3_000)][rng.index(2)];
         let is_patient = cluster.words.survives(cluster.options).contains(&FaultKind::Delay);
-        for argument in one.fault.arguments() {
+
+        for argument in planned.fault.arguments() {
             match argument.value {
                 ArgumentValue::Rate(rate, _) => *rate = many,
                 ArgumentValue::Later(by) => *by = is_patient.then_some(late),
@@ -233,7 +245,7 @@ impl NemesisStyle {
     }
 
     /// Sometimes makes a fault wait for an event, and sometimes affect the node of this event.
-    fn aim(&self, one: &mut PlannedFault, words: &dyn Entry, rng: &mut Rng) {
+    fn aim(&self, planned: &mut PlannedFault, words: &dyn Entry, rng: &mut Rng) {
         let event = self.moments[rng.index(self.moments.len())].clone();
         let before = rng.below(3) == 0;
         let after = match (before, rng.below(2)) {
@@ -241,9 +253,9 @@ impl NemesisStyle {
             _ => Span::ZERO,
         };
         let nth = 1 + rng.below(4) as u32 * rng.below(2) as u32;
-        one.on = Some(Moment { event, by: Vec::new(), nth, after, before });
+        planned.on = Some(Moment { event, by: Vec::new(), nth, after, before });
         if rng.below(3) > 0 {
-            aim_at_doer(&mut one.fault, words);
+            aim_at_doer(&mut planned.fault, words);
         }
     }
 }
@@ -259,6 +271,7 @@ pub fn aim_at_doer(fault: &mut Fault, words: &dyn Entry) {
         messages.links = Links::Of(vec![Target::Doer]);
         return;
     }
+
     // For a cut with two sides: the node of the event is on one side, other nodes are on the other.
     let mut is_aimed = false;
     fault.each_targets(&mut |targets| {
@@ -273,38 +286,39 @@ pub fn aim_at_doer(fault: &mut Fault, words: &dyn Entry) {
 }
 
 /// A fault that comes and goes for as long as it would have lasted.
-fn flap(one: &PlannedFault, rng: &mut Rng) -> Vec<PlannedFault> {
-    let Lasts::For(all) = one.lasts else { return vec![one.clone()] };
+fn flap(planned: &PlannedFault, rng: &mut Rng) -> Vec<PlannedFault> {
+    let Lasts::For(all) = planned.lasts else { return vec![planned.clone()] };
     let times = 2 + rng.below(7) as u32;
     let round = Span((all.0 / u64::from(times)).max(2));
     let on = Span((round.0 * (1 + rng.below(3)) / 4).max(1));
     let strike = |nth: u32| PlannedFault {
-        id: FaultId { nth, ..one.id },
-        at: one.at + round * u64::from(nth - 1),
+        id: FaultId { nth, ..planned.id },
+        at: planned.at + round * u64::from(nth - 1),
         lasts: Lasts::For(on),
-        ..one.clone()
+        ..planned.clone()
     };
     (1..=times).map(strike).collect()
 }
 
 /// Nodes that are cut off one by one, and come back in another order.
-fn swizzle(one: &PlannedFault, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<PlannedFault> {
-    let Lasts::For(all) = one.lasts else { return vec![one.clone()] };
+fn swizzle(planned: &PlannedFault, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<PlannedFault> {
+    let Lasts::For(all) = planned.lasts else { return vec![planned.clone()] };
     let most = cluster.nodes.min(16);
     let count = 2 + rng.below(u64::from(most - 1)) as usize;
     let nodes: Vec<u32> = (0..cluster.nodes).collect();
     let nodes = rng.choose(&nodes, count);
+
     let half = Span((all.0 / 2).max(1));
     let strike = |(nth, node): (u32, u32), rng: &mut Rng| {
         let begins = rng.within(Span::ZERO, half);
         let ends = all + rng.within(Span::ZERO, half);
         let groups = vec![vec![Target::Node(NodeId(node))], vec![Target::Rest]];
         PlannedFault {
-            id: FaultId { nth, ..one.id },
-            at: one.at + begins,
+            id: FaultId { nth, ..planned.id },
+            at: planned.at + begins,
             lasts: Lasts::For(Span((ends.0 - begins.0).max(1))),
             fault: Fault::Cut { sides: Sides { groups, one_way: false } },
-            ..one.clone()
+            ..planned.clone()
         }
     };
     (1..).zip(nodes).map(|numbered| strike(numbered, rng)).collect()

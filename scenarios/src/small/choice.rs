@@ -23,8 +23,9 @@ struct Candidate {
 impl Candidates {
     pub fn add(&mut self, outcome: &Outcome, expect: &Expect) {
         let Some(run) = outcome.small.clone() else { return };
-        let holds =
-            |name: &&String| outcome.finding(name).is_none_or(|one| one.verdict != Verdict::Broken);
+        let holds = |name: &&String| {
+            outcome.finding(name).is_none_or(|finding| finding.verdict != Verdict::Broken)
+        };
         let missing = (expect.breaks.iter().filter(holds).count(), outcome.no_effect.len());
         self.merge(Candidates([(run.seed, Candidate { run, missing })].into()));
     }
@@ -39,17 +40,24 @@ impl Candidates {
     /// The run that has failed. Otherwise, of the runs that do what the scenario describes, the first with the most
     /// frequent results and costs.
     pub fn choose(&self, runner: &Runner<'_>, failed: Option<u64>) -> Option<SmallRun> {
-        let least = self.0.values().map(|one| one.missing).min()?;
-        let fitting = self.0.values().filter(|one| one.missing == least).map(|one| &one.run);
+        let least = self.0.values().map(|candidate| candidate.missing).min()?;
+        let fitting = self
+            .0
+            .values()
+            .filter(|candidate| candidate.missing == least)
+            .map(|candidate| &candidate.run);
         let usual = groups(groups(fitting, results).remove(0), costs)[0][0];
         let mut run = failed.map_or(Some(usual), |seed| Some(&self.0.get(&seed)?.run))?.clone();
+
         // The texts of states take time, so only this run gets them.
         let shown = runner.run(run.seed, Extras { trace: true, show: true, ..Extras::default() });
         run.states = shown.outcome.small.map(|again| again.states).unwrap_or_default();
+
         let is_given = runner.entry().given_nodes(runner.options()).is_some();
         run.endings =
             self.endings(if is_given && run.operations.is_empty() { winners } else { results });
-        if !run.operations.is_empty() && run.elections.iter().any(|one| !one.is_start_up) {
+        if !run.operations.is_empty() && run.elections.iter().any(|election| !election.is_start_up)
+        {
             run.winners = self.endings(winner);
         }
         Some(run)
@@ -57,10 +65,11 @@ impl Candidates {
 
     fn endings(&self, results: fn(&SmallRun) -> Vec<String>) -> Vec<Ending> {
         let mut all = Vec::new();
-        for group in groups(self.0.values().map(|one| &one.run), results) {
+        for group in groups(self.0.values().map(|candidate| &candidate.run), results) {
             let mut ending = Ending::default();
-            (ending.results, ending.runs, ending.seed) =
-                (results(group[0]), group.len() as u64, group[0].seed);
+            ending.results = results(group[0]);
+            ending.runs = group.len() as u64;
+            ending.seed = group[0].seed;
             all.push(ending);
         }
         all
@@ -80,13 +89,13 @@ fn groups<'a, K: Ord>(
 }
 
 fn winner(run: &SmallRun) -> Vec<String> {
-    let last = run.elections.last().and_then(|one| one.winners.last());
+    let last = run.elections.last().and_then(|election| election.winners.last());
     vec![last.map_or("no new leader".into(), |node| format!("{node} wins"))]
 }
 
 /// Only the first of them has won with the state that the scenario gives.
 fn winners(run: &SmallRun) -> Vec<String> {
-    let all = Vec::from_iter(run.elections.iter().flat_map(|one| one.winners.clone()));
+    let all = Vec::from_iter(run.elections.iter().flat_map(|election| election.winners.clone()));
     if all.is_empty() { winner(run) } else { vec![all.join(" wins, and then ") + " wins"] }
 }
 
@@ -95,11 +104,11 @@ fn results(run: &SmallRun) -> Vec<String> {
         return winner(run);
     }
     let mut answers = Vec::new();
-    for one in &run.operations {
-        answers.push(match (&one.answer, one.steps.last()) {
-            (Some(answer), _) => format!("{} {answer}", one.id),
-            (None, Some(last)) => format!("{} no answer ({last})", one.id),
-            (None, None) => format!("{} no answer", one.id),
+    for operation in &run.operations {
+        answers.push(match (&operation.answer, operation.steps.last()) {
+            (Some(answer), _) => format!("{} {answer}", operation.id),
+            (None, Some(last)) => format!("{} no answer ({last})", operation.id),
+            (None, None) => format!("{} no answer", operation.id),
         });
     }
     answers.sort();
@@ -107,7 +116,11 @@ fn results(run: &SmallRun) -> Vec<String> {
 }
 
 fn costs(run: &SmallRun) -> Vec<(u64, u64, u64)> {
-    let operations =
-        run.operations.iter().map(|one| (one.messages, one.syncs, one.delays.unwrap_or(0)));
-    operations.chain(run.elections.iter().rev().map(|one| (one.messages, one.syncs, 0))).collect()
+    let operations = run
+        .operations
+        .iter()
+        .map(|operation| (operation.messages, operation.syncs, operation.delays.unwrap_or(0)));
+    operations
+        .chain(run.elections.iter().rev().map(|election| (election.messages, election.syncs, 0)))
+        .collect()
 }

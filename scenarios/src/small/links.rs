@@ -64,11 +64,12 @@ impl<'a> Links<'a> {
         self.origins.get(&step).and_then(|all| all.get(effect).copied()).unwrap_or(step)
     }
 
+    /// Adds the messages that the step at the place `sent` sends, with requests and answers.
     fn add_sent(&mut self, trace: &'a Trace, sent: usize, nodes: u32) {
         let step = &trace.steps[sent];
         let first = self.messages.len();
         let from = step.node.unwrap_or_default();
-        for (effect, what) in step.effects.iter().enumerate() {
+        for (effect, traced) in step.effects.iter().enumerate() {
             let mut add = |to, kind, text| {
                 self.messages.push(Message {
                     sent,
@@ -82,7 +83,9 @@ impl<'a> Links<'a> {
                     is_lost: false,
                 });
             };
-            match what {
+
+            // A message without a receiver goes to all other nodes.
+            match traced {
                 TraceEffect::Send { to: Some(to), kind, text } => add(*to, *kind, text),
                 TraceEffect::Send { to: None, kind, text } => {
                     (0..nodes)
@@ -99,6 +102,7 @@ impl<'a> Links<'a> {
                 _ => {}
             }
         }
+
         self.sent.push(first..self.messages.len());
     }
 
@@ -110,24 +114,30 @@ impl<'a> Links<'a> {
             TraceCause::Answer { from, text } => (*from, ANSWER, text),
             _ => return None,
         };
+
         let to = step.node?;
         let is_on_link =
-            |one: &usize| (self.messages[*one].from, self.messages[*one].to) == (from, to);
-        let is_same =
-            |one: &Message<'_>| one.text == text || to.is_client() && split_id(one.text).0 == text;
-        // A copy was received before, and a Byzantine sender can change the text.
-        let distance = |one: &usize| {
-            let one = &self.messages[*one];
-            (!is_same(one), one.kind != kind, one.received.is_some())
+            |index: &usize| (self.messages[*index].from, self.messages[*index].to) == (from, to);
+        let is_same = |message: &Message<'_>| {
+            message.text == text || to.is_client() && split_id(message.text).0 == text
+        };
+
+        // Take the most similar message of the sending step. A copy was received before, and a Byzantine sender can
+        // change the text.
+        let distance = |index: &usize| {
+            let message = &self.messages[*index];
+            (!is_same(message), message.kind != kind, message.received.is_some())
         };
         self.sent[trace.sender(place)?].clone().filter(is_on_link).min_by_key(distance)
     }
 
     fn mark_missing(&mut self, trace: &Trace) {
         let lost =
-            BTreeSet::from_iter(trace.lost.iter().map(|one| (trace.maker(one.event), one.to)));
+            BTreeSet::from_iter(trace.lost.iter().map(|loss| (trace.maker(loss.event), loss.to)));
         // Later messages may still have been on their way when the run ended.
-        let last = self.messages.iter().rposition(|one| one.received.is_some()).unwrap_or(0);
+        let last =
+            self.messages.iter().rposition(|message| message.received.is_some()).unwrap_or(0);
+
         let mut liars: Vec<NodeId> = Vec::new();
         for (step, sent) in trace.steps.iter().zip(&self.sent) {
             if let TraceCause::Fault { kind, hit, .. } = &step.cause
@@ -137,9 +147,11 @@ impl<'a> Links<'a> {
             }
             let may_withhold =
                 sent.start < last && step.node.is_some_and(|node| liars.contains(&node));
-            for one in self.messages[sent.clone()].iter_mut().filter(|one| one.received.is_none()) {
-                one.is_lost = lost.contains(&(Some(one.sent), one.to));
-                one.is_withheld = may_withhold && !one.is_lost;
+            for message in
+                self.messages[sent.clone()].iter_mut().filter(|message| message.received.is_none())
+            {
+                message.is_lost = lost.contains(&(Some(message.sent), message.to));
+                message.is_withheld = may_withhold && !message.is_lost;
             }
         }
     }

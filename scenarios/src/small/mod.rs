@@ -45,30 +45,31 @@ pub(crate) fn is_small(runner: &Runner<'_>, case: &Case<'_>, outcome: &Outcome) 
     {
         return false;
     }
+
+    // A run with written operations is small if there are only a few.
     if !written(case).is_empty() {
         return written(case).len() <= MOST_OPERATIONS;
     }
+
+    // Otherwise it must be about elections: clients do nothing else, or the scenario sets an election up.
     let only_elects = scenario.clients.random(scenario.operations.as_deref()).next().is_none()
         || runner.load() == Some("who-leads");
-    let is_short = outcome.steps
-        <= MOST_STEPS_OF_ELECTIONS.max(STEPS_PER_NODE * u64::from(case.nodes))
-        && outcome.counts.get("elections") <= Some(&MOST_ELECTIONS);
-    let expect = &scenario.expect;
-    let mut wanted = expect
-        .each
-        .iter()
-        .chain(&expect.all)
-        .map(|one| &one.measure)
-        .chain(expect.between.iter().map(|one| &one.measure));
-    let needs_costs = wanted
-        .any(|name| ["election-messages", "election-syncs", "election-delays"].contains(&&**name));
     let is_posed = outcome.fired.of(FaultKind::Timeout) > 0
         || runner.entry().given_nodes(&case.options).is_some();
-    scenario.nemesis.is_none()
-        && case.plan.strikes.len() <= MOST_FAULTS
-        && outcome.counts.get("campaigns") > Some(&0)
-        && (only_elects || is_posed)
-        && (is_short || needs_costs)
+    let has_campaigns = outcome.counts.get("campaigns") > Some(&0);
+    let has_few_faults = scenario.nemesis.is_none() && case.plan.strikes.len() <= MOST_FAULTS;
+
+    // It must also be short, unless an expectation needs the costs of its elections.
+    let most_steps = MOST_STEPS_OF_ELECTIONS.max(STEPS_PER_NODE * u64::from(case.nodes));
+    let is_short =
+        outcome.steps <= most_steps && outcome.counts.get("elections") <= Some(&MOST_ELECTIONS);
+    let expect = &scenario.expect;
+    let limited = expect.each.iter().chain(&expect.all).map(|limit| &limit.measure);
+    let needs_costs = limited
+        .chain(expect.between.iter().map(|comparison| &comparison.measure))
+        .any(|name| ["election-messages", "election-syncs", "election-delays"].contains(&&**name));
+
+    has_few_faults && has_campaigns && (only_elects || is_posed) && (is_short || needs_costs)
 }
 
 fn written<'a>(case: &'a Case<'_>) -> &'a [ScriptedOperation] {
@@ -87,15 +88,15 @@ pub(crate) fn add(case: &Case<'_>, outcome: &mut Outcome, trace: &mut Trace) {
 }
 
 fn add_measures(run: &SmallRun, outcome: &mut Outcome) {
-    let called = || run.operations.iter().filter(|one| one.at.is_some());
-    let later = || run.elections.iter().filter(|one| !one.is_start_up && one.won.is_some());
+    let called = || run.operations.iter().filter(|row| row.at.is_some());
+    let later = || run.elections.iter().filter(|row| !row.is_start_up && row.won.is_some());
     let all: [(&str, Vec<u64>); 6] = [
-        ("request-messages", called().map(|one| one.messages).collect()),
-        ("request-syncs", called().map(|one| one.syncs).collect()),
-        ("request-delays", called().filter_map(|one| one.delays).collect()),
-        ("election-messages", later().map(|one| one.messages).collect()),
-        ("election-syncs", later().map(|one| one.syncs).collect()),
-        ("election-delays", later().map(|one| one.delays).collect()),
+        ("request-messages", called().map(|row| row.messages).collect()),
+        ("request-syncs", called().map(|row| row.syncs).collect()),
+        ("request-delays", called().filter_map(|row| row.delays).collect()),
+        ("election-messages", later().map(|row| row.messages).collect()),
+        ("election-syncs", later().map(|row| row.syncs).collect()),
+        ("election-delays", later().map(|row| row.delays).collect()),
     ];
     for (name, values) in all {
         if !values.is_empty() && outcome.own_measures.iter().all(|own| own.measure.name != name) {

@@ -41,7 +41,7 @@ pub(super) struct Operations {
 impl Operations {
     pub fn new(written: &[ScriptedOperation]) -> Operations {
         let mut waiting = written.to_vec();
-        waiting.sort_by_key(|one| one.at);
+        waiting.sort_by_key(|operation| operation.at);
         Operations { waiting, ..Operations::default() }
     }
 
@@ -60,8 +60,8 @@ impl Operations {
 
     /// These operations, and an open one for which a client has asked this node. None if it was asked for one of these.
     pub fn with_own(&self, node: NodeId, served: &[usize]) -> Option<Vec<usize>> {
-        let is_own = |one: &usize| self.calls[*one].row.asked.contains(&node.to_string());
-        let own = (0..self.calls.len()).find(|one| is_own(one) && self.is_open(*one))?;
+        let is_own = |place: &usize| self.calls[*place].row.asked.contains(&node.to_string());
+        let own = (0..self.calls.len()).find(|place| is_own(place) && self.is_open(*place))?;
         let mut all = [served, &[own]].concat();
         all.sort_unstable();
         (!served.iter().any(is_own)).then_some(all)
@@ -77,27 +77,35 @@ impl Operations {
         let step = &trace.steps[place];
         let mut seen = None;
         let client = step.node?.index() as u32;
+
+        // Note each answer that reaches an open operation.
         if let TraceCause::Answer { from, text } = &step.cause
-            && let Some(operation) = self.named(text).filter(|one| self.is_open(*one))
+            && let Some(operation) = self.named(text).filter(|place| self.is_open(*place))
             && let Some(answer) = trace.details.causes.as_ref()?.answers.get(&place)
         {
             self.calls[operation].answers.push((*from, answer.clone()));
         }
+
         for effect in &step.effects {
             match effect {
+                // A call belongs to the next written operation of this client.
                 TraceEffect::Invoke { text } => {
-                    let Some(next) = self.waiting.iter().position(|one| one.client == client)
+                    let Some(next) =
+                        self.waiting.iter().position(|written| written.client == client)
                     else {
                         continue;
                     };
                     self.waiting.remove(next);
                     let (id, request) = split_id(text);
                     let mut call = Call::default();
-                    (call.row.id, call.row.request, call.row.at) =
-                        (id.into(), request.into(), Some(step.at));
+                    call.row.id = id.into();
+                    call.row.request = request.into();
+                    call.row.at = Some(step.at);
                     seen = Some(self.calls.len());
                     self.calls.push(call);
                 }
+
+                // The delays count only if an answer has ended the operation.
                 TraceEffect::Return { text, .. } => {
                     let Some(operation) = self.named(split_id(text).0) else { continue };
                     let is_answered = matches!(step.cause, TraceCause::Answer { .. });
@@ -113,6 +121,7 @@ impl Operations {
 
     /// Notes what a node claims while it works for these operations.
     pub fn see_fact(&mut self, node: NodeId, fact: &Fact, served: &[usize], wording: &Wording) {
+        // The facts of a saga name a step. Those of a commit protocol give the state of the node in the transaction.
         let (transaction, step, verb) = match *fact {
             Fact::Begins { transaction } => (transaction, 0, ""),
             Fact::Does { transaction, step, .. } => (transaction, step, "executes"),
@@ -133,17 +142,22 @@ impl Operations {
             }
             _ => return,
         };
+
+        // A new transaction belongs to the operation that the node serves. If that had one before, this is a further
+        // attempt.
         if let [only] = served
             && !self.transactions.contains_key(&transaction)
         {
             self.transactions.insert(transaction, *only);
-            let attempt = self.transactions.values().filter(|one| *one == only).count();
+            let attempt = self.transactions.values().filter(|served| *served == only).count();
             if attempt > 1 && step == 0 {
                 self.calls[*only].row.steps.push(format!(
                     "attempt {attempt}: {node} starts it again, as a new transaction"
                 ));
             }
         }
+
+        // List each step once, even if the node claims it again.
         if let Some(operation) = self.of_transaction(transaction).filter(|_| step > 0) {
             let name = wording.steps.get(step as usize - 1).map(|name| format!(" ({name})"));
             let text = format!("{node} {verb} step {step}{}", name.unwrap_or_default());
@@ -187,15 +201,22 @@ impl Operations {
         for (row, call) in rows.iter_mut().zip(&self.calls) {
             if !call.has_steps {
                 row.steps.extend(call.outcomes.iter().map(|(number, all)| outcomes(*number, all)));
-            } else if call.outcomes.values().flat_map(BTreeMap::values).all(|it| *it == UNPREPARED)
+            } else if call
+                .outcomes
+                .values()
+                .flat_map(BTreeMap::values)
+                .all(|state| *state == UNPREPARED)
                 && row.delays.is_none()
             {
                 row.steps.push("still open at the end: neither completed nor undone".into());
             }
         }
-        for one in &self.waiting {
+
+        // The operations that no client has called come last.
+        for written in &self.waiting {
             let mut row = Operation::default();
-            (row.id, row.request) = (NodeId::client(one.client).to_string(), one.op.clone());
+            row.id = NodeId::client(written.client).to_string();
+            row.request = written.op.clone();
             rows.push(row);
         }
         rows

@@ -21,7 +21,9 @@ pub(super) fn of(trace: &Trace, outcome: &Outcome) -> Vec<States> {
 
 fn after(steps: &[TraceStep], nodes: u32, at: Time) -> States {
     let mut states = States::default();
-    (states.at, states.nodes) = (at, vec!["has not started".to_owned(); nodes as usize]);
+    states.at = at;
+    states.nodes = vec!["has not started".to_owned(); nodes as usize];
+
     let mut is_down = vec![false; nodes as usize];
     for step in steps {
         if let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &step.cause
@@ -29,12 +31,14 @@ fn after(steps: &[TraceStep], nodes: u32, at: Time) -> States {
         {
             hit.iter().filter(|node| node.0 < nodes).for_each(|node| is_down[node.index()] = true);
         }
+
         let Some(node) = step.node.filter(|node| node.0 < nodes) else { continue };
         is_down[node.index()] &= step.cause != TraceCause::Boot;
         if let Some(state) = &step.state {
             states.nodes[node.index()].clone_from(state);
         }
     }
+
     for (state, _) in states.nodes.iter_mut().zip(is_down).filter(|(_, is_down)| *is_down) {
         state.insert_str(0, "is down; it had in memory: ");
     }

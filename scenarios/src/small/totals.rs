@@ -8,35 +8,43 @@ use sim_core::trace::{Arrow, Sequence, Trace, TraceCause, TraceEffect};
 use sim_core::{Fact, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The costs of a run by operation and by election, and the content of its diagram.
 pub(super) fn of(walk: Walk<'_>) -> (SmallRun, Sequence) {
     let mut run = SmallRun::default();
-    (run.operations, run.elections, run.costs) =
-        (walk.operations.rows(), walk.elections.rows.clone(), costs(&walk));
+    run.operations = walk.operations.rows();
+    run.elections = walk.elections.rows.clone();
+    run.costs = costs(&walk);
+
     for cost in &run.costs {
         let [messages, syncs] =
             [&cost.messages, &cost.syncs].map(|all| all.iter().map(|(_, n)| n).sum::<u64>());
         match &cost.cause {
             Cause::Operations(all) => {
-                for (place, one) in all.iter().enumerate() {
+                for (place, operation) in all.iter().enumerate() {
                     // Equal shares in whole numbers: the first operations take the remainder.
                     let share =
                         |total: u64| (total + (all.len() - 1 - place) as u64) / all.len() as u64;
-                    run.operations[*one].messages += share(messages);
-                    run.operations[*one].syncs += share(syncs);
+                    run.operations[*operation].messages += share(messages);
+                    run.operations[*operation].syncs += share(syncs);
                 }
             }
-            Cause::Election(one) => {
-                (run.elections[*one].messages, run.elections[*one].syncs) = (messages, syncs)
+            Cause::Election(election) => {
+                (run.elections[*election].messages, run.elections[*election].syncs) =
+                    (messages, syncs)
             }
             _ => {}
         }
     }
+
     let sequence = sequence(&walk, &run);
     (run, sequence)
 }
 
+/// The messages and syncs of each cause.
 fn costs(walk: &Walk<'_>) -> Vec<Cost> {
     let mut costs = BTreeMap::<&Cause, Cost>::new();
+
+    // Count the messages by their kind. Those that a node sends to itself are free.
     for (message, mark) in walk.links.messages.iter().zip(&walk.messages) {
         if message.from == message.to {
             continue;
@@ -48,6 +56,7 @@ fn costs(walk: &Walk<'_>) -> Vec<Cost> {
             count(&mut cost.with_clients, message.kind);
             continue;
         }
+
         // A Byzantine sender can replace a message by one of another kind.
         match message.received.map(|place| &walk.trace.steps[place].cause) {
             Some(TraceCause::Message { kind, .. }) => count(&mut cost.messages, kind),
@@ -57,6 +66,8 @@ fn costs(walk: &Walk<'_>) -> Vec<Cost> {
             count(&mut cost.lost, message.kind);
         }
     }
+
+    // Count the syncs by their node. A sync has the cause of the first message that waited for it.
     for (place, step) in walk.trace.steps.iter().enumerate() {
         for _ in step.effects.iter().filter(|effect| matches!(effect, TraceEffect::Sync)) {
             let cause = walk.cause(*walk.awaited.get(&place).unwrap_or(&walk.steps[place]));
@@ -67,6 +78,8 @@ fn costs(walk: &Walk<'_>) -> Vec<Cost> {
             }
         }
     }
+
+    // Sort by length first, so that `n10` comes after `n9`.
     for (cause, cost) in &mut costs {
         cost.cause = (*cause).clone();
         cost.syncs.sort_by_key(|(node, _)| (node.len(), node.clone()));
@@ -81,30 +94,31 @@ fn count(counts: &mut Vec<(String, u64)>, name: &str) {
     }
 }
 
+/// Selects the messages and the steps that the diagram of a run shows.
 fn sequence(walk: &Walk<'_>, run: &SmallRun) -> Sequence {
     let trace = walk.trace;
-    let is_fault =
-        |cause: &TraceCause| matches!(cause, TraceCause::Fault { phase, .. } if *phase != "idle");
-    let first_call = run.operations.first().and_then(|one| one.at).unwrap_or(Time::NEVER);
     let first_fault =
         trace.steps.iter().find(|step| is_fault(&step.cause)).map_or(Time::NEVER, |step| step.at);
+
     // The first election is shown only if a fault took part in it, or if nothing else is shown.
-    let shows_election = |one: usize| {
-        !run.elections[one].is_start_up
-            || run.elections[one].won.is_none_or(|won| first_fault <= won)
+    let shows_election = |election: usize| {
+        !run.elections[election].is_start_up
+            || run.elections[election].won.is_none_or(|won| first_fault <= won)
             || run.operations.is_empty() && run.elections.len() == 1
     };
     let is_shown = |cause: &Cause| match cause {
         Cause::Operations(_) | Cause::Repair => true,
-        Cause::Election(one) => shows_election(*one),
+        Cause::Election(election) => shows_election(*election),
         // Acknowledgements would hide the election, but a new leader's first writes matter.
-        Cause::BesideElection(one) => {
-            !run.elections[*one].is_start_up
+        Cause::BesideElection(election) => {
+            !run.elections[*election].is_start_up
                 && !run.operations.is_empty()
-                && run.costs.iter().any(|it| it.cause == *cause && !it.syncs.is_empty())
+                && run.costs.iter().any(|cost| cost.cause == *cause && !cost.syncs.is_empty())
         }
         _ => false,
     };
+
+    // Each message with such a cause is an arrow, which needs the steps at both of its ends.
     let mut sequence = Sequence::default();
     let mut steps = BTreeSet::new();
     for (message, mark) in walk.links.messages.iter().zip(&walk.messages) {
@@ -114,18 +128,43 @@ fn sequence(walk: &Walk<'_>, run: &SmallRun) -> Sequence {
             sequence.arrows.push(arrow(trace, message));
         }
     }
+
+    steps.extend(notable_steps(walk, run, first_fault, &is_shown));
+    sequence.elections.clone_from(&walk.elections.first_steps);
+    sequence.steps = steps.into_iter().collect();
+    sequence
+}
+
+fn is_fault(cause: &TraceCause) -> bool {
+    matches!(cause, TraceCause::Fault { phase, .. } if *phase != "idle")
+}
+
+/// The steps that a diagram shows even without an arrow: faults, restarts, and steps with news.
+fn notable_steps(
+    walk: &Walk<'_>,
+    run: &SmallRun,
+    first_fault: Time,
+    is_shown: &dyn Fn(&Cause) -> bool,
+) -> Vec<usize> {
+    let first_call =
+        run.operations.first().and_then(|operation| operation.at).unwrap_or(Time::NEVER);
     let has_others = run.costs.iter().any(|cost| cost.cause == Cause::RandomOperations);
+
+    let mut places = Vec::new();
     let mut leader = None;
-    for (place, step) in trace.steps.iter().enumerate() {
+    for (place, step) in walk.trace.steps.iter().enumerate() {
         // Several initiators of the first election can announce the same winner.
-        let leads = step
+        let mut is_repeat = false;
+        if step
             .effects
             .iter()
-            .any(|one| matches!(one, TraceEffect::Claim { fact: Fact::Leads { .. } }));
-        let is_repeat = leads
-            && std::mem::replace(&mut leader, step.node) == step.node
-            && step.at < first_fault;
-        // A follower learns of a commit from a heartbeat.
+            .any(|effect| matches!(effect, TraceEffect::Claim { fact: Fact::Leads { .. } }))
+        {
+            is_repeat = leader == step.node && step.at < first_fault;
+            leader = step.node;
+        }
+
+        // A claim can matter without a shown cause: a follower learns of a commit from a heartbeat.
         let is_news = |effect: &TraceEffect| match effect {
             TraceEffect::Claim { fact: Fact::Leads { .. } } if !is_repeat => true,
             TraceEffect::Claim { fact: Fact::Follows { .. } } if step.at > first_fault => true,
@@ -136,19 +175,22 @@ fn sequence(walk: &Walk<'_>, run: &SmallRun) -> Sequence {
         };
         let restarts = step.cause == TraceCause::Boot && step.at > Time::ZERO;
         if is_fault(&step.cause) || restarts || step.effects.iter().any(is_news) {
-            steps.insert(place);
+            places.push(place);
         }
     }
-    sequence.elections.clone_from(&walk.elections.first_steps);
-    sequence.steps = steps.into_iter().collect();
-    sequence
+    places
 }
 
 fn arrow(trace: &Trace, message: &Message<'_>) -> Arrow {
     let mut arrow = Arrow::default();
-    (arrow.sent, arrow.received, arrow.from, arrow.to) =
-        (message.sent, message.received, message.from, message.to);
-    (arrow.kind, arrow.text) = (message.kind, message.text.to_owned());
+    arrow.sent = message.sent;
+    arrow.received = message.received;
+    arrow.from = message.from;
+    arrow.to = message.to;
+    arrow.kind = message.kind;
+    arrow.text = message.text.to_owned();
+
+    // Show what has arrived, which may differ from what was sent.
     if let Some(place) = message.received {
         if let TraceCause::Message { kind, text, .. } = &trace.steps[place].cause {
             (arrow.kind, arrow.text) = (kind, text.clone());

@@ -71,9 +71,9 @@ impl<'a> Walk<'a> {
             waited_in_election: BTreeMap::new(),
             arrivals: BTreeMap::new(),
             last_fault: None,
-            declares_elections: purposes.any(|one| *one == Purpose::Election),
+            declares_elections: purposes.any(|purpose| *purpose == Purpose::Election),
             has_leaders: effects
-                .any(|one| matches!(one, TraceEffect::Claim { fact: Fact::Leads { .. } })),
+                .any(|effect| matches!(effect, TraceEffect::Claim { fact: Fact::Leads { .. } })),
         };
         (0..trace.steps.len()).for_each(|place| walk.step(place));
         walk
@@ -101,24 +101,30 @@ impl<'a> Walk<'a> {
 
     /// Whether a client waits for the work of a step.
     fn is_awaited(&self, step: usize) -> bool {
-        self.served(self.steps[step]).iter().any(|one| self.operations.is_open(*one))
+        self.served(self.steps[step]).iter().any(|operation| self.operations.is_open(*operation))
     }
 
+    /// Finds the cause of one step and of the messages that it sends.
     fn step(&mut self, place: usize) {
         let trace = self.trace;
         let mark = self.trigger(place);
         self.steps.push(mark);
         let Some(node) = trace.steps[place].node else { return };
+
+        // A client that calls or ends an operation works for that operation.
         if node.is_client()
             && let Some(operation) = self.operations.see_client(trace, place, mark.delays)
         {
             self.steps[place] = self.begin(Cause::Operations(vec![operation]));
         }
-        for (effect, what) in trace.steps[place].effects.iter().enumerate() {
-            if let TraceEffect::Claim { fact } = what {
+
+        // Claims come before messages, because they can change the cause of the step.
+        for (effect, traced) in trace.steps[place].effects.iter().enumerate() {
+            if let TraceEffect::Claim { fact } = traced {
                 self.claim(place, self.links.origin(place, effect), node, fact);
             }
         }
+
         for message in &self.links.messages[self.links.sent[place].clone()] {
             let origin = self.links.origin(place, message.effect);
             let mark = self.send(origin, message);
@@ -127,18 +133,25 @@ impl<'a> Walk<'a> {
                 self.awaited.entry(origin).or_insert(mark);
             }
         }
+
+        // Idle work that writes to the disk is a repair.
         let writes = || {
-            trace.steps[place].effects.iter().any(|one| matches!(one, TraceEffect::Write { .. }))
+            trace.steps[place]
+                .effects
+                .iter()
+                .any(|effect| matches!(effect, TraceEffect::Write { .. }))
         };
         if *self.cause(self.steps[place]) == Cause::Idle && writes() {
             self.causes[self.steps[place].work] = Cause::Repair;
         }
+
         self.set_timers(place, node);
     }
 
     /// What made a node take a step.
     fn trigger(&mut self, place: usize) -> Mark {
         let step = &self.trace.steps[place];
+        // A step continues the work of the message that it receives.
         if let Some(message) = self.links.received[place] {
             let mark = self.messages[message];
             for operation in self.served(mark) {
@@ -146,12 +159,15 @@ impl<'a> Walk<'a> {
             }
             return mark;
         }
+
         match &step.cause {
             TraceCause::Boot if self.last_fault.is_none() => return self.begin(Cause::StartUp),
             TraceCause::Boot => return self.begin(Cause::Repair),
             TraceCause::Synced if self.links.origin(place, 0) < place => {
                 return self.steps[self.links.origin(place, 0)];
             }
+
+            // A timeout continues an operation that still waits. In an election, note where its timer was set.
             TraceCause::Timer { text } => {
                 match self.timers.remove(&(step.node.unwrap_or_default(), text)) {
                     Some(set) if self.is_awaited(set) && !self.periodic.contains(text.as_str()) => {
@@ -166,6 +182,8 @@ impl<'a> Walk<'a> {
                     _ => {}
                 }
             }
+
+            // A crash ends the timers of its nodes.
             TraceCause::Fault { kind, hit, phase, .. } => {
                 self.last_fault = Some(place);
                 if *phase == "strikes" && FaultKind::named(kind).is_some_and(FaultKind::is_crash) {
@@ -175,6 +193,7 @@ impl<'a> Walk<'a> {
             }
             _ => {}
         }
+
         self.begin(Cause::Idle)
     }
 
@@ -194,6 +213,7 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Takes note of a fact that a node claims. `origin` is the step that has caused the claim.
     fn claim(&mut self, place: usize, origin: usize, node: NodeId, fact: &Fact) {
         let served = self.served(self.steps[origin]);
         match fact {
@@ -258,9 +278,11 @@ impl<'a> Walk<'a> {
         *first < arrival && !message.is_with_client()
     }
 
+    /// Finds the cause of a message and the delays at its arrival. `origin` is the step that has requested it.
     fn send(&mut self, origin: usize, message: &Message<'a>) -> Mark {
         let mut cause = self.purpose(origin, message);
         let step = self.steps[origin];
+
         // A heartbeat that crosses a request can make a node repeat what was not lost.
         if self.is_spare(message)
             && *self.cause(step) == Cause::Idle
@@ -268,12 +290,15 @@ impl<'a> Walk<'a> {
         {
             cause = Cause::Idle;
         }
+
+        // The message continues the work of the step, unless it has another cause.
         let mut mark = if cause == *self.cause(step) { step } else { self.begin(cause) };
         let is_reaction = mark.work == step.work && self.links.received[origin].is_some();
         for operation in self.served(mark) {
             let by_phase = is_reaction && !message.is_with_client();
             mark.delays = mark.delays.max(self.operations.send(operation, message, by_phase));
         }
+
         if message.from.is_client() {
             // The search for the right node does not count.
             mark.delays = 0;
@@ -288,6 +313,8 @@ impl<'a> Walk<'a> {
                 _ => {}
             }
         }
+
+        // Each message to another node is one more delay.
         mark.delays += u64::from(message.from != message.to);
         if let (&Cause::Election(election), Some(received)) = (self.cause(mark), message.received) {
             self.elections.see_message(
@@ -320,8 +347,11 @@ impl<'a> Walk<'a> {
     fn purpose(&mut self, origin: usize, message: &Message<'_>) -> Cause {
         if message.is_with_client() {
             let operation = self.operations.named(split_id(message.text).0);
-            return operation.map_or(Cause::RandomOperations, |one| Cause::Operations(vec![one]));
+            return operation
+                .map_or(Cause::RandomOperations, |place| Cause::Operations(vec![place]));
         }
+
+        // Without a declared purpose, a message has the cause of its step.
         let inherited = match self.cause(self.steps[origin]) {
             Cause::Election(election) if self.declares_elections => {
                 Cause::BesideElection(*election)
@@ -329,27 +359,30 @@ impl<'a> Walk<'a> {
             same => same.clone(),
         };
         let causes = self.trace.details.causes.as_ref();
-        let declared =
-            match causes.and_then(|causes| causes.purposes.get(&(message.sent, message.effect))) {
-                Some(Purpose::Requests(ids)) => Vec::from_iter(
-                    ids.iter().filter_map(|id| self.operations.named(&id.to_string())),
-                ),
-                Some(Purpose::Transaction(number)) => {
-                    Vec::from_iter(self.operations.of_transaction(*number))
+        let purpose =
+            causes.and_then(|causes| causes.purposes.get(&(message.sent, message.effect)));
+        let declared = match purpose {
+            Some(Purpose::Requests(ids)) => {
+                Vec::from_iter(ids.iter().filter_map(|id| self.operations.named(&id.to_string())))
+            }
+            Some(Purpose::Transaction(number)) => {
+                Vec::from_iter(self.operations.of_transaction(*number))
+            }
+            Some(Purpose::Election) => {
+                let is_unasked = self.links.received[origin].is_none();
+                if self.is_late_repeat(origin, message) {
+                    return Cause::Repair;
                 }
-                Some(Purpose::Election) => {
-                    let is_unasked = self.links.received[origin].is_none();
-                    if self.is_late_repeat(origin, message) {
-                        return Cause::Repair;
-                    }
-                    return self.elect(origin, is_unasked).map_or(Cause::Repair, Cause::Election);
-                }
-                Some(Purpose::Idle) => return Cause::Idle,
-                _ => return inherited,
-            };
+                return self.elect(origin, is_unasked).map_or(Cause::Repair, Cause::Election);
+            }
+            Some(Purpose::Idle) => return Cause::Idle,
+            _ => return inherited,
+        };
+
+        // Of the declared operations, only those count that are still open, or that this step serves.
         let served = self.served(self.steps[origin]);
         let mut live = declared.clone();
-        live.retain(|one| self.operations.is_open(*one) || served.contains(one));
+        live.retain(|operation| self.operations.is_open(*operation) || served.contains(operation));
         live.sort_unstable();
         live.dedup();
         match inherited {
@@ -357,7 +390,7 @@ impl<'a> Walk<'a> {
             Cause::BesideElection(_) if live.is_empty() => inherited,
             _ if live.is_empty() => Cause::Repair,
             // A vote on a batch can name only one of its requests.
-            _ if live.iter().all(|one| served.contains(one)) => inherited,
+            _ if live.iter().all(|operation| served.contains(operation)) => inherited,
             _ => Cause::Operations(live),
         }
     }
