@@ -441,6 +441,7 @@ pub fn schema() -> serde_json::Value {
             "schema", "engine", "written-by", "protocol", "seed", "name", "scenario", "overrides",
             "plan", "verdict", "digest", "steps", "waypoints", "replay"
         ],
+        // The plan and the other runs are described only roughly.
         "properties": {
             "schema": { "const": SCHEMA },
             "engine": text(), "written-by": text(), "protocol": text(), "seed": number(),

@@ -301,6 +301,7 @@ fn shrink_other_seeds(
             }
         }
 
+        // Stop as soon as the result is small enough to read.
         if best.after.elements() <= MANY || best.runs >= task.budget {
             break;
         }

@@ -379,26 +379,17 @@ impl Collector {
     }
 
     /// Adds the results of another tally.
-    pub fn merge(mut self, other: Collector) -> Collector {
+    pub fn merge(mut self, mut other: Collector) -> Collector {
+        // These two depend on the numbers of runs before the merge.
         if self.tally.run == 0 {
             self.one = other.one;
         }
         if other.tally.run > 0 {
-            self.keep_idle_bugs(other.idle_bugs);
+            self.keep_idle_bugs(std::mem::take(&mut other.idle_bugs));
         }
 
-        // Add up the runs and their sizes.
-        self.tally.run += other.tally.run;
-        self.tally.held += other.tally.held;
-        self.tally.broken += other.tally.broken;
-        self.tally.unknown += other.tally.unknown;
-        self.nodes.extend(other.nodes);
-        self.clients.extend(other.clients);
-        self.settle = self.settle.max(other.settle);
-        self.operations += other.operations;
-        self.keys += other.keys;
-        self.virtual_time += other.virtual_time;
-        self.digest = self.digest.wrapping_add(other.digest);
+        self.merge_sizes(&other);
+        self.merge_coverage(&other);
 
         // Merge the verdicts.
         for (name, theirs) in other.properties {
@@ -443,23 +434,42 @@ impl Collector {
         for (name, theirs) in other.measures {
             self.measures.entry(name).and_modify(|mine| mine.merge(&theirs)).or_insert(theirs);
         }
+        self
+    }
 
-        // Merge the faults that have occurred, and the states that were reached.
-        for (kind, (times, seeds)) in other.fired {
+    /// Adds the runs of another tally, with their sizes and their digest.
+    fn merge_sizes(&mut self, other: &Collector) {
+        self.tally.run += other.tally.run;
+        self.tally.held += other.tally.held;
+        self.tally.broken += other.tally.broken;
+        self.tally.unknown += other.tally.unknown;
+
+        self.nodes.extend(&other.nodes);
+        self.clients.extend(&other.clients);
+        self.settle = self.settle.max(other.settle);
+        self.operations += other.operations;
+        self.keys += other.keys;
+        self.virtual_time += other.virtual_time;
+        self.digest = self.digest.wrapping_add(other.digest);
+    }
+
+    /// Adds the faults that have occurred in the runs of another tally, and the states that these have reached.
+    fn merge_coverage(&mut self, other: &Collector) {
+        for (&kind, &(times, seeds)) in &other.fired {
             let mine = self.fired.entry(kind).or_default();
             *mine = (mine.0 + times, mine.1 + seeds);
         }
-        for (id, seeds) in other.idle {
-            *self.idle.entry(id).or_default() += seeds;
+        for (id, seeds) in &other.idle {
+            *self.idle.entry(id.clone()).or_default() += seeds;
         }
-        for (state, theirs) in other.states {
+
+        for (&state, &theirs) in &other.states {
             let first = self.states.entry(state).or_insert(theirs);
             *first = theirs.min(*first);
         }
-        for (transition, seeds) in other.transitions {
+        for (&transition, seeds) in &other.transitions {
             *self.transitions.entry(transition).or_default() += seeds;
         }
-        self
     }
 
     /// Adds the results of one property from another tally.

@@ -35,6 +35,7 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
             continue;
         }
 
+        // A stalled request waits until its kind of request is served again, even if the client gives it up earlier.
         let is_open = !is_answered(call);
         let mut length = call.ended - call.called;
         if has_stalled {
@@ -50,6 +51,7 @@ pub(super) fn of(client: &Client) -> Vec<Wait> {
             has_stalled,
         });
 
+        // The client could not send the requests that were due in the meantime.
         if has_stalled {
             add_unsent(client, place, &kinds, window, &mut waits);
         }

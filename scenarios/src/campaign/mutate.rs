@@ -168,6 +168,7 @@ fn number_anew(strikes: &mut [PlannedFault]) {
 /// Fits a plan to a case. Removes faults that the protocol does not promise to survive and nodes that do not exist.
 /// Limits Byzantine nodes, faulty clients and clock drift to what the protocol tolerates.
 fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
+    // Keep only the faults that this case allows, and aim them at nodes that it has.
     let heal = case.plan.heal;
     let allowed = runner.allowed(case);
     let has_tests = common::Services::of(runner.entry(), &case.drawn).has_tests;
@@ -177,12 +178,14 @@ fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
         hit_who_is_there(strike, case.nodes + u32::from(has_tests));
     }
 
+    // Two plans together may have more Byzantine nodes and faulty clients than each alone.
     if let Some(most) = most_liars(runner.entry(), case) {
         bound_liars(&mut plan.strikes, runner.entry(), most as usize);
     }
     let cluster = runner.cluster(case);
     bound_spoilers(&mut plan.strikes, cluster.lying_clients() as usize);
 
+    // A changed fault may hit a node that the scenario spares.
     let hosts =
         crate::services::Hosts::of(&case.scenario, runner.entry(), &case.options, case.nodes);
     crate::nemesis::spare::apply(

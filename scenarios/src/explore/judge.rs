@@ -196,6 +196,7 @@ impl Judge<'_> {
 }
 
 impl Watch for Watching<'_> {
+    /// Runs these orders, chunk by chunk. Returns the place of the first one that ends the search.
     fn judge(&mut self, orders: &[Order]) -> Option<usize> {
         for (first, orders) in (0..).step_by(CHUNK).zip(orders.chunks(CHUNK)) {
             self.stopped = (self.stops)(&self.stage);
@@ -222,8 +223,12 @@ impl Watch for Watching<'_> {
                     self.found.continued += 1;
                     self.found.ran_out += u64::from(ran_out);
                 }
-                if findings.into_iter().fold(false, |ends, finding| self.add(finding, order) | ends)
-                {
+
+                let mut ends_search = false;
+                for finding in findings {
+                    ends_search |= self.add(finding, order);
+                }
+                if ends_search {
                     return Some(first + place);
                 }
             }

@@ -52,7 +52,6 @@ impl<'a> Setup<'a> {
         nodes: Option<u32>,
     ) -> Result<Setup<'a>, String> {
         let entry = runner.entry();
-        let scenario = runner.scenario;
 
         // The search copies and compares the states of nodes, and has no true time.
         let refused = |why: &str| format!("{} cannot be explored: {why}; use `fuzz`", entry.name());
@@ -74,21 +73,7 @@ impl<'a> Setup<'a> {
         let promises = entry.promises(&case.options);
         let tolerates = |kind| promises.iter().any(|promise| promise.under.contains(&kind));
         let bounds = bounds(keys, requests.len(), tolerates(FaultKind::Crash))?;
-        let mut model = Model {
-            nodes: case.nodes,
-            requests: requests
-                .iter()
-                .map(|text| request(runner, text, case.nodes))
-                .collect::<Result<_, _>>()?,
-            liars: liars(runner, &case, keys)?,
-            lies: entry.lies().iter().map(|(name, _)| *name).collect(),
-            has_streams: keys.ordered.unwrap_or(scenario.network.transport == Transport::Stream),
-            tears: entry.survives(&case.options).contains(&FaultKind::TornCrash),
-            // Shipped protocols draw in most steps, mainly for their timers.
-            draws: if entry.is_shipped() { 32 } else { 256 },
-            samples: keys.samples.unwrap_or(if entry.is_shipped() { 500 } else { 10_000 }),
-            ..Model::default()
-        };
+        let mut model = model(runner, &case, keys, &requests)?;
 
         // Decide what is checked, and which facts the states must track for that.
         let expect = properties::expected(runner, keys)?;
@@ -112,20 +97,45 @@ impl<'a> Setup<'a> {
         let operations = Vec::from_iter(model.requests.iter().map(|(text, _)| text.clone()));
         let code = (explorable.code)(&case.options, case.nodes, &operations);
         model.matching = code.matching;
-        match code.refusal {
-            Some(why) => Err(refused(why)),
-            None => Ok(Setup {
-                case,
-                model,
-                handlers: code.handlers,
-                bounds,
-                requests,
-                scope,
-                reach: keys.reach.clone().unwrap_or_default(),
-                properties,
-            }),
+        if let Some(why) = code.refusal {
+            return Err(refused(why));
         }
+
+        let reach = keys.reach.clone().unwrap_or_default();
+        Ok(Setup {
+            case,
+            model,
+            handlers: code.handlers,
+            bounds,
+            requests,
+            scope,
+            reach,
+            properties,
+        })
     }
+}
+
+/// The nodes, the requests and the links of the search, and how often it tries random choices.
+fn model(
+    runner: &Runner<'_>,
+    case: &Case<'_>,
+    keys: &Explore,
+    requests: &[String],
+) -> Result<Model, String> {
+    let entry = runner.entry();
+    let requests = requests.iter().map(|text| request(runner, text, case.nodes));
+    Ok(Model {
+        nodes: case.nodes,
+        requests: requests.collect::<Result<_, _>>()?,
+        liars: liars(runner, case, keys)?,
+        lies: entry.lies().iter().map(|(name, _)| *name).collect(),
+        has_streams: keys.ordered.unwrap_or(runner.scenario.network.transport == Transport::Stream),
+        tears: entry.survives(&case.options).contains(&FaultKind::TornCrash),
+        // Shipped protocols draw in most steps, mainly for their timers.
+        draws: if entry.is_shipped() { 32 } else { 256 },
+        samples: keys.samples.unwrap_or(if entry.is_shipped() { 500 } else { 10_000 }),
+        ..Model::default()
+    })
 }
 
 /// The smallest cluster of the scenario, without drawn options and without faults.
@@ -255,6 +265,7 @@ fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<Nod
 
 /// Reads a fact of `reach`: its name, perhaps a detail, and perhaps `@` with a node.
 fn sought(text: &str, nodes: u32) -> Result<Sought, String> {
+    // Split `name detail @ node` into its parts.
     let mut sought = Sought::default();
     let lower = text.to_lowercase();
     let (fact, at) = lower.split_once('@').map_or((&*lower, None), |(fact, at)| (fact, Some(at)));
@@ -303,6 +314,7 @@ fn scope(
         );
     }
 
+    // Messages are timely by default if the protocol assumes a limit on their delay.
     scope.is_timely = keys.timely.unwrap_or(entry.delay_bound(&case.options).is_some());
     scope.stays_down = keys.restarts == Some(false);
     if let Some(names) = &keys.crashing {
@@ -316,16 +328,12 @@ fn scope(
         expect.holds.iter().chain(&expect.breaks).any(|name| goals(entry).contains(&name.as_str()));
     scope.continues = keys.dead_ends.unwrap_or(entry.is_shipped() || is_asked);
 
-    scope.sought = keys
-        .reach
-        .iter()
-        .flatten()
-        .map(|text| sought(text, case.nodes))
-        .collect::<Result<_, _>>()?;
-    match scope.sought.len() {
-        many if many > MOST.into() => {
-            Err(format!("{many} facts in `reach` are too many; write at most {MOST}"))
-        }
-        _ => Ok(scope),
+    for text in keys.reach.iter().flatten() {
+        scope.sought.push(sought(text, case.nodes)?);
     }
+    let count = scope.sought.len();
+    if count > MOST.into() {
+        return Err(format!("{count} facts in `reach` are too many; write at most {MOST}"));
+    }
+    Ok(scope)
 }

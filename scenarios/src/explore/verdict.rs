@@ -128,6 +128,7 @@ fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Ou
             Some(_) if facts_of(&name).is_some() => result.checked.push(name),
             Some(_) => result.sampled.push(name),
 
+            // No run has had a finding for the rest.
             None if is_goal && result.continued == 0 => {
                 let why = "liveness needs the search for dead ends".to_owned();
                 result.unchecked.push((name.clone(), why.clone()));

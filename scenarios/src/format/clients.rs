@@ -175,6 +175,7 @@ fn load_options(
     let mut failed = false;
 
     for entry in protocols {
+        // Without a common load, each protocol uses its own default.
         let load = load.or(entry.loads().first().copied()).unwrap_or_default();
         if !entry.loads().contains(&load) {
             let known = entry.loads().join(", ");

@@ -41,6 +41,7 @@ pub(super) fn read(
             continue;
         }
 
+        // Stop at the first delay that cannot be added.
         let Some(own) = value::<Delay>(own.clone(), found) else { continue };
         match delay.with_kind(kind.get_ref(), &own) {
             Ok(more) => *delay = more,

@@ -230,34 +230,7 @@ impl Known<'_> {
                 found.say(unknown(key.span(), "measure", name, names));
                 continue;
             };
-
-            let mut add = |statistic, value: Value<'_>, found: &mut Diagnostics| {
-                let place = value.span();
-                let Some(text) = read::<String>(value, found) else { return };
-                match Comparison::read(measure.name, statistic, &text, &contenders) {
-                    Ok(comparison) => comparisons.push(comparison),
-                    Err((message, help)) => found.say(Draft::at(place, message).help(help)),
-                }
-            };
-
-            // A measure with one value in a run has one comparison. A distribution has one for each statistic.
-            match (measure.distribution, value.get_ref().is_table()) {
-                (false, _) => add(None, value, found),
-                (true, true) => {
-                    let DeValue::Table(table) = value.into_inner() else { continue };
-                    for (key, value) in table {
-                        if let Some(statistic) = statistic(&key, found) {
-                            add(Some(statistic), value, found);
-                        }
-                    }
-                }
-                (true, false) => {
-                    let wrong =
-                        Draft::at(value.span(), format!("`{name}` has many values in a run"));
-                    let how = format!("compare one statistic: {name}.p99 = \"raft < pbft\"");
-                    found.say(wrong.help(how));
-                }
-            }
+            add_comparisons(*measure, value, &contenders, &mut comparisons, found);
 
             if found.full() {
                 break;
@@ -281,7 +254,7 @@ impl Known<'_> {
             Unit::Ratio => "\"< 10%\"",
         };
 
-        // Statistics must be written exactly if the measure has many values in a run.
+        // A distribution needs a table of statistics, and any other measure must not have one.
         let place = value.span();
         match (measure.distribution, value.get_ref().is_table()) {
             (false, false) => {
@@ -372,4 +345,39 @@ fn statistic(key: &Spanned<Cow<'_, str>>, found: &mut Diagnostics) -> Option<Sta
         found.say(unknown(key.span(), "statistic", name, Statistic::ALL.map(Statistic::name)));
     }
     statistic
+}
+
+/// Reads the comparisons of one measure: one if it has one value in a run, and otherwise one for each statistic.
+fn add_comparisons(
+    measure: Measure,
+    value: Value<'_>,
+    contenders: &Contenders<'_>,
+    comparisons: &mut Vec<Comparison>,
+    found: &mut Diagnostics,
+) {
+    let name = measure.name;
+    let mut add = |statistic, value: Value<'_>, found: &mut Diagnostics| {
+        let place = value.span();
+        let Some(text) = read::<String>(value, found) else { return };
+        match Comparison::read(name, statistic, &text, contenders) {
+            Ok(comparison) => comparisons.push(comparison),
+            Err((message, help)) => found.say(Draft::at(place, message).help(help)),
+        }
+    };
+    if !measure.distribution {
+        return add(None, value, found);
+    }
+
+    // A distribution needs a table with a key for each statistic.
+    let place = value.span();
+    let DeValue::Table(table) = value.into_inner() else {
+        let wrong = Draft::at(place, format!("`{name}` has many values in a run"));
+        let how = format!("compare one statistic: {name}.p99 = \"raft < pbft\"");
+        return found.say(wrong.help(how));
+    };
+    for (key, value) in table {
+        if let Some(statistic) = statistic(&key, found) {
+            add(Some(statistic), value, found);
+        }
+    }
 }

@@ -221,6 +221,7 @@ impl<'t> File<'t> {
             let spelt = plain(written);
             let word = if catalogue.get(written).is_some() { written } else { &spelt };
 
+            // Each protocol must be known, and may be listed only once.
             if let Some(first) = protocols.iter().position(|known| known.name() == word) {
                 let first = places.get(first).cloned();
                 let wrong = Draft::at(at, format!("`{word}` is in the list twice"));

@@ -51,6 +51,7 @@ pub(super) fn section(
         return all;
     };
 
+    // Each entry is a table under its name.
     for (name, value) in table {
         let Some(keys) = value.get_ref().as_table() else {
             found.say(Draft::at(name.span(), "each known failure needs a name").help(HELP));
@@ -59,6 +60,7 @@ pub(super) fn section(
         let place_of = |key| keys.get(key).map_or(name.span(), Spanned::span);
         let Some(entry) = read::<Accepted>(value.clone(), found) else { continue };
 
+        // An error points to the key that it is about, or else to the name of the entry.
         known.has_property(&Spanned::new(place_of("property"), entry.property.clone()), found);
         if let Some((key, message, help)) = entry.mistake() {
             found.say(Draft::at(place_of(key), message).help(help));

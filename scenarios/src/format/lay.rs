@@ -69,6 +69,7 @@ fn descend<'t>(
 ) {
     let place = value.span();
     match value.into_inner() {
+        // A table names further keys.
         DeValue::Table(section) => {
             for (key, value) in section {
                 path.push(key.get_ref().clone());
@@ -77,6 +78,7 @@ fn descend<'t>(
             }
         }
 
+        // Each key at the end of a path must have a list of allowed length.
         DeValue::Array(values) if (1..=limits::CHOICES).contains(&values.len()) => {
             lists.push(Key { path: path.clone(), at, value: values.into_iter().collect() });
         }

@@ -13,6 +13,7 @@ pub(super) fn read<'t>(
     let mut chosen: Vec<Option<Value<'t>>> = vec![None; protocols.len()];
     let Some(written) = written.filter(|_| !protocols.is_empty()) else { return chosen };
 
+    // The key has one name or a list. Each name goes to all protocols that model this product.
     let names = written.get_ref().as_array().map_or(std::slice::from_ref(written), |list| list);
     for product_name in names {
         let Some(name) = value::<String>(product_name.clone(), found) else { continue };
@@ -21,6 +22,7 @@ pub(super) fn read<'t>(
             if !entry.products().iter().any(|product| product.name.eq_ignore_ascii_case(&name)) {
                 continue;
             }
+
             is_known = true;
             if let Some(earlier) = chosen.replace(product_name.clone()) {
                 let wrong = format!("`{}` can be like only one product", entry.name());

@@ -422,6 +422,7 @@ impl Moment {
             found.say(wrong.help(event_suggestion(event, events)));
         }
 
+        // By default, the fault occurs right at the first such event.
         let nth = self.nth.as_ref().map_or(1, |nth| *nth.get_ref());
         if let (0, Some(nth)) = (nth, &self.nth) {
             found.say(Draft::at(nth.span(), "events are counted from 1").fix("1", ""));
@@ -434,6 +435,7 @@ impl Moment {
             found.say(wrong.help("remove `after` or `before`"));
         }
 
+        // Without `by`, the event counts at any node.
         let by = match &self.by {
             Some(by) => scope.nodes(by, found)?,
             None => Vec::new(),

@@ -320,6 +320,7 @@ fn kinds<'de, D: Deserializer<'de>>(d: D) -> Result<Vec<FaultKind>, D::Error> {
 }
 
 impl<'de> Deserialize<'de> for FaultKinds {
+    /// Reads `"promised"`, `"all"`, or a list of kinds.
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<FaultKinds, D::Error> {
         struct Either;
         impl<'de> de::Visitor<'de> for Either {
@@ -366,6 +367,7 @@ impl JsonSchema for FaultKinds {
 }
 
 impl<'de> Deserialize<'de> for Count {
+    /// Reads a number, or a table with the key `any` or `tolerate`.
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Count, D::Error> {
         struct Either;
         #[derive(Deserialize)]
@@ -377,6 +379,7 @@ impl<'de> Deserialize<'de> for Count {
 
         impl<'de> de::Visitor<'de> for Either {
             type Value = Count;
+
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a number of nodes: 5, { tolerate = 1 } or { any = [3, 5, 7] }")
             }

@@ -425,10 +425,12 @@ fn measures_of(
 
 /// The section `[expect]`.
 fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
+    // A measure has one bound, or one for each statistic.
     let bound = of::<Bound>(generator);
     let measures = measures_of(catalogue, &bound, "BoundsOfStatistics", generator);
     let measures = define("BoundsOfMeasures", measures, generator);
 
+    // The protocol is not known here, so the properties of all protocols are allowed.
     let mut properties: Vec<&str> = Vec::new();
     for entry in catalogue.iter() {
         properties.extend(entry.properties());
@@ -471,6 +473,7 @@ fn strip_nulls(schema: &mut Value) {
         Value::Object(fields) => {
             fields.retain(|key, value| key != "default" || !value.is_null());
 
+            // A list with one type left becomes that type.
             if let Some(Value::Array(types)) = fields.get_mut("type") {
                 types.retain(|name| name != "null");
                 if let [only] = types.as_slice() {
@@ -479,6 +482,7 @@ fn strip_nulls(schema: &mut Value) {
                 }
             }
 
+            // A single alternative is no choice. As `allOf`, it lets an editor mark the wrong part of the value.
             if let Some(Value::Array(choices)) = fields.get_mut("anyOf") {
                 choices.retain(|choice| *choice != json!({ "type": "null" }));
                 if choices.len() == 1 {

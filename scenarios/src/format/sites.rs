@@ -74,6 +74,7 @@ impl<'t> Written<'t> {
         found: &mut Diagnostics,
     ) -> Vec<String> {
         let mut assumptions = Vec::new();
+        // Most files have neither key.
         let Some(at) = self.sites.as_ref().or(self.trips.as_ref()).map(|value| value.span()) else {
             return assumptions;
         };
@@ -220,6 +221,7 @@ impl<'t> Written<'t> {
         sites: &[Site<'_, '_>],
         assumptions: &mut Vec<String>,
     ) -> Result<Trips, Draft> {
+        // The file has the text under the path of the matrix.
         let failed = |why: String| wrong(at.clone(), &format!("{}: {why}", clip(path, 60)));
         let text = self
             .matrices

@@ -70,8 +70,11 @@ fn repaired(line: &str) -> Option<(&'static str, String)> {
     if line.len() > LONGEST || is_toml(line) {
         return None;
     }
+
+    // A repair is shown only if its result is valid TOML.
     let first = |lines: &[String]| lines.iter().find(|line| is_toml(line)).cloned();
 
+    // Text that was copied from a document may have curly quotes or special spaces.
     let plain = straight(line);
     if plain != line {
         let curly =
@@ -84,6 +87,7 @@ fn repaired(line: &str) -> Option<(&'static str, String)> {
         return Some(("this text has no closing quote", first(&[format!("{line}\"")])?));
     }
 
+    // Otherwise, try `=` between the key and the value, and then quotes around the value.
     let assigned = assigned(line);
     let fixed = first(&[assigned.clone(), quoted(&assigned)])?;
     let why = if assigned != line {

@@ -116,7 +116,7 @@ impl NameScope<'_> {
         self.list(text, 0, &place, false, found)
     }
 
-    /// Two or more sides.
+    /// Reads the sides of a cut: two or more with `|` between them, or two with `>` for one direction.
     pub(super) fn sides(&self, nodes: &Nodes, found: &mut Diagnostics) -> Option<Sides> {
         let place = Place::of(nodes, self.text);
         let Words { text, items } = nodes.0.get_ref();
@@ -269,7 +269,14 @@ impl NameScope<'_> {
             };
         }
 
-        // Then come the names that earlier faults have given, and the roles of the protocol.
+        self.declared_name(written, word)
+    }
+
+    /// The target of a name that the scenario or its protocols declare. `word` is its plain spelling.
+    fn declared_name(&self, written: &str, word: &str) -> Result<Target, Draft> {
+        let wrong = |message: String| Draft::at(0..0, message);
+
+        // The names that earlier faults have given come first, and then the roles of the protocol.
         if self.named.contains_key(word) {
             return Ok(Target::Named(word.to_string()));
         }
@@ -487,6 +494,7 @@ impl<'de> Deserialize<'de> for Nodes {
 }
 
 impl<'de> Deserialize<'de> for Words {
+    /// Reads one text, or a list of them. A list is joined with spaces, and keeps the place of each item for errors.
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Words, D::Error> {
         struct Text;
         impl<'de> de::Visitor<'de> for Text {

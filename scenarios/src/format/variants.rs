@@ -196,6 +196,7 @@ fn changes<'t>(
     over.variant.family = name.to_owned();
 
     for (key, value) in table {
+        // A variant may change only some keys and the sections of protocols.
         let first = key.get_ref().as_ref();
         let known = || DRAWN.into_iter().chain(ALSO).chain(protocols.iter().copied());
         if !known().any(|known| known == first) {
@@ -262,6 +263,7 @@ fn cross<'t>(
     let with = each.map(|(over, value)| {
         let Over { mut variant, mut axes, values: mut laid } = over.clone();
 
+        // The name gets the last part of the key and the value, as in `lease-nodes-5`.
         let written = &text[value.span()];
         let last = key.path.last().map_or("", |last| last);
         let name = format!("{last}-{}", plain(written));
@@ -270,6 +272,7 @@ fn cross<'t>(
             before => format!("{before}-{name}"),
         };
 
+        // Reports show the change. If it is a number, they can also show how measures grow with it.
         variant.laid.push(format!("{} = {written}", key.name()));
         axes.push((key.name(), written.replace(['"', '\''], "")));
         let number = match value.get_ref() {

@@ -113,6 +113,7 @@ impl<'t> Verb<'t> {
         let place = value.span();
         let first = arguments[0].key;
 
+        // The forms that can be read return early. All others give an error.
         let wrong = match value.get_ref() {
             DeValue::String(sides) if kind == FaultKind::OneWayCut && !sides.contains('>') => {
                 Draft::at(place, "a cut in one direction has `>` between its sides")

@@ -435,6 +435,7 @@ fn nemesis(nemesis: &Nemesis, keys: &super::Keys, out: &mut String) {
         block.value("at-once", at_once.to_string());
     }
 
+    // How the faults are drawn.
     if *beyond {
         block.value("beyond", "true".into());
     }

@@ -147,6 +147,7 @@ impl Around<'_> {
             return Some(node);
         }
 
+        // A numbered node must exist in the smallest cluster that a seed can draw.
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         let clients = self.clients.count;
         let node = numbered(word, 'n');
@@ -314,6 +315,7 @@ impl Around<'_> {
             return Some(text);
         }
 
+        // Only the clients of a model can be sent to a node, and every seed must have that node.
         let (request, node) = ScriptedOperation::split(text);
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         if self.protocols.iter().any(|entry| entry.is_foreign()) {

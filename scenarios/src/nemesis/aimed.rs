@@ -53,6 +53,7 @@ impl Draft<'_> {
     }
 }
 
+/// A series of faults of one kind, numbered from `next`. Each waits for a message of one of these types.
 fn draw(
     kind: FaultKind,
     types: &[String],
@@ -71,6 +72,7 @@ fn draw(
             _ => rng.within(Span(duration.0 / 8), Span(duration.0 / 5)),
         };
 
+        // The fault hits the node that handles the message.
         let fault = match kind {
             FaultKind::Crash => Fault::Crash { nodes: vec![Target::Doer], disk: DiskLoss::Synced },
             FaultKind::Pause => Fault::Pause { nodes: vec![Target::Doer] },

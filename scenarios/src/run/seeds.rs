@@ -59,17 +59,16 @@ impl Runner<'_> {
             stop.load(Ordering::Relaxed)
         };
         let case = self.case_while(seeds.start, &|at| !is_stopped(at));
-        if let Some(RunOutput { outcome, .. }) =
-            self.run_until(&case, Extras::default(), &is_stopped, &|unconfirmed| {
-                save(&case, unconfirmed)
-            })
-        {
+        let save_first = |unconfirmed: &Outcome| save(&case, unconfirmed);
+        let output = self.run_until(&case, Extras::default(), &is_stopped, &save_first);
+        if let Some(RunOutput { outcome, .. }) = output {
             has_unfit_test = outcome.has_unfit_test;
             seen(&case, &outcome);
             let expect = self.expect(outcome.nodes);
             first.add(outcome, &expect);
         }
 
+        // If it does not work, stop here and say how to run the other seeds.
         let mut summary = first.sum_up(self, seeds.start);
         let others = seeds.start + 1..seeds.end;
         if does_not_work(&summary, has_unfit_test) {

@@ -192,6 +192,7 @@ impl Rig {
 }
 
 impl<'a> Bench<'a> {
+    /// A bench whose best scenario is the failure itself. [`Self::begin`] must follow.
     pub fn new(
         catalogue: Catalogue,
         code: Code,
@@ -201,16 +202,19 @@ impl<'a> Bench<'a> {
         stop: &'a AtomicBool,
         seen: &'a dyn Fn(&Scenario, u64),
     ) -> Self {
+        // Candidates run in full until `begin` has measured the failure.
+        let rig = Rig {
+            catalogue,
+            code,
+            wanted,
+            signs: Vec::new(),
+            limit: LIMIT,
+            afterwards: None,
+            effort: run::BUDGET,
+        };
+
         Bench {
-            rig: Rig {
-                catalogue,
-                code,
-                wanted,
-                signs: Vec::new(),
-                limit: LIMIT,
-                afterwards: None,
-                effort: run::BUDGET,
-            },
+            rig,
             best,
             best_hash: 0,
             outcome: Outcome::default(),

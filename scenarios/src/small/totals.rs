@@ -15,6 +15,7 @@ pub(super) fn of(walk: Walk<'_>) -> (SmallRun, Sequence) {
     run.elections = walk.elections.rows.clone();
     run.costs = costs(&walk);
 
+    // Charge each cost to its operations or its election.
     for cost in &run.costs {
         let [messages, syncs] =
             [&cost.messages, &cost.syncs].map(|all| all.iter().map(|(_, n)| n).sum::<u64>());
@@ -29,8 +30,8 @@ pub(super) fn of(walk: Walk<'_>) -> (SmallRun, Sequence) {
                 }
             }
             Cause::Election(election) => {
-                (run.elections[*election].messages, run.elections[*election].syncs) =
-                    (messages, syncs)
+                run.elections[*election].messages = messages;
+                run.elections[*election].syncs = syncs;
             }
             _ => {}
         }

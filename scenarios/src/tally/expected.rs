@@ -160,6 +160,7 @@ impl Collector {
             (_, some) => format!("not judged in {} of {} runs", count(some), count(run)),
         };
 
+        // If no run has judged it, it stays open after a known failure, and for a rule inside the protocol.
         let met = match (tally.missed_by, tally.seeds) {
             (None, 0) if run == 0 || self.judged_runs() < run || entry.is_internal(property) => {
                 None
@@ -245,6 +246,7 @@ impl Collector {
             met = None;
         }
 
+        // Name the first seed that has missed the limit alone.
         let text = wanted.to_string();
         let missed_by = self
             .missed
