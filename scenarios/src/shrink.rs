@@ -1,7 +1,7 @@
 //! Reduces a failure to a small scenario that violates the same property in the same way.
 //!
-//! A *candidate* is a changed copy of the smallest failing scenario so far. It replaces that scenario if it violates the
-//! same property with the same fingerprint, and if that property is promised exactly when it was before.
+//! A *candidate* is a changed copy of the smallest failing scenario so far. It replaces that scenario if it violates
+//! the same property with the same fingerprint, and if that property is promised exactly when it was before.
 //!
 //! 1. For a model, a search looks for the same failure in similar scenarios and with other seeds, where it occurs
 //!    earlier and in a smaller cluster.

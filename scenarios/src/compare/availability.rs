@@ -108,8 +108,8 @@ fn spares_a_client(outage: &Outage, outcome: &Outcome, usual: Span) -> bool {
     during.all(|call| call.fate == Fate::Succeeded && call.ended - call.called <= usual)
 }
 
-/// What a contender tolerates by design, and its timeouts that are shorter than a round trip. `sizes` are those that the
-/// seeds have drawn, and `times` the options that are times.
+/// What a contender tolerates by design, and its timeouts that are shorter than a round trip. `sizes` are those that
+/// the seeds have drawn, and `times` the options that are times.
 pub(super) fn declared(runner: &Runner<'_>, sizes: &[u32], times: &[(String, String)]) -> Declared {
     let entry = runner.entry();
     let mut declared = Declared::default();

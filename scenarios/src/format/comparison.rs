@@ -34,7 +34,7 @@ impl Comparison {
         let how = "write it like \"pbft > raft\" or \"pbft > 3 x raft\"";
         let unclear = |message: &str| Err((message.to_owned(), how.to_owned()));
 
-        // Split the text at its first sign. If two signs start at one place, such as `<` and `<=`, the longer one counts.
+        // Split the text at its first sign. Of two signs at one place, such as `<` and `<=`, the longer one counts.
         let signs = OPS.iter().filter_map(|(sign, op)| Some((text.find(sign)?, *sign, *op)));
         let Some((at, sign, op)) = signs.min_by_key(|(at, sign, _)| (*at, usize::MAX - sign.len()))
         else {

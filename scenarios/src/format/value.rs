@@ -150,7 +150,7 @@ pub(super) fn explain(error: &Error, place: Range<usize>, beside: &[&str]) -> Dr
     // For an unknown key or value, the parser lists the known ones between backticks.
     for (prefix, name) in [("unknown field `", "key"), ("unknown variant `", "value")] {
         if let Some((bad, rest)) =
-            message.strip_prefix(what).and_then(|rest| rest.split_once("`, "))
+            message.strip_prefix(prefix).and_then(|rest| rest.split_once("`, "))
         {
             let beside = if name == "key" { beside } else { &[] };
             let known = rest.split('`').skip(1).step_by(2).chain(beside.iter().copied());

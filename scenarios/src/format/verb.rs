@@ -274,7 +274,7 @@ impl Reader<'_, '_> {
             is_client(target) || tester.map(Target::Node).as_ref() == Some(target)
         };
 
-        // The first rule that the targets break gives the error. The tester is the node that runs an application's tests.
+        // The first rule that the targets break gives the error. The tester runs an application's tests.
         let wrong = match kind.verb().disturbs() {
             _ if kind.is_of_connection() && targets.iter().any(is_no_server) => {
                 Draft::at(place, "this fault takes only a message that a server sends")

@@ -67,7 +67,7 @@ pub(crate) fn unended(outcome: &Outcome, measure: &str) -> Option<Unended> {
         sampled.retain(|wait| *wait >= after_faults.max(usual).min(outcome.settle.0 / 2));
     }
 
-    let abandoned = outcome.abandoned.iter().find(|(name, _)| name == measure);
+    let abandoned = outcome.abandoned.iter().find(|(name, _)| *name == measure);
     let abandoned = abandoned.map_or(&[][..], |(_, waits)| waits);
     (!abandoned.is_empty() || !sampled.is_empty()).then(|| Unended::of(&sampled, abandoned))
 }
