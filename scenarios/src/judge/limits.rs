@@ -53,7 +53,7 @@ pub(crate) fn unended(outcome: &Outcome, measure: &str) -> Option<Unended> {
         return unended(outcome, wait).map(|_| Unended::of(&[], &[0]));
     }
 
-    // A request counts as stuck only if it has waited twice as long as any that ended.
+    // For a request, up to twice the longest wait that has ended is still usual.
     let mut sampled = outcome.open_waits.get(measure).map_or(Vec::new(), |open| open.0.clone());
     let mut usual = 0;
     if !sampled.is_empty() && OF_REQUESTS.contains(&measure) {
