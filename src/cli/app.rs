@@ -48,8 +48,10 @@ impl From<Verdict> for Exit {
 impl Exit {
     /// The result of many runs. A failure that did not repeat is worse than one that did.
     pub fn of(summary: &Summary) -> Exit {
-        let differs =
-            summary.broken.iter().any(|one| one.property == protocols::run::DETERMINISTIC);
+        let differs = summary
+            .broken
+            .iter()
+            .any(|violation| violation.property == protocols::run::DETERMINISTIC);
         if differs { Exit::Unsteady } else { summary.verdict().into() }
     }
 

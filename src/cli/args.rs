@@ -400,7 +400,7 @@ pub struct New {
     pub algorithm: Option<String>,
     /// Write a folder with a ready scenario and its client for this real server, or for the example of a guide
     #[arg(long, value_name = "NAME", conflicts_with_all = ["protocol", "from"], ignore_case = true)]
-    #[arg(value_parser = crate::cli::templates::servers::ALL.map(|it| it.name))]
+    #[arg(value_parser = crate::cli::templates::servers::ALL.map(|example| example.name))]
     pub server: Option<String>,
     /// Write a folder with a small, correct implementation of this algorithm, for you to change
     #[arg(long, value_name = "KIND", conflicts_with_all = ["protocol", "from", "server"], ignore_case = true)]

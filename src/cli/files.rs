@@ -88,6 +88,7 @@ fn read(
     const PART: u64 = 1 << 20;
     let mut from = from.take(most as u64 + 1);
     let mut bytes = Vec::new();
+
     // If this fails, the vector grows in steps, and `go_on` can end the reading in time.
     let _ = bytes.try_reserve_exact(expected);
     while from.by_ref().take(PART).read_to_end(&mut bytes).map_err(|e| e.to_string())? > 0 {
@@ -95,6 +96,7 @@ fn read(
             return Err("the reading was stopped".into());
         }
     }
+
     if bytes.len() > most {
         return Err(format!("it has more than {most} bytes"));
     }

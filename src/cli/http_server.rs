@@ -75,10 +75,13 @@ impl Server {
                     std::thread::sleep(GLANCE);
                     continue;
                 };
+
+                // Close a connection beyond the limit without an answer.
                 if open.fetch_add(1, Ordering::Relaxed) >= CONNECTIONS {
                     open.fetch_sub(1, Ordering::Relaxed);
                     continue;
                 }
+
                 let open = &open;
                 scope.spawn(move || {
                     // A client that has closed the connection wants no answer.
@@ -94,6 +97,7 @@ impl Server {
         stream.set_nonblocking(false)?;
         stream.set_read_timeout(Some(PATIENCE))?;
         stream.set_write_timeout(Some(PATIENCE))?;
+
         let mut reader = BufReader::new(stream);
         let Some(request) = Request::read(&mut reader)? else { return Ok(()) };
         let answer = request
@@ -102,16 +106,19 @@ impl Server {
         let (status, kind, body) = answer.unwrap_or_else(|(status, why)| {
             (status, "text/plain", format!("{why}\n").into_bytes())
         });
+
         respond(stream, status, kind, &body)?;
         stream.shutdown(Shutdown::Write)?;
         if is_read {
             return Ok(());
         }
+
         // A client that still sends would not see the answer if the connection were closed now.
         stream.set_read_timeout(Some(PATIENCE / 10))?;
         io::copy(&mut reader.take(4 * BODY as u64), &mut io::sink()).map(drop)
     }
 
+    /// Answers a request: with the page, or with the result of a run.
     fn answer(
         &self,
         request: &Request,
@@ -195,6 +202,7 @@ impl Request {
         }
     }
 
+    /// Parses the head of a request.
     fn parse(text: &[u8]) -> Result<Request, Refusal> {
         let mut headers = [httparse::EMPTY_HEADER; HEADERS];
         let mut parsed = httparse::Request::new(&mut headers);
@@ -202,17 +210,22 @@ impl Request {
         let (Some(method), Some(path), true) = (parsed.method, parsed.path, is_complete) else {
             return Err((400, "the request is malformed"));
         };
+
+        // A header that occurs twice is refused, because its meaning is ambiguous.
         let header = |name: &str| {
-            let mut found = parsed.headers.iter().filter(|one| one.name.eq_ignore_ascii_case(name));
+            let mut found =
+                parsed.headers.iter().filter(|header| header.name.eq_ignore_ascii_case(name));
             match (found.next(), found.next()) {
                 (None, _) => Ok(None),
-                (Some(one), None) => {
-                    let value = std::str::from_utf8(one.value);
+                (Some(only), None) => {
+                    let value = std::str::from_utf8(only.value);
                     value.map(|value| Some(value.trim().to_owned())).map_err(|_| BAD_HEADER)
                 }
                 _ => Err(BAD_HEADER),
             }
         };
+
+        // The body must have a known length. Chunks are not supported.
         if header("transfer-encoding")?.is_some() {
             return Err((411, "the size of the body is missing"));
         }

@@ -35,6 +35,7 @@ pub fn command(catalogue: Catalogue, words: &[String]) -> u8 {
         terminal::note(&format!("error: {}", commands::needs_program(&format!("`{word}`"))));
         return Exit::Misused.code();
     }
+
     match args::parse::parse(catalogue, &Vec::from_iter(words.iter().map(OsString::from))) {
         Ok((cli, typed)) => commands::run_in_page(catalogue, cli, &typed),
         Err(error) if error.use_stderr() => {

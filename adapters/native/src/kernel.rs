@@ -192,9 +192,11 @@ pub struct Kernel {
 }
 
 impl Kernel {
+    /// The kernel of a machine without processes. All its random numbers come from `seed`.
     pub fn new(name: &str, host: Option<Host>, seed: u64) -> std::result::Result<Kernel, String> {
         let core = Core::take();
         let shared = Shared::new().map_err(|why| format!("cannot share memory with it: {why}"))?;
+
         Ok(Kernel {
             name: name.to_owned(),
             clock: Clock::default(),
@@ -203,6 +205,8 @@ impl Kernel {
                 Rng::named(seed, 1),
                 host.is_some_and(|host| host.id.is_client()),
             ),
+
+            // Threads, processes, and the jobs that they belong to.
             threads: VecMap::new(),
             processes: VecMap::new(),
             current: 0,
@@ -213,6 +217,8 @@ impl Kernel {
             unloaded: Vec::new(),
             job_signals: Vec::new(),
             last_id: 0,
+
+            // What processes wait for, or share.
             timers: VecMap::new(),
             locks: Vec::new(),
             awaits_shared_lock: false,
@@ -223,6 +229,8 @@ impl Kernel {
             stamps: 0,
             has_changed: false,
             stdin: Pipe::new(usize::MAX, false),
+
+            // The disk, and the files below it.
             files: Files::default(),
             uncounted: 0,
             synced: Vec::new(),
@@ -231,6 +239,8 @@ impl Kernel {
             own_folder: None,
             overlay: Overlay::default(),
             project: Default::default(),
+
+            // The settings of the run, which the caller changes later.
             probe: None,
             provided: VecMap::new(),
             ends_turns_at_lines: false,
@@ -240,6 +250,8 @@ impl Kernel {
             crash_points: CrashPoints::default(),
             choices: VecMap::new(),
             seed,
+
+            // What the machine collects while it runs.
             loops: Vec::new(),
             stalls_paid_until: 0,
             rules: Rules::default(),
@@ -249,6 +261,7 @@ impl Kernel {
             turn: Turn::default(),
             log: Log::default(),
             busy_thread: None,
+
             shared,
             _core: core,
         })
@@ -269,13 +282,15 @@ impl Kernel {
         for (job, signal) in std::mem::take(&mut self.job_signals) {
             self.signal_job(job, signal);
         }
+
         let wake = self.schedule(world);
         self.write_back_in_time();
         self.publish();
         self.files.swap(files);
+
         let ended = Turn { end: self.turn.end.clone(), ..Turn::default() };
         Turn {
-            wake: wake.and_then(|it| self.clock.in_world(it)),
+            wake: wake.and_then(|time| self.clock.in_world(time)),
             ..std::mem::replace(&mut self.turn, ended)
         }
     }

@@ -77,7 +77,11 @@ impl Project {
 
     /// The fixed path of this real one, if it is the project or one of the directories above it.
     pub fn on_the_way(&self, real: &str) -> Option<&str> {
-        self.folders.iter().chain(&self.above).find(|it| it.1 == real).map(|it| &*it.0)
+        self.folders
+            .iter()
+            .chain(&self.above)
+            .find(|folder| folder.1 == real)
+            .map(|folder| &*folder.0)
     }
 
     /// The fixed path for a real one that a program names. A project in `/data` or at `/tmp` has paths that also

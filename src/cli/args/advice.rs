@@ -43,27 +43,31 @@ const INSTEAD: [(&str, &str, &str); 32] = [
 
 /// The error for an option, such as `-o` or `--json`, that this command lacks. None if no command has it.
 pub fn instead(all: &Command, command: &str, typed: &str) -> Option<String> {
+    // Find the commands that have this option, and all its long names.
     let mut owners = Vec::new();
     let mut names = Vec::new();
-    for other in all.get_subcommands() {
-        for arg in other.get_arguments().filter(|arg| !arg.is_hide_set()) {
+    for owner in all.get_subcommands() {
+        for arg in owner.get_arguments().filter(|arg| !arg.is_hide_set()) {
             let long = arg.get_long().into_iter().chain(arg.get_all_aliases().unwrap_or_default());
             let long = Vec::from_iter(long);
             if long.iter().any(|name| typed == format!("--{name}"))
                 || arg.get_short().is_some_and(|letter| typed == format!("-{letter}"))
             {
-                owners.push(format!("`{}`", other.get_name()));
+                owners.push(format!("`{}`", owner.get_name()));
                 names.extend(long);
             }
         }
     }
+
     if owners.is_empty() {
         return None;
     }
     if owners.contains(&format!("`{command}`")) {
         return Some(format!("`{typed}` must come after `{command}`"));
     }
-    let has = |list: &str, word: &str| list.split(' ').any(|one| one == word);
+
+    // Prefer advice that is written for this option and command.
+    let has = |list: &str, word: &str| list.split(' ').any(|item| item == word);
     let line = INSTEAD.iter().find(|(options, commands, _)| {
         has(commands, command) && names.iter().any(|name| has(options, name))
     });

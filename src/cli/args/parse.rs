@@ -11,6 +11,7 @@ use std::ffi::OsString;
 /// The arguments of this program, and the options of its command by name. The error is help, the version, or what is
 /// wrong, ready to be printed.
 pub fn parse(catalogue: Catalogue, typed: &[OsString]) -> Result<(Cli, ArgMatches), clap::Error> {
+    // Help and errors already need the format and the colours, so read these two options first.
     let words: Vec<String> =
         typed.iter().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
     invocation::start(early(&words, "--format").is_some_and(|format| format == "json"));
@@ -19,6 +20,8 @@ pub fn parse(catalogue: Catalogue, typed: &[OsString]) -> Result<(Cli, ArgMatche
         Some("never") => ColorChoice::Never,
         _ => ColorChoice::Auto,
     };
+
+    // A wrong command line still writes the JUnit report that it names.
     let mut command = command(catalogue).color(colour);
     let matches = command.try_get_matches_from_mut(typed);
     let matches = matches.map_err(|error| {
@@ -28,6 +31,8 @@ pub fn parse(catalogue: Catalogue, typed: &[OsString]) -> Result<(Cli, ArgMatche
         }
         error
     })?;
+
+    // `--allow` can stand before and after the command.
     let mut cli = Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command))?;
     let own = matches.subcommand().map(|(_, own)| own.clone()).unwrap_or_default();
     for place in [&matches, &own] {

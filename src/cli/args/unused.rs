@@ -6,10 +6,12 @@ use std::path::Path;
 
 /// Each such option, with the reason.
 pub fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
+    // Each candidate has the condition under which it is unused, its name, and the reason.
     let mut all = match &cli.command {
         Command::Run(args) => of_runs(&args.runs),
         #[cfg(feature = "programs")]
         Command::Test(args) => of_runs(&args.runs),
+
         Command::List(args) => {
             let is_common = matches!(
                 args.what,
@@ -30,6 +32,7 @@ pub fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
                 ),
             ]
         }
+
         Command::Shrink(_)
         | Command::New(_)
         | Command::Explain(_)
@@ -41,8 +44,10 @@ pub fn unused(cli: &Cli) -> Vec<(&'static str, &'static str)> {
                 "this command prints only text",
             )]
         }
+
         _ => Vec::new(),
     };
+
     all.retain(|(is_unused, ..)| *is_unused);
     all.into_iter().map(|(_, option, why)| (option, why)).collect()
 }

@@ -22,13 +22,14 @@ impl FromStr for Shard {
     type Err = String;
     fn from_str(text: &str) -> Result<Shard, String> {
         let number = |digits: &str| digits.trim().parse::<u64>().ok();
-        let parts = text.split_once('/').and_then(|(one, of)| Some((number(one)?, number(of)?)));
+        let parts =
+            text.split_once('/').and_then(|(index, of)| Some((number(index)?, number(of)?)));
         match parts {
-            Some((one, of)) if (1..=of).contains(&one) && of <= MOST_SHARDS => {
-                Ok(Shard { one, of })
+            Some((index, of)) if (1..=of).contains(&index) && of <= MOST_SHARDS => {
+                Ok(Shard { one: index, of })
             }
             Some((0, of)) if of > 0 => Err(format!("shards are numbered from 1: write 1/{of}")),
-            Some((one, of)) if one > of => Err(format!("there is no shard {one} of {of}")),
+            Some((index, of)) if index > of => Err(format!("there is no shard {index} of {of}")),
             Some((_, of)) if of > MOST_SHARDS => Err(format!("at most {MOST_SHARDS} shards")),
             _ => Err("write 1/4 for the first of four shards".into()),
         }

@@ -14,8 +14,8 @@ use histories::read::Reading;
 use histories::{Checked, History, Options};
 use input::Input;
 pub use input::histories_in;
-use reports::checked;
 use reports::words::count;
+use reports::{Colour, checked};
 use sim_core::outcome::Verdict;
 use std::time::Duration;
 
@@ -34,14 +34,16 @@ struct Results {
 pub fn run(app: &App, args: &Check) -> Exit {
     let mut results = Results::default();
     let mut exit = Exit::Held;
-    let colour = app.colour();
-    let width = terminal::width();
+    let style = (app.colour(), terminal::width());
     let counter = Counter::new(app.manner.quiet);
     let mut reading = Reading::default();
-    (reading.time_unit, reading.ignore) = (args.time_unit, args.ignore.clone());
+    reading.time_unit = args.time_unit;
+    reading.ignore = args.ignore.clone();
+
     let inputs = input::find(&args.files);
     app.junit.expect(inputs.iter().map(Input::name));
     for input in inputs.iter().take_while(|_| !app.is_stopped()) {
+        // Read the history and judge it. Both steps together must keep the limits.
         counter.show(|| format!("{}: reading", input.name()));
         let begun = counter.elapsed();
         let reached = limits(args).start();
@@ -57,6 +59,8 @@ pub fn run(app: &App, args: &Check) -> Exit {
         results.judging += counter.elapsed() - read;
         counter.clear();
         app.junit.done(&input.name());
+
+        // A file that cannot be judged does not stop the others.
         let (checked, history) = match judged {
             Ok(judged) => judged,
             Err(why) => {
@@ -65,19 +69,10 @@ pub fn run(app: &App, args: &Check) -> Exit {
                 continue;
             }
         };
-        if app.is_json() {
-            app.say(&serde_json::to_string(&checked).expect("plain data"));
-        } else if !app.manner.quiet || checked.verdict != Verdict::Holds {
-            app.say(&checked::text(&checked, colour, width));
-        }
-        exit = exit.and(match checked.verdict {
-            Verdict::NotJudged if args.strict.is_on => {
-                app.junit.note(format!("--strict: {} has nothing to judge", checked.file));
-                Exit::Broken
-            }
-            Verdict::Unknown if app.is_stopped() => Exit::Interrupted,
-            verdict => verdict.into(),
-        });
+
+        exit = exit.and(report(app, args, &checked, style));
+
+        // The page of `--report` shows the first history with the worst verdict.
         let is_worst = results.page.as_ref().is_none_or(|(worst, _)| checked.verdict > *worst);
         if args.report.path.is_some() && is_worst {
             let page = checked::page(&checked, &histories::bars(&history, &checked));
@@ -85,7 +80,26 @@ pub fn run(app: &App, args: &Check) -> Exit {
         }
         results.checked.push(checked);
     }
+
     exit.and(finish(app, args, results))
+}
+
+/// Prints the verdict of one history, and returns the exit code that follows.
+fn report(app: &App, args: &Check, checked: &Checked, (colour, width): (Colour, usize)) -> Exit {
+    if app.is_json() {
+        app.say(&serde_json::to_string(checked).expect("plain data"));
+    } else if !app.manner.quiet || checked.verdict != Verdict::Holds {
+        app.say(&checked::text(checked, colour, width));
+    }
+
+    match checked.verdict {
+        Verdict::NotJudged if args.strict.is_on => {
+            app.junit.note(format!("--strict: {} has nothing to judge", checked.file));
+            Exit::Broken
+        }
+        Verdict::Unknown if app.is_stopped() => Exit::Interrupted,
+        verdict => verdict.into(),
+    }
 }
 
 fn limits(args: &Check) -> Limits {
@@ -104,11 +118,15 @@ fn judge(
 ) -> Result<Checked, String> {
     let name = input.name();
     let mut options = Options::default();
-    (options.model, options.level) = (args.model, args.level);
-    (options.allow_negative, options.no_explain) = (args.allow_negative, args.no_explain);
+    options.model = args.model;
+    options.level = args.level;
+    options.allow_negative = args.allow_negative;
+    options.no_explain = args.no_explain;
     options.initial = args.initial.clone().unwrap_or_default();
     let stored = input.stored();
     options.test = stored.test;
+
+    // The checker calls this from time to time. It shows the progress, and can end the search.
     let watch = |ordered: u64| {
         counter.show(|| match (ordered, count(history.operations() as u64)) {
             (0, all) => format!("{name}: judging {all} operations"),
@@ -118,6 +136,8 @@ fn judge(
     };
     let judged = histories::judge(history, &options, &watch);
     let checked = judged.map_err(|error| file::located(&name, &error))?;
+
+    // Add the verdict that the test itself has recorded, if it can be read.
     let recorded_verdict =
         stored.verdict.and_then(|read| read.inspect_err(|why| app.warn(why)).ok());
     Ok(Checked { file: name, recorded_verdict, ..checked })
@@ -132,9 +152,13 @@ fn finish(app: &App, args: &Check, results: Results) -> Exit {
     if checked.len() + unread.len() > 1 && !app.is_json() && !app.manner.quiet {
         app.say(&checked::sum(&checked, unread.len()));
     }
-    if args.allow_negative && !checked.is_empty() && checked.iter().all(|one| one.model != "bank") {
+    if args.allow_negative
+        && !checked.is_empty()
+        && checked.iter().all(|history| history.model != "bank")
+    {
         app.warn("--allow-negative has no effect: only the model `bank` has balances");
     }
+
     app.junit.add(|report| report.add_histories(&checked, &unread));
     let page = args.report.path.as_ref().zip(page.map(|(_, page)| page));
     match page.map(|(path, text)| files::write_whole(path, text.as_bytes())) {

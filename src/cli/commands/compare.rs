@@ -28,40 +28,93 @@ use std::path::Path;
 /// Runs the scenarios on the same seeds and prints how they differ. It fails if a promise was violated, or if a
 /// scenario expects another difference.
 pub fn run(app: &App, args: &Compare) -> Exit {
-    let done = if args.matrix { matrix::run(app, args) } else { compared(app, args) };
-    match done {
+    let result = if args.matrix { matrix::run(app, args) } else { compared(app, args) };
+    match result {
         Ok(exit) => exit,
         Err(why) => app.complain(why),
     }
 }
 
+/// Reads the scenarios, compares their contenders, and reports the result.
 fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
+    // Find every mistake in the command line before the first run.
     let form = args.output.path.as_deref().map(form).transpose()?;
-    let read = |what: &String| scenario_files::named(app.catalogue, family(what));
+    let read = |name: &String| scenario_files::named(app.catalogue, family(name));
     let sources: Vec<Source> =
         scenarios(app, args)?.iter().map(read).collect::<Result<_, Error>>()?;
     app.junit.expect(variants::select(app, &sources, &args.subjects)?.iter().map(Member::name));
     let runners = runners(app, args, &sources)?;
-    let seeds = seeds(args, &sources);
+
+    let mut compared = run_contenders(app, args, &sources, &runners)?;
+
+    // Judge what each scenario expects between its contenders. After an interruption, they have run different seeds.
+    let judged = sources.iter().filter(|_| !app.is_stopped());
+    let expected: Vec<Vec<Expectation>> = judged
+        .map(|source| expected(source, &runners, &compared.contenders, args.strict.is_on))
+        .collect();
+    compared.expected = expected.concat();
+
+    // Report the comparison. The worst contender decides the exit code.
+    add_suites(app, &compared);
+    page_events::comparison(&compared);
+    let exits = compared.contenders.iter().map(|contender| Exit::of(&contender.summary));
+    let mut exit = exits.fold(Exit::Held, Exit::and);
+    print(app, args, &sources, &compared, exit);
+
+    // Write the files of `--output` and `--report`.
+    if let (Some(path), Some(form)) = (&args.output.path, form) {
+        exit = exit.and(app.write(path, &form(&compared)));
+    }
+    if let Some(path) = &args.report.path {
+        exit = exit.and(app.write(path, &compared::page(&compared)));
+    }
+
+    // The printed verdict includes the expectations, so list them only if one is not met or the user wants details.
+    let is_notable =
+        |expectation: &Expectation| expectation.met != Some(true) && expectation.needs.is_none();
+    for (source, expected) in sources.iter().zip(&expected) {
+        if app.is_json() || app.manner.verbose || expected.iter().any(is_notable) {
+            exit = exit.and(expect_between::print(app, source, expected));
+        }
+    }
+
+    let exit = exit.and(app.judge_ignored(args.strict.is_on));
+    Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
+}
+
+/// Runs all contenders on the same seeds, and then probes their guarantees.
+fn run_contenders(
+    app: &App,
+    args: &Compare,
+    sources: &[Source],
+    runners: &[(String, Runner<'_>)],
+) -> Result<Compared, String> {
+    let is_quiet = app.manner.quiet || app.is_json();
+    let seeds = seeds(args, sources);
+
+    // Run each seed once for each contender.
     let runs = (seeds.end - seeds.start) * runners.len() as u64;
-    let progress = Progress::new("compare", runs, app.manner.quiet || app.is_json());
-    let seen = |outcome: &Outcome| {
-        progress.step(outcome.verdict() != Verdict::Holds);
-    };
+    let progress = Progress::new("compare", runs, is_quiet);
+    let after_run = |outcome: &Outcome| progress.step(outcome.verdict() != Verdict::Holds);
     let reproduce = single_run::same_comparison(args, &seeds);
     let mut compared = on_cores(args.jobs.count, |_| {
-        compare_showing(&runners, seeds.clone(), &args.show.measures, &app.stop, &seen)
+        compare_showing(runners, seeds.clone(), &args.show.measures, &app.stop, &after_run)
     })?;
     progress.clear();
+
+    // Add what only the command line knows: the files, and the commands that repeat the runs.
     let title = |source: &Source| (source.name.clone(), source.scenario.title.clone());
     compared.scenarios = sources.iter().map(title).collect();
     compared.reproduce = reproduce;
-    add_replays(&mut compared, &runners);
-    let progress =
-        Progress::new("guarantees", runners.len() as u64, app.manner.quiet || app.is_json());
-    let host = Probes { app, sources: &sources, progress: &progress };
-    compared.guarantees = on_cores(args.jobs.count, |_| guarantees(&compared, &runners, &host))?;
+    add_replays(&mut compared, runners);
+
+    // The guarantees need runs of their own.
+    let progress = Progress::new("guarantees", runners.len() as u64, is_quiet);
+    let host = Probes { app, sources, progress: &progress };
+    compared.guarantees = on_cores(args.jobs.count, |_| guarantees(&compared, runners, &host))?;
     progress.clear();
+
+    // `--strict` also fails a contender if an enabled fault never occurred.
     if args.strict.is_on && !app.is_stopped() {
         for ((_, runner), Contender { summary, .. }) in runners.iter().zip(&mut compared.contenders)
         {
@@ -69,49 +122,27 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
             strict::require(summary, runner);
         }
     }
-    // After an interruption, the contenders have run different seeds.
-    let judged = sources.iter().filter(|_| !app.is_stopped());
-    let expected: Vec<Vec<Expectation>> = judged
-        .map(|source| expected(source, &runners, &compared.contenders, args.strict.is_on))
-        .collect();
-    compared.expected = expected.concat();
-    add_suites(app, &compared);
-    page_events::comparison(&compared);
-    let exits = compared.contenders.iter().map(|contender| Exit::of(&contender.summary));
-    let mut exit = exits.fold(Exit::Held, Exit::and);
+    Ok(compared)
+}
+
+/// Prints the comparison, and a warning if the user may have meant another one.
+fn print(app: &App, args: &Compare, sources: &[Source], compared: &Compared, exit: Exit) {
     if app.is_json() {
-        app.say(&compared::json(&compared));
+        app.say(&compared::json(compared));
     } else if !app.manner.quiet || exit != Exit::Held {
-        app.say(&compared::text(
-            &compared,
-            app.manner.verbose,
-            crate::cli::output::single_run::layout(app),
-        ));
+        app.say(&compared::text(compared, app.manner.verbose, single_run::layout(app)));
     }
-    if let Some(note) = caveat(app, args, &sources) {
+
+    if let Some(note) = caveat(app, args, sources) {
         if app.is_json() || app.manner.quiet {
             app.warn(&note)
         } else {
             app.say(&format!("Warning: {note}."))
         }
     }
-    if let (Some(path), Some(form)) = (&args.output.path, form) {
-        exit = exit.and(app.write(path, &form(&compared)));
-    }
-    if let Some(path) = &args.report.path {
-        exit = exit.and(app.write(path, &compared::page(&compared)));
-    }
-    for (source, expected) in sources.iter().zip(&expected) {
-        // The verdict above includes them.
-        let is_notable = |one: &Expectation| one.met != Some(true) && one.needs.is_none();
-        if app.is_json() || app.manner.verbose || expected.iter().any(is_notable) {
-            exit = exit.and(expect_between::print(app, source, expected));
-        }
-    }
-    let exit = exit.and(app.judge_ignored(args.strict.is_on));
-    Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
 }
 
+/// What the runs that probe the guarantees need from the command line.
 struct Probes<'a> {
     app: &'a App,
     sources: &'a [Source],
@@ -123,8 +154,9 @@ impl Host for Probes<'_> {
         self.sources.iter().find(|source| is_of(runner, source)).map_or("", |source| &source.text)
     }
     fn replay(&self, runner: &Runner<'_>, seed: u64, settings: &[String]) -> String {
-        let options =
-            settings.iter().map(|one| format!(" --set {}", invocation::Shell::here().setting(one)));
+        let options = settings
+            .iter()
+            .map(|setting| format!(" --set {}", invocation::Shell::here().setting(setting)));
         single_run::by_seed(runner, seed) + &String::from_iter(options)
     }
     fn is_stopped(&self) -> bool {
@@ -143,14 +175,15 @@ fn add_suites(app: &App, compared: &Compared) {
             if place + 1 == compared.contenders.len() {
                 summary.expectations.extend_from_slice(&compared.expected);
             }
-            let reasons = summary.broken.iter().map(|one| (one, one.why.clone()));
+            let reasons = summary.broken.iter().map(|violation| (violation, violation.why.clone()));
             report.add_summary(&summary, &Vec::from_iter(reasons));
         });
+
         let name = campaign::suite_name(&contender.summary);
-        let done = contender.summary.seeds.run;
+        let runs = contender.summary.seeds.run;
         let all = compared.seeds.1 - compared.seeds.0;
-        if done < all {
-            app.junit.skip(&name, &format!("stopped after {done} of {all} runs"));
+        if runs < all {
+            app.junit.skip(&name, &format!("stopped after {runs} of {all} runs"));
         }
         app.junit.done(&name);
     }
@@ -160,7 +193,7 @@ fn add_suites(app: &App, compared: &Compared) {
 fn caveat(app: &App, args: &Compare, sources: &[Source]) -> Option<String> {
     let list = args.scenarios.join(",");
     let files = Vec::from_iter(
-        sources.iter().map(|one| one.name.clone()).filter(|name| name.ends_with(".toml")),
+        sources.iter().map(|source| source.name.clone()).filter(|name| name.ends_with(".toml")),
     );
     scenario_files::protocols(app.catalogue, &list).filter(|_| files.len() > 1)?;
     let files = reports::words::join(&files);
@@ -172,61 +205,69 @@ fn caveat(app: &App, args: &Compare, sources: &[Source]) -> Option<String> {
 
 /// The scenarios of the command line. Names of protocols together are one scenario.
 fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
-    let all = &args.scenarios;
-    let list = args.scenarios.join(",");
-    let is_scenario = |what: &String| scenario_files::find(app.catalogue, family(what)).is_ok();
-    let is_file = |what: &String| storage::is_file(what);
-    let is_protocol = |what: &String| {
-        scenario_files::protocols(app.catalogue, what).is_some() && !is_scenario(what)
-    };
-    if let Some(file) = all.iter().find(|what| is_file(what)) {
-        let model = |what: &String| {
-            // The name of a protocol also stands for a file of that name.
-            let is_named_like_file = Path::new(file).ends_with(format!("{what}.toml"));
-            let named =
-                protocol_names::protocol(app.catalogue, what).ok().filter(|_| is_named_like_file);
-            // `gossip` is a protocol and a family. Released versions took the family.
-            named
-                .or_else(|| scenario_files::only_protocol(app.catalogue, what))
-                .filter(|_| family(what) == what)
-        };
-        let models = Vec::from_iter(all.iter().filter_map(model));
-        let mut fitted = model_of_file::fitting(app.catalogue, file, &models).into_iter();
-        let own = fitted.next().unwrap_or_default();
+    let typed = &args.scenarios;
+    if let Some(file) = typed.iter().find(|name| storage::is_file(name)) {
+        return Ok(beside_file(app, typed, file));
+    }
 
-        let mut names = Vec::new();
-        for what in all {
-            names.push(match model(what) {
-                Some(_) => fitted.next().unwrap_or_default(),
-                None if what == file => own.clone(),
-                None => what.clone(),
-            });
-        }
-        return Ok(names);
+    // Without a protocol among them, each name is a scenario of its own.
+    let is_scenario = |name: &String| scenario_files::find(app.catalogue, family(name)).is_ok();
+    let is_protocol = |name: &String| {
+        scenario_files::protocols(app.catalogue, name).is_some() && !is_scenario(name)
+    };
+    if !typed.iter().any(is_protocol) {
+        return Ok(typed.clone());
     }
-    if !all.iter().any(is_protocol) {
-        return Ok(all.clone());
+
+    // If all names are protocols, their list is the name of one scenario.
+    let list = typed.join(",");
+    if let Some(protocols) = scenario_files::protocols(app.catalogue, &list) {
+        return scenario_files::comparable(app.catalogue, &protocols).map(|_| vec![list]);
     }
-    match scenario_files::protocols(app.catalogue, &list) {
-        Some(protocols) => {
-            scenario_files::comparable(app.catalogue, &protocols).map(|_| vec![list])
-        }
-        None => {
-            // Beside a protocol, an unknown name is probably a misspelt protocol.
-            for what in all.iter().filter(|what| !is_protocol(what) && !is_scenario(what)) {
-                protocol_names::protocol(app.catalogue, what)?;
-            }
-            Ok(all.clone())
-        }
+
+    // Beside a protocol, an unknown name is probably a misspelt protocol.
+    for name in typed.iter().filter(|name| !is_protocol(name) && !is_scenario(name)) {
+        protocol_names::protocol(app.catalogue, name)?;
     }
+    Ok(typed.clone())
+}
+
+/// The scenarios of a command line that names a file. Each protocol beside it runs in the scenario of that file.
+fn beside_file(app: &App, typed: &[String], file: &String) -> Vec<String> {
+    let model = |name: &String| {
+        // The name of a protocol also stands for a file of that name.
+        let is_named_like_file = Path::new(file).ends_with(format!("{name}.toml"));
+        let named =
+            protocol_names::protocol(app.catalogue, name).ok().filter(|_| is_named_like_file);
+
+        // `gossip` is a protocol and a family. Released versions took the family.
+        named
+            .or_else(|| scenario_files::only_protocol(app.catalogue, name))
+            .filter(|_| family(name) == name)
+    };
+
+    // The first fitted name is that of the file itself. Those of the models follow in their order.
+    let models = Vec::from_iter(typed.iter().filter_map(model));
+    let mut fitted = model_of_file::fitting(app.catalogue, file, &models).into_iter();
+    let own = fitted.next().unwrap_or_default();
+
+    let mut names = Vec::new();
+    for name in typed {
+        names.push(match model(name) {
+            Some(_) => fitted.next().unwrap_or_default(),
+            None if name == file => own.clone(),
+            None => name.clone(),
+        });
+    }
+    names
 }
 
 /// Adds the command that replays each contender and each violation.
 fn add_replays(compared: &mut Compared, runners: &[(String, Runner<'_>)]) {
     for ((_, runner), contender) in runners.iter().zip(&mut compared.contenders) {
         contender.replay = single_run::before_seed(runner);
-        for breach in &mut contender.summary.broken {
-            breach.replay = single_run::by_seed(runner, breach.seed);
+        for violation in &mut contender.summary.broken {
+            violation.replay = single_run::by_seed(runner, violation.seed);
         }
     }
 }
@@ -247,15 +288,15 @@ fn expected(
     is_strict: bool,
 ) -> Vec<Expectation> {
     let own = runners.iter().zip(contenders).filter(|((_, runner), _)| is_of(runner, source));
-    let side = |((_, runner), one): (&(String, Runner<'_>), &Contender)| {
-        (runner.scenario.variant.clone(), one.summary.clone())
+    let side = |((_, runner), contender): (&(String, Runner<'_>), &Contender)| {
+        (runner.scenario.variant.clone(), contender.summary.clone())
     };
     expect_between::results(source, &own.map(side).collect::<Vec<_>>(), is_strict)
 }
 
 /// Whether a runner runs this scenario, or a variant of it.
 fn is_of(runner: &Runner<'_>, source: &Source) -> bool {
-    source.scenario.each().iter().any(|one| std::ptr::eq(one, runner.scenario))
+    source.scenario.each().iter().any(|variant| std::ptr::eq(variant, runner.scenario))
 }
 
 /// The format of a file, by its ending.
@@ -280,7 +321,7 @@ fn runners<'a>(
     args: &Compare,
     sources: &'a [Source],
 ) -> Result<Vec<(String, Runner<'a>)>, String> {
-    let mut found: Vec<(String, Runner<'a>)> = Vec::new();
+    let mut runners: Vec<(String, Runner<'a>)> = Vec::new();
     let differ_in_model = differ_in_model(app, sources);
     for source in sources {
         let mut names = source.scenario.names().into_iter();
@@ -290,46 +331,53 @@ fn runners<'a>(
             if !args.subjects.has(&subject.protocol) {
                 continue;
             }
+
             let bugs = bugs_of(app.catalogue, subject, &args.subjects.bug);
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
+
+            // Give the contender the shortest name that sets it apart.
             let name = match sources.len() {
                 1 => own,
                 _ if differ_in_model => own,
                 _ if is_alone => runner.name.clone(),
                 _ => format!("{} {own}", source.name),
             };
-            let again =
-                found.iter().filter(|(known, _)| known.split('#').next() == Some(&name)).count();
-            let name = if again == 0 { name } else { format!("{name}#{}", again + 1) };
-            found.push((name, runner));
+
+            // A name that is taken gets a number: `raft`, `raft#2`.
+            let namesakes =
+                runners.iter().filter(|(known, _)| known.split('#').next() == Some(&name)).count();
+            let name = if namesakes == 0 { name } else { format!("{name}#{}", namesakes + 1) };
+            runners.push((name, runner));
         }
     }
-    match found.len() {
-        0 | 1 => Err(format!(
+
+    if runners.len() < 2 {
+        return Err(format!(
             "there is nothing to compare; name several protocols or scenarios, or a scenario with \
              variants, for example: {} compare consensus",
             invocation::typed()
-        )),
-        _ => {
-            match args.subjects.bug.iter().find(|bug| {
-                !found.iter().any(|(_, c)| protocol_names::fits(app.catalogue, c.subject, bug))
-            }) {
-                Some(bug) => Err(format!("none of the compared protocols has the bug `{bug}`")),
-                None => Ok(found),
-            }
+        ));
+    }
+
+    // Each bug of `--bug` must fit at least one contender.
+    for bug in &args.subjects.bug {
+        let fits = |runner: &Runner<'_>| protocol_names::fits(app.catalogue, runner.subject, bug);
+        if !runners.iter().any(|(_, runner)| fits(runner)) {
+            return Err(format!("none of the compared protocols has the bug `{bug}`"));
         }
     }
+    Ok(runners)
 }
 
 /// Whether these are the file of a model, and the same file with other models. Their protocols then name them.
 fn differ_in_model(app: &App, sources: &[Source]) -> bool {
     let [first, others @ ..] = sources else { return false };
     let mut entries =
-        first.scenario.subjects.iter().flat_map(|one| app.catalogue.get(&one.protocol));
+        first.scenario.subjects.iter().flat_map(|subject| app.catalogue.get(&subject.protocol));
     let is_first = |file: &str| {
         first.name == file || first.name.rsplit_once('+').is_some_and(|(own, _)| own == file)
     };
-    others.iter().all(|one| one.name.rsplit_once('+').is_some_and(|(file, _)| is_first(file)))
+    others.iter().all(|source| source.name.rsplit_once('+').is_some_and(|(file, _)| is_first(file)))
         && !entries.any(user_programs::needs_path)
 }
 

@@ -21,17 +21,20 @@ use std::fmt::Write as _;
 pub fn run(app: &App, args: &Explain) -> Exit {
     let what = args.what.trim();
     let found = find(app, what).or_else(|| {
-        // The same name in another spelling: `RAFT`, or `raft/vote_not_persisted`.
+        // Try another spelling of the name, such as `RAFT` or `raft/vote_not_persisted`.
         let names = names(app);
         let same = names.iter().find(|name| near::is_same(name, what))?;
         find(app, same)
     });
+
     // A scenario without its folder comes last: `crash` is the fault, and not `swim/crash`.
     let found = found.or_else(|| listed(app, what)).or_else(|| scenario(app, what));
     if let Some(text) = found.or_else(|| site(what)) {
         app.say(&text);
         return Exit::Held;
     }
+
+    // A path means a scenario file.
     if storage::is_file(what) {
         return match scenario_files::find(app.catalogue, what) {
             Ok(file) => {
@@ -41,6 +44,8 @@ pub fn run(app: &App, args: &Explain) -> Exit {
             Err(problems) => app.complain(problems),
         };
     }
+
+    // Nothing matches, so suggest the nearest name.
     let names = names(app);
     let help = near::did_you_mean(what, names.iter().map(String::as_str));
     let list = || format!("`{} list` shows what exists", invocation::typed());
@@ -56,8 +61,9 @@ fn names(app: &App) -> Vec<String> {
     names.extend(TOPOLOGIES.iter().map(|topology| topology.name.to_owned()));
     names.extend(TOPOLOGIES.iter().flat_map(|topology| topology.sites).map(ToString::to_string));
     names.extend(
-        app.catalogue.iter().flat_map(|entry| entry.defaults().into_iter().map(|one| one.0)),
+        app.catalogue.iter().flat_map(|entry| entry.defaults().into_iter().map(|option| option.0)),
     );
+
     for entry in app.catalogue.iter() {
         let name = entry.name();
         names.push(name.to_owned());
@@ -91,10 +97,13 @@ fn listed(app: &App, what: &str) -> Option<String> {
     (!lines.is_empty()).then(|| lines.join("\n"))
 }
 
+/// The description of the entry with exactly this name. If several kinds have the name, the first kind below wins.
 fn find(app: &App, what: &str) -> Option<String> {
     if let Some(entry) = app.catalogue.get(what) {
         return Some(protocol(entry));
     }
+
+    // `PROTOCOL/NAME` is a bug or a property.
     if let Some((name, thing)) = what.split_once('/')
         && let Some(entry) = app.catalogue.get(name)
         && let Some(text) = bug(entry, thing).or_else(|| property(entry, thing))
@@ -104,34 +113,38 @@ fn find(app: &App, what: &str) -> Option<String> {
             scenario(app, what).map(|shipped| format!("\n\n{shipped}")).unwrap_or_default();
         return Some(text + &shipped);
     }
+
+    // A scenario needs its folder here.
     if let Some(text) =
         scenario(app, what).filter(|_| what.contains('/')).or_else(|| variant(app, what))
     {
         return Some(text);
     }
+
     if let Some(verb) = Verb::named(what) {
         return Some(fault(app, verb));
     }
     if ["lie", "lies", "liar", "byzantine"].contains(&what) {
         return Some(lies());
     }
-    if let Some(measure) = app.catalogue.all_measures().iter().find(|one| one.name == what) {
+
+    if let Some(measure) = app.catalogue.all_measures().iter().find(|measure| measure.name == what)
+    {
         let kind = if measure.distribution { "many values per run" } else { "one value per run" };
+        let unit = measure.unit.name();
+
         // `operations` and `messages` are also keys.
         let key = keys::describe(app, what).map(|key| format!("\n\n{key}")).unwrap_or_default();
-        return Some(format!(
-            "{}: {}\n  unit: {}, {kind}{key}",
-            measure.name,
-            measure.about,
-            measure.unit.name()
-        ));
+        return Some(format!("{}: {}\n  unit: {unit}, {kind}{key}", measure.name, measure.about));
     }
+
     if let Some(topology) = Topology::named(what) {
         return Some(topology_text(topology));
     }
     if let Some(text) = option(app, what).or_else(|| keys::describe(app, what)) {
         return Some(text);
     }
+
     // The name of a bug or a property without its protocol. Several protocols may have it.
     let found: Vec<String> = app
         .catalogue
@@ -175,14 +188,16 @@ fn variant(app: &App, name: &str) -> Option<String> {
     Some(with_sites(app, name, &text, &variant))
 }
 
+/// Describes a protocol: its options, its promises, and the names that a scenario can use.
 fn protocol(entry: &dyn Entry) -> String {
     let mut text = format!("{}: {}\n", entry.name(), entry.about());
+
+    // The options come from their schema.
     let _ = writeln!(text, "\nOptions of [{}]", entry.name());
-    let mut generator = schemars::generate::SchemaSettings::draft07()
-        .with(|settings| settings.inline_subschemas = true)
-        .into_generator();
-    let schema = entry.options_schema(&mut generator).to_value();
+    let schema = options_schema(entry);
     text.push_str(&options(&schema, &entry.defaults()));
+
+    // List what it promises, at what cost, and under which faults.
     let _ = writeln!(text, "\nPromises with the default options");
     for promise in entry.promises(&entry.default_options()) {
         let _ = writeln!(text, "  {:22} {}", promise.property, promise.words);
@@ -194,6 +209,8 @@ fn protocol(entry: &dyn Entry) -> String {
     let survives = entry.survives(&entry.default_options());
     let kinds: Vec<&str> = survives.iter().map(|kind| kind.name()).collect();
     let _ = writeln!(text, "\nIt keeps them under these faults: {}", kinds.join(", "));
+
+    // List the names that faults and clients can use.
     let roles: Vec<&str> = entry.roles().iter().map(|(name, _)| *name).collect();
     let _ = writeln!(text, "\nRoles     {}", roles.join(", "));
     let _ = writeln!(text, "Messages  {}", entry.kinds().join(", "));
@@ -206,10 +223,13 @@ fn protocol(entry: &dyn Entry) -> String {
         let head = if at == 0 { "Lies" } else { "" };
         let _ = writeln!(text, "{head:9} {name}: {about}");
     }
+
+    // The bugs are too many to list here.
     let bugs = entry.plantable_bugs().len();
     let program = invocation::typed();
     let name = entry.name();
     let _ = write!(text, "Bugs      {bugs}: `{program} list bugs --protocol {name}` shows them");
+
     // Text is wrapped between its words, and continues below the start of the last column.
     let width = terminal::width();
     let wrap = |line: &str| {
@@ -239,21 +259,29 @@ fn options(schema: &Value, defaults: &serde_json::Map<String, Value>) -> String 
     text
 }
 
+/// The schema of a protocol's options, without references.
+fn options_schema(entry: &dyn Entry) -> Value {
+    let mut generator = schemars::generate::SchemaSettings::draft07()
+        .with(|settings| settings.inline_subschemas = true)
+        .into_generator();
+    entry.options_schema(&mut generator).to_value()
+}
+
 /// The options of protocols with this name, or with a value of this name.
 fn option(app: &App, what: &str) -> Option<String> {
     let mut found = Vec::new();
     for entry in app.catalogue.iter() {
-        let mut generator = schemars::generate::SchemaSettings::draft07()
-            .with(|settings| settings.inline_subschemas = true)
-            .into_generator();
-        let schema = entry.options_schema(&mut generator).to_value();
+        let schema = options_schema(entry);
         let defaults = entry.defaults();
         for (key, option) in schema["properties"].as_object().into_iter().flatten() {
+            // The name can be the key of the option, or one of its values. Bugs have descriptions of their own.
             let values = values(option);
             let is_value = key != "bugs" && values.iter().any(|(value, _)| value == what);
             if key != what && !is_value {
                 continue;
             }
+
+            // Describe the option, with its default and its values.
             let about = option["description"].as_str().unwrap_or_default().replace('\n', " ");
             let default = defaults.get(key).filter(|value| !value.is_null());
             let default = default.map_or("not set".to_owned(), for_people);
@@ -265,9 +293,10 @@ fn option(app: &App, what: &str) -> Option<String> {
             let _ = writeln!(text, "  default   {default}");
             if !values.is_empty() {
                 let names: Vec<String> =
-                    values.iter().map(|one| format!("\"{}\"", one.0)).collect();
+                    values.iter().map(|value| format!("\"{}\"", value.0)).collect();
                 let _ = writeln!(text, "  values    {}", names.join(", "));
             }
+
             let wrap = |line: &str| reports::words::fill(line, terminal::width(), 2);
             found.push(text.trim_end().lines().map(wrap).collect::<Vec<_>>().join("\n"));
         }
@@ -279,13 +308,13 @@ fn option(app: &App, what: &str) -> Option<String> {
 fn values(option: &Value) -> Vec<(String, String)> {
     let lists = ["oneOf", "anyOf", "allOf"].iter().filter_map(|list| option[*list].as_array());
     let mut values = Vec::new();
-    for one in lists.flatten().chain([option]) {
-        let about = one["description"].as_str().unwrap_or_default();
-        values.extend(one["const"].as_str().map(|name| (name.to_owned(), about.to_owned())));
-        let names = one["enum"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    for schema in lists.flatten().chain([option]) {
+        let about = schema["description"].as_str().unwrap_or_default();
+        values.extend(schema["const"].as_str().map(|name| (name.to_owned(), about.to_owned())));
+        let names = schema["enum"].as_array().into_iter().flatten().filter_map(Value::as_str);
         values.extend(names.map(|name| (name.to_owned(), String::new())));
-        if let Some(inner) = one["oneOf"].as_array().filter(|_| !std::ptr::eq(one, option)) {
-            let inner = inner.iter().filter_map(|one| one["const"].as_str());
+        if let Some(inner) = schema["oneOf"].as_array().filter(|_| !std::ptr::eq(schema, option)) {
+            let inner = inner.iter().filter_map(|choice| choice["const"].as_str());
             values.extend(inner.map(|name| (name.to_owned(), String::new())));
         }
     }
@@ -342,6 +371,7 @@ fn fault(app: &App, verb: Verb) -> String {
     let kind = verb.kind();
     let _ = writeln!(text, "\nAn example:\n  [[faults]]\n  at = \"1s\"\n  {}\n", verb.example());
     let _ = writeln!(text, "`{} explain faults` shows the other keys.", invocation::typed());
+
     let tolerant = app
         .catalogue
         .iter()
@@ -351,6 +381,7 @@ fn fault(app: &App, verb: Verb) -> String {
         let line = format!("These protocols promise to tolerate it: {}", names.join(", "));
         let _ = writeln!(text, "{}", reports::words::fill(&line, terminal::width(), 2));
     }
+
     if let Some(option) =
         CHANGED_BY.iter().find(|(of, _)| *of == kind).and_then(|(_, name)| option(app, name))
     {
@@ -378,9 +409,10 @@ fn topology_text(topology: &Topology) -> String {
 
 /// The topologies that have a site with this name.
 fn site(name: &str) -> Option<String> {
-    let all =
-        TOPOLOGIES.iter().filter(|one| one.sites.iter().any(|site| near::is_same(site, name)));
+    let all = TOPOLOGIES
+        .iter()
+        .filter(|topology| topology.sites.iter().any(|site| near::is_same(site, name)));
     let all: Vec<String> =
-        all.map(|one| format!("{name} is a site of {}", topology_text(one))).collect();
+        all.map(|topology| format!("{name} is a site of {}", topology_text(topology))).collect();
     (!all.is_empty()).then(|| all.join("\n"))
 }

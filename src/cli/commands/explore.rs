@@ -55,24 +55,29 @@ fn source(app: &App, what: &str) -> Result<Source, Error> {
     scenario_files::read(app.catalogue, name, text.as_bytes())
 }
 
+/// Explores each protocol and variant of the scenarios, and prints each result.
 fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
     let members = variants::select(app, sources, &args.subjects)?;
     app.junit.expect(members.iter().map(Member::name));
     if !args.views.is_empty() {
         single_run::warn_of_last(app, members.len(), "each file");
     }
+
+    // All members share the limits of time and memory. The search asks `stops` whether it must end, and why.
     let time = args.max_time.limit.map_or(Duration::MAX, |time| Duration::from_nanos(time.0));
     let limit =
         Limits { time, memory: args.max_memory.limit.unwrap_or(Limits::default().memory) }.start();
     let counter = Counter::new(app.manner.quiet);
-    let mut exit = Exit::Held;
     let mut stops = |stage: &Stage| {
         counter.show(|| {
             format!("{}: {} states, {} events deep", stage.bounds, count(stage.states), stage.depth)
         });
         app.is_stopped().then(|| "the search was interrupted".to_owned()).or_else(&limit)
     };
+
+    let mut exit = Exit::Held;
     for member @ Member { source, scenario, subject } in &members {
+        // Build the model. The number of states grows very fast with the number of nodes.
         let bugs = protocol_names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let setup = Setup::new(&runner, &keys(args, &runner), args.settings.nodes)
@@ -84,12 +89,16 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
                 setup.model.nodes
             ));
         }
+
+        // Search, and then run the orders that the search has found, for their stories.
         let (mut result, runs) = with_witnesses(&runner, setup, &source.text, &mut stops);
         counter.clear();
         if args.strict.is_on {
             strict::require_of_search(&mut result);
         }
         let [story, plain] = stories(app, args, &runner, &mut result, runs)?;
+
+        // Even `--quiet` shows the limits of a search that has passed.
         if app.is_json() {
             app.say(&serde_json::to_string(&result).map_err(|e| e.to_string())?);
         } else if !app.manner.quiet || result.verdict != Verdict::Holds {
@@ -97,6 +106,7 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
         } else {
             reports::explored::limits(&result).iter().for_each(|limit| app.warn(limit));
         }
+
         let is_interrupted = app.is_stopped() && result.stopped.is_some();
         exit = exit.and(if is_interrupted { Exit::Interrupted } else { result.verdict.into() });
         app.junit.add(|report| report.add_search(&result, &plain));
@@ -105,6 +115,7 @@ fn each(app: &App, args: &Explore, sources: &[Source]) -> Result<Exit, String> {
             break;
         }
     }
+
     Ok(exit.and(app.judge_ignored(args.strict.is_on)))
 }
 
@@ -134,50 +145,51 @@ fn stories(
     result: &mut Exploration,
     runs: Vec<(Case<'_>, Option<Failure>)>,
 ) -> Result<[String; 2], String> {
-    let wanted = &args.views;
-    wanted.check(runner)?;
-    if runs.is_empty() && !wanted.is_empty() {
+    let views = &args.views;
+    views.check(runner)?;
+    if runs.is_empty() && !views.is_empty() {
         app.warn("there is no order to show, so --report, --export and --trace write nothing; try --reach");
     }
-    let is_asked = |one: &Witness| result.violation.is_none() && one.shows != Shows::Unpromised;
+
+    // Without a violation, the witnesses are what the scenario has asked for.
+    let is_asked =
+        |witness: &Witness| result.violation.is_none() && witness.shows != Shows::Unpromised;
     let mut stories = [String::new(), String::new()];
-    // The first one is written last, so that `last` means it.
+
+    // Go backwards: the failure of the first witness is stored last, so that `last` means it.
     for (place, (witness, (case, failure))) in
         result.witnesses.iter_mut().zip(runs).enumerate().rev()
     {
         if place > 0 && !is_asked(witness) && !app.manner.verbose {
             continue;
         }
-        let breach = failure.map(|failure| keep(app, args, failure)).unwrap_or_default();
-        let output = runner.run_case(&case, wanted.extras());
+
+        // Store the failure, and run its order again with a trace.
+        let violation = failure.map(|failure| keep(app, args, failure)).unwrap_or_default();
+        let output = runner.run_case(&case, views.extras());
         let mut trace = output.trace.unwrap_or_default();
-        trace
-            .details
-            .breaks
-            .extend((witness.shows == Shows::Expected).then(|| witness.name.clone()));
+        if witness.shows == Shows::Expected {
+            trace.details.breaks.extend([witness.name.clone()]);
+        }
         let outcome = &output.outcome;
         let trace = &trace;
+
+        // The files show only the first witness.
         if place == 0 {
-            wanted.write(
-                app,
-                &One {
-                    properties: &[],
-                    judgement: &outcome.judgement(),
-                    runner,
-                    case: &case,
-                    outcome,
-                    trace,
-                    reproduce: &breach.replay,
-                },
-                &Path::to_path_buf,
-            )?;
+            let judgement = &outcome.judgement();
+            let reproduce = &violation.replay;
+            let run =
+                One { runner, case: &case, outcome, trace, reproduce, judgement, properties: &[] };
+            views.write(app, &run, &Path::to_path_buf)?;
         }
+
+        // Insert each story at the front, which restores the order of the witnesses.
         for (story, layout) in stories.iter_mut().zip([layout(app), reports::Colour::Never.into()])
         {
             let text = match witness.shows {
                 Shows::Reached => reports::story::reached(&witness.name, trace, layout),
                 _ => reports::story::story(
-                    &breach,
+                    &violation,
                     about_property(runner, &witness.name),
                     trace,
                     layout,
@@ -185,8 +197,9 @@ fn stories(
             };
             story.insert_str(0, &(text + "\n"));
         }
-        witness.replay = Some(breach.replay).filter(|line| !line.is_empty());
+        witness.replay = Some(violation.replay).filter(|line| !line.is_empty());
     }
+
     result.replay = result.violation.as_ref().and_then(|_| result.witnesses[0].replay.clone());
     Ok(stories)
 }

@@ -27,77 +27,106 @@ pub fn run(app: &App, args: &Fuzz) -> Exit {
     hunt(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
+/// Runs the known failures and then the search, and reports the results.
 fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
+    // Find every mistake in the command line before the first run.
     let sources = campaign::sources(app, &args.scenarios, &args.subjects.protocol)?;
     let members = variants::select(app, &sources, &args.subjects)?;
     app.junit.expect(members.iter().map(Member::name));
     regressions::check_folder(app, &args.regressions.folder, args.strict.is_on)?;
     let Stage { targets, texts, corpora } = stage(app, args, &members)?;
+
+    // The known failures come first: they show at once if an old bug is back.
     let known = known(app, args, &targets)?;
-    let store: Vec<FailureStore<'_>> = targets
-        .iter()
-        .zip(&texts)
-        .map(|(target, text)| {
-            let mut store = FailureStore::new(&target.course, text, &args.failures.folder)
-                .replayed_by(invocation::stored())
-                .stopped_by(&app.stop);
-            store.corpus = args.corpus.as_deref();
-            store.by_seed = args.search == Searches::Uniform;
-            store
-        })
-        .collect();
+    let stores = failure_stores(app, args, &targets, &texts);
     let exit = regressions::tell(app, &known).and(app.judge_ignored(args.strict.is_on));
-    let watching = Watching {
-        app,
-        store: &store,
-        progress: progress(app, args, &targets),
-        most: args.max_time.limit,
-    };
-    let mut keep = |place: usize, result: &SearchResult| {
+
+    // Search all targets. The watcher stores each failure as soon as it is found.
+    let progress = progress(app, args, &targets);
+    let watcher = Watcher { app, stores: &stores, progress, time_limit: args.max_time.limit };
+    let (results, jobs) = search(args, &targets, &corpora, &watcher)?;
+    watcher.progress.clear();
+
+    // Print the report of each target, and then the speed of the whole search.
+    let mut reported = Vec::new();
+    let mut shares = Vec::new();
+    for (place, result) in results.into_iter().enumerate() {
+        let target = &targets[place];
+        let store = &stores[place];
+        let share =
+            Hunted { corpus: corpora[place].digest(), ..hunted(args, target, store, result) };
+        let shrinking = args.no_shrink.or(args.jobs.count);
+        reported.push(campaign::report(
+            app,
+            store,
+            &target.course,
+            &share,
+            args.strict.is_on,
+            shrinking,
+        ));
+        shares.push(share);
+    }
+    let runs = reported.iter().map(|target| target.summary.seeds.run).sum();
+    let virtual_time =
+        reported.iter().fold(Span::ZERO, |sum, target| sum + target.summary.virtual_time);
+    watcher.progress.tell_speed(runs, jobs, virtual_time);
+
+    // `--json` writes the complete result, as input for `merge`.
+    let json = args.json.as_ref().map(|path| {
+        let interrupted = app.is_stopped();
+        let known = known.iter().cloned().map(Into::into).collect();
+        campaign::write_share(path, Share { interrupted, known, ..Share::new(shares) })
+    });
+
+    // The worst result decides the exit code. A file that could not be written counts, too.
+    let exit = exit.and(campaign::between(app, &stores, &mut reported, args.strict.is_on));
+    let exit = reported.iter().map(|target| target.exit).fold(exit, Exit::and);
+    let views = campaign::write_views(app, &args.views, &reported, &stores);
+    let unsaved = stores.iter().filter_map(FailureStore::problem);
+    let exit = campaign::complain(app, exit, [json, Some(views)], unsaved);
+    Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
+}
+
+/// A store for the failures of each target. `texts` has the scenario file of each.
+fn failure_stores<'a>(
+    app: &'a App,
+    args: &'a Fuzz,
+    targets: &'a [Target<'a>],
+    texts: &[&'a str],
+) -> Vec<FailureStore<'a>> {
+    let mut stores = Vec::new();
+    for (target, text) in targets.iter().zip(texts) {
+        let mut store = FailureStore::new(&target.course, text, &args.failures.folder)
+            .replayed_by(invocation::stored())
+            .stopped_by(&app.stop);
+        store.corpus = args.corpus.as_deref();
+        store.by_seed = args.search == Searches::Uniform;
+        stores.push(store);
+    }
+    stores
+}
+
+/// Searches the targets on the worker threads, and saves their corpora. Returns the result of each target, and the
+/// number of threads.
+fn search(
+    args: &Fuzz,
+    targets: &[Target<'_>],
+    corpora: &[Corpus],
+    watcher: &Watcher<'_>,
+) -> Result<(Vec<SearchResult>, usize), String> {
+    let mut save_corpus = |place: usize, result: &SearchResult| {
         if args.corpus.is_some() {
             corpora[place].write(&result.kept);
         }
     };
+
     let search = Search::from(args.search);
     let division = search.division();
-    let (results, jobs) = on_cores(args.jobs.count, |jobs| {
-        (scenarios::campaign::run_divided(&targets, search, division, &watching, &mut keep), jobs)
-    })?;
-    watching.progress.clear();
-    let mut told = Vec::new();
-    let mut all = Vec::new();
-    for (place, result) in results.into_iter().enumerate() {
-        let target = &targets[place];
-        let store = &store[place];
-        let hunted =
-            Hunted { corpus: corpora[place].digest(), ..hunted(args, target, store, result) };
-        told.push(campaign::tell(
-            app,
-            store,
-            &target.course,
-            &hunted,
-            args.strict.is_on,
-            args.no_shrink.or(args.jobs.count),
-        ));
-        all.push(hunted);
-    }
-    let ran = told.iter().map(|told| told.summary.seeds.run).sum();
-    let virtual_time = told.iter().fold(Span::ZERO, |all, told| all + told.summary.virtual_time);
-    watching.progress.tell_speed(ran, jobs, virtual_time);
-    let json = args.json.as_ref().map(|path| {
-        let interrupted = app.is_stopped();
-        let known = known.iter().cloned().map(Into::into).collect();
-        campaign::write_share(path, Share { interrupted, known, ..Share::new(all) })
-    });
-    let exit = exit.and(campaign::between(app, &store, &mut told, args.strict.is_on));
-    let exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
-    let exit = campaign::complain(
-        app,
-        exit,
-        [json, Some(campaign::write_views(app, &args.views, &told, &store))],
-        store.iter().filter_map(FailureStore::problem),
-    );
-    Ok(if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit })
+    on_cores(args.jobs.count, |jobs| {
+        let results =
+            scenarios::campaign::run_divided(targets, search, division, watcher, &mut save_corpus);
+        (results, jobs)
+    })
 }
 
 /// Runs the earlier failures: the regression scenarios, and the failures in the corpus.
@@ -113,6 +142,7 @@ fn known(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Result<Vec<Known>, S
             failures: &args.failures.folder,
         },
     };
+
     let mut known = regressions.play(app)?;
     if let Some(folder) = &args.corpus {
         known.extend(regressions::replay_all(app, folder, targets)?);
@@ -127,6 +157,7 @@ struct Stage<'a> {
     corpora: Vec<Corpus>,
 }
 
+/// Makes a target of each member, and reads its corpus.
 fn stage<'a>(app: &App, args: &Fuzz, members: &[Member<'a>]) -> Result<Stage<'a>, String> {
     let mut targets = Vec::new();
     let mut texts = Vec::new();
@@ -136,6 +167,7 @@ fn stage<'a>(app: &App, args: &Fuzz, members: &[Member<'a>]) -> Result<Stage<'a>
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         args.views.check(&runner)?;
         warnings::of_retries(app, &runner, &runner.drawn(portion(args, source).seeds.start));
+
         let read = |folder: &PathBuf| Corpus::read(folder, &runner, &source.text);
         let corpus = args.corpus.as_ref().map(read).unwrap_or_default();
         let known = corpus.known().to_vec();
@@ -156,10 +188,13 @@ fn hunted(
     let Target { course: runner, portion, .. } = target;
     let failures = store.all().into_values().map(|find| (find.seed, find.failure));
     Hunted {
+        // Name the target, so that `merge` can read its scenario again.
         name: runner.name.to_owned(),
         scenario: store.text.to_owned(),
         protocol: runner.entry().name().to_owned(),
         bugs: runner.planted.clone(),
+
+        // Describe the seeds that this shard has searched.
         search: args.search.into(),
         seeds: (portion.seeds.start, portion.seeds.end),
         shards: vec![portion.shard],
@@ -167,8 +202,12 @@ fn hunted(
         division: Search::from(args.search).division(),
         cut: result.cut,
         after_cut: result.after_cut,
+
+        // `merge` compares what the shards have started with. The caller sets the digest of the corpus.
         corpus: String::new(),
         program: runner.external().and_then(|program| Some(program.versions.first()?.1.clone())),
+
+        // Add the results.
         might: possible_faults(runner, 0..u64::MAX),
         collected: result.collected,
         failures: failures.collect(),
@@ -184,7 +223,7 @@ fn portion(args: &Fuzz, source: &Source) -> Portion {
         (None, None) => own,
     };
     match args.shard {
-        Some(Shard { one, of }) => Portion { seeds, shard: one - 1, shards: of },
+        Some(Shard { one: number, of }) => Portion { seeds, shard: number - 1, shards: of },
         None => Portion::whole(seeds),
     }
 }
@@ -193,29 +232,33 @@ fn progress(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Progress {
     let quiet = app.manner.quiet || app.is_json();
     let count = |target: &Target<'_>| target.portion.count_by(Search::from(args.search).division());
     match args.max_time.limit {
-        Some(most) => Progress::timed("fuzz", most, quiet),
+        Some(limit) => Progress::timed("fuzz", limit, quiet),
         None => Progress::new("fuzz", targets.iter().map(count).sum(), quiet),
     }
 }
 
 /// Sees every run, and ends the search.
-struct Watching<'a> {
+struct Watcher<'a> {
     app: &'a App,
-    store: &'a [FailureStore<'a>],
+    stores: &'a [FailureStore<'a>],
     progress: Progress,
-    most: Option<Span>,
+    time_limit: Option<Span>,
 }
 
-impl Watch for Watching<'_> {
+impl Watch for Watcher<'_> {
     fn seen(&self, run: &Run<'_>) {
-        self.progress.step(!self.store[run.target].runner.failures(run.outcome).is_empty());
-        self.store[run.target].see(run.case, run.outcome);
-        self.store[run.target].see_undecided(run.case, run.outcome);
+        let store = &self.stores[run.target];
+        self.progress.step(!store.runner.failures(run.outcome).is_empty());
+        store.see(run.case, run.outcome);
+        store.see_undecided(run.case, run.outcome);
     }
+
     fn unconfirmed(&self, run: &Run<'_>) {
-        self.store[run.target].save_unconfirmed(run.case, run.outcome);
+        self.stores[run.target].save_unconfirmed(run.case, run.outcome);
     }
+
     fn is_stopped(&self) -> bool {
-        self.app.is_stopped() || self.most.is_some_and(|most| self.progress.elapsed() >= most)
+        self.app.is_stopped()
+            || self.time_limit.is_some_and(|limit| self.progress.elapsed() >= limit)
     }
 }

@@ -21,10 +21,12 @@ pub fn run(app: &App, args: &List) -> Exit {
         app.say(&Value::Array(rows).to_string());
         return Exit::Held;
     }
+
     if rows.is_empty() {
         app.warn("this list is empty");
         return Exit::Held;
     }
+
     match args.what {
         Some(Kind::Scenarios) if std::io::stdout().is_terminal() || args.by_topic => {
             app.say(&by_topic(&rows));
@@ -49,6 +51,7 @@ fn kinds() -> Vec<Value> {
 
 /// All entries of one kind, each with the keys of the JSON output.
 pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
+    // Some lists have entries for each protocol. `--protocol` narrows them to one.
     let protocols: Vec<&dyn Entry> = app
         .catalogue
         .iter()
@@ -57,56 +60,73 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
     let each = |list: &dyn Fn(&dyn Entry) -> Vec<Value>| -> Vec<Value> {
         protocols.iter().flat_map(|entry| list(*entry)).collect()
     };
+
     match what {
+        // These lists have the entries of each protocol.
         Kind::Protocols => each(&|entry| vec![protocol(entry)]),
-        Kind::Scenarios => scenarios(app, args),
-        Kind::Bugs => each(&|entry| {
-            // The whole list has each bug once, under the first name of its protocol.
-            let bugs = if args.protocol.is_some() { entry.plantable_bugs() } else { entry.bugs() };
-            bugs.iter().map(|one| bug(entry, one)).collect()
-        }),
         Kind::Properties => each(&properties),
-        Kind::Faults => Verb::all()
-            .map(|verb| json!({ "name": verb.name(), "summary": verb.about() }))
-            .collect(),
-        Kind::Targets => targets(&protocols),
+        Kind::Products => each(&products),
         Kind::Events => each(&|entry| {
             let events = entry.events().into_iter();
             events.map(|event| json!({ "name": event, "protocol": entry.name() })).collect()
         }),
-        Kind::Measures => app
-            .catalogue
-            .all_measures()
-            .iter()
-            .map(|m| {
-                json!({
-                    "name": m.name, "unit": m.unit.name(), "distribution": m.distribution,
-                    "summary": m.about
-                })
-            })
-            .collect(),
         Kind::Workloads => each(&|entry| {
             let loads = entry.loads().into_iter();
             loads.map(|load| json!({ "name": load, "protocol": entry.name() })).collect()
         }),
-        Kind::Products => each(&|entry| {
-            let row = |product: &protocols::Product| {
-                let summary = match product.is_measured {
-                    true => "compared with real servers",
-                    false => "follows its documents",
-                };
-                json!({ "name": product.name, "protocol": entry.name(), "summary": summary })
-            };
-            entry.products().iter().map(row).collect()
+
+        // The whole list has each bug once, under the first name of its protocol.
+        Kind::Bugs => each(&|entry| {
+            let bugs = if args.protocol.is_some() { entry.plantable_bugs() } else { entry.bugs() };
+            bugs.iter().map(|about| bug(entry, about)).collect()
         }),
+
+        Kind::Scenarios => scenarios(app, args),
+        Kind::Targets => targets(&protocols),
+
+        // These lists are the same for all protocols.
+        Kind::Faults => Verb::all()
+            .map(|verb| json!({ "name": verb.name(), "summary": verb.about() }))
+            .collect(),
         Kind::Exports => {
             export::all().map(|(name, about)| json!({ "name": name, "summary": about })).collect()
         }
-        Kind::Topologies => TOPOLOGIES
-            .iter()
-            .map(|t| json!({ "name": t.name, "summary": t.about, "sites": t.sites }))
-            .collect(),
+        Kind::Measures => measures(app),
+        Kind::Topologies => topologies(),
     }
+}
+
+/// The real products that a protocol can behave like.
+fn products(entry: &dyn Entry) -> Vec<Value> {
+    let row = |product: &protocols::Product| {
+        let summary = match product.is_measured {
+            true => "compared with real servers",
+            false => "follows its documents",
+        };
+        json!({ "name": product.name, "protocol": entry.name(), "summary": summary })
+    };
+    entry.products().iter().map(row).collect()
+}
+
+fn measures(app: &App) -> Vec<Value> {
+    let mut rows = Vec::new();
+    for measure in app.catalogue.all_measures().iter() {
+        rows.push(json!({
+            "name": measure.name, "unit": measure.unit.name(),
+            "distribution": measure.distribution, "summary": measure.about
+        }));
+    }
+    rows
+}
+
+fn topologies() -> Vec<Value> {
+    let mut rows = Vec::new();
+    for topology in TOPOLOGIES.iter() {
+        rows.push(json!({
+            "name": topology.name, "summary": topology.about, "sites": topology.sites
+        }));
+    }
+    rows
 }
 
 fn protocol(entry: &dyn Entry) -> Value {
@@ -140,6 +160,7 @@ fn properties(entry: &dyn Entry) -> Vec<Value> {
     .collect()
 }
 
+/// What a fault can name as its target: the general words, and then the roles of the protocols.
 fn targets(protocols: &[&dyn Entry]) -> Vec<Value> {
     let general = [
         ("n1, n2, …", "one node"),
@@ -153,6 +174,7 @@ fn targets(protocols: &[&dyn Entry]) -> Vec<Value> {
         ("minority", "random nodes, fewer than half"),
         ("doer", "the node that caused the event that the fault waited for"),
     ];
+
     let general =
         general.iter().map(|(name, about)| json!({ "name": name, "summary": about })).collect();
     let mut rows: Vec<Value> = general;
@@ -191,6 +213,7 @@ fn about_role(name: &str) -> &'static str {
     }
 }
 
+/// The shipped scenarios that this program can run.
 fn scenarios(app: &App, args: &List) -> Vec<Value> {
     let mut rows = Vec::new();
     for shipped in LIBRARY {
@@ -198,14 +221,16 @@ fn scenarios(app: &App, args: &List) -> Vec<Value> {
         // A program with other protocols cannot run every shipped scenario.
         let Ok(source) = scenario_files::read(app.catalogue, shipped.name, text) else { continue };
         let scenario = source.scenario;
+
         let mut protocols: Vec<&str> = Vec::new();
         for (_, subject) in scenario.members() {
             if !protocols.contains(&subject.protocol.as_str()) {
                 protocols.push(&subject.protocol);
             }
         }
-        let variants = scenario.variants.iter().filter_map(|one| one.variant.as_ref());
+        let variants = scenario.variants.iter().filter_map(|scenario| scenario.variant.as_ref());
         let variants: Vec<&str> = variants.map(|variant| variant.name.as_str()).collect();
+
         if args.protocol.as_ref().is_some_and(|name| !protocols.contains(&name.as_str())) {
             continue;
         }
@@ -238,6 +263,7 @@ fn by_topic(rows: &[Value]) -> String {
 /// Names on the left, descriptions on the right. In a terminal, long descriptions are wrapped. Elsewhere, each entry is
 /// one line, for `grep` and `wc`.
 fn table(rows: &[Value]) -> String {
+    // Bugs have an `id` and properties have `promised`. Both are named with their protocol.
     let name = |row: &Value| {
         let name = row["name"].as_str().or(row["id"].as_str()).unwrap_or_default().to_owned();
         let is_own = row.get("id").or(row.get("promised")).is_some();
@@ -246,6 +272,8 @@ fn table(rows: &[Value]) -> String {
             _ => name,
         }
     };
+
+    // The description ends with what a bug violates, or with the protocol of the entry.
     let about = |row: &Value| {
         let protocol = row["protocol"].as_str();
         let Some(summary) = row["summary"].as_str() else { return protocol.unwrap_or("").into() };
@@ -261,6 +289,8 @@ fn table(rows: &[Value]) -> String {
             _ => summary.to_owned(),
         }
     };
+
+    // Pad the names, so that the descriptions start in one column.
     let width = rows.iter().map(|row| name(row).chars().count()).max().unwrap_or(0);
     let line = |row: &Value| {
         let line = format!("{:width$}  {}", name(row), about(row)).trim_end().to_owned();

@@ -29,48 +29,28 @@ const SHIPPED: &str = "survival/matrix";
 /// fails only if a protocol violates its own promises.
 pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     let form = args.output.path.as_deref().map(form).transpose()?;
-    let list = args.scenarios.join(",");
-    let is_file =
-        |what: &String| storage::is_file(what) || storage::is_file(format!("{what}.toml"));
-    let what = &match args.scenarios.as_slice() {
-        [] => SHIPPED.to_owned(),
-        [one] if is_file(one) || scenario_files::shipped(one).is_some() => one.clone(),
-        _ if scenario_files::protocols(app.catalogue, &list).is_some() => {
-            format!("survival/{list}")
-        }
-        [one] => one.clone(),
-        several => {
-            for what in
-                several.iter().filter(|what| !is_file(what) && !scenario_files::is_known(what))
-            {
-                protocol_names::protocol(app.catalogue, what)?;
-            }
-            return Err("--matrix takes one scenario, or names of protocols".into());
-        }
-    };
-    let source = scenario_files::named(app.catalogue, what)?;
+    let name = &scenario_name(app, args)?;
+
+    // The variants are the columns. A file of servers gets one for each class of faults.
+    let source = scenario_files::named(app.catalogue, name)?;
     let source = classes_of_faults::source(app.catalogue, &source).unwrap_or(Ok(source))?;
     if source.scenario.variants.is_empty() {
         return Err(format!(
-            "{what} has no [variants]; --matrix needs one for each kind of fault, as in {SHIPPED}"
+            "{name} has no [variants]; --matrix needs one for each kind of fault, as in {SHIPPED}"
         )
         .into());
     }
-    let mut runners: Vec<Runner<'_>> = Vec::new();
-    let members = variants::select(app, std::slice::from_ref(&source), &args.subjects)?;
-    variants::check_bugs(app, &members, &args.subjects.bug)?;
-    app.junit.expect(members.iter().map(Member::name));
-    for Member { scenario, subject, .. } in members {
-        let bugs = bugs_of(app.catalogue, subject, &args.subjects.bug);
-        runners.push(Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?);
-    }
+    let runners = runners(app, args, &source)?;
+
     // The shipped scenario has few seeds, because `run` prints a report for each of its many cells.
-    let own = if what.starts_with("survival/") && !is_file(what) {
+    let own = if name.starts_with("survival/") && !is_file(name) {
         0..SEEDS
     } else {
         source.scenario.own_seeds()
     };
     let seeds = args.seeds.range().unwrap_or(own);
+
+    // Run all cells on the same seeds.
     let runs = (seeds.end - seeds.start) * runners.len() as u64;
     let progress = Progress::new("matrix", runs, app.manner.quiet || app.is_json());
     let seen = |outcome: &Outcome| {
@@ -81,32 +61,90 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     progress.clear();
     found.reproduce = single_run::same_comparison(args, &seeds);
     add_replays(&mut found, &runners);
+
+    // After an interruption, report only the classes of faults whose runs are complete.
     let exit = Exit::from(judge(claims(&found)).verdict);
     let has_failed = exit == Exit::Broken;
-    let mut exit = if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit };
+    let exit = if app.is_stopped() { exit.and(Exit::Interrupted) } else { exit };
     if app.is_stopped() {
         keep_complete(app, &mut found, &runners);
         if found.faults.is_empty() {
             return Ok(exit);
         }
     }
-    add_suites(app, &source.name, &found);
+
+    let exit = exit.and(report(app, args, &source.name, &found, has_failed, form));
+    Ok(exit)
+}
+
+/// Prints the matrix and writes its files. Returns the exit code of the writing.
+fn report(
+    app: &App,
+    args: &Compare,
+    scenario: &str,
+    found: &Matrix,
+    has_failed: bool,
+    form: Option<fn(&Matrix) -> String>,
+) -> Exit {
+    add_suites(app, scenario, found);
     if app.is_json() {
-        app.say(&matrix::json(&found));
+        app.say(&matrix::json(found));
     } else if !app.manner.quiet || has_failed {
-        app.say(&matrix::text(
-            &found,
-            app.manner.verbose,
-            crate::cli::output::single_run::layout(app),
-        ));
+        app.say(&matrix::text(found, app.manner.verbose, single_run::layout(app)));
     }
+
+    let mut exit = Exit::Held;
     if let (Some(path), Some(form)) = (&args.output.path, form) {
-        exit = exit.and(app.write(path, &form(&found)));
+        exit = exit.and(app.write(path, &form(found)));
     }
     if let Some(path) = &args.report.path {
-        exit = exit.and(app.write(path, &matrix::page(&found)));
+        exit = exit.and(app.write(path, &matrix::page(found)));
     }
-    Ok(exit)
+    exit
+}
+
+fn is_file(name: &String) -> bool {
+    storage::is_file(name) || storage::is_file(format!("{name}.toml"))
+}
+
+/// The scenario that the command line means. Names of protocols mean the shipped matrix with these protocols.
+fn scenario_name(app: &App, args: &Compare) -> Result<String, String> {
+    let list = args.scenarios.join(",");
+    match args.scenarios.as_slice() {
+        [] => Ok(SHIPPED.to_owned()),
+        [name] if is_file(name) || scenario_files::shipped(name).is_some() => Ok(name.clone()),
+        _ if scenario_files::protocols(app.catalogue, &list).is_some() => {
+            Ok(format!("survival/{list}"))
+        }
+        [name] => Ok(name.clone()),
+        several => {
+            // An unknown name is probably a misspelt protocol, whose error suggests the right one.
+            for name in
+                several.iter().filter(|name| !is_file(name) && !scenario_files::is_known(name))
+            {
+                protocol_names::protocol(app.catalogue, name)?;
+            }
+            Err("--matrix takes one scenario, or names of protocols".into())
+        }
+    }
+}
+
+/// A runner for each selected protocol in each variant.
+fn runners<'a>(
+    app: &App,
+    args: &Compare,
+    source: &'a scenario_files::Source,
+) -> Result<Vec<Runner<'a>>, String> {
+    let members = variants::select(app, std::slice::from_ref(source), &args.subjects)?;
+    variants::check_bugs(app, &members, &args.subjects.bug)?;
+    app.junit.expect(members.iter().map(Member::name));
+
+    let mut runners = Vec::new();
+    for Member { scenario, subject, .. } in members {
+        let bugs = bugs_of(app.catalogue, subject, &args.subjects.bug);
+        runners.push(Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?);
+    }
+    Ok(runners)
 }
 
 /// Each cell claims that its protocol keeps its promises there.
@@ -137,8 +175,10 @@ fn add_suites(app: &App, scenario: &str, matrix: &Matrix) {
         let suite = format!("{} {scenario}", row.protocol);
         let mut cases = Vec::new();
         for (class, cell) in matrix.faults.iter().zip(&row.cells) {
-            let shown =
-                cell.shown.as_ref().map(|one| format!(": {}\nReplay it:  {}", one.why, one.replay));
+            let shown = cell
+                .shown
+                .as_ref()
+                .map(|violation| format!(": {}\nReplay it:  {}", violation.why, violation.replay));
             let text = cell.state.name().to_owned() + &shown.unwrap_or_default();
             let case = match cell.state {
                 State::None => Case::Skipped("these faults do not apply".into()),
@@ -157,15 +197,17 @@ fn add_suites(app: &App, scenario: &str, matrix: &Matrix) {
 fn keep_complete(app: &App, matrix: &mut Matrix, runners: &[Runner<'_>]) {
     let Matrix { faults, rows, seeds, .. } = matrix;
     let is_complete = |(place, class): &(usize, &FaultClass)| {
-        let is_its = |one: &&Runner<'_>| {
-            one.scenario.variant.as_ref().is_some_and(|variant| variant.name == class.name)
+        let is_of_class = |runner: &&Runner<'_>| {
+            runner.scenario.variant.as_ref().is_some_and(|variant| variant.name == class.name)
         };
         let runs: u64 = rows.iter().flat_map(|row| row.cells[*place].seeds).sum();
-        runs == runners.iter().filter(is_its).count() as u64 * (seeds.1 - seeds.0)
+        runs == runners.iter().filter(is_of_class).count() as u64 * (seeds.1 - seeds.0)
     };
+
     let complete = faults.iter().enumerate().take_while(is_complete).count();
     terminal::note(&format!("Interrupted after {complete} of {} classes of faults", faults.len()));
     faults.truncate(complete);
+
     for cell in rows.iter_mut().flat_map(|row| row.cells.split_off(complete)) {
         if let Some(found) = cell.shown.filter(|_| !cell.kept) {
             app.warn(&format!("{} failed. Replay it:  {}", found.property, found.replay));

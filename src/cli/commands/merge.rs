@@ -7,11 +7,11 @@ use crate::cli::failures::regressions;
 use crate::cli::files;
 use crate::cli::output::invocation;
 use crate::cli::runs::campaign;
-use crate::cli::select::scenario_files;
+use crate::cli::select::scenario_files::{self, Source};
 use crate::failures::{FailureStore, Find};
 use reports::known::Known;
 use scenarios::campaign::Search;
-use scenarios::campaign::share::{LARGEST, Share};
+use scenarios::campaign::share::{Hunted, LARGEST, Share};
 use scenarios::run::Runner;
 use std::path::{Path, PathBuf};
 
@@ -20,71 +20,83 @@ pub fn run(app: &App, args: &Merge) -> Exit {
     merge(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
+/// Joins the result files of all shards, and reports them as `fuzz` reports a whole search.
 fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
+    // The files contain their scenarios, so the runners need no other input.
     let mut whole = join(app, &args.shards)?;
-    let all = &whole.targets;
-    let mut sources = Vec::new();
-    for one in all {
-        let missing: Vec<String> = (0..one.of)
-            .filter(|shard| !one.shards.contains(shard))
-            .map(|shard| format!("{}/{}", shard + 1, one.of))
-            .collect();
-        if !missing.is_empty() {
-            return Err(format!(
-                "{}: shard {} is missing; name the result files of all shards",
-                one.name,
-                missing.join(", ")
-            )
-            .into());
-        }
-        let text = one.scenario.as_bytes();
-        sources.push(scenario_files::read(app.catalogue, &one.name, text)?);
-    }
-    let mut runners = Vec::new();
-    for (one, source) in all.iter().zip(&sources) {
-        let member = source.scenario.members().find(|(_, s)| s.protocol == one.protocol);
-        let (scenario, subject) =
-            member.ok_or_else(|| format!("{} does not run `{}`", one.name, one.protocol))?;
-        let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &one.bugs)?;
-        runners.push(runner);
-    }
+    let targets = &whole.targets;
+    let sources = targets.iter().map(|target| source_of(app, target));
+    let sources = sources.collect::<Result<Vec<_>, _>>()?;
+    let runners =
+        targets.iter().zip(&sources).map(|(target, source)| runner_of(app, target, source));
+    let runners = runners.collect::<Result<Vec<_>, _>>()?;
+
+    // As in `fuzz`, the known failures come first.
     let known = Vec::from_iter(whole.known.iter().cloned().map(Known::from));
     app.junit.expect([]);
     let mut exit = regressions::tell(app, &known);
-    let mut told = Vec::new();
-    let mut store = Vec::new();
-    for (one, runner) in all.iter().zip(&runners) {
-        let mut found = FailureStore::new(runner, &one.scenario, &args.failures.folder)
+
+    // Store the failures of each target on this machine, and print its report.
+    let mut reported = Vec::new();
+    let mut stores = Vec::new();
+    for (target, runner) in targets.iter().zip(&runners) {
+        let mut store = FailureStore::new(runner, &target.scenario, &args.failures.folder)
             .replayed_by(invocation::stored());
-        found.by_seed = one.search == Search::Uniform;
-        for (seed, failure) in &one.failures {
-            found.keep(Find { seed: *seed, failure: failure.clone() });
+        store.by_seed = target.search == Search::Uniform;
+        for (seed, failure) in &target.failures {
+            store.keep(Find { seed: *seed, failure: failure.clone() });
         }
-        told.push(campaign::tell(
-            app,
-            &found,
-            runner,
-            one,
-            args.strict.is_on,
-            args.no_shrink.or(None),
-        ));
-        store.push(found);
+        let shrinking = args.no_shrink.or(None);
+        reported.push(campaign::report(app, &store, runner, target, args.strict.is_on, shrinking));
+        stores.push(store);
     }
-    exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
-    exit = exit.and(campaign::between(app, &store, &mut told, args.strict.is_on));
-    let views = campaign::write_views(app, &args.views, &told, &store);
-    let problems: Vec<String> = store.iter().filter_map(FailureStore::problem).collect();
+
+    // The worst result decides the exit code.
+    exit = reported.iter().map(|target| target.exit).fold(exit, Exit::and);
+    exit = exit.and(campaign::between(app, &stores, &mut reported, args.strict.is_on));
     if whole.interrupted {
         exit = exit.and(Exit::Interrupted);
     }
-    drop(store);
+
+    let views = campaign::write_views(app, &args.views, &reported, &stores);
+    let unsaved: Vec<String> = stores.iter().filter_map(FailureStore::problem).collect();
+    drop(stores);
+
+    // `--output` writes the combined result as that of a search with one shard.
     let output = args.output.path.as_ref().map(|path| {
-        for one in &mut whole.targets {
-            (one.shards, one.of) = (vec![0], 1);
+        for target in &mut whole.targets {
+            target.shards = vec![0];
+            target.of = 1;
         }
         campaign::write_share(path, whole)
     });
-    Ok(campaign::complain(app, exit, [Some(views), output], problems))
+    Ok(campaign::complain(app, exit, [Some(views), output], unsaved))
+}
+
+/// Reads the scenario of a target, after checking that none of its shards is missing.
+fn source_of(app: &App, target: &Hunted) -> Result<Source, Error> {
+    let missing: Vec<String> = (0..target.of)
+        .filter(|shard| !target.shards.contains(shard))
+        .map(|shard| format!("{}/{}", shard + 1, target.of))
+        .collect();
+    if !missing.is_empty() {
+        return Err(format!(
+            "{}: shard {} is missing; name the result files of all shards",
+            target.name,
+            missing.join(", ")
+        )
+        .into());
+    }
+
+    scenario_files::read(app.catalogue, &target.name, target.scenario.as_bytes())
+}
+
+/// The runner that has searched a target.
+fn runner_of<'a>(app: &App, target: &Hunted, source: &'a Source) -> Result<Runner<'a>, String> {
+    let member = source.scenario.members().find(|(_, subject)| subject.protocol == target.protocol);
+    let (scenario, subject) =
+        member.ok_or_else(|| format!("{} does not run `{}`", target.name, target.protocol))?;
+    Runner::new(app.catalogue, &source.name, scenario, subject, &target.bugs)
 }
 
 /// Reads the parts, and joins them.
@@ -107,6 +119,7 @@ fn join(app: &App, paths: &[PathBuf]) -> Result<Share, String> {
     whole.ok_or("these shards searched no scenario; run them again".into())
 }
 
+/// Adds the result file of one shard to the combined result.
 fn add(app: &App, whole: &mut Share, part: Share, path: &Path) -> Result<(), String> {
     if part.engine != whole.engine {
         return Err(format!(
@@ -115,26 +128,30 @@ fn add(app: &App, whole: &mut Share, part: Share, path: &Path) -> Result<(), Str
             part.engine, whole.engine
         ));
     }
+
+    // Several shards may have run the same known failures. Keep each result once.
     whole.interrupted |= part.interrupted;
-    for one in part.known {
-        if !whole.known.contains(&one) {
-            whole.known.push(one);
+    for failure in part.known {
+        if !whole.known.contains(&failure) {
+            whole.known.push(failure);
         }
     }
-    for one in part.targets {
-        let Some(known) = whole.targets.iter_mut().find(|known| known.is_like(&one)) else {
-            whole.targets.push(one);
+
+    // Join each target with the same target of the earlier shards.
+    for target in part.targets {
+        let Some(known) = whole.targets.iter_mut().find(|known| known.is_like(&target)) else {
+            whole.targets.push(target);
             continue;
         };
-        if one.search == Search::Guided && known.began_otherwise(&one) {
+        if target.search == Search::Guided && known.began_otherwise(&target) {
             app.warn(&format!(
                 "{}: this part of {} started with another corpus, so the combined result differs \
                  from that of one machine",
                 path.display(),
-                one.name
+                target.name
             ));
         }
-        known.join(one)?;
+        known.join(target)?;
     }
     Ok(())
 }

@@ -44,6 +44,7 @@ pub fn run_in_page(catalogue: Catalogue, cli: Cli, typed: &ArgMatches) -> u8 {
     run_with(dispatch_in_page, catalogue, cli, typed)
 }
 
+/// Sets up the application, runs the command with `dispatch`, and returns the exit code.
 fn run_with(
     dispatch: fn(&App, Command) -> Exit,
     catalogue: Catalogue,
@@ -55,22 +56,27 @@ fn run_with(
     user_programs::show_progress(cli.manner.quiet);
     let catalogue = user_programs::catalogue(catalogue, &cli.command);
     let app = App::new(catalogue, cli.manner, Outputs::of(&cli, typed));
+
+    // Start the JUnit report early, so that it exists however the command ends.
     app.junit.expect(cli.command.operands());
     handle_signals(&app, matches!(cli.command, Command::Replay(_)));
     app.junit.start();
-    let done = catch_unwind(AssertUnwindSafe(|| match prepare(&app, cli) {
+
+    // A panic becomes an exit code, too.
+    let result = catch_unwind(AssertUnwindSafe(|| match prepare(&app, cli) {
         Ok(command) => app.after_printing(dispatch(&app, command)),
         Err(why) => app.complain(why),
     }));
-    let done = done.map_err(|payload| app.report_panic(payload.as_ref()));
-    let code = |done: Result<Exit, u8>| done.map_or_else(|code| code, Exit::code);
+    let result = result.map_err(|payload| app.report_panic(payload.as_ref()));
+    let code = |result: Result<Exit, u8>| result.map_or_else(|code| code, Exit::code);
     let written =
-        app.junit.finish(code(done)).map_or_else(|why| app.complain(why), |()| Exit::Held);
+        app.junit.finish(code(result)).map_or_else(|why| app.complain(why), |()| Exit::Held);
+
     user_programs::free_copies();
     if let Some(costs) = user_programs::take_costs().filter(|_| !app.manner.quiet) {
         crate::cli::output::terminal::note(&costs);
     }
-    code(done.map(|exit| exit.and(written)))
+    code(result.map(|exit| exit.and(written)))
 }
 
 /// Checks and corrects the arguments.
@@ -168,8 +174,10 @@ fn warn_of_report(app: &App) {
     let Some(path) = path.filter(|path| !files::is_standard(path)) else { return };
     let ending = path.extension().and_then(|ending| ending.to_str()).unwrap_or_default();
     let is_page = ["html", "htm", "xhtml"].iter().any(|known| ending.eq_ignore_ascii_case(known));
+
     if !is_page && !path.starts_with("/dev") {
-        let (path, page) = (path.display(), path.with_extension("html"));
+        let page = path.with_extension("html");
+        let path = path.display();
         app.warn(&format!(
             "--report writes HTML to {path}; browsers open it under a name such as {}",
             page.display()

@@ -20,30 +20,30 @@ use sim_core::judge::{self, Claim, State, judge};
 /// Plants the bugs. The command fails if one of them was not detected.
 pub fn run(app: &App, args: &Mutants) -> Exit {
     let hunt = if args.swarm { race_all } else { hunt_all };
-    match on_cores(args.jobs.count, |_| hunt(app, args)).map_err(Error::from).and_then(|rows| rows)
-    {
-        Err(why) => app.complain(why),
-        Ok(rows) => {
-            add_suite(app, &rows);
-            let table = match app.is_json() {
-                true => reports::json::mutants(&rows),
-                false => mutants::table(
-                    &rows,
-                    app.manner.verbose,
-                    crate::cli::output::single_run::layout(app),
-                ),
-            };
-            if app.is_json() || !(app.is_stopped() && rows.is_empty()) {
-                app.say(&table);
-            }
-            if app.is_stopped() {
-                let bugs = counted(rows.len() as u64, "planted bug");
-                terminal::note(&format!("Interrupted after the search for {bugs}"));
-                return Exit::Interrupted;
-            }
-            judge(rows.iter().map(claim).collect()).verdict.into()
+    let rows = match on_cores(args.jobs.count, |_| hunt(app, args)) {
+        Ok(Ok(rows)) => rows,
+        Ok(Err(why)) => return app.complain(why),
+        Err(why) => return app.complain(Error::from(why)),
+    };
+
+    // After an interruption, the table has the bugs whose search has ended.
+    add_suite(app, &rows);
+    let table = match app.is_json() {
+        true => reports::json::mutants(&rows),
+        false => {
+            mutants::table(&rows, app.manner.verbose, crate::cli::output::single_run::layout(app))
         }
+    };
+    if app.is_json() || !(app.is_stopped() && rows.is_empty()) {
+        app.say(&table);
     }
+
+    if app.is_stopped() {
+        let bugs = counted(rows.len() as u64, "planted bug");
+        terminal::note(&format!("Interrupted after the search for {bugs}"));
+        return Exit::Interrupted;
+    }
+    judge(rows.iter().map(claim).collect()).verdict.into()
 }
 
 /// The claim that a check detects this bug.
@@ -65,26 +65,35 @@ fn add_suite(app: &App, rows: &[MutantRow]) {
     app.junit.add(|report| report.add_cases("mutants", &cases));
 }
 
+/// Searches for each bug in the scenarios that run its protocol.
 fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
     let wanted = wanted(app, args)?;
     let library = stages(app, args)?;
+
+    // Warn about a protocol of `--protocol` that no scenario runs.
     for entry in args.subjects.protocol.iter().filter_map(|name| app.catalogue.get(name)) {
-        if !library.iter().flat_map(|source| source.scenario.each()).any(|one| serves(entry, one)) {
+        let mut scenarios = library.iter().flat_map(|source| source.scenario.each());
+        if !scenarios.any(|scenario| serves(entry, scenario)) {
             app.ignore(&format!("--protocol {}", entry.name()), "none of the scenarios runs it");
         }
     }
+
     let progress = Progress::new("mutants", wanted.len() as u64, app.manner.quiet || app.is_json());
     let mut rows = Vec::new();
     for (entry, bug) in wanted {
         if app.is_stopped() {
             break;
         }
+
+        // Plant the bug in each scenario and variant that runs its protocol.
         let stages = library.iter().flat_map(|source| {
             let each = source.scenario.each().iter();
             each.map(|scenario| Stage { name: &source.name, scenario })
         });
         let stages: Vec<Stage<'_>> = stages.filter(|stage| serves(entry, stage.scenario)).collect();
         let caught = hunt(app.catalogue, entry, &bug, &stages, args.seeds, &app.stop)?;
+
+        // An interrupted search says nothing about the bug, so it gets no row.
         if caught.is_none() && app.is_stopped() {
             break;
         }
@@ -123,6 +132,8 @@ fn race(
         return Ok(None);
     };
     let stage = Stage { name: &source.name, scenario: &source.scenario };
+
+    // Run each kind of search `--repeat` times, each time with other seeds.
     let hunt = |search: Search| -> Result<Vec<Option<Catch>>, String> {
         let each = (0..args.repeat).into_par_iter().map(|again| {
             let from = args.first.saturating_add(again.saturating_mul(args.seeds));
@@ -138,6 +149,8 @@ fn race(
     if app.is_stopped() {
         return Ok(None);
     }
+
+    // The row shows the first detection, and how fast each kind of search was.
     let first = uniform.iter().chain(&guided).flatten().next().cloned();
     let race = |caught: &[Option<Catch>]| Race {
         median: median(caught, args.seeds),
@@ -195,18 +208,20 @@ fn stages(app: &App, args: &Mutants) -> Result<Vec<Source>, Error> {
 fn wanted(app: &App, args: &Mutants) -> Result<Vec<(&'static dyn Entry, BugAbout)>, String> {
     let protocols = app.catalogue.iter().filter(|entry| args.subjects.has(entry.name()));
     let bugs = protocols.flat_map(|entry| entry.bugs().into_iter().map(move |bug| (entry, bug)));
+
     // The command line names a bug as `ID` or as `PROTOCOL/ID`.
-    let is = |name: &str, entry: &dyn Entry, bug: &BugAbout| match name.split_once('/') {
+    let names_bug = |name: &str, entry: &dyn Entry, bug: &BugAbout| match name.split_once('/') {
         Some((protocol, id)) => protocol == entry.name() && id == bug.id,
         None => name == bug.id,
     };
     let wanted: Vec<_> = bugs
         .filter(|(entry, bug)| {
             args.subjects.bug.is_empty()
-                || args.subjects.bug.iter().any(|name| is(name, *entry, bug))
+                || args.subjects.bug.iter().any(|name| names_bug(name, *entry, bug))
         })
         .collect();
-    let is_found = |name: &str| wanted.iter().any(|(entry, bug)| is(name, *entry, bug));
+
+    let is_found = |name: &str| wanted.iter().any(|(entry, bug)| names_bug(name, *entry, bug));
     if let Some(name) = args.subjects.bug.iter().find(|name| !is_found(name)) {
         return Err(format!("{} has no bug `{name}`", args.subjects.protocol.join(", ")));
     }

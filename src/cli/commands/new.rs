@@ -52,8 +52,9 @@ fn write_for(app: &App, compose: &str, file: &Path) -> Result<Exit, String> {
     if text.is_empty() || !Path::new(compose).is_file() {
         return save.map(|_| Exit::Held);
     }
+
     let [compose, path, free] = [compose.as_ref(), file, &free_name(file)]
-        .map(|it| invocation::quoted(&it.to_string_lossy()));
+        .map(|path| invocation::quoted(&path.to_string_lossy()));
     if is_standard(file) {
         app.say(&text);
         return save.map(|_| Exit::Held);
@@ -62,6 +63,7 @@ fn write_for(app: &App, compose: &str, file: &Path) -> Result<Exit, String> {
             "{path} exists already; to write another file: {program} new {free} --from {compose}"
         ));
     }
+
     write_whole(file, text.as_bytes())?;
     let save = save.map_err(|why| format!("wrote {path}, but it cannot run yet:\n{why}"))?;
     app.say(&format!(
@@ -74,8 +76,10 @@ fn write_for(app: &App, compose: &str, file: &Path) -> Result<Exit, String> {
 fn write_for_terminals(app: &App, args: &New, file: &Path) -> Result<Exit, String> {
     let (text, programs) =
         user_programs::scenario_for_algorithm(&args.terminals, args.algorithm.as_deref())?;
+
     let program = invocation::typed();
-    let [path, free] = [file, &free_name(file)].map(|it| invocation::quoted(&it.to_string_lossy()));
+    let [path, free] =
+        [file, &free_name(file)].map(|path| invocation::quoted(&path.to_string_lossy()));
     if is_standard(file) {
         app.say(&text);
         return Ok(Exit::Held);
@@ -84,6 +88,7 @@ fn write_for_terminals(app: &App, args: &New, file: &Path) -> Result<Exit, Strin
             "{path} exists already; to write another file: {program} new {free} --terminals …"
         ));
     }
+
     write_whole(file, text.as_bytes())?;
     let allowed = String::from_iter(
         programs.iter().map(|name| format!(" --allow {}", invocation::quoted(name))),
@@ -96,6 +101,7 @@ fn write_for_terminals(app: &App, args: &New, file: &Path) -> Result<Exit, Strin
 
 /// Writes the scenario of a protocol.
 pub fn write(app: &App, args: &New) -> Result<Exit, String> {
+    // Choose the protocol and the file.
     let first = app.catalogue.iter().next().ok_or("this program has no protocols")?;
     let named = args.file.as_deref().and_then(|file| protocol_named(app, file));
     let (file, entry) = match (&args.file, &args.protocol) {
@@ -107,36 +113,45 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
         }
         (file, None) => (file.clone(), first),
     };
+    let program = invocation::typed();
+    let name = entry.name();
+
+    // An adapter brings its own first scenario, and the programs that this runs.
     let (text, programs) = match entry.adapter().first_files {
         [(_, text), programs @ ..] => ((*text).to_owned(), programs),
-        [] if entry.name() == "own-saga" && entry.is_shipped() => {
-            let trip = scenarios::library::named("own-saga/trip").map_or("", |one| one.text);
+        [] if name == "own-saga" && entry.is_shipped() => {
+            let trip =
+                scenarios::library::named("own-saga/trip").map_or("", |shipped| shipped.text);
             (trip.replace("../../", "./"), &[][..])
         }
         [] => (scenario(entry), &[][..]),
     };
+
+    // Without a file, print the scenario.
     let Some(file) = file.filter(|file| !is_standard(file)) else {
         app.say(&text);
         if !programs.is_empty() {
             app.warn(&format!(
-                "this scenario needs programs; `{} new {}` writes them too",
-                invocation::typed(),
-                entry.name()
+                "this scenario needs programs; `{program} new {name}` writes them too"
             ));
         }
         return Ok(Exit::Held);
     };
-    let program = invocation::typed();
-    let name = entry.name();
+
+    // Never replace a file. Suggest a free name instead.
     if storage::exists(&file) || file.is_symlink() {
         let free = invocation::quoted(&free_name(&file).to_string_lossy());
-        let name = args.protocol.as_ref().and(Some(name)).or(named.map(|named| named.name()));
-        let name = name.unwrap_or(entry.name());
+        let name = match named {
+            Some(named) if args.protocol.is_none() => named.name(),
+            _ => name,
+        };
         return Err(format!(
             "{} exists already; to write another file: {program} new {free} --protocol {name}",
             file.display()
         ));
     }
+
+    // Write the files, and show how to run them.
     write_whole(&file, text.as_bytes())?;
     let allowed = write_programs(app, programs)?;
     let path = invocation::quoted(&file.to_string_lossy());
@@ -144,18 +159,32 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
         "Wrote {}, a scenario for {name}\nRun it:  {program}{allowed} run {path}",
         file.display()
     ));
-    if let Some(other) = named.filter(|other| other.name() != name && args.protocol.is_none()) {
-        let other = other.name();
-        let free = free_name(&file);
+    warn_of_file_name(app, args, &file, name, named);
+    Ok(Exit::Held)
+}
+
+/// Warns if the name of the file suggests that the user has meant something else than a scenario for the protocol
+/// `name`. `named` is the protocol that the file is named after.
+fn warn_of_file_name(app: &App, args: &New, file: &Path, name: &str, named: Option<&dyn Entry>) {
+    let program = invocation::typed();
+
+    // The file is named after another protocol.
+    if let Some(meant) = named.filter(|meant| meant.name() != name && args.protocol.is_none()) {
+        let meant = meant.name();
+        let free = free_name(file);
         app.warn(&format!(
-            "without --protocol, a scenario is for {name}; for {other}: {program} new {} \
-             --protocol {other}",
+            "without --protocol, a scenario is for {name}; for {meant}: {program} new {} \
+             --protocol {meant}",
             invocation::quoted(&free.to_string_lossy())
         ));
     }
+
+    // The file is named after a real server for which there is an example.
     if let Some(example) = servers::named(&file.to_string_lossy()) {
         app.warn(&format!("for the real server: {program} new FOLDER --server {}", example.name));
     }
+
+    // The name may be a misspelt protocol.
     let names = app.catalogue.iter().map(|entry| entry.name());
     if args.protocol.is_none()
         && file.extension().is_none()
@@ -166,7 +195,6 @@ pub fn write(app: &App, args: &New) -> Result<Exit, String> {
             file.display()
         ));
     }
-    Ok(Exit::Held)
 }
 
 /// Writes programs into the current directory, where a scenario looks for them. Returns the options that allow them.
@@ -200,6 +228,7 @@ fn free_name(file: &Path) -> PathBuf {
 /// A scenario that makes sense for any protocol. It has a key for bugs if there are known bugs, clients if the
 /// protocol serves any, and only faults that its promises cover.
 fn scenario(entry: &dyn Entry) -> String {
+    // Find the faults that the protocol tolerates. A protocol without promises gets all of them.
     let has_clients = !entry.loads().is_empty();
     let options = entry.default_options();
     let kinds = entry.survives(&options);
@@ -212,6 +241,8 @@ fn scenario(entry: &dyn Entry) -> String {
         (false, true) => "The network splits",
         (false, false) => "A cluster runs without faults",
     };
+
+    // Join the parts of the template that fit the protocol.
     let explore = explore(entry).unwrap_or_default();
     let parts = [
         (HEAD, true),
@@ -228,30 +259,31 @@ fn scenario(entry: &dyn Entry) -> String {
         (EXPECT, has_clients),
     ];
     let text: String = parts.iter().filter(|(_, wanted)| *wanted).map(|(part, _)| *part).collect();
+
+    // Choose the values for the placeholders.
     let least = *entry.sizes().start();
     let most = *entry.sizes().end();
     let load = entry.loads().first().copied().unwrap_or_default();
     let product = entry.products().first().map_or("", |product| product.name);
+    let sides = if most == 1 {
+        "\"all | clients\"  "
+    } else if has_clients && entry.kinds().len() <= 1 {
+        // The nodes of this protocol may talk only to clients.
+        "\"n1 c1 | rest\"   "
+    } else {
+        "\"minority | rest\""
+    };
+
     // The values are padded, so that the comments behind them stay in one column.
-    text.replace(
-        "SIDES",
-        if most == 1 {
-            "\"all | clients\"  "
-        } else if has_clients && entry.kinds().len() <= 1 {
-            // Its nodes may talk only to clients.
-            "\"n1 c1 | rest\"   "
-        } else {
-            "\"minority | rest\""
-        },
-    )
-    .replace("TITLE", title)
-    .replace("NAME", &format!("{:<24}", format!("{:?}", entry.name())))
-    .replace("PRODUCT", &format!("{:<24}", format!("{product:?}")))
-    .replace("LOAD", &format!("{:<27}", format!("{load:?}")))
-    .replace("SIZE", &format!("{:<24}", 5.clamp(least, most)))
-    .replace("SECTION", &format!("{:<35}", format!("[{}]", entry.name())))
-    .replace("PROTOCOL", entry.name())
-    .replace("`splitbrain ", &format!("`{} ", invocation::name()))
+    text.replace("SIDES", sides)
+        .replace("TITLE", title)
+        .replace("NAME", &format!("{:<24}", format!("{:?}", entry.name())))
+        .replace("PRODUCT", &format!("{:<24}", format!("{product:?}")))
+        .replace("LOAD", &format!("{:<27}", format!("{load:?}")))
+        .replace("SIZE", &format!("{:<24}", 5.clamp(least, most)))
+        .replace("SECTION", &format!("{:<35}", format!("[{}]", entry.name())))
+        .replace("PROTOCOL", entry.name())
+        .replace("`splitbrain ", &format!("`{} ", invocation::name()))
 }
 
 /// Bounds within which `explore` ends soon, for the protocols that ship with such a search.

@@ -28,49 +28,53 @@ pub fn start<'a>(app: &App, args: &'a Play) -> Result<(String, Option<&'a str>),
     if args.subjects.protocol.len() > 1 {
         return Err("`play` shows one protocol; to see how several differ, use `compare`".into());
     }
-    // The user's own file with the name of a lesson comes first.
-    let is_lesson = |what: &&str| {
-        lessons::named(what).is_some() && scenario_files::find(app.catalogue, what).is_err()
+
+    let has_run_options = args.seed.number.is_some()
+        || !args.subjects.protocol.is_empty()
+        || !args.subjects.bug.is_empty();
+    let has_settings = !overrides::typed().is_empty();
+
+    // Find the lesson. The user's own file with the name of a lesson comes first.
+    let is_lesson = |name: &&str| {
+        lessons::named(name).is_some() && scenario_files::find(app.catalogue, name).is_err()
     };
-    let is_plain = args.seed.number.is_none()
-        && args.subjects.protocol.is_empty()
-        && args.subjects.bug.is_empty()
-        && overrides::typed().is_empty();
-    let lesson = match args
-        .what
-        .as_deref()
-        .and_then(|what| scenario_files::only_protocol(app.catalogue, what))
-    {
+    let protocol =
+        args.what.as_deref().and_then(|name| scenario_files::only_protocol(app.catalogue, name));
+    let lesson = match protocol {
         // With options, a protocol means a scenario with random faults, as in `run`.
-        Some(entry) => lessons::first_of(entry.name()).filter(|_| is_plain && entry.is_shipped()),
+        Some(_) if has_run_options || has_settings => None,
+        Some(entry) => lessons::first_of(entry.name()).filter(|_| entry.is_shipped()),
         None => args.what.as_deref().filter(is_lesson),
     };
-    if lesson.is_some()
-        && (args.seed.number.is_some()
-            || !args.subjects.protocol.is_empty()
-            || !args.subjects.bug.is_empty())
-    {
+
+    // A lesson describes one fixed run, so no option may change it.
+    if lesson.is_some() && has_run_options {
         return Err(
             "a lesson has its own seed and protocol: leave out --seed, --protocol and --bug".into(),
         );
     }
-    if lesson.is_some() && !overrides::typed().is_empty() {
+    if lesson.is_some() && has_settings {
         return Err(
             "a lesson has its own scenario: leave out --set and --nodes, and change it in the page"
                 .into(),
         );
     }
+
     let scenario = first_scenario(app, args, args.what.as_deref().filter(|_| lesson.is_none()))?;
     Ok((scenario, lesson))
 }
 
+/// Serves the page until the user ends the command.
 fn play(app: &App, args: &Play) -> Result<Exit, Error> {
     let (scenario, lesson) = start(app, args)?;
     user_programs::seal();
+
     // The first run shows whether the page can show the scenario.
     let asked = serde_json::json!({ "scenario": scenario, "lesson": lesson }).to_string();
     let program = invocation::typed();
     live::answer(app.catalogue, program, asked.as_bytes(), &|| true)?;
+
+    // Start the server, and lead the user to its page.
     let lessons = lessons::listed(app.catalogue);
     let page = Start { scenario: &scenario, lesson, lessons, program }.page();
     let server = Server::start(args.port)?;
@@ -89,7 +93,8 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
     if !app.manner.quiet {
         terminal::note("Ctrl-C ends the program.");
     }
-    // One run at a time, so that many requests do not need many times the memory.
+
+    // Answer one request for a run at a time, so that many requests do not need many times the memory.
     let turn = Mutex::new(());
     let run = |asked: &[u8], is_wanted: &dyn Fn() -> bool| {
         let _turn = turn.lock();
@@ -106,7 +111,9 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
         true => Err("this program runs in real time; `play` needs runs that repeat".to_owned()),
         false => live::first_scenario(app.catalogue, runner, case),
     };
+
     let source = match what {
+        // Without an argument, start with the example of a protocol.
         None => {
             let wanted = args.subjects.protocol.first().map_or("raft", String::as_str);
             let entry = app.catalogue.get(wanted).or_else(|| app.catalogue.iter().next());
@@ -116,19 +123,23 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
                 scenario_files::read(app.catalogue, "play", text.as_bytes())?,
             )?
         }
+
+        // A failure file has its own seed and bugs. Any other name is a scenario or a protocol.
         Some(what) => match failure_file(what, &args.failures.folder) {
             Ok(Some(path)) => {
-                let kept = FailureFile::read_for(app, path, args.seed.number, &args.subjects)?;
-                let runner = kept.runner(app)?;
-                return Ok(written(&runner, &kept.case(&runner)?)?);
+                let file = FailureFile::read_for(app, path, args.seed.number, &args.subjects)?;
+                let runner = file.runner(app)?;
+                return Ok(written(&runner, &file.case(&runner)?)?);
             }
             Err(why) if what.eq_ignore_ascii_case("last") => return Err(why.into()),
             _ => scenario_files::or_protocol(app.catalogue, what)?,
         },
     };
-    let Member { scenario: one, subject, .. } =
+
+    // The page shows one run: that of the first selected member.
+    let Member { scenario, subject, .. } =
         variants::select(app, std::slice::from_ref(&source), &args.subjects)?[0];
     let bugs = Vec::from_iter(args.subjects.bug.iter().map(|bug| protocol_names::id(bug)));
-    let runner = Runner::new(app.catalogue, &source.name, one, subject, &bugs)?;
-    Ok(written(&runner, &runner.case(args.seed.number.unwrap_or(one.own_seeds().start)))?)
+    let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
+    Ok(written(&runner, &runner.case(args.seed.number.unwrap_or(scenario.own_seeds().start)))?)
 }

@@ -30,23 +30,27 @@ use std::path::{Path, PathBuf};
 
 /// Replays each failure, or a seed of each scenario.
 pub fn run(app: &App, args: &Replay) -> Exit {
-    let all = Vec::from_iter((0..args.what.len()).map(|place| Task::new(args, place)));
-    let mut names =
-        all.iter().map(|task| app.outputs.check_renamed(&Views::OPTIONS, &|path| task.path(path)));
+    let tasks = Vec::from_iter((0..args.what.len()).map(|place| Task::new(args, place)));
+
+    // Check the names of all output files, and the period to list, before the first run.
+    let mut names = tasks
+        .iter()
+        .map(|task| app.outputs.check_renamed(&Views::OPTIONS, &|path| task.path(path)));
     if let Some(why) = names.find_map(Result::err).or(window(args, &Trace::default()).err()) {
         return app.complain(why);
     }
+
     let mut exit = Exit::Held;
-    for task in &all {
-        if all.len() > 1 && !app.is_json() {
+    for task in &tasks {
+        if tasks.len() > 1 && !app.is_json() {
             app.say(&format!("\n== {}", task.what));
         }
-        let done = replay(app, task).unwrap_or_else(|why| {
+        let result = replay(app, task).unwrap_or_else(|why| {
             task.add_case(app, "file", junit::Case::Error(why.to_string()));
             app.complain(why)
         });
         app.junit.done(task.what);
-        exit = exit.and(done);
+        exit = exit.and(result);
     }
     exit
 }
@@ -80,31 +84,28 @@ impl<'a> Task<'a> {
     }
 }
 
+/// Replays a failure file, or else a seed of a scenario.
 fn replay(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
     let args = task.args;
-    match failure_file(task.what, &args.failures.folder) {
-        Ok(Some(path)) => {
-            let kept = FailureFile::read_for(app, path, args.seed.number, &args.subjects)?;
-            let is_last = task.what.eq_ignore_ascii_case("last") && args.seed.number.is_none();
-            if let Some(file) = shown_reduction(&kept.path).filter(|_| is_last) {
-                let scenario = &scenario_files::find(app.catalogue, &file)?.scenario;
-                let runner =
-                    Runner::new(app.catalogue, &file, scenario, &scenario.subjects[0], &[])?;
-                return Ok(show(
-                    app,
-                    task,
-                    &runner,
-                    &runner.case(scenario.own_seeds().start),
-                    None,
-                )?);
-            }
-            let runner = kept.runner(app)?;
-            Ok(show(app, task, &runner, &kept.case(&runner)?, Some(&kept))?)
-        }
+    let path = match failure_file(task.what, &args.failures.folder) {
+        Ok(Some(path)) => path,
         // Where a seed is given, a scenario was meant: its error suggests scenarios.
-        Err(why) if args.seed.number.is_none() => Err(why.into()),
-        _ => replay_seed(app, task),
+        Err(why) if args.seed.number.is_none() => return Err(why.into()),
+        _ => return replay_seed(app, task),
+    };
+    let file = FailureFile::read_for(app, path, args.seed.number, &args.subjects)?;
+
+    // If the report has shown a reduced run of the failure, `last` means that run.
+    let is_last = task.what.eq_ignore_ascii_case("last") && args.seed.number.is_none();
+    if let Some(reduced) = shown_reduction(&file.path).filter(|_| is_last) {
+        let scenario = &scenario_files::find(app.catalogue, &reduced)?.scenario;
+        let runner = Runner::new(app.catalogue, &reduced, scenario, &scenario.subjects[0], &[])?;
+        let case = runner.case(scenario.own_seeds().start);
+        return Ok(show(app, task, &runner, &case, None)?);
     }
+
+    let runner = file.runner(app)?;
+    Ok(show(app, task, &runner, &file.case(&runner)?, Some(&file))?)
 }
 
 /// Replays a seed of a scenario: that of `--seed`, or the one that the scenario sets.
@@ -116,10 +117,12 @@ fn replay_seed(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
         let what = invocation::quoted(task.what);
         format!("the seed is missing; for example: {program} replay {what} --seed 0")
     })?;
+
     let members = variants::select(app, std::slice::from_ref(&source), &args.subjects)?;
     if !args.views.is_empty() {
         single_run::warn_of_last(app, members.len(), "each file");
     }
+
     let mut exit = Exit::Held;
     for Member { scenario, subject, .. } in members {
         let bugs = protocol_names::all_bugs_of(app.catalogue, subject, &args.subjects.bug)?;
@@ -129,107 +132,142 @@ fn replay_seed(app: &App, task: &Task<'_>) -> Result<Exit, Error> {
     Ok(exit)
 }
 
-/// Runs a case and writes and prints what the arguments ask for.
+/// Runs a case and writes and prints what the arguments ask for. `file` is the failure that it should repeat.
 fn show(
     app: &App,
     task: &Task<'_>,
     runner: &Runner<'_>,
     case: &Case<'_>,
-    kept: Option<&FailureFile>,
+    file: Option<&FailureFile>,
 ) -> Result<Exit, String> {
     let args = task.args;
+    let views = &args.views;
     let path = |typed: &Path| task.path(typed);
-    let name = format!("{} {} seed {}", runner.entry().name(), runner.name, case.seed);
     if let Some(step) = args.step {
-        return show_step(app, runner, case, kept, step);
+        return show_step(app, runner, case, file, step);
     }
+
+    // Check the options and print the warnings before the run.
+    let failure = file.map(|file| &file.failure);
     user_programs::set_replays_violation(
-        kept.is_some_and(|kept| kept.failure.verdict.property != "started"),
+        failure.is_some_and(|failure| failure.verdict.property != "started"),
     );
-    let mut look = Inspection::new(&args.inside, args.inside.dump.as_deref().map(path), runner)?;
+    let mut inspection =
+        Inspection::new(&args.inside, args.inside.dump.as_deref().map(path), runner)?;
     single_run::warn_if_huge(app, case);
     warnings::of_retries(app, runner, case);
-    let wanted = &args.views;
-    wanted.check(runner)?;
-    let failure = kept.map(|kept| &kept.failure);
+    views.check(runner)?;
+
+    // Run the case. A recorded failure may need only one execution, because its digest is known.
     let recorded = failure.and_then(|failure| failure.as_recorded(runner, case));
-    let first = recorded.as_ref().unwrap_or(case);
-    let failure = recorded.as_ref().and(failure);
-    let RunOutput { outcome, trace, .. } = match &mut look {
-        Some(look) => look.survey(runner, first, wanted.extras(), failure),
-        None => runner.run_case(first, wanted.extras()),
+    let executed = recorded.as_ref().unwrap_or(case);
+    let RunOutput { outcome, trace, .. } = match &mut inspection {
+        Some(inspection) => {
+            inspection.survey(runner, executed, views.extras(), recorded.as_ref().and(failure))
+        }
+        None => runner.run_case(executed, views.extras()),
     };
     let mut trace = trace.unwrap_or_default();
-    if kept.is_some_and(|kept| departs(app, runner, case, &kept.failure, &outcome)) {
-        wanted.write_trace(&trace, &path)?;
-        task.add_case(
-            app,
-            &name,
-            junit::Case::Failed("this run differs from the recorded one".into()),
-        );
+
+    // A run that should repeat the recorded one, but does not, gets no report. Its trace helps to find the cause.
+    if failure.is_some_and(|failure| departs(app, runner, case, failure, &outcome)) {
+        views.write_trace(&trace, &path)?;
+        let result = junit::Case::Failed("this run differs from the recorded one".into());
+        task.add_case(app, &case_name(runner, case), result);
         return Ok(Exit::Unsteady);
     }
 
-    if let Some(kept) = kept {
-        trace.details.lead = Some(kept.failure.verdict.property.clone());
+    // The story starts with the recorded violation, and shows where planted bugs have acted.
+    if let Some(failure) = failure {
+        trace.details.lead = Some(failure.verdict.property.clone());
     }
-    if !app.is_json() || !wanted.is_empty() {
-        runner.mark_bugs(first, &outcome, &mut trace);
+    if !app.is_json() || !views.is_empty() {
+        runner.mark_bugs(executed, &outcome, &mut trace);
     }
 
+    // Judge the run, and report it.
     let reproduce =
-        &kept.map_or_else(|| single_run::by_seed(runner, case.seed), FailureFile::replay_line);
+        &file.map_or_else(|| single_run::by_seed(runner, case.seed), FailureFile::replay_line);
     let summary = runner.sum_up_one(case, &outcome);
-    let judgement = &judgement(runner, &summary, kept);
+    let judgement = &judgement(runner, &summary, file);
     let properties = &summary.properties;
-    let one =
+    let run =
         One { runner, case, outcome: &outcome, trace: &trace, reproduce, judgement, properties };
-    page_events::replay(&summary, judgement);
-    wanted.write(app, &one, &path)?;
-    if let Some((from, until)) = window(args, &trace)? {
-        app.say(&steps::list(&trace, from, until, app.manner.verbose, single_run::layout(app)));
-    }
-    let unused = reports::text::without_effect(&summary);
-    let verdict = judgement.verdict;
-    let missed = beside_properties(judgement);
-    let file = kept.map(|kept| kept.path.as_path());
-    let report = Replayed {
-        run: one,
-        file,
-        unused: &unused,
-        missed: &missed,
-        is_verbose: app.manner.verbose,
-    };
-    if app.is_json() {
-        unused.iter().chain(&missed).for_each(|text| app.warn(text));
-        app.say(&json::judged(&outcome, judgement));
-    } else if args.inside.exec.is_none() && args.inside.gdb.is_none() {
-        let hints = if look.is_none() { inspection::hints(&one) } else { "\n".into() };
-        app.say(&(report.text(single_run::layout(app)) + &hints));
-    }
-    if args.junit.path.is_some() {
-        let worst = judgement.with(State::Failed).chain(judgement.with(State::Undecided)).next();
-        let why = worst.map_or(String::new(), |one| format!("{}: {}\n", one.name, one.why));
-        let text = why + &report.text(Colour::Never.into());
-        let result = match verdict {
-            Verdict::Holds => junit::Case::Passed,
-            Verdict::NotJudged => junit::Case::Skipped(text),
-            Verdict::Unknown => junit::Case::Error(text),
-            Verdict::Broken => junit::Case::Failed(text),
-        };
-        task.add_case(app, &name, result);
-    }
-    let then = match look {
-        Some(look) => look.take(app, &one, kept.map(|kept| &*kept.failure.verdict.property))?,
-        None if Exit::from(verdict) == Exit::Held => check_fix(app, args, &one, kept)?,
+    report(app, task, run, &summary, file, inspection.is_some())?;
+
+    // Look inside the machines if the user has asked for it. Otherwise, a run that passes may show a fix.
+    let exit = Exit::from(judgement.verdict);
+    let follow_up = match inspection {
+        Some(inspection) => {
+            inspection.take(app, &run, failure.map(|failure| &*failure.verdict.property))?
+        }
+        None if exit == Exit::Held => check_fix(app, args, &run, file)?,
         None => Exit::Held,
     };
-    Ok(then.and(verdict.into()))
+    Ok(follow_up.and(exit))
 }
 
-fn judgement(runner: &Runner<'_>, summary: &Summary, kept: Option<&FailureFile>) -> Judgement {
-    match kept {
-        Some(kept) => kept.failure.judge_replay(runner, summary.judgement()),
+/// Writes the files of a judged run, prints its report, and adds it to the JUnit report.
+fn report(
+    app: &App,
+    task: &Task<'_>,
+    run: One<'_>,
+    summary: &Summary,
+    file: Option<&FailureFile>,
+    is_inspected: bool,
+) -> Result<(), String> {
+    let args = task.args;
+    page_events::replay(summary, run.judgement);
+    args.views.write(app, &run, &|typed| task.path(typed))?;
+
+    // `--show` and `--until` list every step of a period.
+    if let Some((from, until)) = window(args, run.trace)? {
+        app.say(&steps::list(run.trace, from, until, app.manner.verbose, single_run::layout(app)));
+    }
+
+    // Print the report. With `--exec` or `--gdb`, their output takes the place of its text.
+    let unused = reports::text::without_effect(summary);
+    let missed = beside_properties(run.judgement);
+    let file = file.map(|file| file.path.as_path());
+    let replayed =
+        Replayed { run, file, unused: &unused, missed: &missed, is_verbose: app.manner.verbose };
+    if app.is_json() {
+        unused.iter().chain(&missed).for_each(|text| app.warn(text));
+        app.say(&json::judged(run.outcome, run.judgement));
+    } else if args.inside.exec.is_none() && args.inside.gdb.is_none() {
+        let hints = if is_inspected { "\n".into() } else { inspection::hints(&run) };
+        app.say(&(replayed.text(single_run::layout(app)) + &hints));
+    }
+
+    if args.junit.path.is_some() {
+        task.add_case(app, &case_name(run.runner, run.case), junit_case(&replayed));
+    }
+    Ok(())
+}
+
+/// The name of a run in a JUnit report.
+fn case_name(runner: &Runner<'_>, case: &Case<'_>) -> String {
+    format!("{} {} seed {}", runner.entry().name(), runner.name, case.seed)
+}
+
+/// The result of a run in a JUnit report. Its text starts with the worst claim.
+fn junit_case(replayed: &Replayed<'_>) -> junit::Case {
+    let judgement = replayed.run.judgement;
+    let worst = judgement.with(State::Failed).chain(judgement.with(State::Undecided)).next();
+    let why = worst.map_or(String::new(), |claim| format!("{}: {}\n", claim.name, claim.why));
+    let text = why + &replayed.text(Colour::Never.into());
+
+    match judgement.verdict {
+        Verdict::Holds => junit::Case::Passed,
+        Verdict::NotJudged => junit::Case::Skipped(text),
+        Verdict::Unknown => junit::Case::Error(text),
+        Verdict::Broken => junit::Case::Failed(text),
+    }
+}
+
+fn judgement(runner: &Runner<'_>, summary: &Summary, file: Option<&FailureFile>) -> Judgement {
+    match file {
+        Some(file) => file.failure.judge_replay(runner, summary.judgement()),
         None => summary.judgement(),
     }
 }
@@ -253,12 +291,12 @@ fn beside_properties(judgement: &Judgement) -> Vec<String> {
 fn check_fix(
     app: &App,
     args: &Replay,
-    one: &One<'_>,
-    kept: Option<&FailureFile>,
+    run: &One<'_>,
+    file: Option<&FailureFile>,
 ) -> Result<Exit, String> {
-    let One { runner, case, outcome, .. } = *one;
+    let One { runner, case, outcome, .. } = *run;
     let nearby = Nearby { runs: args.nearby.runs, jobs: None, failures: &args.failures.folder };
-    let (kind, scenario, property) = match (kept.map(|kept| &kept.failure), runner.regression()) {
+    let (kind, scenario, property) = match (file.map(|file| &file.failure), runner.regression()) {
         (None, Some(property)) if args.seed.number.is_none() => {
             (Kind::Regression, runner.scenario, property)
         }
@@ -270,16 +308,18 @@ fn check_fix(
         ),
         _ => return Ok(Exit::Held),
     };
+
     let fix =
         regressions::check_fix(app, runner, (kind, scenario), (property, outcome.steps), nearby)?;
     Ok(regressions::tell(app, fix.as_slice()))
 }
 
+/// Prints the states of the nodes at one step of the run.
 fn show_step(
     app: &App,
     runner: &Runner<'_>,
     case: &Case<'_>,
-    kept: Option<&FailureFile>,
+    file: Option<&FailureFile>,
     step: u64,
 ) -> Result<Exit, String> {
     if runner.external().is_some() {
@@ -287,15 +327,17 @@ fn show_step(
             "--step is for Rust nodes; for real programs, use --on NODE --gdb --at T".into()
         );
     }
+
     let (outcome, nodes) = at_step(runner, case, step, single_run::layout(app))
         .map_err(|why| format!("--step {step}: {why}"))?;
-    if kept.is_some_and(|kept| kept.failure.digest != scenarios::failure::hex(outcome.digest)) {
+    if file.is_some_and(|file| file.failure.digest != scenarios::failure::hex(outcome.digest)) {
         app.warn("this is not the recorded run; `replay` without --step says why");
     }
+
     let outcome = runner
         .complete(case, RunOutput { outcome, trace: None, recording: None, written: None })
         .outcome;
-    let judgement = &judgement(runner, &runner.sum_up_one(case, &outcome), kept);
+    let judgement = &judgement(runner, &runner.sum_up_one(case, &outcome), file);
     app.say(&if app.is_json() { json::judged(&outcome, judgement) } else { nodes });
     Ok(judgement.verdict.into())
 }
@@ -311,6 +353,7 @@ fn window(args: &Replay, trace: &Trace) -> Result<Option<(Time, Time)>, String> 
         let (from, until) = show.split_once("..").ok_or_else(bad)?;
         return Ok(Some((from.parse().map_err(|_| bad())?, until.parse().map_err(|_| bad())?)));
     }
+
     let Some(until) = &args.until else { return Ok(None) };
     if let Ok(step) = until.parse::<u64>() {
         let found = trace.steps.iter().take_while(|s| s.number <= step).last();

@@ -16,6 +16,7 @@ use crate::cli::select::variants::{self, Member};
 use crate::failures::FailureStore;
 use crate::strict;
 use reports::known::{Fate, Kind, Known};
+use scenarios::format::Variant;
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
@@ -31,18 +32,20 @@ use std::sync::atomic::Ordering;
 pub fn run(app: &App, args: &Run) -> Exit {
     let mut sources = Vec::new();
     let mut problems = Vec::new();
-    for what in &args.scenarios {
-        match scenario_files::or_protocol(app.catalogue, what) {
+    for name in &args.scenarios {
+        match scenario_files::or_protocol(app.catalogue, name) {
             Ok(source) => sources.push(source),
             Err(problem) => problems.push(problem),
         }
     }
+
     if !problems.is_empty() {
         for problem in problems {
             app.complain(problem);
         }
         return Exit::Misused;
     }
+
     run_all(app, &args.runs, &args.subjects, &sources, &|_, _| ())
         .unwrap_or_else(|why| app.complain(why))
 }
@@ -55,6 +58,7 @@ pub(super) fn run_all(
     sources: &[Source],
     after: &dyn Fn(&Runner<'_>, &Summary),
 ) -> Result<Exit, String> {
+    // Find every mistake in the command line before the first run. Each member writes its files under its own name.
     let members = variants::select(app, sources, subjects)?;
     app.junit.expect(members.iter().map(Member::name));
     variants::check_bugs(app, &members, &subjects.bug)?;
@@ -67,8 +71,13 @@ pub(super) fn run_all(
     if args.views.trace.is_some() {
         single_run::warn_of_last(app, members.len(), "the file of --trace");
     }
+
+    // Prepare the file of measures, and run the known failures before any new seed.
     let measures = args.measures.as_deref().map(Measures::to).transpose()?;
+
     let exit = regressions(app, args, subjects, &members).and(app.judge_ignored(args.strict.is_on));
+
+    // Run the members, grouped by their scenario. They share the time limit.
     let deadline = Deadline::after(args.max_time.limit);
     let mut batch = Batch {
         app,
@@ -79,11 +88,12 @@ pub(super) fn run_all(
         left: members.len(),
         exit,
     };
-    for members in members.chunk_by(|one, next| std::ptr::eq(one.source, next.source)) {
+    for members in members.chunk_by(|member, next| std::ptr::eq(member.source, next.source)) {
         batch.run_scenario(members, &subjects.bug, after);
     }
+
+    // After an interruption, the file of measures contains what was measured until then.
     let exit = if app.is_stopped() { batch.exit.and(Exit::Interrupted) } else { batch.exit };
-    // After an interruption, the file contains what was measured until then.
     Ok(campaign::complain(app, exit, [batch.measures.map(|measures| measures.write()), None], []))
 }
 
@@ -100,13 +110,15 @@ fn regressions(app: &App, args: &Runs, subjects: &Subjects, members: &[Member<'_
     if args.seeds.one.number.is_some() || args.dry_run {
         return Exit::Held;
     }
+
     let regressions = Regressions {
         folder: &args.regressions.folder,
-        protocols: members.iter().map(|one| one.subject.protocol.as_str()).collect(),
+        protocols: members.iter().map(|member| member.subject.protocol.as_str()).collect(),
         bugs: &subjects.bug,
-        but: &Vec::from_iter(members.iter().map(|one| one.source.name.clone())),
+        but: &Vec::from_iter(members.iter().map(|member| member.source.name.clone())),
         nearby: nearby(args),
     };
+
     regressions
         .play(app)
         .map_or_else(|why| app.complain(why), |known| regressions::tell(app, &known))
@@ -136,39 +148,55 @@ impl Batch<'_> {
         let app = self.app;
         let mut sides = Vec::new();
         for member in members.iter().take_while(|_| !app.is_stopped()) {
-            let Member { source, scenario, subject } = *member;
-            let seeds = self.args.seeds.range().unwrap_or_else(|| source.scenario.own_seeds());
-            let bugs = protocol_names::bugs_of(app.catalogue, subject, bugs);
-            let done = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs).and_then(
-                |runner| {
-                    if self.args.dry_run {
-                        return dry_run(app, &runner, seeds.start);
-                    }
-                    for name in &self.args.show.measures {
-                        runner.measure(name);
-                    }
-                    let store =
-                        FailureStore::new(&runner, &source.text, &self.args.failures.folder)
-                            .replayed_by(invocation::stored())
-                            .stopped_by(&app.stop);
-                    let mut summary = self.run_seeds(member, &store, seeds)?;
-                    after(&runner, &summary);
-                    sides.push((scenario.variant.clone(), summary.clone()));
-                    let expectations = if app.is_stopped() {
-                        Vec::new()
-                    } else {
-                        expect_between::results(source, &sides, self.args.strict.is_on)
-                    };
-                    let exit = expect_between::print(app, source, &expectations);
-                    // The report has no suite for a whole scenario, so its last one takes these cases.
-                    summary.expectations.extend(expectations);
-                    campaign::add_suite(app, &summary, &store, &[]);
-                    self.write_views(member, &store, &summary).map(|()| exit)
-                },
-            );
-            self.exit = self.exit.and(done.unwrap_or_else(|why| app.complain(why)));
+            let result = self.run_member(member, bugs, &mut sides, after);
+            self.exit = self.exit.and(result.unwrap_or_else(|why| app.complain(why)));
             self.left -= 1;
         }
+    }
+
+    /// Runs one member, adds its summary to `sides`, and writes its files. Returns the result of what the scenario
+    /// expects between its members.
+    fn run_member(
+        &mut self,
+        member: &Member<'_>,
+        bugs: &[String],
+        sides: &mut Vec<(Option<Variant>, Summary)>,
+        after: &dyn Fn(&Runner<'_>, &Summary),
+    ) -> Result<Exit, String> {
+        let Batch { app, args, .. } = *self;
+        let Member { source, scenario, subject } = *member;
+        let seeds = args.seeds.range().unwrap_or_else(|| source.scenario.own_seeds());
+        let bugs = protocol_names::bugs_of(app.catalogue, subject, bugs);
+        let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
+        if args.dry_run {
+            return dry_run(app, &runner, seeds.start);
+        }
+
+        // Run the seeds with the measures of `--show`. The store saves the failures.
+        for name in &args.show.measures {
+            runner.measure(name);
+        }
+        let store = FailureStore::new(&runner, &source.text, &args.failures.folder)
+            .replayed_by(invocation::stored())
+            .stopped_by(&app.stop);
+        let mut summary = self.run_seeds(member, &store, seeds)?;
+        after(&runner, &summary);
+
+        // Judge the expectations between the members. After an interruption, they have run different seeds.
+        sides.push((scenario.variant.clone(), summary.clone()));
+        let expectations = if app.is_stopped() {
+            Vec::new()
+        } else {
+            expect_between::results(source, sides, args.strict.is_on)
+        };
+        let exit = expect_between::print(app, source, &expectations);
+
+        // The JUnit report has no suite for a whole scenario, so the suite of its last member takes these cases.
+        summary.expectations.extend(expectations);
+        campaign::add_suite(app, &summary, &store, &[]);
+
+        self.write_views(member, &store, &summary)?;
+        Ok(exit)
     }
 
     /// Tries the nearby runs of a regression whose own seed has passed.
@@ -202,6 +230,7 @@ impl Batch<'_> {
                     .into(),
             );
         }
+
         args.views.check(runner)?;
         if !args.views.is_empty() {
             single_run::warn_if_huge(app, &runner.drawn(seed));
@@ -221,75 +250,25 @@ impl Batch<'_> {
         let args = self.args;
         let runner = store.runner;
         self.check(runner, seeds.start)?;
+
+        // Run the seeds. `--twice` collects those whose second run differs from the first.
         let count = seeds.end - seeds.start;
         let progress = Progress::new(&member.source.name, count, app.manner.quiet || app.is_json());
         let unsteady = Mutex::new(BTreeMap::new());
-        let seen = |case: &Case<'_>, outcome: &Outcome| {
-            let failures = runner.failures(outcome);
-            progress.step(!failures.is_empty());
-            if runner.external().is_some() && case.seed == seeds.start && count > 1 {
-                progress.note(&first_verdict(outcome, &failures));
-            }
-            store.see(case, outcome);
-            store.see_undecided(case, outcome);
-            if args.twice
-                && !outcome.is_cut_short
-                && let Some(again) = runner.run_unless(
-                    case,
-                    Extras { record: runner.external().is_some(), ..Extras::default() },
-                    &|| app.is_stopped(),
-                )
-                && again.outcome.digest != outcome.digest
-                && let Ok(mut unsteady) = unsteady.lock()
-            {
-                unsteady.insert(case.seed, determinism_check::counted_as(runner, outcome));
-            }
-            if let Some(measures) = &self.measures {
-                measures.see(outcome);
-            }
-        };
-        let first_at =
-            |at: Time| progress.within(|| format!("seed {} is at {}", seeds.start, at.short()));
-        let (mut summary, jobs, is_stopped) =
-            self.deadline.share(self.left).watch(app, |stop| {
-                on_cores(args.jobs.count, |jobs| {
-                    let summary = runner.run_all_saving(
-                        seeds.clone(),
-                        stop,
-                        &seen,
-                        &first_at,
-                        &|case, it| store.save_unconfirmed(case, it),
-                    );
-                    (summary, jobs, stop.load(Ordering::Relaxed))
-                })
-            })?;
+        let (mut summary, jobs, is_stopped) = self.simulate(store, &seeds, &progress, &unsteady)?;
         progress.clear();
-        let done = format!("after {} of {count} runs", summary.seeds.run);
-        if summary.seeds.run < count {
-            app.junit.skip(&member.name(), &format!("stopped {done}"));
-        }
-        if app.is_stopped() {
-            terminal::note(&format!("Interrupted {done}"));
-        } else if is_stopped && summary.seeds.run == 0 {
-            app.warn(&format!("{}: no run was completed in time; allow more time", runner.name));
-            self.exit = self.exit.and(Exit::Undecided);
-        } else {
-            if is_stopped && summary.seeds.run < count {
-                summary.notes.add(&format!("--max-time ended this scenario {done}"), None);
-            }
-            summary.never = never_occurred(runner, &seeds, &summary);
-        }
-        let differs = determinism_check::judge(
-            runner,
-            &unsteady.into_inner().unwrap_or_default(),
-            &mut summary,
-        );
+
+        // Complete the summary with what no single run shows.
+        self.note_end(member, runner, &seeds, is_stopped, &mut summary);
+        let unsteady = unsteady.into_inner().unwrap_or_default();
+        let difference = determinism_check::judge(runner, &unsteady, &mut summary);
         if args.strict.is_on {
             strict::require(&mut summary, runner);
         }
         summary.chosen.clone_from(&args.show.measures);
+
+        // If the nearby runs of a regression do not pass, leave out the report: it would start with HOLDS.
         let fix = self.check_fix(store, &summary)?;
-        // The report of the one run would start with HOLDS.
         if app.is_json() || fix.as_ref().is_none_or(|fix| fix.fate == Fate::Holds) {
             summary = summary::print(app, store, summary, &[]);
         }
@@ -301,7 +280,9 @@ impl Batch<'_> {
             None => progress.tell_speed(summary.seeds.run, jobs, summary.virtual_time),
         }
         self.exit = self.exit.and(Exit::of(&summary));
-        match differs {
+
+        // End with the result of `--twice`, and with any failure that could not be saved.
+        match difference {
             Some(line) if app.is_json() => terminal::note(&line),
             Some(line) => app.say(&line),
             None if args.twice && !app.is_stopped() && summary.seeds.run > 0 => {
@@ -313,6 +294,85 @@ impl Batch<'_> {
             app.complain(problem);
         }
         Ok(summary)
+    }
+
+    /// Runs the seeds on the worker threads. Returns their summary, the number of threads, and whether the time limit
+    /// or the user has stopped them.
+    fn simulate(
+        &self,
+        store: &FailureStore<'_>,
+        seeds: &Range<u64>,
+        progress: &Progress,
+        unsteady: &Mutex<BTreeMap<u64, Verdict>>,
+    ) -> Result<(Summary, usize, bool), String> {
+        let Batch { app, args, .. } = *self;
+        let runner = store.runner;
+        let has_several_seeds = seeds.end - seeds.start > 1;
+
+        let after_run = |case: &Case<'_>, outcome: &Outcome| {
+            // Show the progress. Real programs are slow, so their first seed gets a line of its own.
+            let failures = runner.failures(outcome);
+            progress.step(!failures.is_empty());
+            if runner.external().is_some() && case.seed == seeds.start && has_several_seeds {
+                progress.note(&first_verdict(outcome, &failures));
+            }
+
+            // Keep what the report needs of this run.
+            store.see(case, outcome);
+            store.see_undecided(case, outcome);
+            if args.twice
+                && second_run_differs(app, runner, case, outcome)
+                && let Ok(mut unsteady) = unsteady.lock()
+            {
+                unsteady.insert(case.seed, determinism_check::counted_as(runner, outcome));
+            }
+            if let Some(measures) = &self.measures {
+                measures.see(outcome);
+            }
+        };
+        let first_at =
+            |at: Time| progress.within(|| format!("seed {} is at {}", seeds.start, at.short()));
+        let save = |case: &Case<'_>, outcome: &Outcome| store.save_unconfirmed(case, outcome);
+
+        // Each member that is left gets an equal share of the remaining time.
+        self.deadline.share(self.left).watch(app, |stop| {
+            on_cores(args.jobs.count, |jobs| {
+                let summary =
+                    runner.run_all_saving(seeds.clone(), stop, &after_run, &first_at, &save);
+                (summary, jobs, stop.load(Ordering::Relaxed))
+            })
+        })
+    }
+
+    /// Reports why seeds were left out. Unless the user has interrupted the runs or none has ended in time, the
+    /// summary also gets the faults that never occurred.
+    fn note_end(
+        &mut self,
+        member: &Member<'_>,
+        runner: &Runner<'_>,
+        seeds: &Range<u64>,
+        is_stopped: bool,
+        summary: &mut Summary,
+    ) {
+        let app = self.app;
+        let count = seeds.end - seeds.start;
+        let how_far = format!("after {} of {count} runs", summary.seeds.run);
+        if summary.seeds.run < count {
+            app.junit.skip(&member.name(), &format!("stopped {how_far}"));
+        }
+
+        if app.is_stopped() {
+            terminal::note(&format!("Interrupted {how_far}"));
+        } else if is_stopped && summary.seeds.run == 0 {
+            // Without a single run, the command must not pass.
+            app.warn(&format!("{}: no run was completed in time; allow more time", runner.name));
+            self.exit = self.exit.and(Exit::Undecided);
+        } else {
+            if is_stopped && summary.seeds.run < count {
+                summary.notes.add(&format!("--max-time ended this scenario {how_far}"), None);
+            }
+            summary.never = never_occurred(runner, seeds, summary);
+        }
     }
 
     /// Writes the files that show one run: the first that failed, or else one in which the written faults acted.
@@ -327,31 +387,40 @@ impl Batch<'_> {
         if views.is_empty() || self.app.is_stopped() || summary.seeds.run == 0 {
             return Ok(());
         }
+
+        // A failure comes first, then an undecided run, then a violation that was expected.
         let failed = summary.failures().chain(&summary.undecided).chain(&summary.broken).next();
         let passed = summary.small.as_ref().map(|run| run.seed).or(store.first_seed());
-        let seed = failed.map(|breach| breach.seed).or(passed).unwrap_or(summary.first_seed);
+        let seed = failed.map(|violation| violation.seed).or(passed).unwrap_or(summary.first_seed);
+
+        // Each member adds its suffix to the names. Released scripts expect the trace under the name that they gave.
         let name = |path: &Path| match views.trace.as_deref() == Some(path) {
-            // Released scripts expect the trace under the name that they gave.
             true => path.to_owned(),
             false => single_run::with_suffix(path, &member.suffix(self.scenarios)),
         };
-        views.run_and_write(
-            self.app,
-            runner,
-            &runner.case(seed),
-            Some(summary),
-            &single_run::by_seed(runner, seed),
-            &name,
-        )
+        let case = runner.case(seed);
+        let reproduce = single_run::by_seed(runner, seed);
+        views.run_and_write(self.app, runner, &case, Some(summary), &reproduce, &name)
     }
+}
+
+/// Runs a case again, and returns whether its digest differs. A run that was cut short is not compared.
+fn second_run_differs(app: &App, runner: &Runner<'_>, case: &Case<'_>, first: &Outcome) -> bool {
+    if first.is_cut_short {
+        return false;
+    }
+
+    let extras = Extras { record: runner.external().is_some(), ..Extras::default() };
+    let second = runner.run_unless(case, extras, &|| app.is_stopped());
+    second.is_some_and(|second| second.outcome.digest != first.digest)
 }
 
 /// The result of a program's first seed, which is known long before that of all seeds.
 fn first_verdict(outcome: &Outcome, failures: &[Finding]) -> String {
     let seed = outcome.seed;
-    match (failures.iter().find(|one| one.verdict == Verdict::Broken), failures.first()) {
-        (Some(one), _) => format!("Seed {seed} violates {}", one.property),
-        (None, Some(one)) => format!("Seed {seed} leaves {} undecided", one.property),
+    match (failures.iter().find(|finding| finding.verdict == Verdict::Broken), failures.first()) {
+        (Some(finding), _) => format!("Seed {seed} violates {}", finding.property),
+        (None, Some(finding)) => format!("Seed {seed} leaves {} undecided", finding.property),
         (None, None) if !outcome.known_failures.is_empty() => {
             format!("Seed {seed} has a known failure")
         }
@@ -369,10 +438,12 @@ pub(super) fn never_occurred(
     if scenario.nemesis.is_none() {
         return Vec::new();
     }
+
     let end =
         if scenario.swarm.draws.is_empty() { seeds.start.saturating_add(1) } else { seeds.end };
     let mut kinds = strict::possible_faults(runner, seeds.start..end);
     let fired = |kind| summary.fired.iter().any(|fired| fired.kind == kind);
     kinds.retain(|kind| !scenario.has_occurred(*kind, &fired));
+
     kinds
 }

@@ -21,6 +21,7 @@ pub fn run(app: &App, args: &Schema) -> Exit {
         Schemas::Explore => Some(schemars::schema_for!(scenarios::explore::Exploration).to_value()),
         Schemas::Check => reports::json::schema("check"),
     };
+
     match schema.map(|schema| serde_json::to_string_pretty(&schema)) {
         Some(Ok(text)) => {
             app.say(&text);

@@ -20,12 +20,14 @@ pub fn man(app: &App, of: Option<&str>) -> Exit {
         parse::command(app.catalogue).name(invocation::name()).disable_help_subcommand(true);
     // This gives each command the global options and its full name.
     whole.build();
+
     let page = of.map_or(Some(&whole), |name| whole.find_subcommand(name));
     let Some(page) = page else {
         let names = Vec::from_iter(whole.get_subcommands().map(clap::Command::get_name)).join(", ");
         return app
             .complain(format!("there is no command `{}`; use one of {names}", of.unwrap_or("")));
     };
+
     let source = format!("{} {}", invocation::name(), env!("CARGO_PKG_VERSION"));
     let mut out = Vec::new();
     match clap_mangen::Man::new(page.clone()).source(source).render(&mut out) {

@@ -48,6 +48,8 @@ pub fn run(app: &App, args: &Shrink) -> Exit {
 fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
     let program = invocation::typed();
     let what = invocation::quoted(&args.what);
+
+    // A failure file has all that is needed. With `--seed`, an unknown name is taken as a scenario.
     match failure_file(&args.what, &args.failures.folder) {
         Ok(Some(path)) => {
             // `reduce` has its own error for another bug.
@@ -57,6 +59,8 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
         Err(why) if args.seed.number.is_none() => return Err(why.into()),
         _ => {}
     }
+
+    // A scenario needs the seed that fails.
     let source = scenario_files::or_protocol(app.catalogue, &args.what)?;
     let search =
         format!("To find a failure first:\n  {program} run {what}\n  {program} shrink last");
@@ -64,6 +68,8 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
     let seed = seed.ok_or_else(|| {
         format!("{what} is a scenario, so `shrink` needs a --seed that fails. {search}")
     })?;
+
+    // Run the seed for each member, and take the earliest violation of the first member that has one.
     for Member { scenario, subject, .. } in
         variants::select(app, std::slice::from_ref(&source), &args.subjects)?
     {
@@ -71,52 +77,43 @@ fn failure(app: &App, args: &Shrink) -> Result<FailureFile, Error> {
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let case = runner.case(seed);
         let outcome = runner.run_case(&case, Extras::default()).outcome;
+
         let mut findings = runner.failures(&outcome);
         if findings.is_empty() {
             // A violation that the scenario expects can be reduced too.
-            findings.extend(outcome.findings.iter().filter(|one| one.promised).cloned());
+            findings.extend(outcome.findings.iter().filter(|finding| finding.promised).cloned());
         }
-        let broken = findings.iter().filter(|one| one.verdict == Verdict::Broken);
-        if let Some(finding) = broken.min_by_key(|one| one.step.unwrap_or(u64::MAX)) {
+        let broken = findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
+        if let Some(finding) = broken.min_by_key(|finding| finding.step.unwrap_or(u64::MAX)) {
             let failure = Failure::of(&runner, &case, &source.text, &outcome, finding);
             return FailureFile::of(app, args.what.clone().into(), failure);
         }
     }
+
     Err(format!("seed {seed} of {what} violates no promise. {search}").into())
 }
 
+/// Shrinks the failure that the command line names, and writes the reduced scenario.
 fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
-    let kept = failure(app, args)?;
-    let failure = &kept.failure;
-    let runner = kept.runner(app)?;
-    if let Some(bug) = args
-        .subjects
-        .bug
-        .iter()
-        .find(|bug| !failure.overrides.bugs.contains(&protocol_names::id(bug)))
-    {
-        return Err(other_bug(&kept, bug).into());
-    }
-    if failure.order.is_some() {
-        return Err(format!(
-            "`explore` has found this failure, so it is short already: {}",
-            kept.replay_line()
-        )
-        .into());
-    }
-    if runner.is_real_time() {
-        return Err("this program runs in real time; `shrink` needs runs that repeat".into());
-    }
+    // Find every mistake before the search, which can take long.
+    let file = failure(app, args)?;
+    let failure = &file.failure;
+    let runner = file.runner(app)?;
+    check_reducible(args, &file, &runner)?;
     app.outputs.check_renamed(&["output"], &|path| place(path, failure))?;
     args.views.check(&runner)?;
-    let case = kept.case(&runner)?;
+    let case = file.case(&runner)?;
+
+    // Real programs are slow, so they always have a time limit.
     let limit = match (args.max_time.limit, runner.external()) {
-        // Without nearby runs, a regression cannot test a fix.
+        // Leave a third of the time for nearby runs: without them, a regression cannot test a fix.
         (Some(limit), Some(_)) if args.nearby.runs != Some(0) => Some(Span(limit.0 / 3 * 2)),
         (limit, program) => limit.or(program.map(|_| TIME_FOR_PROGRAMS)),
     };
     let counter = Counter::new(app.manner.quiet || app.is_json());
-    // A brief run of servers usually equals the full one, and later runs continue from its copies of machines.
+
+    // Check that the failure repeats. A brief run of servers usually equals the full one, and later runs continue from
+    // its copies of machines.
     let repeats_briefly = runner.entry().adapter().services.is_some() && {
         let brief = runner.run_case(&case, Extras { brief: true, ..Extras::default() });
         !matches!(failure.compare(&brief.outcome), Replayed::Departs(_))
@@ -125,6 +122,8 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     if !repeats_briefly && departs(app, &runner, &case, failure, &in_full()) {
         return Ok(Exit::Unsteady);
     }
+
+    // Search for the smallest scenario that violates the same property.
     let task = Task {
         catalogue: app.catalogue,
         course: &runner,
@@ -135,10 +134,33 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     let shrunk = watched(app, &task, limit, &counter);
     counter.clear();
     let mut shrunk = shrunk?;
+
+    // Record how many nearby runs fail, so that the file can test a fix later.
     shrunk.scenario.keys.regression = measure(app, args, &runner, &shrunk, &counter)?;
     counter.tell_end(shrunk.runs);
     write(app, args, failure, &shrunk)?;
     Ok(if app.is_stopped() { Exit::Interrupted } else { Exit::Held })
+}
+
+/// Refuses a failure that `shrink` cannot reduce with these arguments.
+fn check_reducible(args: &Shrink, file: &FailureFile, runner: &Runner<'_>) -> Result<(), Error> {
+    let failure = &file.failure;
+    let is_planted = |bug: &&String| failure.overrides.bugs.contains(&protocol_names::id(bug));
+    if let Some(bug) = args.subjects.bug.iter().find(|bug| !is_planted(bug)) {
+        return Err(other_bug(file, bug).into());
+    }
+
+    if failure.order.is_some() {
+        return Err(format!(
+            "`explore` has found this failure, so it is short already: {}",
+            file.replay_line()
+        )
+        .into());
+    }
+    if runner.is_real_time() {
+        return Err("this program runs in real time; `shrink` needs runs that repeat".into());
+    }
+    Ok(())
 }
 
 /// Counts the nearby runs that fail, so that a later pass has a meaning.
@@ -155,7 +177,8 @@ fn measure(
         app.is_stopped()
             || limit.is_some_and(|limit| counter.elapsed() >= Duration::from_nanos(limit.0))
     };
-    let seen = |done, all| counter.show(|| format!("{done} of {all} nearby runs"));
+
+    let seen = |finished, all| counter.show(|| format!("{finished} of {all} nearby runs"));
     let Shrunk { scenario, breaks, outcome, .. } = shrunk;
     let mut search = Search::new(app.catalogue, runner, scenario, &breaks.property, outcome.steps);
     (search.seen, search.is_stopped) = (&seen, &is_over);
@@ -171,15 +194,20 @@ fn watched(
     limit: Option<Span>,
     counter: &Counter,
 ) -> Result<Shrunk, String> {
-    let left = move || limit.map(|it| Duration::from_nanos(it.0).saturating_sub(counter.elapsed()));
+    let left =
+        move || limit.map(|limit| Duration::from_nanos(limit.0).saturating_sub(counter.elapsed()));
     let is_over = move || app.is_stopped() || left() == Some(Duration::ZERO);
     let stop = &AtomicBool::new(is_over());
+
+    // A web page has no threads, so there the search checks the time itself whenever it reports its progress.
     if host::page().is_some() {
         return shrink(task, stop, &|best, runs| {
             stop.store(is_over(), Ordering::Relaxed);
             counter.show(|| remains(best, runs));
         });
     }
+
+    // The second thread ends when the search drops its sender.
     let (sender, states) = mpsc::channel();
     let watch = move || {
         let mut state = "repeating the failure".to_owned();
@@ -197,6 +225,7 @@ fn watched(
             });
         }
     };
+
     std::thread::scope(|scope| {
         scope.spawn(watch);
         shrink(task, stop, &move |best, runs| _ = sender.send(remains(best, runs)))
@@ -228,16 +257,21 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
     notes.push(it_takes(shrunk));
     let Reduced { text, scenario, ran, .. } =
         Reduced::of(app, (&failure.name, failure.seed), shrunk, &notes)?;
+
+    // Without `--output`, the scenario itself is the output.
     let Some(output) = &args.output.path else {
         app.say(&text);
         return write_views(app, args, &scenario, None);
     };
+
     let path = place(output, failure);
     write_whole(&path, text.as_bytes())?;
     write_views(app, args, &scenario, Some(&path))?;
     if app.manner.quiet {
         return Ok(());
     }
+
+    // Print the story, the notes, and the command that runs the file.
     let mut out = story_of(app, &path, &scenario, ran, &shrunk.breaks)?;
     out.push('\n');
     for line in &notes {
@@ -306,13 +340,15 @@ fn story_of(
     let name = path.display().to_string();
     let subject = scenario.subjects.first().ok_or("the scenario runs no protocol")?;
     let runner = Runner::new(app.catalogue, &name, scenario, subject, &[])?;
+
     let finding =
         ran.outcome.finding(&breaks.property).ok_or("the scenario does not check the property")?;
     let replay = format!("{} replay {}", invocation::typed(), invocation::quoted(&name));
-    let breach = SeedViolation { replay, ..tally::breach(&ran.outcome, finding) };
+    let violation = SeedViolation { replay, ..tally::breach(&ran.outcome, finding) };
+
     if !scenario.expect.each.is_empty() {
         return Ok(format!("required, but not met: {}\n  {}\n", finding.property, finding.why));
     }
     let about = about_property(&runner, &breaks.property);
-    Ok(story::story(&breach, about, &ran.trace.unwrap_or_default(), single_run::layout(app)))
+    Ok(story::story(&violation, about, &ran.trace.unwrap_or_default(), single_run::layout(app)))
 }

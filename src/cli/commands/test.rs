@@ -26,33 +26,14 @@ pub fn run(app: &App, args: &Test) -> Exit {
     test(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
+/// Builds the scenario of the test, saves it if the user has asked for that, and runs it.
 fn test(app: &App, args: &Test) -> Result<Exit, Error> {
-    if args.jepsen.names_nodes() {
-        let why = "the nodes are called n0, n1 and so on; use --node-count";
-        return Err(format!("--node and --nodes-file cannot apply: {why}").into());
-    }
-    if let Some(strictest) = args.consistency_models.iter().min()
-        && let Some(other) = args.consistency_models.iter().find(|one| !strictest.implies(**one))
-    {
-        let (one, other) = (strictest.name(), other.name());
-        return Err(format!(
-            "--consistency-models: neither of {one} and {other} implies the other; run one test for each"
-        ).into());
-    }
-    for (option, why) in without_effect(args) {
-        app.warn(&format!("{option} has no effect: {why}"));
-    }
-    if args.clients() < args.nodes() {
-        let (clients, nodes) = (args.clients(), args.nodes());
-        app.warn(&format!(
-            "only {clients} of {nodes} nodes have a client, because each client keeps to one node"
-        ));
-    }
-    if let Some(note) = programs::note(&args.bin).filter(|_| !app.manner.quiet) {
-        terminal::note(note);
-    }
+    check_options(app, args)?;
+
+    // A saved scenario has the name of its file. Otherwise it has that of the program.
     let saved = args.save.as_ref().filter(|path| !files::is_standard(path));
     let name = saved.map_or(args.bin.clone(), |path| path.display().to_string());
+
     // Failure files store the text. Reading it checks the limits, and shows which keys the warnings can name.
     let read = |seeds| {
         let text = format::write(&scenario(args, seeds), &app.catalogue, &[])?;
@@ -61,16 +42,57 @@ fn test(app: &App, args: &Test) -> Result<Exit, Error> {
             scenario_files::read(app.catalogue, &name, text.as_bytes())?,
         )
     };
+
+    // Runs in real time are slow, so such a program gets only one seed by default.
     let is_real_time = runner(app, &read(1)?)?.is_real_time();
     let source = read(if is_real_time { 1 } else { 10 })?;
+
+    // Without a file, the commands that repeat a seed must repeat this command line.
     if let Some(path) = &args.save {
         write_whole(path, source.text.as_bytes())?;
     }
     if saved.is_none() {
         invocation::repeat_seeds_with_this_command();
     }
+
     let log = |runner: &Runner<'_>, summary: &Summary| log(app, args, runner, summary);
     Ok(run_all(app, &args.runs, &Subjects::default(), &[source], &log)?)
+}
+
+/// Refuses options that cannot apply or that conflict, and warns of those that may not do what the user expects.
+fn check_options(app: &App, args: &Test) -> Result<(), Error> {
+    if args.jepsen.names_nodes() {
+        let why = "the nodes are called n0, n1 and so on; use --node-count";
+        return Err(format!("--node and --nodes-file cannot apply: {why}").into());
+    }
+
+    // Only the strictest model is checked, so it must imply all others.
+    if let Some(strictest) = args.consistency_models.iter().min()
+        && let Some(unrelated) =
+            args.consistency_models.iter().find(|model| !strictest.implies(**model))
+    {
+        let first = strictest.name();
+        let second = unrelated.name();
+        return Err(format!(
+            "--consistency-models: neither of {first} and {second} implies the other; run one test for each"
+        ).into());
+    }
+
+    // The test can run despite the rest.
+    for (option, why) in without_effect(args) {
+        app.warn(&format!("{option} has no effect: {why}"));
+    }
+    let clients = args.clients();
+    let nodes = args.nodes();
+    if clients < nodes {
+        app.warn(&format!(
+            "only {clients} of {nodes} nodes have a client, because each client keeps to one node"
+        ));
+    }
+    if let Some(note) = programs::note(&args.bin).filter(|_| !app.manner.quiet) {
+        terminal::note(note);
+    }
+    Ok(())
 }
 
 fn runner<'a>(app: &App, source: &'a Source) -> Result<Runner<'a>, String> {
@@ -79,8 +101,9 @@ fn runner<'a>(app: &App, source: &'a Source) -> Result<Runner<'a>, String> {
 
 /// The options that were given and cannot apply, each with the reason.
 fn without_effect(args: &Test) -> Vec<(&'static str, String)> {
-    let (workload, name) = (args.workload, args.workload.name());
-    let of_others = [
+    // These options belong to other workloads. Each has the condition under which it is given in vain.
+    let workload = args.workload;
+    let of_other_workloads = [
         (args.topology.is_some() && workload != Workload::Broadcast, "--topology"),
         (
             !args.consistency_models.is_empty() && !workload.has_transactions(),
@@ -90,8 +113,10 @@ fn without_effect(args: &Test) -> Vec<(&'static str, String)> {
         (args.key_count.is_some() && !workload.has_keys(), "--key-count"),
         (args.max_writes_per_key.is_some() && !workload.has_keys(), "--max-writes-per-key"),
     ];
+
+    // These options lose their effect through the value of another option.
     let cuts = args.nemesis.contains(&Nemesis::Kind(FaultKind::Cut));
-    let others = [
+    let cancelled = [
         (
             args.nemesis_interval.is_some() && args.nemesis.is_empty(),
             "--nemesis-interval",
@@ -104,18 +129,25 @@ fn without_effect(args: &Test) -> Vec<(&'static str, String)> {
         ),
         (cuts && args.nodes() == 1, "--nemesis partition", "there is only one node"),
     ];
-    let of_others = of_others.into_iter().filter(|(is_given, _)| *is_given);
-    let others =
-        others.into_iter().filter_map(|(is_given, option, why)| is_given.then_some((option, why)));
-    let others = others.chain(args.jepsen.given()).map(|(option, why)| (option, why.to_owned()));
-    of_others
-        .map(|(_, option)| (option, format!("the workload {name} does not use it")))
-        .chain(others)
-        .collect()
+
+    let mut all = Vec::new();
+    for (_, option) in of_other_workloads.into_iter().filter(|(is_given, _)| *is_given) {
+        all.push((option, format!("the workload {} does not use it", workload.name())));
+    }
+    for (_, option, why) in cancelled.into_iter().filter(|(is_given, ..)| *is_given) {
+        all.push((option, why.to_owned()));
+    }
+
+    // Jepsen's own options are only accepted, so that existing command lines work.
+    for (option, why) in args.jepsen.given() {
+        all.push((option, why.to_owned()));
+    }
+    all
 }
 
 /// The test as a scenario. It has this number of seeds, unless `--seeds` names others from 0.
 fn scenario(args: &Test, seeds: u64) -> Scenario {
+    // The scenario has one protocol: the user's program, under the load of the workload.
     let defaults = programs::Options::default();
     let options = programs::Options {
         bin: args.bin.clone(),
@@ -128,15 +160,15 @@ fn scenario(args: &Test, seeds: u64) -> Scenario {
         options: options.on(machine(args)),
         load: Some(Arc::new(load(args))),
     };
+
     let title = format!("A program serves the workload {}", args.workload.name());
     let mut scenario = Scenario::new(title, subject, args.nodes(), args.time_limit);
-    scenario.seeds = args
-        .runs
-        .seeds
-        .several
-        .as_ref()
-        .filter(|seeds| seeds.0.start == 0)
-        .map_or(seeds, |seeds| seeds.0.end);
+    scenario.seeds = match &args.runs.seeds.several {
+        Some(named) if named.0.start == 0 => named.0.end,
+        _ => seeds,
+    };
+
+    // With a rate of 0, the clients get an empty list of operations.
     scenario.operations = (args.rate == 0.0).then(Vec::new);
     set_network(args, &mut scenario.network);
     set_clients(args, &mut scenario.clients);
@@ -204,16 +236,20 @@ fn load(args: &Test) -> Load {
     load
 }
 
+/// Adds the random faults that `--nemesis` names.
 fn set_faults(args: &Test, scenario: &mut Scenario) {
-    let mut kinds = Vec::from_iter(args.nemesis.iter().map(|one| match one {
+    let mut kinds = Vec::from_iter(args.nemesis.iter().map(|nemesis| match nemesis {
         Nemesis::Kill => FaultKind::Crash,
         Nemesis::Kind(kind) => *kind,
     }));
     kinds.sort_by_key(|kind| kind.name());
     kinds.dedup();
+
     let has_cuts = kinds.contains(&FaultKind::Cut);
     scenario.set_partitions(has_cuts.then(|| args.nemesis_interval.unwrap_or(INTERVAL)));
     scenario.keys.aim = Some(true);
+
+    // Choose how often the faults occur, and how long they last.
     let mut nemesis = format::Nemesis::default();
     let quarter = Span(args.time_limit.0 / 4);
     if kinds != [FaultKind::Cut] {
@@ -223,11 +259,13 @@ fn set_faults(args: &Test, scenario: &mut Scenario) {
         nemesis.lasts = SpanRange { from: half, to: half * 3 };
     }
     scenario.nemesis = Some(format::Nemesis { kinds: FaultKinds::These(kinds), ..nemesis });
-    // As on a hard disk. Otherwise a crash would rarely fall between an early answer and the end of its sync.
+
+    // A sync takes as long as on a hard disk. Otherwise a crash would rarely fall between an early answer and its end.
     if args.nemesis.iter().any(Nemesis::affects_disk) {
         scenario.costs.sync = SpanRange::millis(1, 15);
     }
-    // While one node keeps its data, a missing fsync on the others stays hidden.
+
+    // Crash all nodes at once, too: while one node keeps its data, a missing fsync on the others stays hidden.
     if args.nemesis.contains(&Nemesis::Kill) {
         scenario.faults.push(FaultLine {
             id: 1,
@@ -247,9 +285,11 @@ fn log(app: &App, args: &Test, runner: &Runner<'_>, summary: &Summary) {
     if !(args.log_stderr || args.log_net_send || args.log_net_recv) || app.is_stopped() {
         return;
     }
+
     let seed = summary.broken.first().map_or(summary.first_seed, |failure| failure.seed);
     let trace =
         runner.run(seed, Extras { trace: true, ..Extras::default() }).trace.unwrap_or_default();
+
     terminal::note(&format!("The log of seed {seed}:"));
     let logged =
         Logged { received: args.log_net_recv, written: args.log_stderr, sent: args.log_net_send };

@@ -37,6 +37,8 @@ impl Inspection {
         if dump.is_none() && args.on.is_none() {
             return Ok(None);
         }
+
+        // Check that the options fit the protocol and each other.
         dump.iter().try_for_each(|folder| dump::check(folder, runner))?;
         if runner.external().is_none() {
             return Err(
@@ -54,9 +56,13 @@ impl Inspection {
             return Err(format!("--gdb-script: cannot find {}", script.display()));
         }
         args.gdb.as_deref().map_or(Ok(()), inspect::check_gdb)?;
+
         let mut request = Request::default();
-        (request.dump, request.on, request.exec) = (dump, args.on.clone(), args.exec.clone());
-        (request.gdb, request.script) = (args.gdb.clone(), args.gdb_script.clone());
+        request.dump = dump;
+        request.on = args.on.clone();
+        request.exec = args.exec.clone();
+        request.gdb = args.gdb.clone();
+        request.script = args.gdb_script.clone();
         request.process.clone_from(&args.process);
         request.at = args.at.iter().map(|span| Time(span.0)).collect();
         Ok(Some(Inspection { request, has_calls: args.calls, history: None, seen: None }))
@@ -73,6 +79,9 @@ impl Inspection {
         let mut output = None;
         let job = case.job(Extras { record: true, ..extras });
         let mut run = || output = Some(runner.entry().run(&job));
+
+        // A recorded failure has a known time, so this execution can look inside, except with gdb. Any other run is
+        // only surveyed.
         match failure.filter(|_| self.request.gdb.is_none()) {
             Some(Failure { verdict, .. }) => {
                 self.request.end = verdict.at.unwrap_or(Time::NEVER);
@@ -80,10 +89,12 @@ impl Inspection {
                 let mut is_written = true;
                 let mut run = || is_written = self.write_files(&mut run).is_ok();
                 let (history, seen) = inspect::look_at_once(&self.request, &mut run);
-                (self.history, self.seen) = (Some(history), seen.filter(|_| is_written));
+                self.history = Some(history);
+                self.seen = seen.filter(|_| is_written);
             }
             None => self.history = Some(inspect::survey(self.request.dump.as_deref(), &mut run)),
         }
+
         // A folder that cannot be made keeps the run from starting. The second execution reports this.
         let Some(output) = output else { return self.survey(runner, case, extras, None) };
         if let Some(failure) = failure {
@@ -117,11 +128,11 @@ impl Inspection {
     }
 
     /// The second execution. It returns its digest, too.
-    fn look(&self, one: &One<'_>) -> Result<(Seen, u64), String> {
+    fn look(&self, shown: &One<'_>) -> Result<(Seen, u64), String> {
         let mut digest = 0;
         let mut written = Ok(());
         let mut run =
-            || digest = one.runner.run_once(one.case, Extras::default(), None).outcome.digest;
+            || digest = shown.runner.run_once(shown.case, Extras::default(), None).outcome.digest;
         let history = self.history.as_ref().expect("the survey comes first");
         let seen =
             inspect::look(history, &self.request, &mut || written = self.write_files(&mut run))?;
@@ -132,37 +143,46 @@ impl Inspection {
     pub fn take(
         mut self,
         app: &App,
-        one: &One<'_>,
+        run: &One<'_>,
         property: Option<&str>,
     ) -> Result<Exit, String> {
-        self.choose_times(one.outcome, property)?;
+        self.choose_times(run.outcome, property)?;
+
+        // Use what the first execution has seen, or else look inside a second one.
         let (seen, digest) = match self.seen.take() {
-            Some(seen) => (seen, one.outcome.digest),
-            None => self.look(one)?,
+            Some(seen) => (seen, run.outcome.digest),
+            None => self.look(run)?,
         };
+
+        // Report the output of the commands, and where the dump is.
         let request = &self.request;
         let at = self.time();
         let mut text = seen.outputs.concat();
         if let Some(folder) = &request.dump {
-            dump::write_logs(folder, one.trace, at)?;
+            dump::write_logs(folder, run.trace, at)?;
             text += &format!("The logs and files at {} are in {}\n", at.short(), folder.display());
             text += &cores(&seen, app.manner.verbose);
         }
-        let is_same = digest == one.outcome.digest;
+
+        // The digest shows whether the user has looked at the same run.
+        let is_same = digest == run.outcome.digest;
         text += &match is_same {
             true => format!("Looking did not change the run: its digest is still {}.", hex(digest)),
             false => format!(
                 "NOT DETERMINISTIC {}: two executions had the digests {} and {}, so you saw another run",
-                one.runner.name,
-                hex(one.outcome.digest),
+                run.runner.name,
+                hex(run.outcome.digest),
                 hex(digest)
             ),
         };
+
         if app.is_json() {
             terminal::note(&text)
         } else {
             app.say(&text)
         }
+
+        // A different run is worse than an error of a command.
         match seen.errors.is_empty() {
             _ if !is_same => Ok(Exit::Unsteady),
             true => Ok(Exit::Held),
@@ -170,6 +190,7 @@ impl Inspection {
         }
     }
 
+    /// Checks the times of `--at`, and sets the end of the request to the time of the main finding, or else of the run.
     fn choose_times(&mut self, outcome: &Outcome, property: Option<&str>) -> Result<(), String> {
         let end = Time::ZERO + outcome.lasted;
         // Reports round their times.
@@ -179,12 +200,13 @@ impl Inspection {
                 end.short()
             ));
         }
+
         let broken = outcome.findings.iter().filter(|finding| finding.verdict >= Verdict::Unknown);
-        let first = broken.min_by_key(|one| {
+        let first = broken.min_by_key(|finding| {
             (
-                Some(&*one.property) != property,
-                one.verdict != Verdict::Broken,
-                one.at.unwrap_or(end),
+                Some(&*finding.property) != property,
+                finding.verdict != Verdict::Broken,
+                finding.at.unwrap_or(end),
             )
         });
         self.request.end = first.and_then(|finding| finding.at).map_or(end, |at| at.min(end));
@@ -209,11 +231,11 @@ fn cores(Seen { cores, .. }: &Seen, lists_all: bool) -> String {
 /// The next commands after the story of a failure, if its programs have machines.
 pub fn hints(One { runner, outcome, trace, reproduce, .. }: &One<'_>) -> String {
     let has_machines = runner.versions().iter().any(|(name, _)| name == "the processor");
-    let Some(breach) = what_broke(outcome, trace, "").filter(|_| has_machines) else {
+    let Some(violation) = what_broke(outcome, trace, "").filter(|_| has_machines) else {
         return String::new();
     };
     let names = Vec::from_iter((0..outcome.nodes).map(|node| NodeId(node).to_string()));
-    let mut words = sim_core::stored_text::words(&breach.why);
+    let mut words = sim_core::stored_text::words(&violation.why);
     let node = words.find(|word| names.iter().any(|name| name == word)).unwrap_or(&names[0]);
     format!(
         "\nLook inside:  {reproduce} --dump DIR\n  \

@@ -36,7 +36,7 @@ pub enum Shrinking {
 /// The reduced run of one kind of failure.
 pub struct Smallest {
     /// Its violation, with the command that replays it.
-    pub breach: SeedViolation,
+    pub violation: SeedViolation,
     pub path: PathBuf,
     pub scenario: Scenario,
     about: &'static str,
@@ -44,14 +44,14 @@ pub struct Smallest {
     text: String,
     /// Where it comes from, and what it needs.
     note: String,
-    /// The same in short: its seed, its size and its options.
+    /// A short form of the note: the seed, the size and the options.
     size: String,
 }
 
 impl Smallest {
     /// Its story.
     pub fn story(&self, is_verbose: bool, layout: Layout) -> String {
-        story::text(&self.breach, self.about, &self.trace, is_verbose, layout)
+        story::text(&self.violation, self.about, &self.trace, is_verbose, layout)
     }
 
     /// What is left of its seed.
@@ -83,15 +83,19 @@ pub fn all(
     let (Shrinking::On(jobs), None) = (shrinking, store.runner.external()) else {
         return Vec::new();
     };
+
+    // The store has one failure of each kind. Pair each with its violation in the summary.
     let finds = store.all();
     let mut kinds = Vec::new();
-    for breach in &summary.broken {
-        let find = finds.get(&shape_of(breach)).filter(|find| find.seed == breach.seed);
-        kinds.extend(find.map(|find| (breach, find)));
+    for violation in &summary.broken {
+        let find = finds.get(&shape_of(violation)).filter(|find| find.seed == violation.seed);
+        kinds.extend(find.map(|find| (violation, find)));
     }
     if kinds.is_empty() {
         return Vec::new();
     }
+
+    // The first kind gets most of the work. The others share a small budget.
     let counter = Counter::new(app.manner.quiet || app.is_json());
     let shrink_each = |_| {
         let mut all = Vec::new();
@@ -99,7 +103,7 @@ pub fn all(
             counter.show(|| format!("shrinking failure {} of {}", place + 1, kinds.len()));
             let work =
                 if place == 0 { WORK_OF_FIRST } else { WORK_OF_OTHERS / (kinds.len() as u64 - 1) };
-            all.extend(one(app, store, summary, *kind, work));
+            all.extend(reduce(app, store, summary, *kind, work));
         }
         all
     };
@@ -108,8 +112,9 @@ pub fn all(
     all
 }
 
-/// None if a scenario file cannot repeat the failure. The report then tells it as it was found.
-fn one(
+/// Shrinks one failure, and writes its scenario. None if a scenario file cannot repeat the failure. The report then
+/// shows it as it was found.
+fn reduce(
     app: &App,
     store: &FailureStore<'_>,
     summary: &Summary,
@@ -118,7 +123,8 @@ fn one(
 ) -> Option<Smallest> {
     let runner = store.runner;
     let path = store.file_of(first)?.with_extension("toml");
-    // In a guided search, the seed alone does not give the run.
+
+    // Choose the run to start from. In a guided search, the seed alone does not give the run.
     let case = if store.by_seed {
         smallest_case(store, summary, first)?
     } else {
@@ -128,6 +134,7 @@ fn one(
         return None;
     }
     let seed = if store.by_seed { case.seed } else { find.seed };
+
     let task = Task {
         catalogue: app.catalogue,
         course: runner,
@@ -136,6 +143,8 @@ fn one(
         budget: BUDGET,
     };
     let shrunk = shrink_within(&task, Some(work), &app.stop, &|_, _| ()).ok()?;
+
+    // Write the scenario beside the failure file. Its notes say what was removed and what is needed.
     let file = invocation::quoted(&path.to_string_lossy());
     let needs = |file: &str| match shrunk.end {
         End::Minimal => it_takes(&shrunk),
@@ -144,9 +153,14 @@ fn one(
     let Reduced { text, ran, scenario, setup } =
         Reduced::of(app, (&runner.name, seed), &shrunk, &[taken_away(&shrunk), needs("")]).ok()?;
     write_whole(&path, text.as_bytes()).map_err(|why| app.warn(&why)).ok()?;
-    let breach = tally::breach(&ran.outcome, ran.outcome.finding(&first.property)?);
+
+    // The report shows the violation of the reduced run, and not that of the original seed.
+    let violation = tally::breach(&ran.outcome, ran.outcome.finding(&first.property)?);
     Some(Smallest {
-        breach: SeedViolation { replay: replay_command(invocation::typed(), &path), ..breach },
+        violation: SeedViolation {
+            replay: replay_command(invocation::typed(), &path),
+            ..violation
+        },
         about: about_property(runner, &first.property),
         trace: ran.trace?,
         path,
@@ -169,19 +183,18 @@ fn smallest_case<'a>(
 ) -> Option<Case<'a>> {
     const MOST: usize = 50;
     let alike = || {
-        summary
-            .broken
-            .iter()
-            .filter(|one| shape_of(one) == shape_of(first) && one.promised == first.promised)
+        summary.broken.iter().filter(|violation| {
+            shape_of(violation) == shape_of(first) && violation.promised == first.promised
+        })
     };
-    let earliest = alike().filter_map(|one| one.step).min();
-    let seeds = alike().filter(|one| one.step == earliest).take(MOST);
+    let earliest = alike().filter_map(|violation| violation.step).min();
+    let seeds = alike().filter(|violation| violation.step == earliest).take(MOST);
     seeds
-        .map(|one| store.runner.case(one.seed))
+        .map(|violation| store.runner.case(violation.seed))
         .min_by_key(|case| (case.nodes, case.plan.strikes.len()))
 }
 
 /// The reduced run of this kind of failure.
-pub fn of<'a>(all: &'a [Smallest], breach: &SeedViolation) -> Option<&'a Smallest> {
-    all.iter().find(|one| shape_of(&one.breach) == shape_of(breach))
+pub fn of<'a>(all: &'a [Smallest], violation: &SeedViolation) -> Option<&'a Smallest> {
+    all.iter().find(|smallest| shape_of(&smallest.violation) == shape_of(violation))
 }

@@ -17,9 +17,10 @@ const SCHEMA: &str = "splitbrain.corpus/2";
 /// The maximum number of inputs of a target.
 const MOST: usize = 1_000;
 
+/// The content of the file of one target.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-struct Kept {
+struct CorpusFile {
     schema: String,
     /// The digest of the scenario: with another scenario, an input means another run.
     scenario: String,
@@ -41,10 +42,13 @@ impl Corpus {
         let name: String = runner.name.chars().map(plain).collect();
         let path = folder.join(format!("{}-{name}.inputs", runner.entry().name()));
         let scenario = hex(hash_of(&text));
-        let kept = std::fs::read(&path).ok();
-        let kept = kept.and_then(|text| serde_json::from_slice::<Kept>(&text).ok());
-        let kept = kept.filter(|kept| kept.schema == SCHEMA && kept.scenario == scenario);
-        let mut known = kept.map(|kept| kept.inputs).unwrap_or_default();
+
+        let bytes = std::fs::read(&path).ok();
+        let file = bytes.and_then(|bytes| serde_json::from_slice::<CorpusFile>(&bytes).ok());
+        let file = file.filter(|file| file.schema == SCHEMA && file.scenario == scenario);
+        let mut known = file.map(|file| file.inputs).unwrap_or_default();
+
+        // Leave out the inputs that this protocol cannot run.
         let sizes = runner.entry().sizes();
         known.retain(|CorpusEntry { input, .. }| {
             sizes.contains(&input.nodes) && input.plan.strikes.len() as u64 <= limits::STRIKES
@@ -76,15 +80,17 @@ impl Corpus {
             |found: &CorpusEntry| found.states.iter().filter(|s| met.insert(**s)).count();
         let mut inputs: Vec<(usize, CorpusEntry)> =
             all.map(|found| (brings(&found), found)).filter(|(new, _)| *new > 0).collect();
+
         while inputs.len() > MOST {
             // Remove the input with the fewest new states. Of several, remove the newest: later ones build on earlier
             // ones.
             let least = (0..inputs.len()).rev().min_by_key(|place| inputs[*place].0);
             inputs.remove(least.unwrap_or(0));
         }
+
         let inputs = inputs.into_iter().map(|(_, found)| found).collect();
-        let kept = Kept { schema: SCHEMA.into(), scenario: self.scenario.clone(), inputs };
-        let text = serde_json::to_string(&kept).unwrap_or_default();
+        let file = CorpusFile { schema: SCHEMA.into(), scenario: self.scenario.clone(), inputs };
+        let text = serde_json::to_string(&file).unwrap_or_default();
         let _ = write_whole(&self.path, text.as_bytes());
     }
 }

@@ -33,6 +33,7 @@ pub fn departs(
         }
         return false;
     };
+
     let steps = format!("the first difference is between steps {} and {}", place.after, place.by);
     let is_steady = || {
         outcome.finding(DETERMINISTIC).is_none()
@@ -46,6 +47,9 @@ pub fn departs(
         ));
         true
     };
+
+    // Find the cause. A known change of the program explains the difference, and an edited file or an unsteady run ends
+    // the command.
     let why = match changes(failure, runner.versions(), outcome) {
         _ if failure.needs_native_engine(runner) => WEAKER.into(),
         Some(changes) => changes,
@@ -68,6 +72,19 @@ pub fn departs(
         }
         None => return stop("two executions here differ too, so its runs are not deterministic"),
     };
+
+    report_same_faults(app, runner, failure, outcome, &why);
+    false
+}
+
+/// Prints what the recorded faults do to the recorded property in a run that differs for the reason `why`.
+fn report_same_faults(
+    app: &App,
+    runner: &Runner<'_>,
+    failure: &Failure,
+    outcome: &Outcome,
+    why: &str,
+) {
     let property = &failure.verdict.property;
     let result = match runner.finding(outcome, property).map(|finding| finding.verdict) {
         Some(Verdict::Broken) => "still violate",
@@ -76,15 +93,11 @@ pub fn departs(
         Some(Verdict::Holds) => "no longer violate",
         _ => "no longer lead to a verdict on",
     };
+
     let property =
         if property.contains(' ') { format!("\"{property}\"") } else { property.clone() };
     let text = format!("The same faults {result} {property}. This is not the recorded run: {why}.");
-    if app.is_json() {
-        app.warn(&text)
-    } else {
-        app.say(&text)
-    }
-    false
+    if app.is_json() { app.warn(&text) } else { app.say(&text) }
 }
 
 /// The same cause without a further run. The text ends a sentence.
@@ -122,11 +135,14 @@ fn changes(
             _ => continue,
         };
         all.push(format!("`{}` {how}", name.escape_debug()));
+
+        // The hash of this file, and a sum that covers it, would only repeat the change.
         versions.retain(|(version, _)| {
             let of = version.trim_start_matches("the hash of ").trim_start_matches("./");
             of != name && !SUMS.contains(&of)
         });
     }
+
     if all.len() > NAMED {
         let more = format!("{} more files differ", all.len() - NAMED);
         all.splice(NAMED.., [more]);

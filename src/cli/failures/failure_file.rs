@@ -37,6 +37,8 @@ fn other_seed(kept: &FailureFile, seed: u64) -> String {
 pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, String> {
     let path = Path::new(what);
     let has_ending = |wanted: &str| path.extension().is_some_and(|ending| ending == wanted);
+
+    // The argument is standard input, or a path that exists. A folder means its newest failure.
     if files::is_standard(path) {
         return Ok(files::is_json(path).then(|| path.to_path_buf()));
     }
@@ -52,6 +54,8 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
         let is_failure = has_ending("json") || !has_ending("toml") && files::is_json(path);
         return Ok(is_failure.then(|| path.to_path_buf()));
     }
+
+    // The argument is `last`, or the name of a scenario.
     if what.eq_ignore_ascii_case("last") {
         return newest(failures).map(Some);
     }
@@ -59,10 +63,14 @@ pub fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, Stri
     if scenario_files::is_known(file) || storage::is_file(format!("{what}.toml")) {
         return Ok(None);
     }
+
+    // The argument is a name in the folder of failures.
     let names = [failures.join(what), failures.join(format!("{what}.json"))];
     if let Some(found) = names.into_iter().find(|path| storage::is_file(path)) {
         return Ok(Some(found));
     }
+
+    // Nothing matches, so suggest the nearest file.
     let known = failure_files(failures);
     let known = known.iter().filter_map(|path| path.to_str());
     let help = near::did_you_mean(what, known);
@@ -107,10 +115,11 @@ impl FailureFile {
         seed: Option<u64>,
         subjects: &Subjects,
     ) -> Result<FailureFile, Error> {
-        let kept = FailureFile::read(app, path)?;
-        let failure = &kept.failure;
+        let file = FailureFile::read(app, path)?;
+        let failure = &file.failure;
+
         if let Some(seed) = seed.filter(|seed| *seed != failure.seed) {
-            return Err(other_seed(&kept, seed).into());
+            return Err(other_seed(&file, seed).into());
         }
         if !overrides::typed().is_empty() {
             return Err(
@@ -118,6 +127,7 @@ impl FailureFile {
                     .into(),
             );
         }
+
         if !subjects.has(&failure.protocol) {
             app.warn("--protocol has no effect on a failure file, which names its own protocol");
         }
@@ -125,7 +135,7 @@ impl FailureFile {
         {
             app.warn("--bug has no effect on a failure file, which names its own bugs");
         }
-        Ok(kept)
+        Ok(file)
     }
 
     /// The runner on which it failed.

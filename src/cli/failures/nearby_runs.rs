@@ -38,6 +38,8 @@ impl Nearby<'_> {
         (search.seen, search.is_stopped) = (&seen, &is_stopped);
         let found = on_cores(self.jobs, |_| search.check(self.runs))?;
         counter.clear();
+
+        // If a nearby run fails, the bug is not fixed. Store that run as a failure of its own.
         let counts = found.counts(&scenario.keys.regression);
         if let Some(mut failure) = found.failure {
             // The file of the known failure may have the same name.
@@ -48,6 +50,7 @@ impl Nearby<'_> {
             (known.fate, known.property) = (Fate::Broken, Some(failure.verdict.property));
         } else if found.runs > 0 {
             known.why = format!("{OWN_RUN}, and {counts}");
+            // Runs that could not be judged show no fix.
             if found.not_judged == found.runs && scenario.keys.regression.failed > Some(0) {
                 known.fate = Fate::Unknown;
             }

@@ -33,9 +33,12 @@ impl Reduced {
         let mut scenario = shrunk.scenario.clone();
         let property = &shrunk.breaks.property;
         scenario.title = format!("{property} fails: reduced from {}", origin.0);
-        // What the whole scenario shows is not what its remains show.
+
+        // The claim of the original scenario does not apply to the reduced one.
         scenario.claim = None;
         let text = format::write(&scenario, &app.catalogue, &comment(origin, shrunk, notes))?;
+
+        // Run the text as a user would: it must violate the property in the same way.
         let scenario =
             format::read(text.as_bytes(), "", &app.catalogue).map_err(Error::Scenario)?;
         let subject = scenario.subjects.first().ok_or("the scenario runs no protocol")?;
@@ -86,16 +89,20 @@ fn wrap(text: &str) -> Vec<String> {
 pub fn taken_away(shrunk: &Shrunk) -> String {
     let before = shrunk.before;
     let after = shrunk.after;
-    let became = |what: &str, before: String, after: String| {
-        (before != after).then(|| format!("{what} {before} → {after}"))
+    // Mention only the quantities that have changed.
+    let became = |quantity: &str, before: String, after: String| {
+        (before != after).then(|| format!("{quantity} {before} → {after}"))
     };
-    let number =
-        |what: &str, before: u64, after: u64| became(what, before.to_string(), after.to_string());
+    let number = |quantity: &str, before: u64, after: u64| {
+        became(quantity, before.to_string(), after.to_string())
+    };
+
     // If clients draw their requests, the number of operations is unknown.
     let asks = match (&shrunk.scenario.operations, shrunk.scenario.clients.count) {
         (None, 1..) => None,
         _ => number("operations", before.operations as u64, after.operations as u64),
     };
+
     let parts = [
         number("faults", before.faults as u64, after.faults as u64),
         asks,
@@ -104,6 +111,7 @@ pub fn taken_away(shrunk: &Shrunk) -> String {
         number("clients", before.clients.into(), after.clients.into()),
         became("time", before.duration.short(), after.duration.short()),
     ];
+
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     match parts.is_empty() {
         true => "nothing could be removed".into(),
@@ -118,6 +126,8 @@ pub fn it_takes(shrunk: &Shrunk) -> String {
     {
         return "the faults stay, because the limit may depend on them".into();
     }
+
+    // Shrinking may have ended before it has tried to remove each fault.
     let ids: Vec<FaultId> = shrunk
         .scenario
         .faults
@@ -125,7 +135,7 @@ pub fn it_takes(shrunk: &Shrunk) -> String {
         .map(|line| FaultId { fault: line.id, nth: line.nth })
         .collect();
     let is_tried = |id: &&FaultId| {
-        shrunk.without.iter().any(|(tried, what)| tried == *id && *what != Without::Unknown)
+        shrunk.without.iter().any(|(tried, result)| tried == *id && *result != Without::Unknown)
     };
     let named = Vec::from_iter(ids.iter().filter(is_tried).map(ToString::to_string));
     if named.len() < ids.len() {
@@ -137,6 +147,8 @@ pub fn it_takes(shrunk: &Shrunk) -> String {
         };
         return format!("{open} may not be needed, because no run has decided that{needed}");
     }
+
+    // Each fault is needed. Name them, with whatever else the failure needs.
     let beside = beside(shrunk);
     let Some((last, others)) = named.split_last() else {
         return match beside.is_empty() {
@@ -147,15 +159,17 @@ pub fn it_takes(shrunk: &Shrunk) -> String {
     let beside = if beside.is_empty() { beside } else { format!(", together with {beside}") };
     let needed = match others {
         [] => format!("fault {last} is needed{beside}"),
-        [one] => format!("faults {one} and {last} are both needed{beside}"),
+        [first] => format!("faults {first} and {last} are both needed{beside}"),
         others => format!("faults {} and {last} are all needed{beside}", others.join(", ")),
     };
+
+    // Say what the runs without one of the faults have shown.
     let without = match ids.len() {
         1 => "it",
         2 => "either one",
         _ => "any one of them",
     };
-    let holds = match shrunk.without.iter().all(|(_, what)| *what == Without::Holds) {
+    let holds = match shrunk.without.iter().all(|(_, result)| *result == Without::Holds) {
         true => "this seed passes",
         false => "it does not fail in this way",
     };

@@ -68,9 +68,11 @@ impl Regressions<'_> {
         Ok(all)
     }
 
+    /// Runs one regression scenario for each of its protocols that the command has.
     fn play_one(&self, app: &App, source: &Source) -> Result<Vec<Known>, String> {
         let mut all = Vec::new();
         for (scenario, subject) in source.scenario.members() {
+            // Leave out the members that this command cannot run.
             if !self.protocols.contains(subject.protocol.as_str()) {
                 continue;
             }
@@ -83,6 +85,8 @@ impl Regressions<'_> {
                 app.junit.skip(&source.name, "it needs --allow for its program");
                 continue;
             }
+
+            // Run the seeds of the scenario. The nearby runs need the number of steps.
             let bugs = protocol_names::bugs_of(app.catalogue, subject, self.bugs);
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let seeds = scenario.own_seeds();
@@ -93,6 +97,8 @@ impl Regressions<'_> {
                 })
             };
             let summary = on_cores(self.nearby.jobs, |_| run())?;
+
+            // An interrupted run has no result, and neither has one that ends in a known failure.
             if summary.seeds.run == 0 {
                 app.junit.skip(&source.name, "did not run");
                 break;
@@ -105,6 +111,7 @@ impl Regressions<'_> {
                 continue;
             }
 
+            // A pass of this one run may be an accident, so try the nearby runs too.
             let mut known = of_scenario(scenario, &summary);
             if plants_others(&runner, self.bugs) {
                 excuse(&mut known);
@@ -176,19 +183,24 @@ fn excuse(known: &mut Known) {
 /// The result of a regression scenario.
 fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
     // What these runs could not test, they cannot call fixed.
-    let untested = summary.open_claims.iter().find(|one| one.source == ClaimSource::Runs);
-    let missed = summary.expectations.iter().find(|one| one.met == Some(false));
-    let broken = summary.failures().find(|one| !summary.is_limit(one));
+    let untested = summary.open_claims.iter().find(|claim| claim.source == ClaimSource::Runs);
+
+    // The reason is the first violation, else the first missed expectation, else what was not judged.
+    let missed = summary.expectations.iter().find(|expectation| expectation.met == Some(false));
+    let broken = summary.failures().find(|violation| !summary.is_limit(violation));
     let (property, why) = match (broken, missed) {
-        (Some(breach), _) => (Some(breach.property.clone()), breach.why.clone()),
-        (None, Some(one)) => {
-            (Some(format!("expected {} {}", one.scope, one.text)), one.measured.clone())
+        (Some(violation), _) => (Some(violation.property.clone()), violation.why.clone()),
+        (None, Some(missed)) => {
+            (Some(format!("expected {} {}", missed.scope, missed.text)), missed.measured.clone())
         }
         (None, None) => (
             None,
-            untested.map_or(String::new(), |one| format!("not judged: {} ({})", one.name, one.why)),
+            untested.map_or(String::new(), |claim| {
+                format!("not judged: {} ({})", claim.name, claim.why)
+            }),
         ),
     };
+
     let fate = match summary.verdict() {
         Verdict::NotJudged if untested.is_some() => Fate::Unknown,
         Verdict::Holds | Verdict::NotJudged => Fate::Holds,
@@ -196,9 +208,11 @@ fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
         Verdict::Broken => Fate::Broken,
     };
     let mut known = Known::new(Kind::Regression, summary.scenario.clone(), fate, why);
+
+    // Build the command that shows this result again.
     let (verb, seed) = match (scenario.seed, broken) {
         (Some(_), _) => ("replay", String::new()),
-        (None, Some(breach)) => ("replay", format!(" --seed {}", breach.seed)),
+        (None, Some(violation)) => ("replay", format!(" --seed {}", violation.seed)),
         (None, None) => ("run", String::new()),
     };
     let bugs = match summary.planted.as_slice() {
@@ -208,7 +222,8 @@ fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
     let program = invocation::typed();
     let name = invocation::quoted(&summary.scenario);
     known.replay = format!("{program} {verb} {name}{seed}{bugs}");
-    (known.protocol, known.property) = (Some(summary.protocol.clone()), property);
+    known.protocol = Some(summary.protocol.clone());
+    known.property = property;
     known
 }
 
@@ -229,19 +244,20 @@ pub fn replay_all(app: &App, folder: &Path, targets: &[Target<'_>]) -> Result<Ve
     Ok(all)
 }
 
-/// None if its scenario now accepts it.
+/// Replays one failure file, and reports whether it still fails. None if its scenario accepts it as a known failure.
 fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option<Known>, Error> {
     let file = path.display().to_string();
-    let mut kept = FailureFile::read(app, path)?;
+    let mut stored = FailureFile::read(app, path)?;
 
     // The file has the scenario as it was before its failure was known.
-    if let Some(target) = targets.iter().find(|target| target.course.name == kept.failure.name) {
-        kept.scenario.keys.known_failures = target.course.scenario.keys.known_failures.clone();
+    if let Some(target) = targets.iter().find(|target| target.course.name == stored.failure.name) {
+        stored.scenario.keys.known_failures = target.course.scenario.keys.known_failures.clone();
     }
 
-    let runner = kept.runner(app)?;
-    let outcome = runner.run_case(&kept.case(&runner)?, Extras::default()).outcome;
-    let still_fails = runner.finding(&outcome, &kept.failure.verdict.property);
+    // Skip the failure if the scenario accepts what the run shows.
+    let runner = stored.runner(app)?;
+    let outcome = runner.run_case(&stored.case(&runner)?, Extras::default()).outcome;
+    let still_fails = runner.finding(&outcome, &stored.failure.verdict.property);
     if let Some((name, _)) = outcome.known_failures.first()
         && still_fails.is_none_or(|finding| finding.verdict < Verdict::Unknown)
     {
@@ -251,8 +267,9 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
         return Ok(None);
     }
 
-    let failure = &kept.failure;
-    let verdict = &kept.failure.verdict;
+    // Judge only the recorded property. If it holds, say whether the run is still the recorded one.
+    let failure = &stored.failure;
+    let verdict = &stored.failure.verdict;
     let broken = runner.finding(&outcome, &verdict.property);
     let broken = broken.filter(|finding| finding.verdict >= Verdict::Unknown);
     let (fate, why) = match (broken, failure.compare(&outcome)) {
@@ -276,8 +293,9 @@ fn replay_one(app: &App, path: PathBuf, targets: &[Target<'_>]) -> Result<Option
             (Fate::Holds, format!("{place}: {why}"))
         }
     };
+
     let mut known = Known::new(Kind::Failure, file, fate, why);
-    known.replay = kept.replay_line();
+    known.replay = stored.replay_line();
     known.protocol = Some(failure.protocol.clone());
     known.property = Some(verdict.property.clone());
     Ok(Some(known))
@@ -307,37 +325,20 @@ fn indented(text: &str, width: usize) -> String {
     lines.lines().map(|line| format!("{:INDENT$}{line}\n", "")).collect()
 }
 
-/// Prints the results of known failures. Other regressions that pass than those with nearby runs are only counted.
+/// Prints the results of known failures, and returns the exit code that follows.
 pub fn tell(app: &App, all: &[Known]) -> Exit {
     app.junit.add(|report| report.add_known(all));
-    let passes = |one: &Known| one.kind == Kind::Regression && one.fate == Fate::Holds;
-    let is_nearby = |one: &Known| stored_text::is_of_nearby_runs(&one.why);
-    for one in all {
-        if app.is_json() {
-            app.say(&one.json());
-        } else if passes(one) {
-            if app.manner.verbose || is_nearby(one) && !app.manner.quiet {
-                let why = if one.why.is_empty() { "passes" } else { &one.why };
-                let why = if is_nearby(one) {
-                    format!("\n{}", indented(why, layout(app).width))
-                } else {
-                    format!(" {why}")
-                };
-                app.say(&format!("REGRESSION       {}:{why}", one.file));
-            }
-        } else if one.fate != Fate::Holds || !app.manner.quiet {
-            app.say(&one.wrapped(layout(app)));
-            if one.fate == Fate::Broken && is_nearby(one) {
-                app.say(&format!("                 Replay it:  {}", one.replay));
-            }
-        }
+    for known in all {
+        print(app, known);
     }
-    let regressions = all.iter().filter(|one| one.kind == Kind::Regression).count();
+
+    let regressions = all.iter().filter(|known| known.kind == Kind::Regression).count();
     if regressions > 0 && !app.is_json() && !app.manner.quiet {
-        let passed = all.iter().filter(|one| passes(one)).count();
+        let passed = all.iter().filter(|known| is_passed_regression(known)).count();
         app.say(&format!("REGRESSIONS      {passed} of {regressions} pass\n\n"));
     }
-    let has = |fate| all.iter().any(|one| one.fate == fate);
+
+    let has = |fate| all.iter().any(|known| known.fate == fate);
     let exits = [
         (Fate::Unknown, Exit::Undecided),
         (Fate::Broken, Exit::Broken),
@@ -345,4 +346,31 @@ pub fn tell(app: &App, all: &[Known]) -> Exit {
     ];
     let exits = exits.into_iter().filter(|(fate, _)| has(*fate)).map(|(_, exit)| exit);
     exits.fold(Exit::Held, Exit::and)
+}
+
+fn is_passed_regression(known: &Known) -> bool {
+    known.kind == Kind::Regression && known.fate == Fate::Holds
+}
+
+/// Prints the result of one known failure. A regression that passes is shown only with nearby runs or `--verbose`.
+fn print(app: &App, known: &Known) {
+    let is_nearby = stored_text::is_of_nearby_runs(&known.why);
+    if app.is_json() {
+        app.say(&known.json());
+    } else if is_passed_regression(known) {
+        if app.manner.verbose || is_nearby && !app.manner.quiet {
+            let why = if known.why.is_empty() { "passes" } else { &known.why };
+            let why = if is_nearby {
+                format!("\n{}", indented(why, layout(app).width))
+            } else {
+                format!(" {why}")
+            };
+            app.say(&format!("REGRESSION       {}:{why}", known.file));
+        }
+    } else if known.fate != Fate::Holds || !app.manner.quiet {
+        app.say(&known.wrapped(layout(app)));
+        if known.fate == Fate::Broken && is_nearby {
+            app.say(&format!("                 Replay it:  {}", known.replay));
+        }
+    }
 }

@@ -37,9 +37,11 @@ pub fn check(catalogue: Catalogue, file: &str) -> String {
     serde_json::to_string(&checked).unwrap_or_default()
 }
 
+/// What the editor offers for a valid scenario.
 fn describe(catalogue: Catalogue, file: &str, source: &Source) -> Checked {
     let scenario = &source.scenario;
 
+    // List each bug once, even if several protocols have it.
     let mut bugs: Vec<(&str, &str)> = Vec::new();
     for entry in scenario.members().filter_map(|(_, subject)| catalogue.get(&subject.protocol)) {
         for bug in entry.bugs() {
@@ -49,17 +51,20 @@ fn describe(catalogue: Catalogue, file: &str, source: &Source) -> Checked {
         }
     }
 
+    // Write the seeds as `--seeds` takes them.
     let seeds = match scenario.own_seeds() {
         seeds if seeds.start == 0 => seeds.end.to_string(),
         seeds => format!("{}..{}", seeds.start, seeds.end),
     };
     let first_seed = scenario.own_seeds().start.to_string();
 
+    // Each contender has a name, and the arguments that select it.
     let mut contenders = Vec::new();
-    for (name, (one, subject)) in scenario.names().into_iter().zip(scenario.members()) {
-        let variant = one.variant.as_ref().map(|it| format!("@{}", it.name)).unwrap_or_default();
+    for (name, (member, subject)) in scenario.names().into_iter().zip(scenario.members()) {
+        let variant =
+            member.variant.as_ref().map(|variant| format!("@{}", variant.name)).unwrap_or_default();
         let mut arguments = invocation::quoted(&format!("{file}{variant}"));
-        if one.subjects.len() > 1 {
+        if member.subjects.len() > 1 {
             arguments += &format!(" --protocol {}", subject.protocol);
         }
         contenders.push((name, arguments));

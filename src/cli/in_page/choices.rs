@@ -59,7 +59,7 @@ impl Choices {
 
         let run = Command { line: format!("run {file}"), seeds: seeds(source, RUNS) };
 
-        let adds_faults = scenario.each().iter().all(|one| one.nemesis.is_none());
+        let adds_faults = scenario.each().iter().all(|variant| variant.nemesis.is_none());
         let search = Command {
             line: match adds_faults {
                 true => format!("fuzz {file} {RANDOM_FAULTS}"),
@@ -118,7 +118,8 @@ fn rivals(catalogue: Catalogue, source: &Source, algorithm: Option<&str>) -> Vec
         return Vec::new();
     };
     let Some(own) = catalogue.get(offer.algorithm) else { return Vec::new() };
-    let others = ALGORITHMS.iter().map(|(name, _)| name).filter(|it| !offer.rivals.contains(it));
+    let others =
+        ALGORITHMS.iter().map(|(name, _)| name).filter(|name| !offer.rivals.contains(name));
 
     let mut rivals = Vec::new();
     for other in offer.rivals.iter().chain(others).filter_map(|name| catalogue.get(name)) {

@@ -16,6 +16,8 @@ pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String
         app.say(&serde_json::to_string(&case.plan).map_err(|e| e.to_string())?);
         return Ok(Exit::Held);
     }
+
+    // Start with the cluster and the drawn settings.
     let nodes = match case.nodes {
         1 => "1 node: n1".to_owned(),
         nodes => format!("{nodes} nodes: {} to {}", NodeId(0), NodeId(nodes - 1)),
@@ -25,16 +27,20 @@ pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String
         lines.push_str(&format!("  drawn  {drawn}\n"));
     }
     lines += &profile(runner, &case, app.manner.verbose);
+
+    // List the faults in the order of their times.
     let mut faults: Vec<_> = case.plan.strikes.iter().zip(in_words(app, runner, &case)?).collect();
     faults.sort_by_key(|(strike, _)| (strike.at, strike.id));
     for (strike, words) in faults {
         lines.push_str(&format!("  {:>9}  fault {}  {words}\n", strike.at.short(), strike.id));
     }
+
     lines.push_str(&format!("  {:>9}  all faults heal\n", case.plan.heal.short()));
     if runner.waits_for_start() {
         lines +=
             "A slow start of the servers delays the random faults, and the end of all faults.\n";
     }
+
     app.say(&lines);
     Ok(Exit::Held)
 }
@@ -45,8 +51,10 @@ pub fn profile(runner: &Runner<'_>, case: &Case<'_>, explains: bool) -> String {
     if patterns.is_empty() {
         return String::new();
     }
-    let mut text =
-        format!("Profile: {}", Vec::from_iter(patterns.iter().map(|it| it.0)).join(" + "));
+    let mut text = format!(
+        "Profile: {}",
+        Vec::from_iter(patterns.iter().map(|pattern| pattern.0)).join(" + ")
+    );
     let choices = (runner.entry().adapter().choices)(&case.options, case.seed);
     if !choices.is_empty() {
         text += &format!("; machines with {}", choices.join(", "));

@@ -34,7 +34,7 @@ pub fn print(app: &App, source: &Source, expectations: &[Expectation]) -> Exit {
     let names = source.scenario.names();
     let judgement = Judgement::between(expectations);
     let is_notable =
-        judgement.claims.iter().any(|one| matches!(one.state, State::Failed | State::Open));
+        judgement.claims.iter().any(|claim| matches!(claim.state, State::Failed | State::Open));
     if app.is_json() {
         app.say(&json::between(&source.name, &names, expectations));
     } else if is_notable || !app.manner.quiet {

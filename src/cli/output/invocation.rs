@@ -59,6 +59,8 @@ pub fn repeat_seeds_with_this_command() {
     let mut command = STARTED.get().map_or("splitbrain", |started| &started.typed).to_owned();
     let shell = Shell::here();
     let mut is_setting = false;
+
+    // Copy the arguments, but leave out those that choose the seeds and the report.
     while let Some(word) = words.next().filter(|word| word != "--") {
         let (option, value) =
             word.split_once('=').map_or((word.as_str(), None), |(a, b)| (a, Some(b)));
@@ -72,6 +74,7 @@ pub fn repeat_seeds_with_this_command() {
         }
         is_setting = word == "--set";
     }
+
     // Hints add options at the end, so `--` cannot stay.
     command.extend(words.map(|word| format!(" --arg {}", shell.word(&word))));
     let _ = SEED_COMMAND.set(command);
@@ -121,6 +124,7 @@ fn typed_for(path: &Path, cargo: Option<&Cargo>) -> String {
     let Some(mut folder) = folder else { return name };
     // `cargo run` always gives a path; a program that was found in PATH is none of its.
     let Some(cargo) = cargo else { return Shell::here().program(&path.to_string_lossy()) };
+
     let mut words = vec!["cargo run".to_owned()];
     let is_example = folder.ends_with("examples");
     if is_example {
@@ -131,6 +135,7 @@ fn typed_for(path: &Path, cargo: Option<&Cargo>) -> String {
         Some("release") => words.push("--release".into()),
         Some(profile) => words.push(format!("--profile {profile}")),
     }
+
     if !cargo.is_here {
         words.push(format!("-p {}", cargo.package));
     }

@@ -48,7 +48,7 @@ impl Junit {
     /// Notes that one of these has a result.
     pub fn done(&self, name: &str) {
         let pending = &mut self.state().pending;
-        if let Some(place) = pending.iter().position(|one| one == name) {
+        if let Some(place) = pending.iter().position(|waiting| waiting == name) {
             pending.remove(place);
         }
     }
@@ -83,6 +83,8 @@ impl Junit {
         let state = self.state();
         let mut report = state.report.clone();
         let because = |meaning: &str| [&[meaning.to_owned()][..], &state.notes].concat().join("\n");
+
+        // Add a case for the exit code, unless the other cases already explain it.
         let end = match code {
             Some(0) => None,
             Some(1 | 4) if report.has_failure() => None,
@@ -98,6 +100,7 @@ impl Junit {
             }
             None => Some(Case::Error("the command was killed, or is still running".into())),
         };
+
         let mut cases = Vec::from_iter(end.map(|case| ("exit code".to_owned(), case)));
         cases.extend(state.skipped.iter().cloned());
         let why = if code.is_some() { because("did not run") } else { "has no result".into() };

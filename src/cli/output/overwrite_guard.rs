@@ -34,6 +34,8 @@ impl Outputs {
             Command::Merge(_) => Content::Share,
             _ => Content::Report,
         };
+
+        // Each of these options takes one path. Those without a content name a folder.
         let options = [
             ("junit", Some(Content::Junit)),
             ("report", Some(Content::Report)),
@@ -52,6 +54,8 @@ impl Outputs {
                 all.push(Output { option, path: path.clone(), content });
             }
         }
+
+        // `--export` can be repeated.
         for Export { form, path } in
             typed.try_get_many("export").ok().flatten().into_iter().flatten()
         {
@@ -59,22 +63,25 @@ impl Outputs {
                 if form.starts_with("jepsen") { Content::ExportedHistory } else { Content::Report };
             all.push(Output { option: "export", path: path.clone(), content: Some(content) });
         }
-        let writes_files = all.iter().any(|one| one.content.is_some() || one.path.is_file());
+
+        // Look for the inputs only if an output could replace one.
+        let writes_files =
+            all.iter().any(|output| output.content.is_some() || output.path.is_file());
         Outputs { all, inputs: if writes_files { Inputs::of(cli) } else { Inputs::default() } }
     }
 
     /// The output of an option.
     pub fn get(&self, option: &str) -> Option<&Output> {
-        self.all.iter().find(|one| one.option == option)
+        self.all.iter().find(|output| output.option == option)
     }
 
     fn files(&self) -> impl Iterator<Item = &Output> {
-        self.all.iter().filter(|one| one.content.is_some())
+        self.all.iter().filter(|output| output.content.is_some())
     }
 
     /// How many files go to standard output.
     pub fn standard(&self) -> usize {
-        self.files().filter(|one| is_standard(&one.path)).count()
+        self.files().filter(|output| is_standard(&output.path)).count()
     }
 
     /// Checks that no output destroys an input, or another output.
@@ -82,15 +89,17 @@ impl Outputs {
         if self.standard() > 1 {
             return Err("only one file can be `-`, standard output".into());
         }
-        self.all.iter().try_for_each(|one| self.check_one(one))?;
-        let files = Vec::from_iter(self.files().filter(|one| !is_stream(&one.path)));
-        for (place, one) in files.iter().enumerate() {
-            if let Some(other) =
-                files[..place].iter().find(|other| resolved(&other.path) == resolved(&one.path))
+        self.all.iter().try_for_each(|output| self.check_one(output))?;
+
+        let files = Vec::from_iter(self.files().filter(|output| !is_stream(&output.path)));
+        for (place, output) in files.iter().enumerate() {
+            if let Some(earlier) = files[..place]
+                .iter()
+                .find(|earlier| resolved(&earlier.path) == resolved(&output.path))
             {
-                let first = other.option;
-                let second = one.option;
-                let path = one.path.display();
+                let first = earlier.option;
+                let second = output.option;
+                let path = output.path.display();
                 return Err(format!(
                     "--{first} and --{second} both write {path}; name a file for each"
                 ));
@@ -105,8 +114,10 @@ impl Outputs {
         options: &[&str],
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
-        let mut renamed = self.all.iter().filter(|one| options.contains(&one.option));
-        renamed.try_for_each(|one| self.check_one(&Output { path: name(&one.path), ..one.clone() }))
+        let mut renamed = self.all.iter().filter(|output| options.contains(&output.option));
+        renamed.try_for_each(|output| {
+            self.check_one(&Output { path: name(&output.path), ..output.clone() })
+        })
     }
 
     /// Checks that an output destroys no input.
@@ -115,11 +126,13 @@ impl Outputs {
         if is_stream(path) || !file.is_file() {
             return Ok(());
         }
+
+        // Look for a reason to keep the file. An earlier output of the same kind may be replaced.
         let old = Content::of(file);
-        let what = match old.to_keep() {
+        let reason = match old.to_keep() {
             _ if self.inputs.has(file) => "which this command reads".to_owned(),
             Some(name) if Some(old) != *content => format!("which is {name}"),
-            // As in `merge -o part-*.json`.
+            // With `merge -o part-*.json`, the shell makes the first shard the output.
             Some(_) if old == Content::Share && self.inputs.has_sibling(file) => {
                 "which is named like the other shards".to_owned()
             }
@@ -128,13 +141,14 @@ impl Outputs {
             }
             _ => return Ok(()),
         };
+
         let path = path.display();
         Err(match content {
             Some(_) => format!(
-                "--{option} would replace {path}, {what}; write the name of another file after --{option}"
+                "--{option} would replace {path}, {reason}; write the name of another file after --{option}"
             ),
             None => format!(
-                "--{option} needs a directory, and not {path}, {what}; write its name after --{option}"
+                "--{option} needs a directory, and not {path}, {reason}; write its name after --{option}"
             ),
         })
     }

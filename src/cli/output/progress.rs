@@ -137,6 +137,7 @@ impl Progress {
         let done = self.done.fetch_add(1, Ordering::Relaxed) + 1;
         let failures =
             self.failures.fetch_add(failed.into(), Ordering::Relaxed) + u64::from(failed);
+
         if let Some(bar) = &self.bar {
             if failed {
                 bar.show(format!("{failures} failed"));
@@ -145,6 +146,7 @@ impl Progress {
             }
             return bar.set_position(done);
         }
+
         self.lines.say(self.counts(), || {
             let runs = match self.goal {
                 Goal::Parts(all) => format!("{} of {}", count(done), count(all)),

@@ -35,7 +35,8 @@ impl Replayed<'_> {
             scenarios::failure::hex(outcome.digest)
         );
 
-        let has_other = runner.failures(outcome).iter().any(|one| one.verdict == Verdict::Broken);
+        let has_other =
+            runner.failures(outcome).iter().any(|finding| finding.verdict == Verdict::Broken);
         match story::lead(outcome, trace) {
             _ if !outcome.known_failures.is_empty() && !has_other => {
                 head + &self.known_failure(layout)
@@ -49,7 +50,9 @@ impl Replayed<'_> {
         let One { runner, case, outcome, trace, judgement, .. } = self.run;
 
         let mut text = String::new();
-        for claim in judgement.with(State::Excused).filter(|it| it.source == Source::KnownFailure) {
+        for claim in
+            judgement.with(State::Excused).filter(|claim| claim.source == Source::KnownFailure)
+        {
             text += &format!("{}: {}\n", claim.name, claim.why);
         }
         text.extend(self.missed.iter().map(|line| format!("{line}\n")));
@@ -64,6 +67,7 @@ impl Replayed<'_> {
         text + &profile(runner, case, false) + &self.warnings() + &self.undecided()
     }
 
+    /// The text of a run with a violation. `lead` is the finding whose story comes first.
     fn failure(&self, lead: &Finding, layout: Layout) -> String {
         let One { runner, case, outcome, trace, properties, .. } = self.run;
         let story = |finding: &Finding| {
@@ -76,18 +80,21 @@ impl Replayed<'_> {
         let mut text = if lead.promised { String::new() } else { self.caveats() };
         text += &story(lead);
 
+        // The other violations get their own stories only with `--verbose`.
         let further = story::further(outcome, trace, properties);
         match self.is_verbose {
             true => text.extend(further.into_iter().map(story)),
             false => text += &story::further_text(&further, layout),
         }
 
-        // A reduced run is small, but it is no exercise. It also tests little besides its violation.
+        // A reduced run is small only because it was reduced, and tests little besides its violation. So only
+        // `--verbose` shows it in full.
         let is_whole = self.is_verbose || !trace.details.is_reduced;
         if is_whole {
             text += &reports::small::whole(outcome, trace, layout);
         }
 
+        // End with the setup of the run, the warnings, and the next commands.
         text.push('\n');
         if trace.details.is_reduced {
             text +=

@@ -74,7 +74,7 @@ impl Views {
 
     /// Checks before a run that it has what these files need.
     pub fn check(&self, runner: &Runner<'_>) -> Result<(), String> {
-        let wants_packets = self.export.iter().any(|one| one.form == export::PCAP);
+        let wants_packets = self.export.iter().any(|export| export.form == export::PCAP);
         if wants_packets && !user_programs::has_packets(&runner.drawn(0).options) {
             return Err(format!(
                 "--export pcap is only for real servers (the protocol `server`), and this run has the protocol `{}`; \
@@ -98,6 +98,7 @@ impl Views {
         if self.is_empty() {
             return Ok(());
         }
+
         // The states of the nodes take much room, so a trace alone does not ask for them.
         let show = self.report.path.is_some() || !self.export.is_empty();
         let mut ran = runner.run_case(case, Extras { show, ..self.extras() });
@@ -138,24 +139,27 @@ impl Views {
     pub fn write(
         &self,
         app: &App,
-        one: &One<'_>,
+        run: &One<'_>,
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
-        let One { runner, case, outcome, trace, reproduce, .. } = *one;
+        let One { runner, case, outcome, trace, reproduce, .. } = *run;
         self.write_trace(trace, name)?;
-        let breach = what_broke(outcome, trace, reproduce);
+
+        let violation = what_broke(outcome, trace, reproduce);
         if let Some(path) = &self.report.path {
-            write_whole(&name(path), one.page(app, breach.as_ref()).as_bytes())?;
-            page_events::shown(app, one, &name(path));
+            write_whole(&name(path), run.page(app, violation.as_ref()).as_bytes())?;
+            page_events::shown(app, run, &name(path));
             terminal::note(&format!(
                 "wrote the report of seed {} to {}",
                 case.seed,
                 name(path).display()
             ));
         }
+
+        // Write the formats of other tools.
         let title = format!("{} · seed {}", runner.name, case.seed);
-        let breach = breach.unwrap_or_default();
-        let shown = Shown { title: &title, outcome, trace, breach: &breach };
+        let violation = violation.unwrap_or_default();
+        let shown = Shown { title: &title, outcome, trace, breach: &violation };
         for Export { form, path } in &self.export {
             let bytes = match export::form(form) {
                 Some(form) => (form.write)(&shown).into_bytes(),
@@ -191,15 +195,18 @@ pub struct One<'a> {
 }
 
 impl One<'_> {
-    fn page(&self, app: &App, breach: Option<&SeedViolation>) -> String {
+    /// The HTML page of this run.
+    fn page(&self, app: &App, violation: Option<&SeedViolation>) -> String {
+        // The page quotes the scenario, and the story of the violation.
         let settings = format::write(&self.case.scenario, &app.catalogue, &[]);
         let settings: Vec<String> =
             settings.unwrap_or_else(|why| why).lines().map(str::to_owned).collect();
         let One { runner, case, outcome, trace, reproduce, judgement, properties } = *self;
-        let story = breach.map_or_else(String::new, |breach| {
-            let about = about_property(runner, &breach.property);
-            story::story(breach, about, trace, Colour::Never)
+        let story = violation.map_or_else(String::new, |violation| {
+            let about = about_property(runner, &violation.property);
+            story::story(violation, about, trace, Colour::Never)
         });
+
         let about = About {
             scenario: &runner.name,
             title: &runner.scenario.title,
@@ -212,11 +219,13 @@ impl One<'_> {
             story: &story,
             property: &|property| about_property(runner, property).to_owned(),
         };
+
+        // Show a missed limit only if the command has judged it.
         let mut outcome = outcome.clone();
         runner.add_missed_limits(&mut outcome);
-        outcome.findings.retain(|one| {
-            self.outcome.findings.contains(one)
-                || judgement.claims.iter().any(|it| it.name == one.property)
+        outcome.findings.retain(|finding| {
+            self.outcome.findings.contains(finding)
+                || judgement.claims.iter().any(|claim| claim.name == finding.property)
         });
 
         let setup = runner.setup(case);

@@ -42,7 +42,12 @@ pub fn of(scenario: &Scenario, tolerating: &dyn Fn(u32) -> u32) -> String {
         Count::Any(choices) => choices.iter().copied().max().unwrap_or(0),
         Count::Tolerate(faults) => tolerating(*faults),
     };
-    table(shipped.map_or("the scenario", |it| it.name), &topology, nodes, scenario.clients.count)
+    table(
+        shipped.map_or("the scenario", |shipped| shipped.name),
+        &topology,
+        nodes,
+        scenario.clients.count,
+    )
 }
 
 fn list(all: &[NodeId]) -> String {

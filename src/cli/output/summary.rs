@@ -32,54 +32,76 @@ pub fn print(
     mut summary: Summary,
     reduced: &[Smallest],
 ) -> Summary {
+    // Give each violation its file, and the command that replays it.
     let runner = store.runner;
     runner.name_nodes();
-    for breach in summary.broken.iter_mut().chain(&mut summary.undecided) {
-        breach.replay = replay_line(store, breach);
+    for violation in summary.broken.iter_mut().chain(&mut summary.undecided) {
+        violation.replay = replay_line(store, violation);
     }
     keep_causes(store, &mut summary);
     let stories = if app.is_json() { Vec::new() } else { stories(app, store, &summary, reduced) };
     mark_first_as_last(store, &summary, reduced);
+
     if app.is_json() {
         app.say(&json::run(&summary));
         return summary;
     }
-    let first = summary.broken.iter().find(|one| store.file_of(one).is_some());
-    summary.reduced =
-        first.and_then(|first| auto_shrink::of(reduced, first)).map(|one| one.breach.clone());
+
+    // The report points to the reduced run of the first stored violation.
+    let first = summary.broken.iter().find(|violation| store.file_of(violation).is_some());
+    let smallest = first.and_then(|first| auto_shrink::of(reduced, first));
+    summary.reduced = smallest.map(|smallest| smallest.violation.clone());
     let name = match runner.scenario.subjects.as_slice() {
         [_] => summary.scenario.clone(),
         _ => format!("{} in {}", summary.protocol, summary.scenario),
     };
     page_events::summary(&name, &summary);
-    if !app.manner.quiet || summary.verdict() != Verdict::Holds {
-        let typical = match stories.is_empty() && !app.manner.quiet {
-            true => typical(app, store, &summary).unwrap_or_default(),
-            false => String::new(),
-        };
-        let sites = site_layout::of(runner.scenario, &|f| runner.entry().tolerating(f));
-        let gap = if sites.is_empty() || typical.is_empty() { "" } else { "\n" };
-        let typical = format!("{sites}{gap}{typical}");
-        let details = text::Details {
-            stories: &stories,
-            typical: &typical,
-            planted: &summary.own_bugs,
-            about: &|property| about_property(runner, property),
-            verbose: app.manner.verbose,
-        };
-        let mut named = Summary { scenario: name, ..summary.clone() };
-        // A reduced run is small, but it is no exercise.
-        if runner.regression().is_some() && !stories.is_empty() && !app.manner.verbose {
-            named.small = None;
-        }
-        let report = if is_brief(app, &summary) { text::brief } else { text::report };
-        app.say(&report(&named, &details, layout(app)));
-    } else {
+
+    // With `--quiet`, a scenario that passes shows only its warnings.
+    if app.manner.quiet && summary.verdict() == Verdict::Holds {
         for warning in text::warnings(&summary, false) {
             app.warn(&format!("{name}: {warning}"));
         }
+    } else {
+        print_text(app, store, &summary, name, &stories);
     }
     summary
+}
+
+/// Prints the report for people, under this name.
+fn print_text(
+    app: &App,
+    store: &FailureStore<'_>,
+    summary: &Summary,
+    name: String,
+    stories: &[String],
+) {
+    let runner = store.runner;
+
+    // Without a story, describe a typical run. The table of sites stands above it.
+    let typical = match stories.is_empty() && !app.manner.quiet {
+        true => typical(app, store, summary).unwrap_or_default(),
+        false => String::new(),
+    };
+    let sites = site_layout::of(runner.scenario, &|faults| runner.entry().tolerating(faults));
+    let gap = if sites.is_empty() || typical.is_empty() { "" } else { "\n" };
+    let typical = format!("{sites}{gap}{typical}");
+    let details = text::Details {
+        stories,
+        typical: &typical,
+        planted: &summary.own_bugs,
+        about: &|property| about_property(runner, property),
+        verbose: app.manner.verbose,
+    };
+
+    // Hide the step-by-step view of small runs for a regression: it is small only because it was reduced.
+    let mut named = Summary { scenario: name, ..summary.clone() };
+    if runner.regression().is_some() && !stories.is_empty() && !app.manner.verbose {
+        named.small = None;
+    }
+
+    let report = if is_brief(app, summary) { text::brief } else { text::report };
+    app.say(&report(&named, &details, layout(app)));
 }
 
 /// Whether these are the passed runs of a shipped soak test, which `run NAME` takes.
@@ -99,13 +121,17 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     if !store.by_seed || summary.hunt.is_some() || app.is_stopped() || is_slow {
         return None;
     }
+
+    // A small run is shown in full.
     if let Some(small) = &summary.small {
         // Only a trace with states has the entries that a node drops from its log.
         let ran = runner.run(small.seed, Extras { trace: true, show: true, ..Extras::default() });
         let replay = single_run::by_seed(runner, small.seed);
         return reports::small::story(&ran.outcome, &ran.trace?, &replay, layout(app));
     }
-    let missed = summary.failures().next().map(|one| one.seed);
+
+    // Prefer a run that has missed a limit. Leave out a run that is too large to repeat.
+    let missed = summary.failures().next().map(|violation| violation.seed);
     let seed = missed.or_else(|| store.typical_seed())?;
     let case = runner.case(seed);
     let has_known = summary.known_failures.iter().any(|known| known.runs > 0);
@@ -117,6 +143,8 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
             "The runs are long. Add --verbose to see what happened in a typical one.\n".to_owned(),
         );
     }
+
+    // Repeat the run for its outline.
     let ran = runner.entry().run_outlined(&case.job(Extras::default()), &|_| !app.is_stopped());
     if app.is_stopped() {
         return None;
@@ -134,7 +162,9 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
 
 fn mark_first_as_last(store: &FailureStore<'_>, summary: &Summary, reduced: &[Smallest]) {
     let mut all = summary.broken.iter().chain(&summary.undecided);
-    if let Some((first, file)) = all.find_map(|one| Some((one, store.file_of(one)?))) {
+    if let Some((first, file)) =
+        all.find_map(|violation| Some((violation, store.file_of(violation)?)))
+    {
         failure_file::mark_as_last(&file);
         if let Some(small) = auto_shrink::of(reduced, first) {
             failure_file::mark_as_last(&small.path);
@@ -142,6 +172,7 @@ fn mark_first_as_last(store: &FailureStore<'_>, summary: &Summary, reduced: &[Sm
     }
 }
 
+/// Writes the story of each kind of failure to its file. Returns those to print: the first, or all with `--verbose`.
 fn stories(
     app: &App,
     store: &FailureStore<'_>,
@@ -150,9 +181,13 @@ fn stories(
 ) -> Vec<String> {
     let failures = store.all();
     let mut stories = Vec::new();
+
     // No single step causes a missed limit. The report describes its run instead.
-    for breach in summary.failures().filter(|one| !summary.is_limit(one) && store.may_run()) {
-        let Some(find) = failures.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)
+    for violation in
+        summary.failures().filter(|violation| !summary.is_limit(violation) && store.may_run())
+    {
+        let Some(find) =
+            failures.get(&shape_of(violation)).filter(|find| find.seed == violation.seed)
         else {
             continue;
         };
@@ -161,42 +196,45 @@ fn stories(
             break;
         }
 
+        // Only a story that is printed needs the full trace.
         let is_verbose = app.manner.verbose;
         let is_shown = stories.is_empty() || is_verbose;
-        let smallest = auto_shrink::of(reduced, breach);
+        let smallest = auto_shrink::of(reduced, violation);
         let trace = match is_shown && smallest.is_none() {
             true => story::trace(store.runner, &find.failure),
             false => story::quick_trace(store.runner, &find.failure),
         };
-        store.write_story(breach, &trace);
+        store.write_story(violation, &trace);
 
         if is_shown {
-            let about = about_property(store.runner, &breach.property);
+            let about = about_property(store.runner, &violation.property);
             stories.push(match smallest {
                 Some(smallest) if is_verbose => {
                     smallest.story(true, layout(app)) + &smallest.origin(layout(app))
                 }
                 Some(smallest) => smallest.story(false, layout(app)) + &smallest.size(layout(app)),
-                None => reports::story::text(breach, about, &trace, is_verbose, layout(app)),
+                None => reports::story::text(violation, about, &trace, is_verbose, layout(app)),
             });
         }
     }
 
     // A cluster that does not start has no story, but its logs show why.
-    if let Some(breach) =
-        summary.undecided.first().filter(|one| one.property == "started" && !app.is_stopped())
-        && let Some(find) = failures.get(&shape_of(breach))
+    if let Some(violation) = summary
+        .undecided
+        .first()
+        .filter(|violation| violation.property == "started" && !app.is_stopped())
+        && let Some(find) = failures.get(&shape_of(violation))
     {
-        store.write_log(breach, &story::trace(store.runner, &find.failure));
+        store.write_log(violation, &story::trace(store.runner, &find.failure));
     }
     stories
 }
 
 /// The command that replays a failure: from its file, or else from its seed.
-fn replay_line(store: &FailureStore<'_>, breach: &SeedViolation) -> String {
-    match store.file_of(breach) {
+fn replay_line(store: &FailureStore<'_>, violation: &SeedViolation) -> String {
+    match store.file_of(violation) {
         Some(path) => replay_command(invocation::typed(), &path),
-        None if store.by_seed => single_run::by_seed(store.runner, breach.seed),
+        None if store.by_seed => single_run::by_seed(store.runner, violation.seed),
         None => String::new(),
     }
 }
@@ -205,10 +243,9 @@ fn replay_line(store: &FailureStore<'_>, breach: &SeedViolation) -> String {
 fn keep_causes(store: &FailureStore<'_>, summary: &mut Summary) {
     let mut left = MOST_CAUSES;
     for cause in &summary.causes {
-        let first = summary
-            .broken
-            .iter_mut()
-            .find(|one| one.seed == cause.seeds[0] && one.property == cause.property);
+        let first = summary.broken.iter_mut().find(|violation| {
+            violation.seed == cause.seeds[0] && violation.property == cause.property
+        });
         if let Some(first) = first.filter(|first| left > 0 && store.file_of(first).is_none())
             && let Some(file) = store.keep_cause(first, &cause.id)
         {

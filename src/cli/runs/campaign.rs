@@ -18,7 +18,7 @@ use scenarios::library;
 use scenarios::run::Runner;
 use sim_core::Span;
 use sim_core::fault::FaultKind;
-use sim_core::summary::{Hunt, Summary};
+use sim_core::summary::{Hunt, SeedViolation, Summary};
 use std::path::Path;
 
 /// The end of the seeds of a search that only its time limits.
@@ -30,6 +30,7 @@ pub const ENDLESS: u64 = u64::MAX / 2;
 ///
 /// If there is no such scenario or protocol, or a scenario cannot be read.
 pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<Source>, Error> {
+    // A protocol that runs a user's program has no swarm test, because only a scenario names the program.
     for name in protocols {
         if user_programs::needs_path(protocol_names::protocol(app.catalogue, name)?)
             && named.is_empty()
@@ -40,43 +41,53 @@ pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<
             );
         }
     }
+
     if !named.is_empty() {
         let all: Vec<_> =
-            named.iter().map(|what| of_argument(app, what)).collect::<Result<_, _>>()?;
+            named.iter().map(|name| of_argument(app, name)).collect::<Result<_, _>>()?;
         return Ok(all.into_iter().flatten().collect());
     }
-    let wanted = |name: &str| protocols.is_empty() || protocols.iter().any(|p| p == name);
-    let entries = app
-        .catalogue
-        .iter()
-        .filter(|entry| wanted(entry.name()) && !user_programs::needs_path(*entry));
+
+    // Without named scenarios, search the protocols of `--protocol`, or else all of them.
     let mut all = Vec::new();
-    for entry in entries {
-        let read =
-            |name: &str, text: &str| scenario_files::read(app.catalogue, name, text.as_bytes());
-        let shipped = library::swarms(entry.name()).map(|one| read(one.name, one.text));
-        // A user's protocol may have the name of a shipped one, but other options.
-        let mut own = Vec::from_iter(shipped.filter(|read| entry.is_shipped() || read.is_ok()));
-        // The swarm test of a protocol also draws its other forms.
-        if own.is_empty()
-            && !(protocols.is_empty() && protocol_names::is_form(app.catalogue, entry.name()))
-        {
-            own.push(read(&format!("{}/swarm", entry.name()), &swarm_of(entry)));
+    for entry in app.catalogue.iter() {
+        let is_wanted = protocols.is_empty() || protocols.iter().any(|name| name == entry.name());
+        if is_wanted && !user_programs::needs_path(entry) {
+            all.append(&mut swarm_tests(app, entry, !protocols.is_empty()));
         }
-        all.append(&mut own);
     }
     all.into_iter().map(|source| overrides::apply(app.catalogue, source?)).collect()
 }
 
+/// The shipped swarm tests of a protocol, or else a generated one. `is_named` is whether the user has asked for it.
+fn swarm_tests(
+    app: &App,
+    entry: &dyn protocols::Entry,
+    is_named: bool,
+) -> Vec<Result<Source, Error>> {
+    let read = |name: &str, text: &str| scenario_files::read(app.catalogue, name, text.as_bytes());
+
+    // A user's protocol may have the name of a shipped one, but other options.
+    let shipped = library::swarms(entry.name()).map(|swarm| read(swarm.name, swarm.text));
+    let mut tests = Vec::from_iter(shipped.filter(|read| entry.is_shipped() || read.is_ok()));
+
+    // The swarm test of a protocol also draws its other forms, so a form gets its own only on request.
+    if tests.is_empty() && (is_named || !protocol_names::is_form(app.catalogue, entry.name())) {
+        tests.push(read(&format!("{}/swarm", entry.name()), &swarm_of(entry)));
+    }
+    tests
+}
+
 /// A protocol stands for its swarm tests.
-fn of_argument(app: &App, what: &str) -> Result<Vec<Source>, Error> {
-    let Some(entry) = scenario_files::only_protocol(app.catalogue, what) else {
-        return Ok(vec![scenario_files::named(app.catalogue, what)?]);
+fn of_argument(app: &App, name: &str) -> Result<Vec<Source>, Error> {
+    let Some(entry) = scenario_files::only_protocol(app.catalogue, name) else {
+        return Ok(vec![scenario_files::named(app.catalogue, name)?]);
     };
+
     let all = sources(app, &[], &[entry.name().to_owned()])?;
     scenario_files::say_choice(
         entry,
-        &reports::words::join(&Vec::from_iter(all.iter().map(|one| one.name.clone()))),
+        &reports::words::join(&Vec::from_iter(all.iter().map(|source| source.name.clone()))),
     );
     Ok(all)
 }
@@ -84,13 +95,16 @@ fn of_argument(app: &App, what: &str) -> Result<Vec<Source>, Error> {
 /// The swarm test for a protocol that ships without one.
 pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
     let name = entry.name();
+
+    // Use the usual sizes of cluster that the protocol allows, or else its smallest size.
     let sizes = entry.sizes();
     let sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| sizes.contains(n)).collect();
     let sizes = if sizes.is_empty() { vec![*entry.sizes().start()] } else { sizes };
     let clients = if entry.loads().is_empty() { "" } else { "[clients]\ncount = 3\n" };
-    // A user's own load can have the name of one of ours.
-    let generator =
-        schemars::generate::SchemaSettings::default().with(|it| it.inline_subschemas = true);
+
+    // Some seeds get many readers. Look at the keys of the load, because a user's own can have the name of one of ours.
+    let generator = schemars::generate::SchemaSettings::default()
+        .with(|settings| settings.inline_subschemas = true);
     let load = entry.load_schema(&mut generator.into_generator()).to_value();
     let has = |keys: [&str; 2]| keys.iter().all(|key| load["properties"].get(key).is_some());
     let readers = match entry.loads().first().copied() {
@@ -102,16 +116,17 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
         }
         _ => "",
     };
+
     // An election may have two leaders during a partition, and still promise one after it.
     let options = entry.default_options();
-    let unites = entry
-        .promises(&options)
-        .iter()
-        .any(|one| one.property == "leader-again" && one.under.contains(&FaultKind::Cut));
-    let cuts = match unites && !entry.survives(&options).contains(&FaultKind::Cut) {
+    let recovers_from_cuts = entry.promises(&options).iter().any(|promise| {
+        promise.property == "leader-again" && promise.under.contains(&FaultKind::Cut)
+    });
+    let cuts = match recovers_from_cuts && !entry.survives(&options).contains(&FaultKind::Cut) {
         true => "nemesis = [{}, {}, {}, { kinds = [\"cut\"], beyond = true }]\n",
         false => "",
     };
+
     // In a slower network than the protocol has declared, nothing would be promised.
     let networks = match entry.delay_bound(&options) {
         Some((bound, _)) => [1, 4]
@@ -123,6 +138,7 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
             r#"{}, { delay = "1ms..5ms" }, { delay = { median = "2ms", p99 = "20ms" } }"#.to_owned()
         }
     };
+
     format!(
         "title = \"Swarm test of {name}\"\nprotocol = \"{name}\"\nnodes = {{ any = {sizes:?} }}\n\
          duration = \"12s\"\nseeds = 1000\n\n[swarm]\nnetwork = [{networks}]\n{readers}{cuts}\n{clients}\n\
@@ -130,8 +146,8 @@ pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
     )
 }
 
-/// The result of one target.
-pub struct Told {
+/// The result of one target, after its report is printed.
+pub struct Reported {
     /// The exit code that follows.
     pub exit: Exit,
     /// The numbers.
@@ -139,73 +155,99 @@ pub struct Told {
     reduced: Vec<Smallest>,
 }
 
-/// Prints the result of a target.
-pub fn tell(
+/// Shrinks the failures of a target, prints its result, and adds it to the JUnit report.
+pub fn report(
     app: &App,
     store: &FailureStore<'_>,
     runner: &Runner<'_>,
     hunted: &Hunted,
     is_strict: bool,
     shrinking: Shrinking,
-) -> Told {
-    let mut summary = hunted.collected.sum_up(runner, hunted.seeds.0);
-    let whole = hunted.shards.len() as u64 == hunted.of;
-    let hunt = Hunt {
-        search: hunted.search.name().into(),
-        seeds: hunted.seeds,
-        shard: (!whole).then(|| (hunted.shards.first().map_or(1, |one| one + 1), hunted.of)),
-        cut: hunted.cut,
-        after_cut: hunted.after_cut,
-        ..hunted.collected.hunted(&hunted.might)
-    };
-    let is_empty = summary.seeds.run == 0 && hunt.cut.is_none();
-    summary.never.clone_from(&hunt.never);
-    if is_strict {
-        strict::require(&mut summary, runner);
-    }
-    // The parts of a search do not store single runs, and their merged report must be the same.
-    (summary.hunt, summary.small) = (Some(hunt), None);
+) -> Reported {
+    let summary = sum_up(runner, hunted, is_strict);
+    let has_no_runs = summary.seeds.run == 0;
+
+    // Shrink first, so that the report can show the reduced runs.
     let reduced = auto_shrink::all(app, store, &summary, shrinking);
     let summary = summary::print(app, store, summary, &reduced);
+
+    // An endless search always stops before its last seed, so it has skipped nothing.
     add_suite(app, &summary, store, &reduced);
     if let Some(cut) = hunted.cut.filter(|_| hunted.seeds.1 != ENDLESS) {
         app.junit.skip(&suite_name(&summary), &format!("the search stopped before seed {cut}"));
     }
+
+    // A search without a run has tested nothing. Either it had no seeds, or it had no time.
     let mut exit = Exit::of(&summary);
-    if is_empty {
+    if has_no_runs && hunted.cut.is_none() {
         exit = exit.and(nothing_to_do(app, runner, hunted.search, is_strict));
     }
-    if summary.seeds.run == 0 && hunted.cut.is_some() && !app.is_stopped() {
+    if has_no_runs && hunted.cut.is_some() && !app.is_stopped() {
         app.warn(&format!("{}: no run was completed in time; allow more time", runner.name));
         exit = exit.and(if is_strict { Exit::Undecided } else { Exit::Held });
     }
-    Told { exit, summary, reduced }
+    Reported { exit, summary, reduced }
+}
+
+/// The summary of the runs of a target, with the description of its search.
+fn sum_up(runner: &Runner<'_>, hunted: &Hunted, is_strict: bool) -> Summary {
+    let mut summary = hunted.collected.sum_up(runner, hunted.seeds.0);
+    let is_whole = hunted.shards.len() as u64 == hunted.of;
+    let shard_number = hunted.shards.first().map_or(1, |shard| shard + 1);
+    let hunt = Hunt {
+        search: hunted.search.name().into(),
+        seeds: hunted.seeds,
+        shard: (!is_whole).then_some((shard_number, hunted.of)),
+        cut: hunted.cut,
+        after_cut: hunted.after_cut,
+        ..hunted.collected.hunted(&hunted.might)
+    };
+
+    summary.never.clone_from(&hunt.never);
+    if is_strict {
+        strict::require(&mut summary, runner);
+    }
+    summary.hunt = Some(hunt);
+
+    // The parts of a search do not store single runs, and their merged report must be the same.
+    summary.small = None;
+    summary
 }
 
 /// Judges and prints what each scenario expects between its targets.
-pub fn between(app: &App, stores: &[FailureStore<'_>], told: &mut [Told], is_strict: bool) -> Exit {
+pub fn between(
+    app: &App,
+    stores: &[FailureStore<'_>],
+    reported: &mut [Reported],
+    is_strict: bool,
+) -> Exit {
+    // The name of a variant is `FILE@VARIANT`.
     let file = |store: &FailureStore<'_>| match store.runner.name.rsplit_once('@') {
         Some((file, _)) if store.runner.scenario.variant.is_some() => file.to_owned(),
         _ => store.runner.name.clone(),
     };
-    let mut all = Vec::from_iter(stores.iter().zip(told));
+
+    // The targets of one file follow each other.
+    let mut all = Vec::from_iter(stores.iter().zip(reported));
     let mut exit = Exit::Held;
-    for targets in all.chunk_by_mut(|one, next| file(one.0) == file(next.0)) {
+    for targets in all.chunk_by_mut(|target, next| file(target.0) == file(next.0)) {
         let first = targets[0].0;
         let Ok(source) = scenario_files::read(app.catalogue, &file(first), first.text.as_bytes())
         else {
             continue;
         };
+
         let mut sides = Vec::new();
-        for (store, told) in &*targets {
-            sides.push((store.runner.scenario.variant.clone(), told.summary.clone()));
+        for (store, target) in &*targets {
+            sides.push((store.runner.scenario.variant.clone(), target.summary.clone()));
         }
         let expectations = expect_between::results(&source, &sides, is_strict);
         exit = exit.and(expect_between::print(app, &source, &expectations));
         app.junit.add(|report| report.add_between(&source.name, &expectations));
-        // The page shows one of them.
-        for (_, told) in targets {
-            told.summary.expectations.extend_from_slice(&expectations);
+
+        // The page of `--report` shows only one of the targets, so each gets all expectations.
+        for (_, target) in targets {
+            target.summary.expectations.extend_from_slice(&expectations);
         }
     }
     exit
@@ -237,78 +279,89 @@ pub fn suite_name(summary: &Summary) -> String {
 pub fn add_suite(app: &App, summary: &Summary, store: &FailureStore<'_>, reduced: &[Smallest]) {
     app.junit.add(|report| {
         let all = store.all();
-        let stories =
-            summary.failures().filter(|one| !summary.is_limit(one)).filter_map(|breach| {
-                let find = all.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)?;
-                let Some(small) = auto_shrink::of(reduced, breach) else {
-                    return Some((breach, store.story_of(breach, find)));
-                };
-                let layout = reports::Layout::default();
-                let story = small.story(false, layout) + &small.origin(layout);
-                let replay = &small.breach.replay;
-                Some((
-                    breach,
-                    format!("{story}\nThe reduced run:  {replay}\nReplay it:  {}\n", breach.replay),
-                ))
-            });
-        report.add_summary(summary, &Vec::from_iter(stories));
+        let mut stories = Vec::new();
+        for violation in summary.failures().filter(|violation| !summary.is_limit(violation)) {
+            let find = all.get(&shape_of(violation)).filter(|find| find.seed == violation.seed);
+            let Some(find) = find else { continue };
+            let story = match auto_shrink::of(reduced, violation) {
+                Some(smallest) => reduced_story(smallest, violation),
+                None => store.story_of(violation, find),
+            };
+            stories.push((violation, story));
+        }
+        report.add_summary(summary, &stories);
     });
     app.junit.done(&suite_name(summary));
+}
+
+/// The story of a reduced run, with the commands that replay it and the original violation.
+fn reduced_story(smallest: &Smallest, original: &SeedViolation) -> String {
+    let layout = reports::Layout::default();
+    let story = smallest.story(false, layout) + &smallest.origin(layout);
+    let replay = &smallest.violation.replay;
+    format!("{story}\nThe reduced run:  {replay}\nReplay it:  {}\n", original.replay)
 }
 
 /// Writes the files that show one run of a search: the first failure, or else a run that passed.
 pub fn write_views(
     app: &App,
     views: &Views,
-    told: &[Told],
+    reported: &[Reported],
     stores: &[FailureStore<'_>],
 ) -> Result<(), String> {
     if views.is_empty() {
         return Ok(());
     }
-    let ran = told.iter().zip(stores).filter(|(one, _)| one.summary.seeds.run > 0);
-    let worst = ran.min_by_key(|(one, _)| {
-        (std::cmp::Reverse(one.summary.verdict()), one.summary.broken.is_empty())
+
+    // Choose the target with the worst verdict. Of several, prefer one with a violation.
+    let with_runs = reported.iter().zip(stores).filter(|(target, _)| target.summary.seeds.run > 0);
+    let worst = with_runs.min_by_key(|(target, _)| {
+        (std::cmp::Reverse(target.summary.verdict()), target.summary.broken.is_empty())
     });
-    let Some((Told { summary, reduced, .. }, store)) = worst.filter(|_| !app.is_stopped()) else {
+    let Some((Reported { summary, reduced, .. }, store)) = worst.filter(|_| !app.is_stopped())
+    else {
         app.warn("the search ended early, so --report, --export and --trace write nothing");
         return Ok(());
     };
     let runner = store.runner;
-    let all = store.all();
+    let finds = store.all();
     views.check(runner)?;
-    let first = summary.broken.iter().find(|one| store.file_of(one).is_some());
-    if let Some(Smallest { scenario, path, breach, .. }) =
-        first.and_then(|first| auto_shrink::of(reduced, first))
-    {
-        mark_as_last(&path.with_extension("json"));
-        mark_as_last(path);
-        let runner = Runner::new(
-            app.catalogue,
-            &path.to_string_lossy(),
-            scenario,
-            &scenario.subjects[0],
-            &[],
-        )?;
-        return views.run_and_write(
-            app,
-            &runner,
-            &runner.case(breach.seed),
-            Some(summary),
-            &breach.replay,
-            &Path::to_path_buf,
-        );
+
+    // The reduced run of the first stored violation is the easiest to read.
+    let first = summary.broken.iter().find(|violation| store.file_of(violation).is_some());
+    if let Some(smallest) = first.and_then(|first| auto_shrink::of(reduced, first)) {
+        return write_reduced_views(app, views, smallest, summary);
     }
-    // In a guided search, the seed alone does not give the run.
-    let failure = summary.broken.iter().chain(&summary.undecided).find_map(|breach| {
-        let find = all.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)?;
-        Some((find.failure.case(runner), breach.replay.clone()))
+
+    // Otherwise take the case of a stored failure: in a guided search, the seed alone does not give the run.
+    let failure = summary.broken.iter().chain(&summary.undecided).find_map(|violation| {
+        let find = finds.get(&shape_of(violation)).filter(|find| find.seed == violation.seed)?;
+        Some((find.failure.case(runner), violation.replay.clone()))
     });
+
+    // Without a failure, show a run that passed.
     let seed = store.typical_seed().filter(|_| store.by_seed).unwrap_or(summary.first_seed);
     let (case, reproduce) =
         failure.unwrap_or_else(|| (runner.case(seed), single_run::by_seed(runner, seed)));
     single_run::warn_if_huge(app, &case);
     views.run_and_write(app, runner, &case, Some(summary), &reproduce, &Path::to_path_buf)
+}
+
+/// Writes the files that show a reduced run, and makes it the run that `last` means.
+fn write_reduced_views(
+    app: &App,
+    views: &Views,
+    smallest: &Smallest,
+    summary: &Summary,
+) -> Result<(), String> {
+    let Smallest { scenario, path, violation, .. } = smallest;
+    mark_as_last(&path.with_extension("json"));
+    mark_as_last(path);
+
+    let name = path.to_string_lossy();
+    let runner = Runner::new(app.catalogue, &name, scenario, &scenario.subjects[0], &[])?;
+    let case = runner.case(violation.seed);
+    views.run_and_write(app, &runner, &case, Some(summary), &violation.replay, &Path::to_path_buf)
 }
 
 /// Writes the complete result, as input for `merge`.

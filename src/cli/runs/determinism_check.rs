@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 /// The verdict with which a summary counts this run.
 pub fn counted_as(runner: &Runner<'_>, outcome: &Outcome) -> Verdict {
     let failures = runner.failures(outcome);
-    let of_properties = failures.iter().filter(|one| outcome.findings.contains(one));
-    of_properties.map(|one| one.verdict).max().unwrap_or_default()
+    let of_properties = failures.iter().filter(|finding| outcome.findings.contains(finding));
+    of_properties.map(|finding| finding.verdict).max().unwrap_or_default()
 }
 
 /// Adds the seeds whose runs differed to a summary, so that every format has the final verdict. `seeds` has the verdict
@@ -23,10 +23,17 @@ pub fn judge(
 ) -> Option<String> {
     let first = runner.unsteady(*seeds.keys().next()?);
     let why = "two runs of this seed differ";
+
+    // Add a violation for each seed that has none of this property yet.
     for (&seed, verdict) in seeds {
-        if summary.broken.iter().any(|one| one.seed == seed && one.property == DETERMINISTIC) {
+        let is_listed = |violation: &SeedViolation| {
+            violation.seed == seed && violation.property == DETERMINISTIC
+        };
+        if summary.broken.iter().any(is_listed) {
             continue;
         }
+
+        // Move the seed from the count of its first verdict to that of the failed seeds.
         let tally = &mut summary.seeds;
         let before = match verdict {
             Verdict::Holds | Verdict::NotJudged => &mut tally.held,
@@ -35,6 +42,7 @@ pub fn judge(
         };
         *before = before.saturating_sub(1);
         tally.broken += 1;
+
         summary.broken.push(SeedViolation {
             seed,
             property: DETERMINISTIC.to_owned(),
@@ -45,12 +53,16 @@ pub fn judge(
             ..SeedViolation::default()
         });
     }
-    let broken = summary.broken.iter().filter(|one| one.property == DETERMINISTIC).count() as u64;
+
+    // Count the property again, and put it first in the report.
+    let unsteady = summary.broken.iter().filter(|violation| violation.property == DETERMINISTIC);
+    let broken = unsteady.count() as u64;
     let held = summary.seeds.run.saturating_sub(broken);
     let property = DETERMINISTIC.to_owned();
-    summary.properties.retain(|one| one.property != property);
+    summary.properties.retain(|tally| tally.property != property);
     let tally = PropertyTally { property, promised: true, held, broken, ..Default::default() };
     summary.properties.insert(0, tally);
+
     let place = first.step.map_or("at the end".into(), |step| format!("at step {step}"));
     Some(format!(
         "NOT DETERMINISTIC {}: two runs of seed {} differ {place}",

@@ -11,9 +11,10 @@ pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
     // A user's own protocol keeps its name.
     let all = protocols().into_iter().fold(own, Catalogue::and);
     let is_named =
-        |what: &str| all.iter().any(|one| needs_path(one) && what.starts_with(one.name()));
+        |name: &str| all.iter().any(|entry| needs_path(entry) && name.starts_with(entry.name()));
     let has_measure =
-        |of: Catalogue, name: &str| of.all_measures().iter().any(|one| one.name == name);
+        |of: Catalogue, name: &str| of.all_measures().iter().any(|measure| measure.name == name);
+
     let has_them = match command {
         Command::Explain(args) => {
             is_named(&args.what) || has_measure(all, &args.what) && !has_measure(own, &args.what)

@@ -18,11 +18,13 @@ pub fn start(app: &App, command: &Command) -> Result<(), String> {
     if let Some(nodes) = settings.nodes {
         all.push(format!("nodes={nodes}").parse()?);
     }
-    for (place, one) in all.iter().enumerate() {
-        if let Some(later) = all[place + 1..].iter().find(|later| later.replaces(one)) {
-            app.warn(&format!("--set {} has no effect: {} replaces it", one.text, later.text));
+
+    for (place, setting) in all.iter().enumerate() {
+        if let Some(later) = all[place + 1..].iter().find(|later| later.replaces(setting)) {
+            app.warn(&format!("--set {} has no effect: {} replaces it", setting.text, later.text));
         }
     }
+
     match command {
         // `explore` sets the size itself, and ignores faults that name a node beyond it.
         Command::Explore(_) => all.truncate(settings.set.len()),
@@ -41,7 +43,7 @@ fn all() -> &'static [Setting] {
 
 /// The options, for a command that repeats a run. Each starts with a blank.
 pub fn typed() -> String {
-    all().iter().map(|one| format!(" --set {}", Shell::here().setting(&one.text))).collect()
+    all().iter().map(|setting| format!(" --set {}", Shell::here().setting(&setting.text))).collect()
 }
 
 /// The scenario with the settings.
@@ -49,10 +51,12 @@ pub fn apply(catalogue: Catalogue, source: Source) -> Result<Source, Error> {
     if all().is_empty() {
         return Ok(source);
     }
+
     let Source { name, mut text, scenario: before } = source;
-    for one in all() {
-        text = one.apply(&text).map_err(|why| format!("--set {}: {why}", one.text))?;
+    for setting in all() {
+        text = setting.apply(&text).map_err(|why| format!("--set {}: {why}", setting.text))?;
     }
+
     let text = crate::cli::select::scenario_files::with_matrices(&text, &name)?;
     let mut scenario =
         format::read(text.as_bytes(), &format!("{name} with{}", typed()), &catalogue).map_err(
@@ -66,8 +70,8 @@ pub fn apply(catalogue: Catalogue, source: Source) -> Result<Source, Error> {
 
 /// A shipped scenario often names options, messages or properties that only its own protocol has.
 fn with_advice(error: Error, name: &str, before: &Scenario, catalogue: Catalogue) -> Error {
-    let other = all().iter().find_map(|one| {
-        catalogue.get(one.text.strip_prefix("protocol=")?.trim_matches(['"', '\'']))
+    let other = all().iter().find_map(|setting| {
+        catalogue.get(setting.text.strip_prefix("protocol=")?.trim_matches(['"', '\'']))
     });
     let own = before.subjects.first().and_then(|subject| catalogue.get(&subject.protocol));
     let Some((other, own)) = other.zip(own).filter(|(other, own)| other.name() != own.name())
@@ -77,6 +81,7 @@ fn with_advice(error: Error, name: &str, before: &Scenario, catalogue: Catalogue
     if scenarios::library::named(name).is_none() {
         return error;
     }
+
     let program = invocation::typed();
     let is_comparable = scenarios::library::fitting_forms(catalogue, &[other, own]).is_some();
     let other = other.name();

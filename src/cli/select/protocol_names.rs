@@ -31,6 +31,7 @@ pub fn correct(catalogue: Catalogue, command: &mut Command) -> Result<(), String
         Command::Replay(args) => correct_subjects(catalogue, &mut args.subjects),
         Command::Mutants(args) => correct_subjects(catalogue, &mut args.subjects),
         Command::Play(args) => correct_subjects(catalogue, &mut args.subjects),
+
         Command::Compare(args) => {
             correct_measures(catalogue, &mut args.show.measures)?;
             correct_subjects(catalogue, &mut args.subjects)?;
@@ -39,14 +40,17 @@ pub fn correct(catalogue: Catalogue, command: &mut Command) -> Result<(), String
             }
             Ok(())
         }
+
         Command::Fuzz(args) => {
             correct_subjects(catalogue, &mut args.subjects)?;
             let Subjects { protocol, bug } = &mut args.subjects;
+            // `fuzz --bug NAME` alone searches the protocols that have this bug.
             if args.scenarios.is_empty() && protocol.is_empty() && !bug.is_empty() {
                 *protocol = with_bugs(catalogue, &correct_bugs(catalogue, bug)?);
             }
             Ok(())
         }
+
         Command::New(args) => correct_protocols(catalogue, args.protocol.iter_mut()),
         Command::List(args) => correct_protocols(catalogue, args.protocol.iter_mut()),
         _ => Ok(()),
@@ -70,7 +74,7 @@ fn correct_protocols<'a>(
 /// If there is none; the message suggests others.
 pub fn protocol(catalogue: Catalogue, name: &str) -> Result<&'static dyn Entry, String> {
     let found = catalogue.get(name);
-    let found = found.or_else(|| catalogue.iter().find(|one| near::is_same(one.name(), name)));
+    let found = found.or_else(|| catalogue.iter().find(|entry| near::is_same(entry.name(), name)));
     found.ok_or_else(|| {
         let known: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
         let help = scenarios::library::left_out(name).filter(|_| host::page().is_some());
@@ -115,6 +119,7 @@ fn or_protocols(scenarios: &mut Vec<String>, subjects: &mut Subjects) {
     }
 }
 
+/// Corrects the spelling of each `MEASURE` or `MEASURE.STATISTIC`, and checks that it exists.
 fn correct_measures(catalogue: Catalogue, measures: &mut [String]) -> Result<(), String> {
     for text in measures {
         *text = text.trim().to_lowercase();
@@ -122,20 +127,22 @@ fn correct_measures(catalogue: Catalogue, measures: &mut [String]) -> Result<(),
             with_own(&Vec::from_iter(catalogue.iter().flat_map(|entry| entry.own_measures())));
         let (name, statistic) =
             text.split_once('.').map_or((&**text, None), |(name, rest)| (name, Some(rest)));
-        let Some(measure) = all.iter().find(|one| one.name == name) else {
-            let help = near::did_you_mean(name, all.iter().map(|one| one.name));
+        let Some(measure) = all.iter().find(|measure| measure.name == name) else {
+            let help = near::did_you_mean(name, all.iter().map(|measure| measure.name));
             let help = help
                 .unwrap_or_else(|| format!("`{} list measures` shows all", invocation::typed()));
             return Err(format!("there is no measure `{name}`; {help}"));
         };
+
+        // Only a measure with many values in a run has statistics.
         let known = Statistic::ALL.map(Statistic::name);
         match statistic {
             Some(_) if !measure.distribution => {
                 return Err(format!("`{name}` is one number in each run; write `{name}`"));
             }
-            Some(one) if !known.contains(&one) => {
+            Some(statistic) if !known.contains(&statistic) => {
                 return Err(format!(
-                    "there is no statistic `{one}`; there are {}",
+                    "there is no statistic `{statistic}`; there are {}",
                     known.join(", ")
                 ));
             }
@@ -158,6 +165,7 @@ fn correct_bug(catalogue: Catalogue, text: &str) -> Result<Bug, String> {
         Some(entry) => entry.plantable_bugs().iter().map(|bug| bug.id).collect(),
         None => catalogue.iter().flat_map(|entry| entry.bugs()).map(|bug| bug.id).collect(),
     };
+
     let exact = known.iter().find(|id| **id == name);
     let found = exact.or_else(|| known.iter().find(|id| near::is_same(id, name)));
     let protocol = protocol.map(|entry| entry.name());
@@ -181,11 +189,12 @@ pub fn fits(catalogue: Catalogue, subject: &Subject, bug: &str) -> bool {
     let Some(entry) = catalogue.get(&subject.protocol) else { return false };
     let takes = |id: &str| entry.plant(&subject.options, id).is_some();
     let owner = bug.split_once('/').and_then(|(name, _)| catalogue.get(name));
+
     // Protocols can have a bug of the same name. One that runs the code of another takes most of its bugs.
     let shares_code = |owner: &dyn Entry| {
         let all = owner.plantable_bugs();
         owner.name() == entry.name()
-            || 4 * all.iter().filter(|one| takes(one.id)).count() >= 3 * all.len()
+            || 4 * all.iter().filter(|bug| takes(bug.id)).count() >= 3 * all.len()
     };
     takes(&id(bug)) && owner.is_none_or(shares_code)
 }

@@ -29,6 +29,7 @@ pub struct Source {
 ///
 /// All problems of the scenario.
 pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
+    // A file comes before a shipped scenario of the same name, and that comes before a directory.
     let path = Path::new(what);
     if files::is_standard(path) || storage::exists(path) && !storage::is_dir(path) {
         return read_file(catalogue, what);
@@ -44,12 +45,16 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
         )
         .into());
     }
+
+    // A file of servers with this suffix has one variant for each class of faults.
     if let Some(file) = what.strip_suffix(super::classes_of_faults::SUFFIX)
         && storage::is_file(file)
     {
         return super::classes_of_faults::source(catalogue, &read_file(catalogue, file)?)
             .ok_or_else(|| format!("{what} needs a file of servers without variants"))?;
     }
+
+    // `FILE+PROTOCOL` runs a shipped protocol in the scenario of a file.
     if let Some((file, model)) = what.rsplit_once('+')
         && storage::is_file(file)
         && !model.contains('@')
@@ -60,6 +65,8 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
             protocol_names::protocol(catalogue, model)?,
         );
     }
+
+    // `NAME@VARIANT` is one variant, and `NAME` can lack its ending.
     if let Some((file, variant)) = what.rsplit_once('@') {
         return variant_of(catalogue, file, variant);
     }
@@ -67,6 +74,8 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     if storage::is_file(&with_ending) {
         return read_file(catalogue, &with_ending);
     }
+
+    // A list of protocols means their comparison. After `survival/`, it means their matrix of faults.
     if let Some(protocols) = protocols(catalogue, what).filter(|all| all.len() > 1) {
         return family(catalogue, &protocols);
     }
@@ -77,6 +86,7 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     {
         return survival(catalogue, &protocols);
     }
+
     Err(unknown(catalogue, what).into())
 }
 
@@ -98,10 +108,11 @@ pub fn only_protocol(catalogue: Catalogue, what: &str) -> Option<&'static dyn En
 pub fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     let Some(entry) = only_protocol(catalogue, what) else { return named(catalogue, what) };
     let name = format!("{}/soak", entry.name());
-    let soak = library::named(&name).or(LIBRARY.iter().find(|one| one.name.starts_with(&name)));
+    let soak =
+        library::named(&name).or(LIBRARY.iter().find(|shipped| shipped.name.starts_with(&name)));
     let source = match soak.or(library::swarms(entry.name()).next()).filter(|_| entry.is_shipped())
     {
-        Some(one) => read(catalogue, one.name, one.text.as_bytes())?,
+        Some(shipped) => read(catalogue, shipped.name, shipped.text.as_bytes())?,
         None => read(catalogue, entry.name(), campaign::swarm_of(entry).as_bytes())?,
     };
     say_choice(entry, if source.name == entry.name() { "a swarm test" } else { &source.name });
@@ -175,6 +186,7 @@ pub fn comparable(
     catalogue: Catalogue,
     protocols: &[&'static dyn Entry],
 ) -> Result<Vec<&'static dyn Entry>, String> {
+    // Take each form once. If only one is left, keep the protocols as they were named.
     let mut all: Vec<&dyn Entry> = Vec::new();
     for form in forms(catalogue, protocols) {
         if all.iter().all(|known| known.name() != form.name()) {
@@ -184,23 +196,31 @@ pub fn comparable(
     if protocols.len() > 1 {
         return Ok(if all.len() > 1 { all } else { protocols.to_vec() });
     }
-    let problem = "a comparison needs at least two protocols".to_owned();
-    let peers = protocols.iter().map(|entry| {
-        let name = entry.name();
-        let list = format!("{} list scenarios --protocol", invocation::typed());
-        let peers = catalogue.iter().filter(|other| {
-            library::fitting_forms(catalogue, &[*entry, *other])
-                .is_some_and(|two| two[0].name() != two[1].name() && two[1].name() == other.name())
-                && other.name() != name
-        });
-        match peers.map(|other| other.name().to_owned()).collect::<Vec<_>>().as_slice() {
-            [] => {
-                format!("\n  {name} has a service of its own; compare its variants: {list} {name}")
-            }
-            peers => format!("\n  {name} can be compared with {}", reports::words::join(peers)),
-        }
+
+    // One protocol is not enough. The error names the protocols that it can be compared with.
+    let mut problem = "a comparison needs at least two protocols".to_owned();
+    for entry in protocols {
+        problem += &advice_on_peers(catalogue, *entry);
+    }
+    Err(problem)
+}
+
+/// A line that names the protocols with which this one can be compared.
+fn advice_on_peers(catalogue: Catalogue, entry: &'static dyn Entry) -> String {
+    let name = entry.name();
+    let peers = catalogue.iter().filter(|peer| {
+        library::fitting_forms(catalogue, &[entry, *peer]).is_some_and(|forms| {
+            forms[0].name() != forms[1].name() && forms[1].name() == peer.name()
+        }) && peer.name() != name
     });
-    Err(problem + &peers.collect::<String>())
+    let peers: Vec<String> = peers.map(|peer| peer.name().to_owned()).collect();
+
+    if peers.is_empty() {
+        let list = format!("{} list scenarios --protocol", invocation::typed());
+        format!("\n  {name} has a service of its own; compare its variants: {list} {name}")
+    } else {
+        format!("\n  {name} can be compared with {}", reports::words::join(&peers))
+    }
 }
 
 /// Whether a file or a shipped scenario has this name.
@@ -232,7 +252,7 @@ pub fn shipped(what: &str) -> Option<&'static Shipped> {
 /// Finds one variant of a scenario.
 fn variant_of(catalogue: Catalogue, file: &str, variant: &str) -> Result<Source, Error> {
     let Source { name, text, scenario } = find(catalogue, file)?;
-    let variants = scenario.each().iter().filter_map(|one| one.variant.as_ref());
+    let variants = scenario.each().iter().filter_map(|scenario| scenario.variant.as_ref());
     let names: Vec<String> = variants.map(|variant| variant.name.clone()).collect();
     let same = names.iter().find(|name| near::is_same(name, variant));
     let called = format!("{name}@{}", same.map_or(variant, String::as_str));
@@ -295,11 +315,14 @@ pub fn with_matrices(text: &str, name: &str) -> Result<String, String> {
     })
 }
 
+/// The error for a name that is no scenario, with advice on what the user may have meant.
 fn unknown(catalogue: Catalogue, what: &str) -> String {
     let program = invocation::typed();
     if what == "last" {
         return format!("`last` is a failure, not a scenario; to replay it: {program} replay last");
     }
+
+    // The name of a protocol leads to one of its scenarios.
     if let Some(entry) = catalogue.iter().find(|entry| near::is_same(entry.name(), what)) {
         let name = entry.name();
         let is_own = |shipped: &&Shipped| shipped.name.starts_with(&format!("{name}/"));
@@ -317,9 +340,12 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
             ),
         };
     }
+
     if let Some(advice) = library::left_out(what).filter(|_| host::page().is_some()) {
         return advice;
     }
+
+    // Suggest the nearest shipped scenario or file.
     let files = neighbours(what);
     let names = LIBRARY.iter().map(|shipped| shipped.name);
     let help = near::did_you_mean(what, names.chain(files.iter().map(String::as_str)));

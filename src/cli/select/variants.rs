@@ -17,7 +17,7 @@ pub struct Member<'a> {
 impl Member<'_> {
     /// The name of its suite in a JUnit report.
     pub fn name(&self) -> String {
-        let variant = self.scenario.variant.as_ref().map(|one| format!("@{}", one.name));
+        let variant = self.scenario.variant.as_ref().map(|variant| format!("@{}", variant.name));
         format!("{} {}{}", self.subject.protocol, self.source.name, variant.unwrap_or_default())
     }
 
@@ -47,6 +47,7 @@ pub fn select<'a>(
     sources: &'a [Source],
     subjects: &Subjects,
 ) -> Result<Vec<Member<'a>>, String> {
+    // Collect the selected members, and all protocols that the scenarios run.
     let mut members = Vec::new();
     let mut known = Vec::new();
     for source in sources {
@@ -59,11 +60,13 @@ pub fn select<'a>(
             }
         }
     }
+
+    // A protocol that no scenario runs is an error only if nothing else is left.
     let missing =
         Vec::from_iter(subjects.protocol.iter().filter(|name| !known.contains(name)).cloned());
     let problem = match sources {
-        [one] => {
-            format!("{} does not run {}; it runs {}", one.name, either(&missing), join(&known))
+        [source] => {
+            format!("{} does not run {}; it runs {}", source.name, either(&missing), join(&known))
         }
         _ => format!("none of the scenarios runs {}", either(&missing)),
     };
@@ -75,8 +78,10 @@ pub fn select<'a>(
     if !missing.is_empty() {
         app.ignore(&format!("--protocol {}", missing.join(",")), &problem);
     }
+
+    // Warn about each scenario without a selected member.
     for source in sources {
-        if !members.iter().any(|one| std::ptr::eq(one.source, source)) {
+        if !members.iter().any(|member| std::ptr::eq(member.source, source)) {
             let why = format!("it does not run {}", either(&subjects.protocol));
             app.warn(&format!("{} is left out: {why}", source.name));
             app.junit.skip(&source.name, &why);
@@ -91,8 +96,9 @@ pub fn select<'a>(
 ///
 /// If a member has another bug of the same name.
 pub fn check_bugs(app: &App, members: &[Member<'_>], bugs: &[String]) -> Result<(), String> {
-    let is_used =
-        |bug: &str| members.iter().any(|one| protocol_names::fits(app.catalogue, one.subject, bug));
+    let is_used = |bug: &str| {
+        members.iter().any(|member| protocol_names::fits(app.catalogue, member.subject, bug))
+    };
     for bug in bugs.iter().filter(|bug| !is_used(bug)) {
         let id = protocol_names::id(bug);
         if is_used(&id) {

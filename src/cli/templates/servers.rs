@@ -40,13 +40,14 @@ pub const ALL: [Example; 12] = examples! {
 };
 
 pub fn named(name: &str) -> Option<&'static Example> {
-    ALL.iter().find(|it| it.name.eq_ignore_ascii_case(name))
+    ALL.iter().find(|example| example.name.eq_ignore_ascii_case(name))
 }
 
 impl Example {
-    /// Writes it into a new folder, which by default has its name.
+    /// Writes the example into a new folder, which by default has its name.
     pub fn write(&self, app: &App, folder: Option<&Path>) -> Result<Exit, String> {
-        let (folder, program) = (folder.unwrap_or(self.name.as_ref()), invocation::typed());
+        let folder = folder.unwrap_or(self.name.as_ref());
+        let program = invocation::typed();
         let shown = invocation::quoted(&folder.to_string_lossy());
         std::fs::create_dir(folder).map_err(|why| {
             format!(
@@ -55,6 +56,8 @@ impl Example {
                 self.name
             )
         })?;
+
+        // Write the files. Scripts must be executable.
         for (name, text) in self.files {
             write_whole(&folder.join(name), text.as_bytes())?;
             #[cfg(unix)]
@@ -66,12 +69,14 @@ impl Example {
                 .map_err(|why| format!("cannot make {name} executable: {why}"))?;
             }
         }
+
+        // The comment at the top of the scenario says what it needs. Print that, and the command that runs it.
         let (scenario, text) = self.files[0];
         let needs = String::from_iter(
             text.lines().map_while(|line| Some(format!("{}\n", line.strip_prefix("# ")?))),
         );
         let allowed =
-            String::from_iter(self.programs.split(' ').map(|it| format!(" --allow {it}")));
+            String::from_iter(self.programs.split(' ').map(|name| format!(" --allow {name}")));
         let run = format!("{program}{allowed} run {scenario}");
         let run = Shell::here().in_folder("Run it:  ", folder, &run);
         app.say(&format!("Wrote the folder {shown}\n{needs}{run}"));

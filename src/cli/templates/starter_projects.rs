@@ -65,7 +65,10 @@ pub fn write(
             files!("two-phase-commit", "two_phase_commit", "two-phase-commit", "transactions")
         }
     };
-    let (folder, program) = (folder.unwrap_or(files.folder.as_ref()), invocation::typed());
+
+    // The folder must be new, so that no file of the user is replaced.
+    let folder = folder.unwrap_or(files.folder.as_ref());
+    let program = invocation::typed();
     let shown = invocation::quoted(&folder.to_string_lossy());
     let create = |path: &Path| {
         std::fs::create_dir(path).map_err(|why| {
@@ -73,12 +76,13 @@ pub fn write(
         })
     };
     create(folder)?;
+
+    // Write the files of the language, and choose the commands that test and compare the result.
     let [test, compare] = match language {
         Language::Python => {
-            files
-                .python
-                .iter()
-                .try_for_each(|(name, text)| write_whole(&folder.join(name), text.as_bytes()))?;
+            for (name, text) in files.python {
+                write_whole(&folder.join(name), text.as_bytes())?;
+            }
             ["run swarm.toml", "compare mine.toml ours.toml"]
                 .map(|rest| format!("{program} --allow node.py {rest}"))
         }
@@ -92,6 +96,7 @@ pub fn write(
             ]
         }
     };
+
     let test = Shell::here().in_folder("Test it:  ", folder, &test);
     app.say(&format!(
         "Wrote the folder {shown}\n{test}\nCompare it with {}:  {compare}",

@@ -8,7 +8,7 @@ macro_rules! encode {
     ($struct:ty { $($($field:ident).+: $value:expr),* $(,)? }) => {{
         let mut bytes = [0_u8; size_of::<$struct>()];
         $(
-            let size = $crate::abi::size_of_field(|it: &$struct| it.$($field).+);
+            let size = $crate::abi::size_of_field(|whole: &$struct| whole.$($field).+);
             let offset = std::mem::offset_of!($struct, $($field).+);
             $crate::abi::put_word(&mut bytes, offset, size, $value as u64);
         )*
@@ -20,7 +20,7 @@ macro_rules! encode {
 macro_rules! field {
     ($bytes:expr, $struct:ident.$($field:ident).+) => {{
         let offset = std::mem::offset_of!($struct, $($field).+);
-        $crate::abi::get_field(&$bytes[..], offset, |it: &$struct| it.$($field).+)
+        $crate::abi::get_field(&$bytes[..], offset, |whole: &$struct| whole.$($field).+)
     }};
 }
 

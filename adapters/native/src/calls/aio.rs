@@ -58,9 +58,12 @@ impl Kernel {
         Ok(count)
     }
 
+    /// Executes the request whose control block is at this address, and queues its event.
     fn submit(&mut self, id: u64, address: u64) -> Result<()> {
+        // Check the context, the file, and the `eventfd` that announces the end of the request.
         let block = self.memory().read_struct::<ControlBlock>(Address(address))?;
-        self.context(id).and_then(|it| require(it.requests.len() < it.capacity, EAGAIN))?;
+        self.context(id)
+            .and_then(|context| require(context.requests.len() < context.capacity, EAGAIN))?;
         let fd = field!(block, ControlBlock.fd);
         self.open_file(fd)?.file().ok_or(EINVAL)?;
         let mut counter = None;
@@ -69,6 +72,8 @@ impl Kernel {
             require(matches!(open_file.object, Object::Counter(_)), EINVAL)?;
             counter = Some(open_file.id);
         }
+
+        // Execute the request at once, as the ordinary call would.
         let at = field!(block, ControlBlock.buffer);
         let length = field!(block, ControlBlock.length);
         let offset = Some(field!(block, ControlBlock.offset));
@@ -82,13 +87,17 @@ impl Kernel {
             SYNC_DATA => self.fdatasync(fd),
             _ => return Err(EINVAL),
         };
-        // The request waits in the place of the thread.
+
+        // If the call has started a sync, the request waits for it in the place of the thread. Most errors become the
+        // result of the request, and do not fail `io_submit`.
         let (result, sync) =
             match (result, std::mem::replace(&mut self.thread().state, State::Calls)) {
                 (_, State::Waits(Wait::Syncs(syncs, result))) => (result, syncs.first().copied()),
                 (Err(Error::Number(error)), _) if error != libc::EBADF => ((-error).into(), None),
                 _ => (result?, None),
             };
+
+        // A request that waits for no sync has ended already.
         let data = field!(block, ControlBlock.data);
         self.context(id)?.requests.push(Request { data, address, result, sync, counter });
         if sync.is_none() {
@@ -106,15 +115,22 @@ impl Kernel {
     ) -> Result {
         require(*wanted.start() >= 0 && !wanted.is_empty(), EINVAL)?;
         let timeout = self.timeout(timeout, Unit::Nano)?;
-        let ended = self.context(id)?.requests.iter().filter(|it| it.sync.is_none()).count() as i64;
+
+        let ended =
+            self.context(id)?.requests.iter().filter(|request| request.sync.is_none()).count()
+                as i64;
         if ended < *wanted.start() {
             self.wait(Wait::Change, self.clock.after(timeout), Ok(()), EINTR)?;
         }
+
         let count = ended.min(*wanted.end());
-        let events =
-            self.context(id)?.requests.extract_if(.., |it| it.sync.is_none()).take(count as usize);
+        let events = self
+            .context(id)?
+            .requests
+            .extract_if(.., |request| request.sync.is_none())
+            .take(count as usize);
         let bytes = words(&Vec::from_iter(
-            events.flat_map(|it| [it.data, it.address, it.result as u64, 0]),
+            events.flat_map(|request| [request.data, request.address, request.result as u64, 0]),
         ));
         self.memory().write(at, &bytes).map(|()| count)
     }

@@ -126,16 +126,21 @@ impl<'a> Caller<'a> {
         }
     }
 
-    /// Only the first `valid` bytes of a buffer are data.
+    /// The text of the argument at this place. Only the first `valid` bytes of a buffer are data.
     fn argument(&self, place: usize, valid: usize) -> Result<String> {
         let word = self.request.arguments[place];
         let at = Address(word);
         let int = word as c_int;
+
+        // The length of a buffer is the argument behind it.
         let length =
             self.request.arguments.get(place + 1).map_or(0, |next| u64::from(*next as u32));
+
         Ok(match self.kinds()[place] {
             Kind::Fd => self.descriptor(Fd(int)),
             Kind::Address => hexadecimal(at.non_null().ok_or(EFAULT)?.0),
+
+            // Numbers and flags are in the register itself.
             Kind::Int => int.to_string(),
             Kind::Uint => (word as u32).to_string(),
             Kind::Long | Kind::Size => (word as i64).to_string(),
@@ -146,6 +151,8 @@ impl<'a> Caller<'a> {
             Kind::FileCommand => named(int, !0, FILE_COMMANDS, &[]),
             Kind::FutexCommand => named(int, FUTEX_CMD_MASK, FUTEX_COMMANDS, FUTEX_FLAGS),
             Kind::Signal => signal_name(int),
+
+            // The other kinds point into the memory of the guest.
             Kind::Path => quoted(&bytes_of(&self.memory.path(at)?)),
             Kind::Time => self.time(at, Unit::Nano)?,
             Kind::MicroTime => self.time(at, Unit::Micro)?,
@@ -180,15 +187,17 @@ impl<'a> Caller<'a> {
     fn poll_list(&self, at: Address, count: usize) -> Result<String> {
         let bytes = self.memory.read(at, count.min(MOST_LISTED) * size_of::<pollfd>())?;
         let entries = bytes.chunks(size_of::<pollfd>());
-        let texts = Vec::from_iter(entries.map(|it| self.descriptor(Fd(field!(it, pollfd.fd)))));
+        let texts =
+            Vec::from_iter(entries.map(|entry| self.descriptor(Fd(field!(entry, pollfd.fd)))));
         Ok(format!("[{}{}]", texts.join(", "), if count > MOST_LISTED { ", ..." } else { "" }))
     }
 
-    /// Its number, and what it refers to.
+    /// The number of a descriptor, and what it refers to.
     fn descriptor(&self, fd: Fd) -> String {
         let Some(descriptor) = self.process.descriptors.get(&fd) else {
             return if fd == Fd::CWD { "AT_FDCWD".into() } else { fd.0.to_string() };
         };
+
         let target = match &descriptor.open_file.object {
             Object::File(file) => &bytes_of(&file.path).escape_ascii().to_string(),
             Object::Socket(socket) => &match &*socket.peer.borrow() {

@@ -66,9 +66,11 @@ impl Kernel {
         Ok(self.install(new, self.any_open_file(old)?, has(flags, O_CLOEXEC)))
     }
 
+    /// See fcntl(2).
     pub(super) fn fcntl(&mut self, fd: Fd, command: c_int, argument: u64) -> Result {
         let open_file = self.any_open_file(fd)?;
         match command {
+            // These commands work on the descriptor, or only read. They are the only ones that `O_PATH` allows.
             F_DUPFD | F_DUPFD_CLOEXEC => {
                 self.dup(fd, argument as u32, command == F_DUPFD_CLOEXEC).map(i64::from)
             }
@@ -76,27 +78,16 @@ impl Kernel {
             F_SETFD => self.close_on_exec(fd, has(argument as c_int, FD_CLOEXEC)),
             F_GETFL => Ok(open_file.flags.get().into()),
             _ if open_file.has(O_PATH) => Err(EBADF),
+
             F_SETFL => set_flags(&open_file, CHANGEABLE, argument as c_int),
             F_GETLK | F_SETLK | F_SETLKW | F_OFD_GETLK | F_OFD_SETLK | F_OFD_SETLKW => {
                 self.lock_range(&open_file, command, Address(argument))
             }
+
+            // The owner would only get `SIGIO` and `SIGURG`, which are not simulated.
             F_SETOWN => Ok(0),
-            F_GETPIPE_SZ | F_SETPIPE_SZ => {
-                let (Object::Stream(Stream { reads: Some(pipe), writes: None })
-                | Object::Stream(Stream { reads: None, writes: Some(pipe) })) = &open_file.object
-                else {
-                    return Err(EBADF);
-                };
-                let mut pipe = pipe.borrow_mut();
-                if command == F_SETPIPE_SZ {
-                    let capacity = (argument as u32 as usize).max(ATOMIC).next_power_of_two();
-                    require(capacity <= LARGEST_PIPE, EPERM)?;
-                    require(capacity >= pipe.bytes.len(), EBUSY)?;
-                    pipe.capacity = capacity;
-                    pipe.for_writer = self.wake_waiters();
-                }
-                Ok(pipe.capacity.min(LARGEST_PIPE) as i64)
-            }
+
+            F_GETPIPE_SZ | F_SETPIPE_SZ => self.pipe_capacity(&open_file, command, argument),
             _ => {
                 Err(self
                     .refuse(format!("called `fcntl({command})`, which is not simulated"), EINVAL))
@@ -104,27 +95,55 @@ impl Kernel {
         }
     }
 
+    /// Returns the capacity of a pipe. `F_SETPIPE_SZ` changes it first.
+    fn pipe_capacity(&mut self, open_file: &OpenFile, command: c_int, argument: u64) -> Result {
+        // A stream with both directions is not the end of a pipe.
+        let (Object::Stream(Stream { reads: Some(pipe), writes: None })
+        | Object::Stream(Stream { reads: None, writes: Some(pipe) })) = &open_file.object
+        else {
+            return Err(EBADF);
+        };
+
+        let mut pipe = pipe.borrow_mut();
+        if command == F_SETPIPE_SZ {
+            let capacity = (argument as u32 as usize).max(ATOMIC).next_power_of_two();
+            require(capacity <= LARGEST_PIPE, EPERM)?;
+            require(capacity >= pipe.bytes.len(), EBUSY)?;
+            pipe.capacity = capacity;
+            pipe.for_writer = self.wake_waiters();
+        }
+        Ok(pipe.capacity.min(LARGEST_PIPE) as i64)
+    }
+
+    /// See ioctl(2). An unknown request fails with `ENOTTY`, as on a descriptor that is no terminal.
     pub(super) fn ioctl(&mut self, fd: Fd, request: Ioctl, argument: Address) -> Result {
         let open_file = self.open_file(fd)?;
         match request {
             FIOCLEX | FIONCLEX => self.close_on_exec(fd, request == FIOCLEX),
+
             // nginx needs the call to succeed, but not the signal.
             FIOASYNC => {
                 self.report("asked for SIGIO, which is not simulated and never arrives".into());
                 self.memory().int(argument).map(|_| 0)
             }
+
             // The C library flushes each line to a terminal, so a kill loses none. But on standard output, a program
             // such as `jq` would add colours.
             TCGETS if open_file.is_for_rules() && fd.0 > STDERR_FILENO => {
                 self.memory().write(argument, &[0; TERMINAL_SETTINGS]).map(|()| 0)
             }
+
             FIONBIO => {
                 let flags = if self.memory().int(argument)? == 0 { 0 } else { O_NONBLOCK };
                 set_flags(&open_file, O_NONBLOCK, flags)
             }
+
+            // Sockets have requests of their own.
             _ if open_file.socket().is_ok() => {
                 self.socket_ioctl(open_file.socket()?, request, argument)
             }
+
+            // Report how many bytes a read could get now.
             FIONREAD => {
                 let count = match &open_file.object {
                     Object::Stream(Stream { reads, writes }) => reads
@@ -135,13 +154,17 @@ impl Kernel {
                     Object::File(file) if self.status_of(&open_file).is(S_IFREG) => {
                         self.status_of(&open_file).size.wrapping_sub(file.position.get())
                     }
-                    Object::Inotify => {
-                        self.instance(&open_file)?.queue.iter().map(|it| it.len() as u64).sum()
-                    }
+                    Object::Inotify => self
+                        .instance(&open_file)?
+                        .queue
+                        .iter()
+                        .map(|event| event.len() as u64)
+                        .sum(),
                     _ => return Err(ENOTTY),
                 };
                 self.memory().write(argument, &(count as u32).to_le_bytes()).map(|()| 0)
             }
+
             _ => Err(ENOTTY),
         }
     }

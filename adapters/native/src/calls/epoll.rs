@@ -13,6 +13,7 @@ impl Kernel {
         self.open(Object::Epoll(Epoll::default()), O_RDWR | flags)
     }
 
+    /// Adds, changes or removes the interest of an instance in a descriptor; see epoll_ctl(2).
     pub(super) fn epoll_ctl(
         &mut self,
         fd: Fd,
@@ -20,20 +21,24 @@ impl Kernel {
         target_fd: Fd,
         event_at: Address,
     ) -> Result {
+        // A removal does not look at its event, so the address may be null.
         let event = match operation {
             EPOLL_CTL_DEL => vec![0; EVENT],
             _ => self.memory().read_struct::<epoll_event>(event_at)?,
         };
         let events = field!(event, epoll_event.events) as c_int;
         let data = field!(event, epoll_event.u64);
-        let own = self.open_file(fd)?;
+
+        // Files are always ready, so they cannot be watched. Instances must not contain each other in a cycle.
+        let instance = self.open_file(fd)?;
         let target = self.open_file(target_fd)?;
         require(target.file().is_none(), EPERM)?;
-        let Object::Epoll(epoll) = &own.object else { return Err(EINVAL) };
-        require(own.id != target.id, EINVAL)?;
+        let Object::Epoll(epoll) = &instance.object else { return Err(EINVAL) };
+        require(instance.id != target.id, EINVAL)?;
         if let (Object::Epoll(inner), EPOLL_CTL_ADD) = (&target.object, operation) {
             require(!inner.leads_to(epoll, 0), ELOOP)?;
         }
+
         let key = (target_fd, target.id);
         let mut interests = epoll.0.borrow_mut();
         match (operation, interests.contains_key(&key)) {
@@ -41,24 +46,22 @@ impl Kernel {
             (EPOLL_CTL_MOD | EPOLL_CTL_DEL, false) => return Err(ENOENT),
             (EPOLL_CTL_DEL, true) => interests.remove(&key),
             (EPOLL_CTL_ADD | EPOLL_CTL_MOD, _) => {
-                let open_file = Rc::downgrade(&target);
-                let events = events | EPOLLERR | EPOLLHUP;
-                interests.insert(
-                    key,
-                    Interest {
-                        open_file,
-                        events,
-                        data,
-                        stamp: self.wake_waiters(),
-                        was_reported: false,
-                    },
-                )
+                // Errors and hang-ups are always reported. The new stamp makes an edge-triggered interest fire again.
+                let interest = Interest {
+                    open_file: Rc::downgrade(&target),
+                    events: events | EPOLLERR | EPOLLHUP,
+                    data,
+                    stamp: self.wake_waiters(),
+                    was_reported: false,
+                };
+                interests.insert(key, interest)
             }
             _ => return Err(EINVAL),
         };
         Ok(0)
     }
 
+    /// Reports at most `most` ready descriptors, or waits for the first; see epoll_wait(2).
     pub(super) fn epoll_wait(
         &mut self,
         fd: Fd,
@@ -71,20 +74,30 @@ impl Kernel {
         require(most > 0 && most <= c_int::MAX / EVENT as c_int, EINVAL)?;
         let open_file = self.open_file(fd)?;
         let Object::Epoll(epoll) = &open_file.object else { return Err(EINVAL) };
+
+        // Write an event for each ready descriptor.
         let mut ready = self.ready_in(epoll);
         ready.truncate(most as usize);
         let mut interests = epoll.0.borrow_mut();
-        let record =
-            |it: &Ready| encode!(epoll_event { events: it.events, u64: interests[&it.key].data });
+        let record = |found: &Ready| {
+            encode!(epoll_event { events: found.events, u64: interests[&found.key].data })
+        };
         self.memory().write(at, &Vec::from_iter(ready.iter().flat_map(record)))?;
+
+        // Note what was reported: an edge-triggered interest waits for the next change, and a one-shot interest is
+        // disabled.
         for Ready { key, .. } in &ready {
             let stamp = self.stamp();
             interests.entry(*key).and_modify(|interest| {
-                (interest.stamp, interest.was_reported) = (stamp, true);
-                interest.events =
-                    if interest.events & EPOLLONESHOT != 0 { 0 } else { interest.events };
+                interest.stamp = stamp;
+                interest.was_reported = true;
+                if interest.events & EPOLLONESHOT != 0 {
+                    interest.events = 0;
+                }
             });
         }
+
+        // An interest ends with its open file.
         interests.retain(|_, interest| interest.open_file.strong_count() > 0);
         self.found_or_wait(ready.len(), timeout)
     }

@@ -77,6 +77,7 @@ impl Kernel {
 
     pub(super) fn read_signals(&mut self, open_file: &OpenFile, set: u64, parts: &Parts) -> Result {
         require(parts.length() >= SIGNAL_RECORD, EINVAL)?;
+
         let mut bytes = Vec::new();
         while bytes.len() + SIGNAL_RECORD <= parts.length()
             && let Some(signal) = self.take_signal(set)
@@ -93,6 +94,7 @@ impl Kernel {
                 ssi_ptr: value
             }));
         }
+
         if bytes.is_empty() { self.wait_for(open_file, 0) } else { parts.fill(&bytes) }
     }
 }

@@ -52,47 +52,50 @@ impl Kernel {
         self.memory().write(Address(at), &list_at(at, texts, rest)).map(|()| Address(at))
     }
 
+    /// Replaces the program of the current process with that at the path `text`. It never returns a result.
     fn execute_path(&mut self, text: &str, mut args: Address, env: Address) -> Result {
         let mut program = self.program(text)?;
+
+        // Linux can load a file of the host by itself, together with its interpreter or loader.
         if self.overlay.root.is_none() && program.path == program.real {
             // A script sees the name with which it was called.
             let means_the_same = text.starts_with('/')
                 && !text.starts_with("/proc/")
-                && std::fs::canonicalize(text).is_ok_and(|it| it.as_os_str() == &*program.path);
-            self.replace_program(
-                text,
-                if means_the_same { text } else { &program.path },
-                args,
-                env,
-            )?;
+                && std::fs::canonicalize(text).is_ok_and(|real| real.as_os_str() == &*program.path);
+            let path = if means_the_same { text } else { &program.path };
+            self.replace_program(text, path, args, env)?;
             self.process().user.execute(0, program.owner);
-
             self.note_executable(text, None);
             return Err(Error::NoReturn);
         }
-        let mut first = vec![text.to_owned()];
+
+        // Follow the `#!` lines to a real program. Each interpreter comes before the arguments so far.
+        let mut prefix = vec![text.to_owned()];
         let mut depth = 0;
         while let Some(mut interpreter) = program.interpreter() {
             interpreter[0] = self.project.fixed(&interpreter[0]);
             depth += 1;
             require(depth <= MOST_INTERPRETERS, ELOOP)?;
             program = self.program(&interpreter[0])?;
-            first = [interpreter, first].concat();
+            prefix = [interpreter, prefix].concat();
         }
         if depth > 0 {
             let old = args.non_null().map_or(Ok(Vec::new()), |at| self.memory().pointers(at))?;
-            args = self.write_list(&first, old.get(1..).unwrap_or_default(), true)?;
+            args = self.write_list(&prefix, old.get(1..).unwrap_or_default(), true)?;
         }
+
+        // Linux would take the dynamic loader from the host. So it executes only our loader, and we map the program.
         let mut loader = None;
         if (self.overlay.root.is_some() || program.is_on_disk)
             && let Some(path) = program.loader()?
         {
             require(loader.insert(self.program(&path)?).loader()?.is_none(), ENOEXEC)?;
         }
+
         let real = padded(&loader.as_ref().unwrap_or(&program).real).ok_or(ENAMETOOLONG)?;
         self.replace_program(text, &real, args, env)?;
         if self.complete(text, &program, loader.as_ref()).is_err() {
-            // The old program is gone, so Linux does the same.
+            // It is too late for an error, because the old program is gone. Linux kills the process, too.
             self.end_process(self.pid(), SIGSEGV);
         }
         Err(Error::NoReturn)
@@ -129,17 +132,21 @@ impl Kernel {
         let pid = self.pid();
         let mask = self.thread().mask;
         let has_threads = self.threads_of(self.pid()).any(|id| id != self.pid());
+
         // The real kernel would wait until we have reaped the other threads. So they end before, and the first one
         // makes the call.
         for id in Vec::from_iter(self.threads_of(pid).filter(|id| *id != pid)) {
             self.end_thread(id);
         }
         self.current = pid;
+
         match self.execute(SYS_execve, [SCRATCH, args.0, env.0, 0, 0, 0]) {
             Ok(_) => {}
             Err(error) if error == Error::NoReturn || !has_threads => return Err(error),
             Err(_) => return Err(self.end(End::Crashed(format!("it could not execute {text:?}")))),
         };
+
+        // The thread starts anew. Of its state, it keeps only its signal mask.
         let real = self.thread().real;
         let random = [self.entropy.bits(), self.entropy.bits()];
         let Some(registers) = prepare(real, random) else {

@@ -4,13 +4,15 @@ mod robust;
 
 use super::time::{Unit, absolute};
 use crate::abi::*;
+use crate::kernel::clock::Deadline;
 use crate::kernel::thread::{Futex, State, Wait};
 use crate::kernel::{Id, Kernel, Result, require};
 
 pub(super) const ALL_BITS: u32 = u32::MAX;
 
 impl Kernel {
-    /// `fourth` is the address of a timeout, or a number of threads.
+    /// Waits on a futex, or wakes its waiters. `fourth` is the address of a timeout, or a number of threads. `other` is
+    /// a second futex. `last` is a set of bits, an expected value or an operation, depending on the command.
     pub(super) fn futex(
         &mut self,
         address: Address,
@@ -23,6 +25,8 @@ impl Kernel {
         let is_wall = operation & FUTEX_CLOCK_REALTIME != 0;
         let command = operation & FUTEX_CMD_MASK;
         let is_private = operation & FUTEX_PRIVATE_FLAG != 0;
+
+        // Check the arguments in the order of Linux.
         let timeout = match command {
             FUTEX_WAIT | FUTEX_WAIT_BITSET => self.timeout(Address(fourth), Unit::Nano)?,
             _ => None,
@@ -32,41 +36,32 @@ impl Kernel {
             if [FUTEX_WAIT_BITSET, FUTEX_WAKE_BITSET].contains(&command) { last } else { ALL_BITS };
         require(bits != 0, EINVAL)?;
         self.check_futex(address, is_private)?;
-        // Linux wakes at least one.
+
+        // Linux wakes at least one thread, even if the call asks for none.
         let most = (value as i32).max(1) as usize;
         match command {
+            // Only `FUTEX_WAIT_BITSET` has an absolute timeout.
             FUTEX_WAIT | FUTEX_WAIT_BITSET => {
                 let deadline = match timeout {
                     Some(time) if command == FUTEX_WAIT_BITSET => absolute(is_wall, time),
                     span => self.clock.after(span),
                 };
                 let interrupted = if timeout.is_some() { EINTR } else { Error::Restart };
-                match self.time_left() {
-                    None => require(self.memory().int(address)? == value, EAGAIN)?,
-                    // It was out of the queue, and may have missed its wake-up.
-                    Some(1..) if self.next_signal(self.current).is_none() => return Ok(0),
-                    Some(_) => {}
-                }
-                let futex = Futex { address, bits, stamp: self.stamp() };
-                self.wait(Wait::Futex(futex), deadline, Err(ETIMEDOUT), interrupted)
+                self.wait_on_futex(address, value, bits, deadline, interrupted)
             }
+
             FUTEX_WAKE | FUTEX_WAKE_BITSET => Ok(self.wake(address, is_private, bits, most)),
+
+            // Wake some waiters, and move further ones to the other futex.
             FUTEX_REQUEUE | FUTEX_CMP_REQUEUE => {
                 require(value as i32 >= 0 && fourth as i32 >= 0, EINVAL)?;
                 self.check_futex(other, is_private)?;
                 require(command == FUTEX_REQUEUE || self.memory().int(address)? == last, EAGAIN)?;
                 let woken = self.wake(address, is_private, ALL_BITS, value as usize);
-                let moved = self.waiters(address, is_private, ALL_BITS, fourth as u32 as usize);
-                for id in &moved {
-                    let stamp = self.stamp();
-                    if let Some(State::Waits(Wait::Futex(futex))) =
-                        self.threads.get_mut(id).map(|it| &mut it.state)
-                    {
-                        (futex.address, futex.stamp) = (other, stamp);
-                    }
-                }
-                Ok(woken + moved.len() as i64)
+                Ok(woken + self.requeue(address, other, is_private, fourth as u32 as usize))
             }
+
+            // Change the other futex. Wake its waiters too if its old value meets the condition.
             FUTEX_WAKE_OP => {
                 self.check_futex(other, is_private)?;
                 let (new, holds) = operate(last, self.memory().int(other)? as i32)?;
@@ -75,8 +70,44 @@ impl Kernel {
                 Ok(self.wake(address, is_private, ALL_BITS, most)
                     + self.wake(other, is_private, ALL_BITS, others))
             }
+
             _ => Err(self.not_simulated(&format!("futex({command})"))),
         }
+    }
+
+    /// Waits in the queue of a futex if that still has the expected value. A signal ends the wait with `interrupted`.
+    fn wait_on_futex(
+        &mut self,
+        address: Address,
+        expected: u32,
+        bits: u32,
+        deadline: Deadline,
+        interrupted: Error,
+    ) -> Result {
+        match self.time_left() {
+            None => require(self.memory().int(address)? == expected, EAGAIN)?,
+            // The call has waited before. The thread was out of the queue, and may have missed its wake-up.
+            Some(1..) if self.next_signal(self.current).is_none() => return Ok(0),
+            Some(_) => {}
+        }
+
+        let futex = Futex { address, bits, stamp: self.stamp() };
+        self.wait(Wait::Futex(futex), deadline, Err(ETIMEDOUT), interrupted)
+    }
+
+    /// Moves at most `most` waiters of a futex to the end of the queue of another one. Returns their number.
+    fn requeue(&mut self, from: Address, to: Address, is_private: bool, most: usize) -> i64 {
+        let moved = self.waiters(from, is_private, ALL_BITS, most);
+        for id in &moved {
+            let stamp = self.stamp();
+            if let Some(State::Waits(Wait::Futex(futex))) =
+                self.threads.get_mut(id).map(|thread| &mut thread.state)
+            {
+                futex.address = to;
+                futex.stamp = stamp;
+            }
+        }
+        moved.len() as i64
     }
 
     fn check_futex(&self, address: Address, is_private: bool) -> Result<()> {
@@ -91,8 +122,9 @@ impl Kernel {
             self.memory()
                 .mappings()
                 .iter()
-                .any(|it| it.is_shared && it.addresses.contains(&address.0))
+                .any(|mapping| mapping.is_shared && mapping.addresses.contains(&address.0))
         });
+
         let pid = self.pid();
         let mut queue = Vec::new();
         for (id, thread) in &self.threads {

@@ -30,13 +30,16 @@ impl Kernel {
         require(mask != 0 && mask & !(IN_ALL_EVENTS | FLAGS | RESULTS) == 0, EINVAL)?;
         let open_file = self.open_file(fd)?;
         require(!has(IN_MASK_ADD | IN_MASK_CREATE) && self.instance(&open_file).is_ok(), EINVAL)?;
+
         let found = self.find(Fd::CWD, path_at, !has(IN_DONT_FOLLOW))?;
         require(self.is_directory(&found.entry.ok_or(ENOENT)?) || !has(IN_ONLYDIR), ENOTDIR)?;
         let subject = self.identity_at(&found.path);
+
         // The end of a file ends each of its watches.
         let events = mask & IN_ALL_EVENTS | IN_DELETE_SELF;
         self.watchers.events |= events;
         self.watchers.shared_events |= if subject.is_shared() { events } else { 0 };
+
         let instance = self.instance(&open_file)?;
         if let Some(watch) = instance.watches.get_mut(&subject) {
             require(!has(IN_MASK_CREATE), EEXIST)?;
@@ -55,7 +58,7 @@ impl Kernel {
         let stamp = self.wake_waiters();
         let instance = self.instance(&open_file)?;
         let (subject, _) =
-            instance.watches.iter().find(|(_, it)| it.number == number).ok_or(EINVAL)?;
+            instance.watches.iter().find(|(_, watch)| watch.number == number).ok_or(EINVAL)?;
         instance.remove(*subject);
         instance.stamp = stamp;
         Ok(0)

@@ -22,6 +22,7 @@ impl Kernel {
         self.set_lock(lock, operation & LOCK_NB == 0)
     }
 
+    /// Sets, removes or tests the lock that the `struct flock` at `at` describes.
     pub(super) fn lock_range(
         &mut self,
         open_file: &OpenFile,
@@ -33,6 +34,8 @@ impl Kernel {
         let start = field!(request, flock.l_start);
         let length = field!(request, flock.l_len);
         let pid = field!(request, flock.l_pid);
+
+        // Find the range. A negative length counts backwards, and a length of 0 means all bytes from the start on.
         let base = match c_int::from(field!(request, flock.l_whence)) {
             SEEK_SET => 0,
             SEEK_CUR => open_file.file().map_or(0, |file| file.position.get()),
@@ -42,6 +45,8 @@ impl Kernel {
         let start = start.checked_add(base as i64).ok_or(EOVERFLOW)?;
         let other_end = start.checked_add(length).ok_or(EOVERFLOW)?;
         require(start.min(other_end) >= 0 && (F_RDLCK..=F_UNLCK).contains(&kind), EINVAL)?;
+
+        // A traditional lock belongs to the process, and an `F_OFD_` lock to the open file.
         let owner = match command {
             F_GETLK | F_SETLK | F_SETLKW => Owner::Process(self.pid()),
             _ => require(pid == 0, EINVAL).map(|()| Owner::OpenFile(open_file.id))?,
@@ -52,6 +57,8 @@ impl Kernel {
             end,
             ..self.whole_file(open_file, owner, kind)
         };
+
+        // A read lock needs a descriptor for reading, and a write lock one for writing.
         match (command, kind) {
             (F_GETLK, F_UNLCK) => Err(EINVAL),
             (F_GETLK | F_OFD_GETLK, _) => self.report_rival(&lock, at),

@@ -2,19 +2,19 @@
 
 use super::has;
 use crate::abi::*;
-use crate::kernel::descriptor::Source;
+use crate::kernel::descriptor::{OpenFile, Source};
 use crate::kernel::mapped::SLOT;
 use crate::kernel::pseudo_files::Device;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{SCRATCH, SHARED_FD};
-use sim_core::files::LARGEST_FILE;
+use sim_core::files::{FileId, LARGEST_FILE};
 
 const PAGE: u64 = 4_096;
 /// With these flags, a mapping takes real memory at once. etcd maps 10 GiB of a small file in this way.
 const EAGER: c_int = MAP_POPULATE | MAP_LOCKED;
 
 impl Kernel {
-    /// Linux gets all 64 bits of `access` and `flags`.
+    /// Maps new memory or a file; see mmap(2). Linux gets all 64 bits of `access` and `flags`.
     pub(super) fn mmap(
         &mut self,
         Address(address): Address,
@@ -26,55 +26,73 @@ impl Kernel {
     ) -> Result {
         let has = |word: u64, flags| has(word as c_int, flags);
         require(offset.is_multiple_of(PAGE), EINVAL)?;
-        // The result would depend on the settings of the host.
+
+        // With huge pages, the result would depend on the settings of the host.
         require(!has(flags, MAP_HUGETLB), ENOMEM)?;
+
+        // Choose the address, so that it is the same on each host. Anonymous memory needs nothing else.
         let flags = flags & !EAGER as u64;
         let (address, flags) = self.placed(address, length, flags);
         let anonymous = [address, length, access, flags | MAP_ANONYMOUS as u64, u64::MAX, 0];
         if has(flags, MAP_ANONYMOUS) {
             return self.execute(SYS_mmap, anonymous);
         }
+
+        // The descriptor must allow what the mapping can do to its file.
         let open_file = self.open_file(fd)?;
         let is_shared = has(flags, MAP_SHARED);
+        let changes_file = is_shared && has(access, PROT_WRITE);
         require(length > 0 && has(flags, MAP_SHARED | MAP_PRIVATE), EINVAL)?;
-        let can_write = open_file.can_write();
-        require(
-            open_file.can_read() && (can_write || !is_shared || !has(access, PROT_WRITE)),
-            EACCES,
-        )?;
+        require(open_file.can_read() && (open_file.can_write() || !changes_file), EACCES)?;
         let file = open_file.file().ok_or(ENODEV)?;
+
+        // If a lower file is shared between machines, its mapping needs a copy on the disk.
         if is_shared
-            && matches!(&file.source, Source::Lower(it) if it.1.is_some() && it.0.data.size <= LARGEST_FILE)
+            && let Source::Lower(lower) = &file.source
+            && lower.1.is_some()
+            && lower.0.data.size <= LARGEST_FILE
         {
             self.copy_if_shared(&file.path)?;
         }
+
+        let args = [address, length, access, flags, 0, offset];
         match *self.content_of(file).map(Source::Disk).as_ref().unwrap_or(&file.source) {
             Source::Disk(id) if !self.files.is_directory(id) => {
-                require(offset.saturating_add(length) <= SLOT, ENOMEM)?;
-                // `mprotect` can make it writable later.
-                let Some(start) = self.map_file(id, is_shared && can_write) else {
-                    return Err(self.refuse("mapped too many files".into(), ENOMEM));
-                };
-                self.watchers.mapped.insert(open_file.id);
-                let args = [address, length, access, flags, SHARED_FD, start + offset];
-                match is_shared && !can_write {
-                    true => self.map_read_only(&format!("/proc/self/fd/{SHARED_FD}"), args),
-                    false => self.execute(SYS_mmap, args),
-                }
+                self.map_from_disk(&open_file, id, args)
             }
+
+            // A lower file is mapped from the host. Its code must not read real random numbers.
             Source::Lower(ref lower) if lower.1.is_some() => {
-                let start = self.map_read_only(
-                    &lower.0.data.target,
-                    [address, length, access, flags, 0, offset],
-                )?;
+                let start = self.map_read_only(&lower.0.data.target, args)?;
                 if has(access, PROT_EXEC) && !is_shared {
                     self.process().is_dotnet |= file.path.ends_with("/libcoreclr.so");
                     self.trap_random_instructions(&file.path, Address(start as u64), length);
                 }
                 Ok(start)
             }
+
             Source::Device(Device::Zero) => self.execute(SYS_mmap, anonymous),
             _ => Err(ENODEV),
+        }
+    }
+
+    /// Maps a file of the simulated disk: the guest gets its copy in the shared memory. `args` are those of `mmap`.
+    fn map_from_disk(&mut self, open_file: &OpenFile, id: FileId, args: [u64; 6]) -> Result {
+        let [address, length, access, flags, _, offset] = args;
+        let is_shared = has(flags as c_int, MAP_SHARED);
+        let can_write = open_file.can_write();
+        require(offset.saturating_add(length) <= SLOT, ENOMEM)?;
+
+        // If the descriptor allows it, `mprotect` can make the mapping writable later.
+        let Some(start) = self.map_file(id, is_shared && can_write) else {
+            return Err(self.refuse("mapped too many files".into(), ENOMEM));
+        };
+        self.watchers.mapped.insert(open_file.id);
+
+        let args = [address, length, access, flags, SHARED_FD, start + offset];
+        match is_shared && !can_write {
+            true => self.map_read_only(&format!("/proc/self/fd/{SHARED_FD}"), args),
+            false => self.execute(SYS_mmap, args),
         }
     }
 
@@ -107,10 +125,14 @@ impl Kernel {
     pub(super) fn msync(&mut self, Address(address): Address, length: u64, flags: c_int) -> Result {
         // The real kernel checks the arguments.
         self.execute(SYS_msync, [address, length, flags as u64, 0, 0, 0])?;
+
         let end = address.saturating_add(length.min(SLOT).next_multiple_of(PAGE));
         let mut parts = Vec::new();
-        for mapping in
-            self.memory().mappings().iter().filter(|it| flags & MS_SYNC != 0 && it.is_shared)
+        for mapping in self
+            .memory()
+            .mappings()
+            .iter()
+            .filter(|mapping| flags & MS_SYNC != 0 && mapping.is_shared)
         {
             let from = address.max(mapping.addresses.start);
             let to = end.min(mapping.addresses.end);

@@ -9,18 +9,25 @@ use crate::kernel::{Kernel, Result, require};
 use sim_core::files::FileId;
 
 impl Kernel {
+    /// Opens an end of a named pipe. Without `O_NONBLOCK`, the call waits until the other end is open.
     pub(super) fn open_named_pipe(&mut self, file: FileId, flags: c_int) -> Result<Fd> {
         self.check_channel(file)?;
-        let known = self.processes.values().flat_map(|it| it.descriptors.values()).find_map(|it| {
-            let Object::Stream(stream) = &it.open_file.object else { return None };
+
+        // All ends share one pipe, so look for one that is open already.
+        let mut descriptors =
+            self.processes.values().flat_map(|process| process.descriptors.values());
+        let known = descriptors.find_map(|descriptor| {
+            let Object::Stream(stream) = &descriptor.open_file.object else { return None };
             stream
                 .pipe()
-                .filter(|pipe| pipe.borrow().name.is_some_and(|it| it.file == file))
+                .filter(|pipe| pipe.borrow().name.is_some_and(|name| name.file == file))
                 .cloned()
         });
         let pipe = known.unwrap_or_else(|| Pipe::new(PIPE_CAPACITY, false));
         let name =
             *pipe.borrow_mut().name.get_or_insert(Name { file, open: [0; 2], opened: [0; 2] });
+
+        // A writer that does not wait needs a reader.
         let access = flags & O_ACCMODE;
         let waits = flags & O_NONBLOCK == 0;
         require(access != O_WRONLY || waits || name.open[0] > 0, ENXIO)?;
@@ -29,11 +36,14 @@ impl Kernel {
         let stream = Stream { reads, writes };
         stream.count_ends(1);
         self.wake_waiters();
+
         // An end counts while it waits, so it gets its descriptor now.
         let fd = self.open(Object::Stream(stream), flags)?;
         if !waits || !pipe.borrow().is_closed {
             return Ok(fd);
         }
+
+        // The next attempt of this call needs the descriptor, and the number of the opening that it waits for.
         self.thread().progress =
             (u64::from(name.opened[usize::from(access == O_RDONLY)]) + 1) << 32 | fd.0 as u64;
         self.await_other_end()

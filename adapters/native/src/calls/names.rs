@@ -2,7 +2,7 @@
 
 use crate::Choice;
 use crate::abi::*;
-use crate::kernel::descriptor::{NamedFile, Source};
+use crate::kernel::descriptor::{NamedFile, OpenFile, Source};
 use crate::kernel::paths::{Entry, Found};
 use crate::kernel::status::inode_on_disk;
 use crate::kernel::{Kernel, Result, require};
@@ -50,27 +50,35 @@ impl Kernel {
         Ok(0)
     }
 
+    /// Renames a file or a directory; see rename(2).
     pub(super) fn renameat(&mut self, from: PathAt, to: PathAt, flags: u32) -> Result {
         if flags == RENAME_EXCHANGE {
             return Err(self.not_simulated("renameat2(RENAME_EXCHANGE)"));
         }
         require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
+
+        // Check both names before anything changes.
         let mut from = self.own_name(from)?;
         let mut to = self.own_name(to)?;
         self.check_no_mount(&from.path).and(self.check_no_mount(&to.path))?;
         self.check_same_device(&from.path, &to.path)?;
         check_rename(self, [&from, &to], flags == 0)?;
-        // As on Linux's overlayfs, programs then move the files of the directory one by one.
-        self.copy_up(&mut from).map_err(|it| if it == ENOTEMPTY { EXDEV } else { it })?;
+
+        // Lower files move as copies. For a lower directory with entries, the call fails as on Linux's overlayfs, and
+        // programs then move its files one by one.
+        self.copy_up(&mut from).map_err(|error| if error == ENOTEMPTY { EXDEV } else { error })?;
         self.copy_up(&mut to)?;
         self.check_changeable(&from)?;
         self.check_changeable(&to)?;
+
         self.files.rename(&from.path, &to.path).map_err(|error| self.disk_error(error))?;
-        [&from, &to].iter().for_each(|it| self.touch_directory(&it.path));
+        [&from, &to].iter().for_each(|name| self.touch_directory(&name.path));
         if let Some(Entry::Disk(id)) = from.entry {
             let replaced = if let Some(Entry::Disk(old)) = to.entry { Some(old) } else { None };
             self.notify_rename([&from.path, &to.path], id, replaced);
         }
+
+        // A working directory moves with the directory that contains it.
         for process in self.processes.values_mut() {
             if let Some(rest) =
                 format!("{}/", process.directory).strip_prefix(&format!("{}/", from.path))
@@ -110,7 +118,9 @@ impl Kernel {
         let found = self.new_name(name)?;
         self.check_changeable(&found)?;
         let id = self.create(&found.path, false, mode)?;
-        self.files.change_attributes(id, |it| it.mode = it.mode.map(|mode| kind | mode));
+        self.files.change_attributes(id, |attributes| {
+            attributes.mode = attributes.mode.map(|mode| kind | mode)
+        });
         Ok(0)
     }
 
@@ -162,9 +172,11 @@ impl Kernel {
             let list = self.files.list(id).or(Err(ENOTDIR))?;
             Ok(list.map(|(name, id)| (name.to_owned(), (self.kind_of(id) >> 12) as u8)))
         };
+
         let mut entries =
             sim_core::sorted::VecMap::from([(".".to_owned(), DT_DIR), ("..".to_owned(), DT_DIR)]);
         match file.source {
+            // A directory of the disk can show lower entries, too. Its own entries replace those of the same name.
             Source::Disk(id) => {
                 let own = on_disk(id)?;
                 let path = self.path_of(file).ok_or(ENOENT)?;
@@ -173,12 +185,15 @@ impl Kernel {
                 }
                 entries.extend(own);
             }
+
+            // A lower directory has its new entries in its mirror on the disk.
             Source::Lower(ref lower) if !lower.0.is(S_IFDIR) => return Err(ENOTDIR),
             Source::Lower(_) | Source::Directory => {
                 entries.extend(self.lower_entries(&file.path));
                 if let Ok(mirror) = self.files.find(&file.path) {
                     entries.extend(on_disk(mirror)?);
                 }
+                // Add the shared mounts that lie directly in this directory.
                 for path in self.shared_mounts() {
                     if let (Some((parent, name)), Some(id)) =
                         (path.rsplit_once('/'), self.on_disk(&path))
@@ -187,12 +202,16 @@ impl Kernel {
                         entries.insert(name.into(), (self.kind_of(id) >> 12) as u8);
                     }
                 }
+                // The folder for shared memory is only reached through the link `/dev/shm`.
                 if file.path == "/" {
                     entries.remove(&crate::SHARED_MEMORY[1..].to_owned());
                 }
             }
+
             Source::Text(_) | Source::Device(_) => return Err(ENOTDIR),
         }
+
+        // `/proc` lists processes and descriptors by their numbers.
         let mut entries = Vec::from_iter(entries);
         if matches!(file.source, Source::Directory) {
             entries.compact_sort_by_key(|(name, _)| name.parse::<u32>().ok());
@@ -200,24 +219,38 @@ impl Kernel {
         Ok(entries)
     }
 
+    /// Lists a directory for `getdents`. If the machine may choose so, one on the disk is not in the order of names.
+    fn ordered_listing(
+        &mut self,
+        open_file: &OpenFile,
+        file: &NamedFile,
+    ) -> Result<Vec<(String, u8)>> {
+        let mut listing = self.listing(file)?;
+        if listing.len() > 3
+            && (open_file.on_disk().is_some()
+                || file.path != "/" && self.files.find(&file.path).is_ok())
+            && self.takes(Choice::UnsortedListings)
+        {
+            // As on ext4, the order is that of a hash, whose key differs from disk to disk.
+            let salt = self.hash_key();
+            listing.compact_sort_by_key(|(name, _)| stable_hash(&(salt, name)));
+        }
+        Ok(listing)
+    }
+
+    /// Writes the next entries of a directory into a buffer of `room` bytes; see getdents(2).
     pub(super) fn getdents(&mut self, fd: Fd, at: Address, room: u32) -> Result {
         let open_file = self.open_file(fd)?;
         let file = open_file.file().ok_or(ENOTDIR)?;
+
+        // The first read lists the directory. Later reads continue in that list, whatever has changed since.
         let mut position = file.position.get();
-        let mut bytes = Vec::new();
         if position == 0 || file.listing.borrow().is_empty() {
-            let mut listing = self.listing(file)?;
-            if listing.len() > 3
-                && (open_file.on_disk().is_some()
-                    || file.path != "/" && self.files.find(&file.path).is_ok())
-                && self.takes(Choice::UnsortedListings)
-            {
-                // As on ext4, the order is that of a hash, whose key differs from disk to disk.
-                let salt = self.hash_key();
-                listing.compact_sort_by_key(|(name, _)| stable_hash(&(salt, name)));
-            }
-            file.listing.replace(listing);
+            file.listing.replace(self.ordered_listing(&open_file, file)?);
         }
+
+        // Encode the entries that fit. The buffer must have room for at least one.
+        let mut bytes = Vec::new();
         for (name, kind) in file.listing.borrow().iter().skip(position as usize) {
             let start = bytes.len();
             let length = (ENTRY + bytes_of(name).len() + 1).next_multiple_of(8);
@@ -225,6 +258,8 @@ impl Kernel {
                 require(start > 0, EINVAL)?;
                 break;
             }
+
+            // Each entry has a head, its name, and zeros up to a multiple of 8 bytes.
             position += 1;
             let on_disk = self.files.find(&format!("{}/{name}", file.path)).ok();
             let inode = on_disk.map_or(1, inode_on_disk);
@@ -238,6 +273,8 @@ impl Kernel {
             bytes.extend(bytes_of(name));
             bytes.resize(start + length, 0);
         }
+
+        // The position moves only if the guest has got the entries.
         self.memory().write(at, &bytes)?;
         file.position.set(position);
         self.notify_open_file(&open_file, IN_ACCESS);

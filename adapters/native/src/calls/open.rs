@@ -25,6 +25,7 @@ impl Kernel {
         self.files.remove(&path).map_err(|error| self.disk_error(error)).and(fd)
     }
 
+    /// Opens the file at a path, and creates or empties it if the flags say so.
     pub(super) fn openat(
         &mut self,
         base: Fd,
@@ -32,93 +33,46 @@ impl Kernel {
         flags: c_int,
         mode: mode_t,
     ) -> Result<Fd> {
+        // With `O_PATH`, Linux ignores most other flags.
         let flags = match flags & O_PATH {
             0 => flags | LARGE_FILE,
             _ => flags & (O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW),
         };
+        let has = |flag: c_int| flags & flag == flag;
+
+        // An earlier attempt of this call has opened a named pipe already.
         if self.thread().progress > 0 {
             return self.await_other_end();
         }
-        let has = |flag: c_int| flags & flag == flag;
-        // Programs then create a file with a name.
+
+        // Without `O_TMPFILE`, programs create a file with a name.
         require(!has(O_TMPFILE), EOPNOTSUPP)?;
         require(!has(O_CREAT | O_DIRECTORY), EINVAL)?;
+
+        // Find the file. Without a free descriptor, the call must fail before it changes anything.
         let follows = !has(O_NOFOLLOW) && !has(O_CREAT | O_EXCL);
         let mut found = self.find(base, path_at, follows)?;
         self.look_at(&found.path);
         let fd = self.free_descriptor(0)?;
-        let writes = flags & O_ACCMODE != O_RDONLY;
-        if writes && !has(O_CREAT | O_EXCL) {
-            self.check_permission(&found.path)?;
-        }
-        match &found.entry {
-            None if has(O_CREAT) && !found.has_slash => self.check_changeable(&found)?,
-            _ if has(O_CREAT | O_EXCL) || has(O_DIRECTORY) => {}
-            Some(Entry::Lower(file)) if file.is(S_IFIFO) => self.copy_up(&mut found)?,
-            Some(Entry::Lower(file)) if file.is(S_IFDIR) => {}
-            Some(Entry::Lower(_) | Entry::Text(_)) if writes || has(O_TRUNC) => {
-                self.copy_up(&mut found)?
-            }
-            _ => {}
-        }
-        let Found { path, mut entry, is_on_disk, has_slash, .. } = found;
-        // A real run of the program may have left a file in /tmp.
-        entry.take_if(|it| {
-            is_on_disk
-                && writes
-                && has(O_CREAT)
-                && matches!(it, Entry::Lower(file) if file.is(S_IFREG))
-        });
-        if let Some(entry) = &entry {
-            require(!has(O_CREAT | O_EXCL), EEXIST)?;
-            match self.is_directory(entry) {
-                true => require(!writes && !has(O_CREAT) && !has(O_TRUNC), EISDIR)?,
-                false => require(!has(O_DIRECTORY), ENOTDIR)?,
-            }
-        }
-        let is_emptied = has(O_TRUNC) && matches!(entry, Some(Entry::Disk(_)));
-        let source = match entry {
+        self.prepare_to_open(&mut found, flags)?;
+
+        // Some entries do not become a file with a name.
+        let is_emptied = has(O_TRUNC) && matches!(found.entry, Some(Entry::Disk(_)));
+        let source = match found.entry {
             None if !has(O_CREAT) => return Err(ENOENT),
-            None if has_slash => return Err(EISDIR),
-            None => Source::Disk(self.create(&path, false, mode)?),
-            Some(Entry::Disk(id)) if self.link_target(id).is_some() => return Err(ELOOP),
-            Some(Entry::Disk(id)) if self.kind_of(id) == S_IFSOCK && !has(O_PATH) => {
-                return Err(ENXIO);
-            }
+            None if found.has_slash => return Err(EISDIR),
+            None => Source::Disk(self.create(&found.path, false, mode)?),
             Some(Entry::Disk(id)) if self.kind_of(id) == S_IFIFO && !has(O_PATH) => {
                 return self.open_named_pipe(id, flags & !ONLY_AT_OPEN);
             }
-            Some(Entry::Disk(id)) if has(O_TRUNC) => {
-                self.resize_file(id, 0)?;
-                Source::Disk(id)
-            }
-            Some(Entry::Disk(id)) => Source::Disk(id),
-            Some(Entry::Device(device)) => Source::Device(device),
-            Some(Entry::Directory) => Source::Directory,
-            Some(Entry::Link(_)) => return Err(ELOOP),
             Some(Entry::Descriptor(open_file)) => {
                 return Ok(self.install(fd, open_file, has(O_CLOEXEC)));
             }
-            // The C library names another thread in this way. The thread keeps its old name.
-            Some(Entry::Text(_))
-                if writes && self.process_at(&path).is_some_and(|it| it.2 == "comm") =>
-            {
-                Source::Device(Device::Null)
-            }
-            Some(Entry::Lower(_) | Entry::Text(_)) if writes || has(O_TRUNC) => {
-                return Err(self.read_only(&path));
-            }
-            Some(Entry::Text(text)) => Source::Text(text),
-            Some(Entry::Lower(file)) => {
-                let real = file.is(S_IFREG).then_some(&file.data.target);
-                let content = real.map(std::fs::File::open).transpose().map_err(host_error)?;
-                if content.is_some() {
-                    self.note_use(&file);
-                }
-                Source::Lower((file, content).into())
-            }
+            Some(entry) => self.open_entry(entry, &found.path, flags)?,
         };
-        let file = NamedFile::new(source, path);
+
+        // Install the descriptor, and notify the watchers of the file.
+        let file = NamedFile::new(source, found.path);
         let fd = self.open(Object::File(file), flags & !ONLY_AT_OPEN)?;
         let open_file = self.any_open_file(fd)?;
         self.notify_open_file(&open_file, IN_OPEN);
@@ -126,5 +80,82 @@ impl Kernel {
             self.notify_open_file(&open_file, IN_MODIFY);
         }
         Ok(fd)
+    }
+
+    /// Checks that the flags of `open` fit what it has found. A lower file that will change is copied to the disk.
+    fn prepare_to_open(&mut self, found: &mut Found, flags: c_int) -> Result<()> {
+        let has = |flag: c_int| flags & flag == flag;
+        let writes = flags & O_ACCMODE != O_RDONLY;
+        if writes && !has(O_CREAT | O_EXCL) {
+            self.check_permission(&found.path)?;
+        }
+
+        // Only the disk can take a new file, a change, or the state of a named pipe.
+        match &found.entry {
+            None if has(O_CREAT) && !found.has_slash => self.check_changeable(found)?,
+            _ if has(O_CREAT | O_EXCL) || has(O_DIRECTORY) => {}
+            Some(Entry::Lower(file)) if file.is(S_IFIFO) => self.copy_up(found)?,
+            Some(Entry::Lower(file)) if file.is(S_IFDIR) => {}
+            Some(Entry::Lower(_) | Entry::Text(_)) if writes || has(O_TRUNC) => {
+                self.copy_up(found)?
+            }
+            _ => {}
+        }
+
+        // A real run of the program may have left a file in /tmp. Ignore it, so that the call creates a new one.
+        let may_create = found.is_on_disk && writes && has(O_CREAT);
+        found
+            .entry
+            .take_if(|entry| may_create && matches!(entry, Entry::Lower(file) if file.is(S_IFREG)));
+
+        // A directory can only be opened for reading.
+        let Some(entry) = &found.entry else { return Ok(()) };
+        require(!has(O_CREAT | O_EXCL), EEXIST)?;
+        match self.is_directory(entry) {
+            true => require(!writes && !has(O_CREAT) && !has(O_TRUNC), EISDIR),
+            false => require(!has(O_DIRECTORY), ENOTDIR),
+        }
+    }
+
+    /// Opens an existing entry, and returns where its content comes from.
+    fn open_entry(&mut self, entry: Entry, path: &str, flags: c_int) -> Result<Source> {
+        let has = |flag: c_int| flags & flag == flag;
+        let writes = flags & O_ACCMODE != O_RDONLY;
+        Ok(match entry {
+            // A link is only found here if the call must not follow it. The caller has handled descriptors.
+            Entry::Link(_) | Entry::Descriptor(_) => return Err(ELOOP),
+            Entry::Disk(id) if self.link_target(id).is_some() => return Err(ELOOP),
+
+            Entry::Disk(id) if self.kind_of(id) == S_IFSOCK && !has(O_PATH) => return Err(ENXIO),
+            Entry::Disk(id) => {
+                if has(O_TRUNC) {
+                    self.resize_file(id, 0)?;
+                }
+                Source::Disk(id)
+            }
+            Entry::Device(device) => Source::Device(device),
+            Entry::Directory => Source::Directory,
+
+            // The C library names another thread in this way. The thread keeps its old name.
+            Entry::Text(_)
+                if writes && self.process_at(path).is_some_and(|(.., name)| name == "comm") =>
+            {
+                Source::Device(Device::Null)
+            }
+
+            // What was not copied to the disk cannot change.
+            Entry::Lower(_) | Entry::Text(_) if writes || has(O_TRUNC) => {
+                return Err(self.read_only(path));
+            }
+            Entry::Text(text) => Source::Text(text),
+            Entry::Lower(file) => {
+                let real = file.is(S_IFREG).then_some(&file.data.target);
+                let content = real.map(std::fs::File::open).transpose().map_err(host_error)?;
+                if content.is_some() {
+                    self.note_use(&file);
+                }
+                Source::Lower((file, content).into())
+            }
+        })
     }
 }

@@ -20,6 +20,7 @@ impl Kernel {
 
     pub(super) fn poll(&mut self, at: Address, count: u32, timeout: Option<u64>) -> Result {
         require(u64::from(count) <= self.descriptor_limit(), EINVAL)?;
+
         let mut list = self.memory().read(at, count as usize * size_of::<pollfd>())?;
         let mut found = 0;
         for entry in list.as_chunks_mut::<{ size_of::<pollfd>() }>().0 {
@@ -33,6 +34,7 @@ impl Kernel {
             *entry = encode!(pollfd { fd: fd, events: wanted, revents: events });
             found += usize::from(events != 0);
         }
+
         let result = self.found_or_wait(found, timeout);
         if result != Err(Error::Blocked) {
             self.memory().write(at, &list)?;
@@ -63,6 +65,7 @@ impl Kernel {
         result
     }
 
+    /// Waits until a descriptor of the three sets is ready, and leaves only the ready ones in them; see select(2).
     pub(super) fn select(
         &mut self,
         count: c_int,
@@ -80,6 +83,8 @@ impl Kernel {
             }
             (at, unit) => self.timeout(at, unit)?,
         };
+
+        // `pselect` has a signal mask of its own.
         if !mask_at.is_null() {
             let mask = self.memory().read_struct::<SelectMask>(mask_at)?;
             self.use_mask(Buffer {
@@ -87,10 +92,13 @@ impl Kernel {
                 length: field!(mask, SelectMask.size),
             })?;
         }
+
         // Linux looks only at its table of descriptors, which grows in steps.
         let highest = self.process().descriptors.keys().next_back().map_or(0, |fd| fd.0) as usize;
         let count =
             usize::try_from(count).or(Err(EINVAL))?.min((highest + 1).next_power_of_two().max(64));
+
+        // Test each descriptor whose bit is set.
         let mut results = Vec::new();
         let mut found = 0;
         for (at, wanted) in sets.into_iter().zip(SELECTED).filter(|(at, _)| !at.is_null()) {
@@ -104,6 +112,8 @@ impl Kernel {
             }
             results.push((at, ready));
         }
+
+        // A call that must wait is tried again, so its sets must stay as they are until it succeeds.
         let result = self.found_or_wait(found, timeout);
         for (at, ready) in results.iter().filter(|_| result.is_ok()) {
             self.memory().write(*at, &words(ready))?;

@@ -26,6 +26,7 @@ const SIMULATED: c_int = CLONE_PARENT_SETTID
     | CSIGNAL;
 
 impl Kernel {
+    /// Starts a thread or a process; see clone(2).
     pub(super) fn clone(
         &mut self,
         flags: c_int,
@@ -34,24 +35,21 @@ impl Kernel {
         in_child: Address,
         tls: Address,
     ) -> Result {
+        // A thread must share all that threads usually share. A process can share only its memory.
         let is_thread = has(flags, CLONE_THREAD);
         let shared = flags & !(SIMULATED | CLONE_VM | CLONE_SETTLS | CLONE_SYSVSEM);
         if shared != if is_thread { OF_THREADS } else { 0 } {
             return Err(self.not_simulated(&format!("clone({flags:#x})")));
         }
+
         let ended = self.processes.values().filter(|process| process.status.is_some());
         if self.threads.len() + ended.count() >= MOST_THREADS {
             return Err(self.refuse(format!("needed more than {MOST_THREADS} threads"), EAGAIN));
         }
-        // No guest is the real parent of another one, or it would get real signals.
-        let real_flags = flags & !SIMULATED | if is_thread { 0 } else { CLONE_PARENT | SIGCHLD };
-        let real = match self.execute(SYS_clone, [real_flags as u64, stack.0, 0, 0, tls.0, 0]) {
-            Err(EAGAIN | ENOMEM) => {
-                let why = "the host allows no further thread; raise `ulimit -u`, or use fewer jobs";
-                return Err(self.end(End::Crashed(why.into())));
-            }
-            result => Tracee(result? as pid_t),
-        };
+
+        let real = self.clone_real(flags, stack, tls)?;
+
+        // The child continues behind the same call, with the result 0 and its own stack.
         let id = self.new_id();
         let parent = self.pid();
         let own = (real.wait() == Stop::Signal(SIGSTOP)).then(|| real.registers()).flatten();
@@ -67,30 +65,19 @@ impl Kernel {
             ..Thread::new(real, pid, registers)
         };
         self.threads.insert(id, thread);
+
+        // The first rival of a thread makes breakpoints worthwhile.
         if self.threads_of(parent).count() <= 2 {
             self.breakpoints().is_current = false;
         }
         if !is_thread {
-            let copy = self.process().clone();
-            let process = Process {
-                real,
-                parent: Some(parent),
-                pending: Vec::new(),
-                orphan_signal: 0,
-                is_reaper: false,
-                start: self.clock.now,
-                contexts: Default::default(),
-                stop_status: None,
-                memory: 0,
-                borrows_memory: has(flags, CLONE_VM),
-                work: 0,
-                ..copy
-            };
-            self.processes.insert(id, process);
+            self.add_child_process(id, real, has(flags, CLONE_VM));
         }
         if own.is_none() || !is_thread && start_ticks(real, &registers).is_none() {
             return Err(self.lose());
         }
+
+        // Write the simulated id where the caller has asked for it.
         for (flag, memory, at) in [
             (CLONE_PARENT_SETTID, self.memory(), in_parent),
             (CLONE_CHILD_SETTID, Memory(real), in_child),
@@ -98,6 +85,41 @@ impl Kernel {
             memory.write_some(if has(flags, flag) { at } else { Address::NULL }, &id.to_le_bytes());
         }
         if has(flags, CLONE_VFORK) { self.block(Wait::Vfork(id)) } else { Ok(id.into()) }
+    }
+
+    /// Lets Linux start the real thread or process for `clone`.
+    fn clone_real(&mut self, flags: c_int, stack: Address, tls: Address) -> Result<Tracee> {
+        // No guest is the real parent of another one, or it would get real signals.
+        let is_thread = has(flags, CLONE_THREAD);
+        let real_flags = flags & !SIMULATED | if is_thread { 0 } else { CLONE_PARENT | SIGCHLD };
+
+        match self.execute(SYS_clone, [real_flags as u64, stack.0, 0, 0, tls.0, 0]) {
+            Err(EAGAIN | ENOMEM) => {
+                let why = "the host allows no further thread; raise `ulimit -u`, or use fewer jobs";
+                Err(self.end(End::Crashed(why.into())))
+            }
+            result => Ok(Tracee(result? as pid_t)),
+        }
+    }
+
+    /// Adds a child of the current process. It inherits all but these fields.
+    fn add_child_process(&mut self, id: Id, real: Tracee, borrows_memory: bool) {
+        let copy = self.process().clone();
+        let process = Process {
+            real,
+            parent: Some(self.pid()),
+            pending: Vec::new(),
+            orphan_signal: 0,
+            is_reaper: false,
+            start: self.clock.now,
+            contexts: Default::default(),
+            stop_status: None,
+            memory: 0,
+            borrows_memory,
+            work: 0,
+            ..copy
+        };
+        self.processes.insert(id, process);
     }
 
     pub(super) fn fork(&mut self, flags: c_int) -> Result {
@@ -134,7 +156,7 @@ impl Kernel {
         }
         self.processes
             .entry(pid)
-            .and_modify(|it| it.pending.retain(|pending| pending.thread != Some(id)));
+            .and_modify(|process| process.pending.retain(|pending| pending.thread != Some(id)));
     }
 
     pub(super) fn exit_group(&mut self, code: u8) -> Result {
@@ -144,6 +166,8 @@ impl Kernel {
 
     /// A child that has ended, stopped or continued, with its status. `which` is the first argument of `wait4`.
     fn changed_child(&mut self, which: Id, options: c_int) -> Result<Option<(Id, c_int)>> {
+        // `which` is -1 for any child, 0 for those of the same group, the id of one child, or the negated id of a
+        // group.
         let pid = self.pid();
         let group = self.process().group;
         let is_meant = |(id, child): &(&Id, &Process)| {
@@ -152,6 +176,8 @@ impl Kernel {
         };
         let mut children = self.processes.iter().filter(is_meant).peekable();
         children.peek().ok_or(ECHILD)?;
+
+        // Take the first child with a change that the options ask for.
         let status = |child: &Process| match child.status {
             Some(status) => has(options, WEXITED).then_some(status),
             None if child.is_stopped => child.stop_status.filter(|_| has(options, WSTOPPED)),
@@ -161,6 +187,7 @@ impl Kernel {
             None if options & WNOHANG == 0 => {
                 self.wait(Wait::Change, Deadline::Never, Ok(None), Error::Restart)
             }
+            // A change is reported once. An ended child is gone after that.
             Some((id, status)) if options & WNOWAIT == 0 => {
                 let child = self.process_named(id)?;
                 child.stop_status = None;
@@ -203,12 +230,14 @@ impl Kernel {
             options & events != 0 && options & !(events | WNOHANG | WNOWAIT | __WALL) == 0,
             EINVAL,
         )?;
+
         let which = match kind {
             P_ALL => -1,
             P_PID if id > 0 => id,
             P_PGID if id >= 0 => -id,
             _ => return Err(EINVAL),
         };
+
         let child = self.changed_child(which, options)?;
         let bytes = child.map_or([0; 128], |(id, status)| Signal::of_child(id, status).info());
         let end_of_status = offset_of!(SignalHead, value) + size_of::<c_int>();

@@ -45,6 +45,7 @@ fn names(calls: impl Iterator<Item = &'static Call>, support: Support) -> String
     Vec::from_iter(calls.map(|call| format!("`{}`", call.number.name()))).join(" ")
 }
 
+/// The text of the page, with a section for each level of support.
 fn page() -> String {
     let section = |title: &str, text: &str, columns: &str| {
         format!("\n## {title}\n\nThese calls {text}.\n\n| {columns} |\n|---|---|\n")
@@ -55,6 +56,8 @@ fn page() -> String {
     let mut ignored = section("Ignored", "succeed without an effect", "Calls | Note");
     let mut refused =
         section("Refused", "fail. Programs expect that, so reports omit them", "Calls | Error");
+
+    // Fully supported calls are listed by group. In the other sections, calls with the same note share a row.
     for (title, calls) in TABLE {
         full += &format!("| {title} | {} |\n", names(calls.iter(), Support::Full));
     }
@@ -70,6 +73,7 @@ fn page() -> String {
             *section += &row;
         }
     }
+
     let passed = names(all(), Support::Linux);
     format!("{START}{full}{partial}{ignored}{refused}{LINUX}\n{passed}\n{END}")
 }

@@ -15,15 +15,17 @@ const PAGE: u64 = 4_096;
 impl Kernel {
     pub(super) fn shmget(&mut self, key: key_t, size: u64, flags: c_int) -> Result {
         if let Some(id) =
-            self.segments.iter().position(|it| it.key == Some(key) && key != IPC_PRIVATE)
+            self.segments.iter().position(|segment| segment.key == Some(key) && key != IPC_PRIVATE)
         {
             require(!(has(flags, IPC_CREAT) && has(flags, IPC_EXCL)), EEXIST)?;
             return require(size <= self.segments[id].size, EINVAL).map(|()| id as i64);
         }
+
         require(has(flags, IPC_CREAT) || key == IPC_PRIVATE, ENOENT)?;
         require((1..=MOST_MEMORY).contains(&size), EINVAL)?;
         require(!has(flags, SHM_HUGETLB), ENOMEM)?;
         require(place(self.segments.len()) < SLOT, ENOSPC)?;
+
         self.segments.push(Segment {
             key: Some(key),
             size,
@@ -46,9 +48,11 @@ impl Kernel {
     }
 
     pub(super) fn shmdt(&mut self, Address(address): Address) -> Result {
-        let mapping = self.memory().mappings().into_iter().find(|it| it.addresses.start == address);
         let mapping =
-            mapping.filter(|it| it.offset.is_some_and(|offset| (place(0)..SLOT).contains(&offset)));
+            self.memory().mappings().into_iter().find(|mapping| mapping.addresses.start == address);
+        let mapping = mapping.filter(|mapping| {
+            mapping.offset.is_some_and(|offset| (place(0)..SLOT).contains(&offset))
+        });
         self.execute(
             SYS_munmap,
             [address, mapping.ok_or(EINVAL)?.addresses.end - address, 0, 0, 0, 0],

@@ -41,7 +41,9 @@ impl Kernel {
             };
             let process = self.process();
             process.actions[signal as usize] = action;
-            process.pending.retain(|it| it.signal.number != signal || !action.ignores(signal));
+            process
+                .pending
+                .retain(|pending| pending.signal.number != signal || !action.ignores(signal));
         }
         Err(Error::PassToLinux)
     }

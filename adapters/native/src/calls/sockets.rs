@@ -40,6 +40,7 @@ impl Kernel {
         let flags = kind & FLAGS;
         let kind = kind & !FLAGS;
         require((0..=10).contains(&kind), EINVAL)?;
+
         let role = match (family, kind, protocol) {
             (AF_UNIX, SOCK_STREAM | SOCK_SEQPACKET, 0 | PF_UNIX) => Role::Fresh,
             (AF_UNIX, SOCK_DGRAM, 0 | PF_UNIX) => Role::Mailbox(Rc::default()),
@@ -53,6 +54,7 @@ impl Kernel {
             (AF_INET | AF_INET6 | AF_UNIX | AF_NETLINK, ..) => return Err(EPROTONOSUPPORT),
             _ => return Err(EAFNOSUPPORT),
         };
+
         let socket = Socket::new(family, kind, role);
         if family == AF_NETLINK {
             socket.options.borrow_mut().insert((SOL_SOCKET, SO_PROTOCOL), [protocol as u64, 0]);
@@ -103,19 +105,21 @@ impl Kernel {
                 || self.has_rival(socket, binding, address.port() != 0)
         };
         let binding = socket.binding_at(address).or_free(rng, &is_used).or(Err(EADDRINUSE))?;
+
         if socket.kind == SOCK_DGRAM && socket.has(SO_REUSEPORT) {
             socket.role.replace(Role::Udp(self.network.udp.share_port(binding, open_file.id)));
         } else if socket.kind == SOCK_DGRAM {
             self.network.udp.bind_beside_others(binding);
             socket.role.replace(Role::Udp(binding));
         }
+
         socket.local.replace(SocketAddress::Inet(SocketAddr::new(address.ip(), binding.port)));
         self.hold_port(open_file);
         Ok(())
     }
 
     fn hold_port(&mut self, open_file: &Rc<OpenFile>) {
-        self.network.bound.retain(|it| it.strong_count() > 0);
+        self.network.bound.retain(|bound| bound.strong_count() > 0);
         self.network.bound.push(Rc::downgrade(open_file));
     }
 
@@ -150,10 +154,13 @@ impl Kernel {
         Ok(0)
     }
 
+    /// Takes the next connection of a listening socket, or waits for one; see accept(2).
     pub(super) fn accept(&mut self, fd: Fd, address: ResultBuffer, flags: c_int) -> Result<Fd> {
         let open_file = self.open_file(fd)?;
         require(flags & !FLAGS == 0, EINVAL)?;
         let listener = open_file.socket()?;
+
+        // Without a free descriptor, the connection must stay in the queue.
         self.free_descriptor(0)?;
         let next = match listener.role() {
             Role::TcpListener(binding) => self.accept_tcp(binding),
@@ -166,11 +173,16 @@ impl Kernel {
             _ => return Err(if listener.kind == SOCK_DGRAM { EOPNOTSUPP } else { EINVAL }),
         };
         let Some((role, local, peer)) = next else { return self.wait_for(&open_file, 0) };
+
+        // Give the caller the address of the peer.
         let written = if address.at.is_null() {
             Ok(0)
         } else {
             self.write_address(listener, address, Some(&peer))
         };
+
+        // The new socket inherits the options of the listener. If the address could not be written, the connection is
+        // lost.
         let local = local.into();
         let peer = Some(peer).into();
         let options = listener.options.clone();
@@ -181,6 +193,7 @@ impl Kernel {
         if let Role::Pair(Stream { reads: Some(pipe), .. }) = socket.role() {
             socket.set_peer_process(pipe.borrow().connector);
         }
+
         let fd = self.open(Object::Socket(socket), O_RDWR | flags)?;
         if listener.family == AF_INET {
             // The port stays in use after the listener has closed.
@@ -213,12 +226,14 @@ impl Kernel {
         )
     }
 
+    /// Ends the reading, the writing or both; see shutdown(2).
     pub(super) fn shutdown(&mut self, fd: Fd, how: c_int) -> Result {
         let open_file = self.open_file(fd)?;
         let socket = open_file.socket()?;
         require((SHUT_RD..=SHUT_RDWR).contains(&how), EINVAL)?;
         let reads = how != SHUT_WR;
         let writes = how != SHUT_RD;
+
         let stamp = self.wake_waiters();
         // A UDP socket without a peer reports an error, but Linux still wakes its readers.
         let is_connected = self.is_connected(socket);
@@ -226,6 +241,8 @@ impl Kernel {
             socket.is_shut.update(|before| [before[0] || reads, before[1] || writes]);
             socket.changed.set(stamp);
         }
+
+        // Pass the end on to the peer.
         match socket.role() {
             Role::Pair(stream) => {
                 let pipes = stream
@@ -235,6 +252,7 @@ impl Kernel {
                     .chain(stream.writes.iter().filter(|_| writes));
                 pipes.for_each(|pipe| pipe.borrow_mut().close(stamp));
             }
+
             Role::Tcp(id) if is_connected => self.with_connection(id, |connection, wire| {
                 if reads {
                     connection.stop_reading(wire);
@@ -243,6 +261,7 @@ impl Kernel {
                     connection.shut_down(wire);
                 }
             })?,
+
             // Programs wake a thread in `accept` in this way.
             _ if socket.listens() && reads => self.close_socket(socket),
             _ => require(socket.family == AF_UNIX || socket.listens() || is_connected, ENOTCONN)?,
@@ -252,9 +271,9 @@ impl Kernel {
 
     fn is_connected(&self, socket: &Socket) -> bool {
         let Role::Tcp(id) = socket.role() else { return socket.peer.borrow().is_some() };
-        self.network.tcp.connection(id).is_some_and(|it| {
-            let both_have_closed = it.closed() == [true; 2] && !socket.is_shut.get()[0];
-            it.ends.peer_id != 0 && it.error().is_none() && !both_have_closed
+        self.network.tcp.connection(id).is_some_and(|connection| {
+            let both_have_closed = connection.closed() == [true; 2] && !socket.is_shut.get()[0];
+            connection.ends.peer_id != 0 && connection.error().is_none() && !both_have_closed
         })
     }
 
@@ -272,11 +291,15 @@ impl Kernel {
     pub(super) fn socket_ioctl(&mut self, socket: &Socket, request: Ioctl, at: Address) -> Result {
         socket.was_measured.update(|before| before || request == FIONREAD);
         let count = match (request, socket.role()) {
-            (FIONREAD, Role::Tcp(id)) => self.network.tcp.connection(id).map(|it| it.available()),
+            (FIONREAD, Role::Tcp(id)) => {
+                self.network.tcp.connection(id).map(|connection| connection.available())
+            }
             (FIONREAD, Role::Pair(stream)) => stream.reads.map(|pipe| pipe.borrow().bytes.len()),
             (FIONREAD, _) if socket.listens() => return Err(EINVAL),
             (FIONREAD, _) => self.next_datagram(socket, true).map(|(_, bytes)| bytes.len()),
-            (TIOCOUTQ, Role::Tcp(id)) => self.network.tcp.connection(id).map(|it| it.queued()),
+            (TIOCOUTQ, Role::Tcp(id)) => {
+                self.network.tcp.connection(id).map(|connection| connection.queued())
+            }
             (TIOCOUTQ, _) => None,
             _ => return self.interface_ioctl(request, at),
         };

@@ -34,27 +34,27 @@ impl Kernel {
         };
         self.look_at(&path);
         let entry = match entry.ok_or(ENOENT)? {
-            Entry::Descriptor(it) if has(flags, AT_SYMLINK_NOFOLLOW) => {
-                Entry::Link(it.name_in_proc())
+            Entry::Descriptor(open_file) if has(flags, AT_SYMLINK_NOFOLLOW) => {
+                Entry::Link(open_file.name_in_proc())
             }
             entry => entry,
         };
         Ok(self.status_of_entry(&path, &entry))
     }
 
-    fn write_stat(&self, at: Address, it: &Status) -> Result {
-        let [accessed, modified] = it.times;
+    fn write_stat(&self, at: Address, status: &Status) -> Result {
+        let [accessed, modified] = status.times;
         let bytes = encode!(stat {
-            st_dev: it.device,
-            st_rdev: it.special,
-            st_ino: it.inode,
-            st_nlink: it.links,
-            st_mode: it.mode,
-            st_uid: it.owner[0],
-            st_gid: it.owner[1],
-            st_size: it.size,
+            st_dev: status.device,
+            st_rdev: status.special,
+            st_ino: status.inode,
+            st_nlink: status.links,
+            st_mode: status.mode,
+            st_uid: status.owner[0],
+            st_gid: status.owner[1],
+            st_size: status.size,
             st_blksize: BLOCK,
-            st_blocks: it.blocks(),
+            st_blocks: status.blocks(),
             st_atime: accessed / SECOND,
             st_atime_nsec: accessed % SECOND,
             st_mtime: modified / SECOND,
@@ -82,6 +82,7 @@ impl Kernel {
         self.write_stat(at, &status)
     }
 
+    /// Writes the basic fields of a file's status; see statx(2).
     pub(super) fn statx(
         &mut self,
         base: Fd,
@@ -91,23 +92,28 @@ impl Kernel {
     ) -> Result {
         const HOW_TO_SYNC: c_int = 0x6000;
         const BASIC_FIELDS: u32 = 0x7ff;
+
         require(
             !has(flags, !(PATH_FLAGS | HOW_TO_SYNC)) && flags & HOW_TO_SYNC != HOW_TO_SYNC,
             EINVAL,
         )?;
-        let it = self.status_at(base, path_at, flags)?;
-        let [accessed, modified] = it.times;
+
+        let status = self.status_at(base, path_at, flags)?;
+        let [accessed, modified] = status.times;
         let bytes = encode!(statx {
             stx_mask: BASIC_FIELDS,
             stx_blksize: BLOCK,
-            stx_nlink: it.links,
-            stx_uid: it.owner[0],
-            stx_gid: it.owner[1],
-            stx_mode: it.mode,
-            stx_ino: it.inode,
-            stx_size: it.size,
-            stx_blocks: it.blocks(),
-            stx_dev_minor: it.device,
+            stx_nlink: status.links,
+            stx_uid: status.owner[0],
+            stx_gid: status.owner[1],
+            stx_mode: status.mode,
+            stx_ino: status.inode,
+            stx_size: status.size,
+            stx_blocks: status.blocks(),
+            stx_dev_minor: status.device,
+
+            // The disk keeps only two times, so that of the last change also stands for the birth and the change of
+            // status.
             stx_atime.tv_sec: accessed / SECOND,
             stx_atime.tv_nsec: accessed % SECOND,
             stx_btime.tv_sec: modified / SECOND,
@@ -164,6 +170,7 @@ impl Kernel {
         path_at: Address,
         flags: c_int,
     ) -> Result<Option<FileId>> {
+        // Without a path, the call means the file of the descriptor.
         let mut found = match self.found_at(base, path_at, flags)? {
             Some(found) => found,
             None => {
@@ -174,9 +181,12 @@ impl Kernel {
                 self.find_text(base, &file.path, true)?
             }
         };
+
+        // A lower file changes in its copy on the disk. A lower directory changes in its mirror.
         if !self.is_directory(found.entry.as_ref().ok_or(ENOENT)?) {
             self.copy_up(&mut found)?;
         }
+
         match found.entry {
             Some(Entry::Disk(id)) => Ok(Some(id)),
             Some(Entry::Device(_) | Entry::Descriptor(_)) => Ok(None),
@@ -198,7 +208,11 @@ impl Kernel {
         if self.is_watched(mask) {
             match self.found_at(base, path_at, flags)? {
                 Some(Found { path, entry, .. }) => {
-                    self.notify_path(&path, entry.is_some_and(|it| self.is_directory(&it)), mask);
+                    self.notify_path(
+                        &path,
+                        entry.is_some_and(|entry| self.is_directory(&entry)),
+                        mask,
+                    );
                 }
                 None => self.notify_open_file(&*self.any_open_file(base)?, mask),
             }
@@ -213,7 +227,8 @@ impl Kernel {
             && let Some(id) = self.changeable(base, at, flags)?
         {
             let kind = self.kind_of(id) | if self.is_mirror(id) { MIRROR } else { 0 };
-            self.files.change_attributes(id, |it| it.mode = Some(kind | mode & 0o7777));
+            self.files
+                .change_attributes(id, |attributes| attributes.mode = Some(kind | mode & 0o7777));
         }
         self.notify_at(base, at, flags, IN_ATTRIB)
     }
@@ -227,18 +242,20 @@ impl Kernel {
         flags: c_int,
     ) -> Result {
         require(!has(flags, !(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)), EINVAL)?;
+
         let old = self.status_at(base, path_at, flags)?.owner;
         let new = [(user, old[0]), (group, old[1])]
             .map(|(new, old)| if new == u32::MAX { old } else { new });
         if new != old {
             require(self.process().user.may_give(old, new), EPERM)?;
             if let Some(id) = self.changeable(base, path_at, flags)? {
-                self.files.change_attributes(id, |it| it.owner = Some(new));
+                self.files.change_attributes(id, |attributes| attributes.owner = Some(new));
             }
         }
         self.notify_at(base, path_at, flags, if user & group == u32::MAX { 0 } else { IN_ATTRIB })
     }
 
+    /// Sets the times of a file's last access and last change; see utimensat(2).
     pub(super) fn utimensat(
         &mut self,
         base: Fd,
@@ -246,23 +263,30 @@ impl Kernel {
         times_at: Address,
         flags: c_int,
     ) -> Result {
+        // Without times, both become the current time.
         let times = match times_at {
             Address::NULL => encode!(timespec { tv_nsec: UTIME_NOW }).repeat(2),
             _ => self.memory().read_struct::<[timespec; 2]>(times_at)?,
         };
         let (accessed, modified) = times.split_at(size_of::<timespec>());
+
         require(!has(flags, !PATH_FLAGS), EINVAL)?;
         let flags = flags | if path_at.is_null() { AT_EMPTY_PATH } else { 0 };
         let Some(id) = self.changeable(base, path_at, flags)? else { return Ok(0) };
+
+        // Each time can also be the current one, or stay as it is.
         let now = self.clock.wall();
         let time = |new: &[u8], old: u64| match field!(new, timespec.tv_nsec) {
             UTIME_NOW => Ok(now),
             UTIME_OMIT => Ok(old),
             _ => Unit::Nano.decode(new),
         };
-        let mut it = self.files.attributes(id);
-        (it.accessed, it.modified) = (time(accessed, it.accessed)?, time(modified, it.modified)?);
-        self.files.set_attributes(id, it);
+        let mut attributes = self.files.attributes(id);
+        attributes.accessed = time(accessed, attributes.accessed)?;
+        attributes.modified = time(modified, attributes.modified)?;
+        self.files.set_attributes(id, attributes);
+
+        // As on Linux, the event for watchers depends on which times were set.
         let mask =
             match [accessed, modified].map(|time| field!(time, timespec.tv_nsec) != UTIME_OMIT) {
                 [true, true] => IN_ATTRIB,

@@ -17,6 +17,7 @@ impl Kernel {
     pub(super) fn ftruncate(&mut self, fd: Fd, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
         let open_file = self.open_file(fd)?;
+
         // .NET tries to reserve all memory for its code, and works without it. That needs no note.
         let is_in_memory =
             open_file.on_disk().is_some_and(|id| self.files.attributes(id).is_in_memory);
@@ -24,6 +25,7 @@ impl Kernel {
             length as u64 <= LARGEST_FILE || !is_in_memory || !self.process().is_dotnet,
             EFBIG,
         )?;
+
         if open_file.is_for_rules() && open_file.can_write() {
             return Ok(0);
         }
@@ -35,9 +37,12 @@ impl Kernel {
         Ok(0)
     }
 
+    /// Reserves room for a range of a file, or clears the range; see fallocate(2).
     pub(super) fn fallocate(&mut self, fd: Fd, mode: c_int, offset: i64, length: i64) -> Result {
         let open_file = self.open_file(fd)?;
         require(offset >= 0 && length > 0, EINVAL)?;
+
+        // Check the mode, and then the descriptor.
         let kind = mode & !FALLOC_FL_KEEP_SIZE;
         let keeps_size = mode & FALLOC_FL_KEEP_SIZE != 0;
         match kind {
@@ -51,16 +56,20 @@ impl Kernel {
         require(open_file.can_write(), EBADF)?;
         open_file.file().ok_or(ESPIPE)?;
         let id = open_file.on_disk().ok_or(ENODEV)?;
+
+        // Both modes that clear the range punch a hole.
         let bytes = offset as u64..offset.checked_add(length).ok_or(EFBIG)? as u64;
         if kind != 0 {
             self.punch_hole(id, bytes.clone());
         }
+
         // Programs reserve more than they will ever write.
         let reserved =
             if keeps_size { bytes.start..bytes.end.min(LARGEST_FILE) } else { bytes.clone() };
         if kind != FALLOC_FL_PUNCH_HOLE && !reserved.is_empty() {
             self.files.reserve(id, reserved).map_err(|error| self.disk_error(error))?;
         }
+
         self.notify_open_file(&open_file, IN_MODIFY);
         if !keeps_size && bytes.end > self.length_of(id) {
             self.resize_file(id, bytes.end)

@@ -84,6 +84,7 @@ impl Kernel {
     ) -> Result {
         let memory = self.memory();
         let new = new.map(|at| memory.read_struct::<rlimit>(at)).transpose()?;
+
         let limit = self.process_named(pid)?.limits.get_mut(resource as usize).ok_or(EINVAL)?;
         let [soft, hard] = *limit;
         let before = encode!(rlimit { rlim_cur: soft, rlim_max: hard });
@@ -97,9 +98,11 @@ impl Kernel {
         old.map_or(Ok(()), |at| memory.write(at, &before)).map(|()| 0)
     }
 
+    /// Reads or changes a setting of the thread or its process; see prctl(2).
     pub(super) fn prctl(&mut self, option: c_int, argument: u64) -> Result {
         let memory = self.memory();
         match option {
+            // The name of a thread has at most 15 bytes, and zeros behind them.
             PR_SET_NAME => {
                 let mut name = [0; 16];
                 require(memory.read_some(Address(argument), &mut name[..15]) > 0, EFAULT)?;
@@ -109,6 +112,8 @@ impl Kernel {
                 Ok(0)
             }
             PR_GET_NAME => memory.write(Address(argument), &self.thread().name).map(|()| 0),
+
+            // These settings belong to the process.
             PR_SET_PDEATHSIG => {
                 require(argument <= 64, EINVAL)?;
                 self.process().orphan_signal = argument as c_int;
@@ -116,17 +121,21 @@ impl Kernel {
             }
             PR_SET_CHILD_SUBREAPER | PR_SET_KEEPCAPS | PR_SET_NO_NEW_PRIVS => {
                 let process = self.process();
-                *match option {
+                let setting = match option {
                     PR_SET_CHILD_SUBREAPER => &mut process.is_reaper,
                     PR_SET_KEEPCAPS => &mut process.user.keeps_capabilities,
                     _ => &mut process.user.gains_nothing,
-                } = argument != 0;
+                };
+                *setting = argument != 0;
                 Ok(0)
             }
             PR_GET_CHILD_SUBREAPER | PR_GET_PDEATHSIG => {
-                let it = self.process();
-                let value =
-                    if option == PR_GET_PDEATHSIG { it.orphan_signal } else { it.is_reaper.into() };
+                let process = self.process();
+                let value = if option == PR_GET_PDEATHSIG {
+                    process.orphan_signal
+                } else {
+                    process.is_reaper.into()
+                };
                 self.fill(&[Address(argument)], value as u32)
             }
             PR_GET_KEEPCAPS => Ok(self.process().user.keeps_capabilities.into()),
@@ -134,9 +143,12 @@ impl Kernel {
             PR_CAPBSET_READ if argument <= LAST_CAPABILITY => {
                 Ok(i64::from(BOUNDING_SET) >> argument & 1)
             }
+
+            // These options succeed without an effect.
             PR_CAPBSET_DROP | PR_CAP_AMBIENT | PR_GET_SECUREBITS | PR_SET_SECUREBITS => Ok(0),
             PR_GET_DUMPABLE => Ok(1),
             PR_SET_DUMPABLE | PR_SET_THP_DISABLE | PR_SET_TIMERSLACK | PR_SET_VMA => Ok(0),
+
             // Programs take this for a kernel that lacks the option.
             _ => Err(EINVAL),
         }

@@ -393,8 +393,8 @@ pub const TABLE: &[Group] = table! {
         getpid() Full => Ok(k.pid());
         getppid() Full => Ok(k.parent_of(k.pid()));
         getpgrp() Full => Ok(k.process().group);
-        getpgid(pid: Int) Full => k.process_named(pid).map(|it| it.group);
-        getsid(pid: Int) Partial(SESSION) => k.process_named(pid).map(|it| it.group);
+        getpgid(pid: Int) Full => k.process_named(pid).map(|process| process.group);
+        getsid(pid: Int) Partial(SESSION) => k.process_named(pid).map(|process| process.group);
         setpgid(pid: Int, group: Int) Partial(SESSION) => k.setpgid(pid, group);
         setsid() Partial(SESSION) => k.setpgid(0, 0).map(|_| k.pid());
     }

@@ -122,6 +122,7 @@ impl Kernel {
         if has(flags, TIMER_ABSTIME) {
             return self.wait(Wait::Time, absolute(is_wall, time), Ok(0), EINTR);
         }
+
         let slack = SLACK * if time <= NAP { MOST_SLACKS.min(1 + self.thread().naps) } else { 1 };
         let result = self.wait(Wait::Time, self.clock.after(Some(time + slack)), Ok(0), EINTR);
         self.thread().naps += u64::from(time <= NAP && result.is_ok());

@@ -114,6 +114,7 @@ impl Kernel {
         let pid = self.pid();
         let is_free = |id: &i32| !self.timers.contains_key(&TimerKey::Posix(pid, *id));
         let id = (0..MOST_TIMERS).find(is_free).ok_or(EAGAIN)?;
+
         let event = match event {
             Address::NULL => encode!(sigevent { sigev_value: id, sigev_signo: SIGALRM }).to_vec(),
             _ => self.memory().read(event, EVENT_HEAD)?,
@@ -131,6 +132,7 @@ impl Kernel {
             }
             _ => return Err(EINVAL),
         };
+
         let timer = Timer::new(self.base_of(clock)?, signal);
         self.memory().write(id_at, &id.to_le_bytes())?;
         self.timers.insert(TimerKey::Posix(pid, id), timer);

@@ -12,13 +12,14 @@ fn call_text(request: &Request, arguments: &[String]) -> String {
 }
 
 impl Kernel {
-    /// A call that waits gets two lines, however often it is tried again.
+    /// Answers the current call, and logs it. A call that waits gets two lines, however often it is tried again.
     #[cold]
     pub(super) fn dispatch_and_log(&mut self) -> Result {
         let id = self.current;
         let earlier = self.thread().logged_arguments.take();
         let has_waited = earlier.is_some();
-        // The call can overwrite its arguments, or end its thread.
+
+        // Describe the call first: it can overwrite its arguments, or end its thread.
         let thread = &self.threads[&id];
         let request = Request::of(&thread.registers);
         let mut arguments = earlier.unwrap_or_else(|| Caller::new(self, thread).arguments());
@@ -26,11 +27,14 @@ impl Kernel {
 
         let result = self.dispatch();
 
+        // Add what the call has written into its buffers.
         if let Ok(count) = result
             && let Some(thread) = self.threads.get(&id)
         {
             Caller::new(self, thread).add_filled(&mut arguments, count as usize);
         }
+
+        // Log the first attempt and the last one, but none between them.
         let waits = result == Err(Error::Blocked);
         if !(waits && has_waited) {
             let equals = if has_waited { "resumes =" } else { "=" };
@@ -39,10 +43,11 @@ impl Kernel {
                 Ok(value) if is_address => format!("{equals} {value:#x}"),
                 Ok(value) => format!("{equals} {value}"),
                 Err(error @ Error::Number(_)) => format!("{equals} {error}"),
-                Err(other) => other.to_string(),
+                Err(outcome) => outcome.to_string(),
             };
             self.log.push(format!("{head} {} {outcome}", call_text(&request, &arguments)));
         }
+
         if waits {
             self.thread().logged_arguments = Some(arguments);
         }

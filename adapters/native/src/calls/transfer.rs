@@ -39,15 +39,18 @@ impl Buffers {
             Buffers::List(at, count) => {
                 require(count <= UIO_MAXIOV as u64, EINVAL)?;
                 let bytes = memory.read(at, count as usize * size_of::<iovec>())?;
-                let list = Vec::from_iter(bytes.chunks(size_of::<iovec>()).map(|it| Buffer {
-                    at: field!(it, iovec.iov_base),
-                    length: field!(it, iovec.iov_len) as u64,
+                let list = Vec::from_iter(bytes.chunks(size_of::<iovec>()).map(|entry| Buffer {
+                    at: field!(entry, iovec.iov_base),
+                    length: field!(entry, iovec.iov_len) as u64,
                 }));
-                require(list.iter().all(|it| it.length as i64 >= 0), EINVAL)?;
+                require(list.iter().all(|buffer| buffer.length as i64 >= 0), EINVAL)?;
                 list
             }
         };
-        require(list.iter().all(|it| it.at.0.saturating_add(it.length) <= END_OF_MEMORY), EFAULT)?;
+        require(
+            list.iter().all(|buffer| buffer.at.0.saturating_add(buffer.length) <= END_OF_MEMORY),
+            EFAULT,
+        )?;
         Ok(Parts { memory, list })
     }
 }
@@ -60,13 +63,14 @@ pub struct Parts {
 
 impl Parts {
     pub fn length(&self) -> usize {
-        self.list.iter().map(|it| it.length).sum::<u64>().min(LARGEST_TRANSFER) as usize
+        self.list.iter().map(|buffer| buffer.length).sum::<u64>().min(LARGEST_TRANSFER) as usize
     }
 
     /// `O_DIRECT` moves only whole sectors.
     fn check_alignment(&self, open_file: &OpenFile, offset: u64) -> Result<()> {
-        let is_aligned =
-            |it: &Buffer| it.length == 0 || (it.at.0 | it.length | offset).is_multiple_of(512);
+        let is_aligned = |buffer: &Buffer| {
+            buffer.length == 0 || (buffer.at.0 | buffer.length | offset).is_multiple_of(512)
+        };
         require(!open_file.has(O_DIRECT) || self.list.iter().all(is_aligned), EINVAL)
     }
 
@@ -175,8 +179,10 @@ impl Kernel {
         } else {
             self.memory().words(offset_at)?
         };
+
         // The call could not update the offset after a sync. Programs then copy by themselves.
         require(!self.open_file(to)?.has(O_APPEND | O_DSYNC), EINVAL)?;
+
         let count = self
             .read(from, Buffers::One(Address(SCRATCH), count.min(PAGE as u64)), Some(start))
             .map_err(|error| if error == EISDIR { EINVAL } else { error })?;
@@ -188,16 +194,19 @@ impl Kernel {
         Ok(count)
     }
 
+    /// Reads from a descriptor of any kind. With an `offset`, the position of a file stays as it is.
     pub(super) fn read(&mut self, fd: Fd, buffers: Buffers, offset: Option<u64>) -> Result {
         let open_file = self.transfer_with(fd, offset)?;
         require(open_file.can_read(), EBADF)?;
         let parts = buffers.parts(self.memory())?;
+
         match &open_file.object {
             Object::File(file) => {
                 let start = offset.unwrap_or(file.position.get());
                 if open_file.on_disk().is_some_and(|id| start < self.length_of(id)) {
                     parts.check_alignment(&open_file, start)?;
                 }
+
                 let count = self.read_file(file, start, &parts)?;
                 if count > 0 {
                     self.notify_open_file(&open_file, IN_ACCESS);
@@ -205,6 +214,8 @@ impl Kernel {
                 file.position.set(offset.map_or(start + count as u64, |_| file.position.get()));
                 Ok(count as i64)
             }
+
+            // Each other kind of object has its own way to read.
             Object::Stream(_) | Object::Socket(_) if parts.length() == 0 => Ok(0),
             Object::Socket(_) => self.recvfrom(fd, buffers, 0, ResultBuffer::NULL),
             Object::Stream(stream) => {
@@ -222,8 +233,11 @@ impl Kernel {
         let most = parts.length();
         require(start.checked_add(most as u64).is_some_and(|end| end as i64 >= 0), EINVAL)?;
         let part_of = |all: &[u8]| {
-            parts.scatter(all.get(start as usize..).map_or(&[], |it| &it[..most.min(it.len())]))
+            parts.scatter(
+                all.get(start as usize..).map_or(&[], |rest| &rest[..most.min(rest.len())]),
+            )
         };
+
         match self.content_of(file).map(Source::Disk).as_ref().unwrap_or(&file.source) {
             Source::Disk(id) => {
                 self.write_back_range(*id, start, most as u64);
@@ -251,19 +265,20 @@ impl Kernel {
         parts: &Parts,
         flags: c_int,
     ) -> Result {
-        let mut done = self.thread().progress as usize;
-        let has_descriptors = || stream.reads.as_ref().is_some_and(|it| it.borrow().arrived() > 0);
-        while done < parts.length() && !has_descriptors() {
-            match self.read_stream(open_file, stream, &parts.behind(done), flags) {
+        let mut received = self.thread().progress as usize;
+        let has_descriptors =
+            || stream.reads.as_ref().is_some_and(|pipe| pipe.borrow().arrived() > 0);
+        while received < parts.length() && !has_descriptors() {
+            match self.read_stream(open_file, stream, &parts.behind(received), flags) {
                 Ok((0, _)) => break,
-                Ok((count, _)) => done += count as usize,
-                Err(error) => return self.stop_at(done, error),
+                Ok((count, _)) => received += count as usize,
+                Err(error) => return self.stop_at(received, error),
             }
         }
-        Ok(done as i64)
+        Ok(received as i64)
     }
 
-    /// Returns the number of bytes, and whether a message had more.
+    /// Reads from a pipe or a Unix socket. Returns the number of bytes, and whether a message had more.
     pub(super) fn read_stream(
         &mut self,
         open_file: &OpenFile,
@@ -273,15 +288,17 @@ impl Kernel {
     ) -> Result<(i64, bool)> {
         let mut pipe = stream.reads.as_ref().ok_or(EBADF)?.borrow_mut();
         let Some(available) = pipe.available() else {
+            // The pipe is empty. Report a reset once, then the end of the stream, or else wait.
             let is_reset = stream
                 .writes
                 .as_ref()
                 .filter(|_| stream.is_socket())
-                .is_some_and(|it| std::mem::take(&mut it.borrow_mut().is_reset));
+                .is_some_and(|pipe| std::mem::take(&mut pipe.borrow_mut().is_reset));
             require(!is_reset, ECONNRESET)?;
             return if pipe.is_closed { Ok((0, false)) } else { self.wait_for(open_file, flags) };
         };
 
+        // With `SO_PASSCRED`, one read returns only the bytes of one sender.
         let mut count = available.min(parts.length());
         if let Ok(socket) = open_file.socket() {
             let (sender, length) = pipe.next_sender();
@@ -291,6 +308,7 @@ impl Kernel {
             }
         }
 
+        // The rest of a message is lost. With `MSG_TRUNC`, the call still returns its whole length.
         parts.fill(&pipe.bytes.make_contiguous()[..count])?;
         let is_cut = pipe.lengths.is_some() && count < available;
         if flags & MSG_PEEK == 0 {
@@ -312,6 +330,7 @@ impl Kernel {
         require(open_file.can_write(), EBADF)?;
         self.thread().naps = 0;
         let parts = buffers.parts(self.memory())?;
+
         match &open_file.object {
             Object::File(file) => self.write_to_file(&open_file, file, (offset, flags), &parts),
             Object::Stream(stream) => self.write_stream(&open_file, stream, &parts, 0),
@@ -324,6 +343,7 @@ impl Kernel {
         }
     }
 
+    /// Writes to a file of the disk, or to a device. `offset` and `flags` are those of `pwritev2`.
     fn write_to_file(
         &mut self,
         open_file: &OpenFile,
@@ -331,6 +351,7 @@ impl Kernel {
         (offset, flags): (Option<u64>, c_int),
         parts: &Parts,
     ) -> Result {
+        // Most devices take all bytes, and drop them.
         let id = match file.source {
             Source::Disk(id) if parts.length() > 0 => id,
             Source::Device(Device::Full) => return Err(ENOSPC),
@@ -339,6 +360,7 @@ impl Kernel {
             }
             _ => return Ok(parts.length() as i64),
         };
+
         // Linux appends even if the call has an offset.
         let start = if open_file.has(O_APPEND) || flags & RWF_APPEND != 0 {
             self.length_of(id)
@@ -351,11 +373,14 @@ impl Kernel {
         )?;
         parts.check_alignment(open_file, start)?;
         let mut bytes = parts.gather(0, parts.length())?;
-        // A full disk must not hide what the program has done.
+
+        // Copy a write to a log file into the output first: a full disk must not hide what the program has done.
         if self.log_ending.as_ref().is_some_and(|ending| file.path.ends_with(ending)) {
             let job = self.process().job;
             self.write_output(Output::Log(job), &bytes)?;
         }
+
+        // A disk that is nearly full takes only a part.
         let count = self.write_file(id, start, &bytes)?;
         if count < bytes.len() {
             self.turn.disk_trouble =
@@ -364,13 +389,15 @@ impl Kernel {
         bytes.truncate(count);
         self.notify_open_file(open_file, IN_MODIFY);
         file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));
-        // Linux then stores only the pages that the call has written to.
+
+        // A synchronous write stores only the pages that it has written to, as on Linux.
         let syncs = open_file.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0;
         let pages =
             start as usize / PAGE * PAGE..(start as usize + bytes.len()).next_multiple_of(PAGE);
         self.sync_parts(Vec::from_iter(syncs.then_some((id, Some(pages)))), bytes.len() as i64)
     }
 
+    /// Writes to a pipe or a Unix socket, behind the bytes that earlier attempts of the call have written.
     pub(super) fn write_stream(
         &mut self,
         open_file: &OpenFile,
@@ -381,36 +408,45 @@ impl Kernel {
         let mut pipe = stream.writes.as_ref().ok_or(EBADF)?.borrow_mut();
         let length = parts.length();
         let is_message = pipe.lengths.is_some();
-        let mut done = self.thread().progress as usize;
+        let mut written = self.thread().progress as usize;
         require(!is_message || length < pipe.capacity, EMSGSIZE)?;
+
+        // A write to a closed pipe fails, unless an earlier attempt has written bytes.
         if pipe.is_closed && (length > 0 || stream.is_socket()) {
             self.broken_pipe(if is_message { MSG_NOSIGNAL } else { flags });
-            return Some(done as i64).filter(|done| *done > 0).ok_or(EPIPE);
+            return Some(written as i64).filter(|written| *written > 0).ok_or(EPIPE);
         }
-        let least = if is_message {
+
+        // A message and a short write are never split, so they need room for all their bytes.
+        let needed_room = if is_message {
             length + 1
         } else if length <= ATOMIC {
             length
         } else {
             1
         };
-        if pipe.room() >= least && (length > 0 || is_message) {
-            let count = pipe.room().min(length - done);
-            let bytes = parts.gather(done as u64, count).ok().filter(|bytes| bytes.len() == count);
+
+        // Write as much as fits, or wait if nothing was written yet.
+        if pipe.room() >= needed_room && (length > 0 || is_message) {
+            let count = pipe.room().min(length - written);
+            let bytes =
+                parts.gather(written as u64, count).ok().filter(|bytes| bytes.len() == count);
             let Some(bytes) = bytes else {
-                return Some(done as i64).filter(|done| *done > 0).ok_or(EFAULT);
+                return Some(written as i64).filter(|written| *written > 0).ok_or(EFAULT);
             };
             if stream.is_socket() {
                 pipe.set_sender(self.real_credentials());
             }
             pipe.push(&bytes, self.wake_waiters());
-            done += count;
-        } else if done == 0 && least > 0 {
+            written += count;
+        } else if written == 0 && needed_room > 0 {
             return self.wait_to_write(open_file, flags);
         }
-        self.thread().progress = done as u64;
-        match (done < length).then(|| self.wait_to_write(open_file, flags)) {
-            None | Some(Err(EAGAIN | EINTR | Error::Restart)) => Ok(done as i64),
+
+        // Wait for room for the rest. If the call cannot wait any longer, it returns what it has written.
+        self.thread().progress = written as u64;
+        match (written < length).then(|| self.wait_to_write(open_file, flags)) {
+            None | Some(Err(EAGAIN | EINTR | Error::Restart)) => Ok(written as i64),
             Some(waits) => waits,
         }
     }
@@ -442,6 +478,7 @@ impl Kernel {
             Object::Stream(_) | Object::Output(_) | Object::Socket(_) => return Err(ESPIPE),
             _ => return Ok(0),
         };
+
         let size = if whence < SEEK_END { 0 } else { self.status_of(&open_file).size as i64 };
         let position = match whence {
             SEEK_CUR => offset.checked_add(file.position.get() as i64),
@@ -450,6 +487,7 @@ impl Kernel {
             _ if !(0..size).contains(&offset) => return Err(ENXIO),
             _ => Some(if whence == SEEK_DATA { offset } else { size }),
         };
+
         let position = position.filter(|position| *position >= 0).ok_or(EINVAL)?;
         file.position.set(position as u64);
         Ok(position)

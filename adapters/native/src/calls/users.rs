@@ -9,7 +9,7 @@ const VERSION_1: u32 = 0x1998_0330;
 const VERSION_3: u32 = 0x2008_0522;
 
 fn bytes(numbers: &[u32]) -> Vec<u8> {
-    numbers.iter().flat_map(|it| it.to_le_bytes()).collect()
+    numbers.iter().flat_map(|number| number.to_le_bytes()).collect()
 }
 
 impl Kernel {
@@ -32,7 +32,7 @@ impl Kernel {
         require(count <= MOST_GROUPS, EINVAL)?;
         let list = self.memory().read(at, 4 * count as usize)?;
         self.process().user.groups =
-            list.as_chunks().0.iter().map(|it| u32::from_le_bytes(*it)).collect();
+            list.as_chunks().0.iter().map(|group| u32::from_le_bytes(*group)).collect();
         Ok(0)
     }
 

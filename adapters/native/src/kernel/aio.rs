@@ -23,15 +23,18 @@ pub struct Request {
 
 impl Kernel {
     pub(super) fn end_asynchronous_sync(&mut self, sync: u64) {
-        let contexts = self.processes.values_mut().flat_map(|it| it.contexts.values_mut());
-        let Some(request) =
-            contexts.flat_map(|it| &mut it.requests).find(|it| it.sync == Some(sync))
+        let contexts =
+            self.processes.values_mut().flat_map(|process| process.contexts.values_mut());
+        let Some(request) = contexts
+            .flat_map(|context| &mut context.requests)
+            .find(|request| request.sync == Some(sync))
         else {
             return;
         };
         request.sync = None;
         if self.files.own().has_failed(sync) {
-            (request.result, self.turn.found_disk_full) = ((-libc::EIO).into(), true);
+            request.result = (-libc::EIO).into();
+            self.turn.found_disk_full = true;
         }
         let counter = request.counter;
         self.announce_event(counter);
@@ -39,10 +42,10 @@ impl Kernel {
 
     pub fn announce_event(&mut self, counter: Option<u64>) {
         let stamp = self.wake_waiters();
-        let mut all =
-            self.processes.values().flat_map(|it| it.descriptors.values()).map(|it| &it.open_file);
+        let descriptors = self.processes.values().flat_map(|process| process.descriptors.values());
+        let mut open_files = descriptors.map(|descriptor| &descriptor.open_file);
         if let Some(Object::Counter(counter)) =
-            all.find(|it| Some(it.id) == counter).map(|it| &it.object)
+            open_files.find(|file| Some(file.id) == counter).map(|file| &file.object)
         {
             counter.value.update(|value| value.saturating_add(1));
             counter.stamps.update(|[_, read]| [stamp, read]);

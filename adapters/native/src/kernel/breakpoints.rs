@@ -50,7 +50,7 @@ impl Code {
     fn site_at(&self, at: u64) -> Option<Site> {
         let offset =
             self.addresses.contains(&at).then(|| at - self.addresses.start + self.offset)?;
-        let place = self.sites.binary_search_by_key(&offset, |it| it.at).ok()?;
+        let place = self.sites.binary_search_by_key(&offset, |site| site.at).ok()?;
         Some(Site { at, ..self.sites[place] })
     }
 }
@@ -68,7 +68,7 @@ impl Kernel {
     }
 
     pub fn review_breakpoints(&mut self) {
-        self.processes.values_mut().for_each(|it| it.breakpoints.is_current = false);
+        self.processes.values_mut().for_each(|process| process.breakpoints.is_current = false);
     }
 
     fn draw_switch(&mut self, limit: u64) -> u64 {
@@ -80,15 +80,17 @@ impl Kernel {
         self.clock.now.saturating_sub(self.stalls_paid_until).min(STALL_MEMORY) / STALL_SHARE
     }
 
-    /// Before a slice.
+    /// Before a slice: sets breakpoints in new code, and sometimes sets a used one again.
     pub(super) fn set_breakpoints(&mut self) {
         let switches = self.choices.contains_key(&Choice::ThreadSwitches);
         if self.threads.len() < 2 || !switches && self.loops.is_empty() {
             return;
         }
+
         if !std::mem::replace(&mut self.breakpoints().is_current, true) {
             self.cover_new_code(switches);
         }
+
         let used = self.breakpoints().used.len() as u64;
         let rarity =
             RENEWAL.end.min(RENEWAL.start + self.breakpoints().renewals / RENEWALS_PER_STEP);
@@ -105,27 +107,36 @@ impl Kernel {
         }
     }
 
+    /// Sets the breakpoints in the mappings that have none yet. `switches` is whether atomic instructions get them.
     fn cover_new_code(&mut self, switches: bool) {
         let memory = self.memory();
         let mappings = memory.mappings();
         let has_rivals = self.threads_of(self.owner()).nth(1).is_some()
             || mappings.iter().any(Mapping::is_shared_data);
+
         for Mapping { addresses, code, .. } in mappings {
+            // A site has its offset in the file. `place` turns that into an address, if this mapping contains it.
             let Some((path, offset)) = code else { continue };
             let place = |site: &Site| {
                 let site = Site { at: addresses.start + site.at.checked_sub(offset)?, ..*site };
                 addresses.contains(&site.at).then_some(site)
             };
-            let loops = self.loops.iter().filter(|it| it.path == path);
+
+            // Known loops always get their breakpoints.
+            let loops = self.loops.iter().filter(|known| known.path == path);
             let loops = Vec::from_iter(
-                loops.filter_map(|it| place(&Site { at: it.offset, code: it.code })),
+                loops.filter_map(|known| place(&Site { at: known.offset, code: known.code })),
             );
             let all = self.breakpoints();
             for site in loops {
                 site.set(memory, true);
-                all.loops.extend((!all.loops.contains(&site)).then_some(site));
+                if !all.loops.contains(&site) {
+                    all.loops.push(site);
+                }
             }
-            let is_known = all.files.iter().any(|it| it.addresses == addresses);
+
+            // Atomic instructions matter only if another thread can see the same memory.
+            let is_known = all.files.iter().any(|file| file.addresses == addresses);
             if switches && has_rivals && !is_known {
                 let sites = atomic_sites(&path);
                 sites.iter().filter_map(place).for_each(|site| _ = site.set(memory, true));
@@ -138,13 +149,18 @@ impl Kernel {
     pub(super) fn stop_at_breakpoint(&mut self) -> bool {
         let at = self.thread().registers.rip.wrapping_sub(1);
         let memory = self.memory();
+
         let all = self.breakpoints();
-        let in_loop = all.loops.iter().copied().find(|it| it.at == at);
-        let mut sites = in_loop.into_iter().chain(all.files.iter().filter_map(|it| it.site_at(at)));
-        let Some(site) = sites.find(|it| it.set(memory, false)) else { return false };
+        let in_loop = all.loops.iter().copied().find(|site| site.at == at);
+        let mut sites =
+            in_loop.into_iter().chain(all.files.iter().filter_map(|file| file.site_at(at)));
+        let Some(site) = sites.find(|site| site.set(memory, false)) else { return false };
         let passes = all.passes.remove(&at).unwrap_or(0);
+
+        // The thread must still execute the instruction that the breakpoint has replaced.
         let thread = self.thread();
-        (thread.registers.rip, thread.state) = (at, State::Ready);
+        thread.registers.rip = at;
+        thread.state = State::Ready;
         if in_loop.is_some() {
             self.pass(site);
             self.count_round();
@@ -195,7 +211,8 @@ impl Kernel {
     pub(super) fn find_loop(&mut self) -> Option<Loop> {
         (self.threads.len() > 1).then_some(())?;
         let at = head_of_loop(self.thread().real)?;
-        let mapping = self.memory().mappings().into_iter().find(|it| it.addresses.contains(&at))?;
+        let mapping =
+            self.memory().mappings().into_iter().find(|mapping| mapping.addresses.contains(&at))?;
         let (path, start) = mapping.code?;
         let offset = start + at - mapping.addresses.start;
         let mut code = [0; 8];

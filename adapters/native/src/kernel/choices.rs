@@ -13,7 +13,8 @@ pub struct Chosen {
 
 impl Kernel {
     pub fn choose(&mut self, choices: &[Choice]) {
-        let chosen = |it: &Choice| (*it, Chosen { is_taken: false, rng: it.stream(self.seed) });
+        let chosen =
+            |choice: &Choice| (*choice, Chosen { is_taken: false, rng: choice.stream(self.seed) });
         self.choices = choices.iter().map(chosen).collect();
         self.review_breakpoints();
     }
@@ -26,7 +27,7 @@ impl Kernel {
     }
 
     pub fn has_taken(&self, choice: Choice) -> bool {
-        self.choices.get(&choice).is_some_and(|it| it.is_taken)
+        self.choices.get(&choice).is_some_and(|chosen| chosen.is_taken)
     }
 
     /// A random number below the limit, if it may take this choice.

@@ -23,10 +23,13 @@ fn signal_named(name: &str) -> Option<c_int> {
     match name.trim_start_matches("SIG") {
         "" => Some(SIGTERM),
         name => match name.strip_prefix("RTMIN+") {
-            Some(offset) => offset.parse::<u8>().ok().map(|it| SIGRTMIN() + c_int::from(it)),
-            None => {
-                format!("SIG{name}").parse::<nix::sys::signal::Signal>().ok().map(|it| it as c_int)
+            Some(offset) => {
+                offset.parse::<u8>().ok().map(|offset| SIGRTMIN() + c_int::from(offset))
             }
+            None => format!("SIG{name}")
+                .parse::<nix::sys::signal::Signal>()
+                .ok()
+                .map(|signal| signal as c_int),
         }
         .or(name.parse().ok())
         .filter(|number| (1..=64).contains(number)),
@@ -50,12 +53,14 @@ impl Kernel {
         let signal = signal_named(&command.stop_signal).ok_or_else(|| {
             format!("there is no signal {:?}; write a name such as SIGINT", command.stop_signal)
         })?;
+
         // A restarted container has the same ids again, which matters to programs that store theirs.
         self.last_id = match (command.is_service, command.has_init) {
             (true, false) => 0,
             (true, true) => RESERVED_IDS,
             (false, _) => self.last_id.max(RESERVED_IDS),
         };
+
         let job = self.spawn(
             &Command { path: "/proc/self/exe".into(), args: Vec::new(), env: Vec::new() },
             false,
@@ -71,10 +76,12 @@ impl Kernel {
     }
 
     pub(super) fn end_container(&mut self) {
-        while let Some((pid, _)) = self.processes.iter().find(|(_, it)| it.status.is_none()) {
+        while let Some((pid, _)) =
+            self.processes.iter().find(|(_, process)| process.status.is_none())
+        {
             self.end_process(*pid, SIGKILL);
         }
-        self.segments.iter_mut().for_each(|it| it.key = None);
+        self.segments.iter_mut().for_each(|segment| segment.key = None);
     }
 
     pub(super) fn load_commands(&mut self) {
@@ -89,42 +96,64 @@ impl Kernel {
         }
     }
 
+    /// Sets up the current process for a command of the container, and executes its program.
     fn load_command(&mut self, command: &Exec) -> std::result::Result<(), Failure> {
         let Exec { args, directory, .. } = command;
+
+        // Mounts in memory are empty at each start of the container.
         if let Some(root) = self.overlay.root.clone().filter(|_| command.is_service) {
             let mounts = root
                 .mounts
                 .iter()
-                .filter(|it| matches!(it.content, Content::Memory) && it.shared.is_none());
-            mounts.map(|it| &*it.target).chain([SHARED_MEMORY]).for_each(|path| self.empty(path));
+                .filter(|mount| matches!(mount.content, Content::Memory) && mount.shared.is_none());
+            mounts
+                .map(|mount| &*mount.target)
+                .chain([SHARED_MEMORY])
+                .for_each(|path| self.empty(path));
         }
+
+        // Create the directories of the shared mounts.
         for path in self.shared_mounts() {
             if self.find_text(Fd::CWD, &format!("{path}/"), true).is_ok() {
                 let _ = self.mirror(&path);
             }
         }
+
+        // Give the process its input, its user and its directory. As in a shell, 126 means that it cannot start.
         if command.keeps_input_open {
             self.keep_input_open();
         }
         let (user, home) = self.user_named(&command.user).map_err(|why| (126, why))?;
-        (self.process().user, self.process().start) = (user, self.clock.now);
+        self.process().user = user;
+        self.process().start = self.clock.now;
         self.enter(directory)
             .map_err(|why| (126, format!("cannot start in {directory}: {}", cause(why))))?;
 
-        let variable = |name| command.env.iter().find_map(|it| it.strip_prefix(name));
+        let variable = |name| command.env.iter().find_map(|setting| setting.strip_prefix(name));
         let mut env = command.env.clone();
         env.extend(variable("HOME=").is_none().then(|| format!("HOME={home}")));
-        let name = args.first().map_or("", |it| it);
-        let folders = variable("PATH=").unwrap_or_default();
+        self.execute_in_path(args, &env, variable("PATH=").unwrap_or_default())
+    }
+
+    /// Executes the program that the first argument names. A name without a slash is searched in `folders`.
+    fn execute_in_path(
+        &mut self,
+        args: &[String],
+        env: &[String],
+        folders: &str,
+    ) -> std::result::Result<(), Failure> {
+        let name = args.first().map_or("", |name| name);
         let candidates = match name.contains('/') {
             true => vec![name.to_owned()],
             false => folders.split(':').map(|folder| format!("{folder}/{name}")).collect(),
         };
+
+        // Take the first candidate that can be executed. As in a shell, 127 means that there is none.
         let mut failure =
             (127, format!("the image has no program {name:?}; its PATH is {folders}"));
         for path in candidates {
-            if self.find_text(Fd::CWD, &path, true).is_ok_and(|it| it.entry.is_some()) {
-                let why = match self.execute_texts(&path, args, &env) {
+            if self.find_text(Fd::CWD, &path, true).is_ok_and(|found| found.entry.is_some()) {
+                let why = match self.execute_texts(&path, args, env) {
                     Ok(_) | Err(Error::NoReturn) => return Ok(()),
                     Err(ENOENT) => "the image lacks its loader or its interpreter, or \
                                     its first line ends with CR LF"
@@ -168,7 +197,7 @@ impl Kernel {
     /// The lines of a file like `/etc/passwd`, split into their fields. Each has at least four.
     fn table(&self, path: &str) -> Vec<Vec<String>> {
         let mut bytes = Vec::new();
-        match self.find_text(Fd::CWD, path, true).ok().and_then(|it| it.entry) {
+        match self.find_text(Fd::CWD, path, true).ok().and_then(|found| found.entry) {
             Some(Entry::Disk(id)) => {
                 bytes.extend(self.files.read(id).unwrap_or_default().iter().take(LONGEST_TABLE))
             }
@@ -179,7 +208,7 @@ impl Kernel {
             _ => {}
         }
         let fields = |line: &str| Vec::from_iter(line.split(':').map(String::from));
-        String::from_utf8_lossy(&bytes).lines().map(fields).filter(|it| it.len() >= 4).collect()
+        String::from_utf8_lossy(&bytes).lines().map(fields).filter(|row| row.len() >= 4).collect()
     }
 
     /// The ids for `USER` or `USER:GROUP`, and the home directory.
@@ -188,22 +217,25 @@ impl Kernel {
         let name = if name.is_empty() { "0" } else { name };
         let users = self.table("/etc/passwd");
         let groups = self.table("/etc/group");
+
         let id_in = |table: &[Vec<String>], kind: &str, name: &str| {
-            let number = table.iter().find(|it| it[0] == name).map_or(name, |it| &it[2]);
+            let number = table.iter().find(|row| row[0] == name).map_or(name, |row| &row[2]);
             let number = if number == "root" { "0" } else { number };
             number.parse::<u32>().map_err(|_| format!("the image has no {kind} {name:?}"))
         };
-        let line = users.iter().find(|it| it[0] == name || it[2] == name);
-        let own = if group.is_empty() { line.map_or("0", |it| &it[3]) } else { group };
+
+        let line = users.iter().find(|row| row[0] == name || row[2] == name);
+        let own = if group.is_empty() { line.map_or("0", |row| &row[3]) } else { group };
         let ids = [id_in(&users, "user", name)?, id_in(&groups, "group", own)?];
-        let is_member = |it: &&Vec<String>| {
-            line.is_some_and(|user| it[3].split(',').any(|name| name == user[0]))
+
+        let is_member = |row: &&Vec<String>| {
+            line.is_some_and(|user| row[3].split(',').any(|name| name == user[0]))
         };
         let further = groups
             .iter()
-            .filter(|it| group.is_empty() && is_member(it))
-            .flat_map(|it| it[2].parse::<u32>());
-        let home = line.and_then(|it| it.get(5)).map_or("/", |it| it);
+            .filter(|row| group.is_empty() && is_member(row))
+            .flat_map(|row| row[2].parse::<u32>());
+        let home = line.and_then(|row| row.get(5)).map_or("/", |row| row);
         Ok((User::new(ids, [ids[1]].into_iter().chain(further).collect(), false), home.into()))
     }
 }

@@ -31,20 +31,21 @@ fn pattern(path: &str) -> String {
     for part in path.split_inclusive(['/', '.', '-']) {
         let word = part.trim_end_matches(['/', '.', '-']);
         let has = |class: fn(&u8) -> bool| word.bytes().skip(1).any(|byte| class(&byte));
-        let stem = word.trim_end_matches(|it: char| it.is_ascii_digit() || it == '_');
+        let stem = word.trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '_');
         let is_random = has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase)
-            || stem.contains(|it: char| it.is_ascii_digit())
+            || stem.contains(|letter: char| letter.is_ascii_digit())
             || word.len() >= 4 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
-        let kept = if word.starts_with("tmp") {
+
+        let shown = if word.starts_with("tmp") {
             "tmp"
         } else if is_random {
             ""
         } else {
             stem
         };
-        pattern.extend([kept, if kept == word { "" } else { "*" }, &part[word.len()..]]);
+        pattern.extend([shown, if shown == word { "" } else { "*" }, &part[word.len()..]]);
     }
-    pattern.replace(|it: char| it.is_control() || it == '`', "?")
+    pattern.replace(|letter: char| letter.is_control() || letter == '`', "?")
 }
 
 fn before(call: Call, object: String) -> Point {
@@ -81,15 +82,19 @@ impl Kernel {
         if self.service.is_some_and(|(job, _)| job != self.processes[&self.pid()].job) {
             return call(self);
         }
+
+        // At the point before a call, end the turn. The next attempt of the call then executes it.
         let id = self.current;
         let number = Sysno::new(number as usize);
         if !self.crash_points.running.contains_key(&id)
-            && let Some(point) = number.and_then(|it| self.point_before(it, arguments))
+            && let Some(point) = number.and_then(|call| self.point_before(call, arguments))
         {
             self.reach(point.clone());
             self.crash_points.running.insert(id, after(point));
             return Err(Error::Blocked);
         }
+
+        // Only a call that has succeeded has a point behind it.
         let result = call(self);
         let point = match (number, result) {
             (_, Err(Error::Blocked)) => None,
@@ -110,23 +115,30 @@ impl Kernel {
         (self.turn.crash_point, self.turn.point) = (Some(point.to_string()), Some(point));
     }
 
-    /// What a call is about to change.
+    /// The point before a call, if the call is about to change a file or to send something.
     fn point_before(&self, call: Sysno, arguments: &[u64; 6]) -> Option<Point> {
         use Sysno::*;
         let descriptor = |place: usize| Fd(arguments[place] as c_int);
+
+        // A point has the pattern of its path. Files in memory get none, because no crash keeps them.
         let named = |verb: Call, path: &str| {
             (!is_within(path, SHARED_MEMORY)).then(|| before(verb, pattern(path)))
         };
+
+        // A call with a path changes the disk only if the file exists, or does not, as the call needs it.
         let by_path = |verb, base, place: usize, exists: bool| {
             let found = self.find(base, Address(arguments[place]), false).ok()?;
             let can_change = found.is_on_disk || self.is_covered(&found.path);
             named(verb, &found.path).filter(|_| can_change && found.entry.is_some() == exists)
         };
+
         let by_descriptor = |verb| {
             let open_file = self.open_file(descriptor(0)).ok()?;
             let path = self.path_of(open_file.file()?)?;
             named(verb, &path).filter(|_| self.files.find(&path).is_ok())
         };
+
+        // `open` changes the disk only if it creates or empties the file. Its flags follow its path.
         let opens = |base, place: usize| {
             let with = |flag, verb, exists| {
                 (arguments[place + 1] as c_int & flag != 0)
@@ -135,7 +147,9 @@ impl Kernel {
             };
             with(O_CREAT, Call::Create, false).or_else(|| with(O_TRUNC, Call::Truncate, true))
         };
+
         match call {
+            // These calls change or store the content of a file.
             write | sendto | writev | pwrite64 | pwritev | pwritev2 | sendmsg | sendfile => {
                 by_descriptor(Call::Write).or_else(|| self.sending(call, arguments))
             }
@@ -146,6 +160,8 @@ impl Kernel {
             ftruncate => by_descriptor(Call::Truncate),
             fallocate => by_descriptor(Call::Allocate),
             truncate => by_path(Call::Truncate, Fd::CWD, 0, true),
+
+            // These calls create, move or remove a name.
             open => opens(Fd::CWD, 0),
             openat => opens(descriptor(0), 1),
             creat => by_path(Call::Create, Fd::CWD, 0, false)

@@ -128,12 +128,12 @@ impl Kernel {
     #[inline(never)]
     pub fn any_open_file(&self, fd: Fd) -> Result<Rc<OpenFile>> {
         let found = self.processes[&self.pid()].descriptors.get(&fd);
-        found.map(|it| it.open_file.clone()).ok_or(EBADF)
+        found.map(|descriptor| descriptor.open_file.clone()).ok_or(EBADF)
     }
 
     #[inline(never)]
     pub fn open_file(&self, fd: Fd) -> Result<Rc<OpenFile>> {
-        Some(self.any_open_file(fd)?).filter(|it| !it.has(O_PATH)).ok_or(EBADF)
+        Some(self.any_open_file(fd)?).filter(|open_file| !open_file.has(O_PATH)).ok_or(EBADF)
     }
 
     pub fn descriptor_limit(&mut self) -> u64 {
@@ -222,7 +222,7 @@ impl Kernel {
             Object::Timer => [self.timers[&TimerKey::Descriptor(open_file.id)].stamp, 0],
             Object::Inotify => [self.watchers.instances[&open_file.id].stamp, 0],
             Object::Signals(_) => [self.processes[&self.pid()].signalled, 0],
-            Object::Epoll(epoll) => [self.ready_in(epoll).last().map_or(0, |it| it.since), 0],
+            Object::Epoll(epoll) => [self.ready_in(epoll).last().map_or(0, |ready| ready.since), 0],
             Object::File(_) | Object::Output(_) => [0; 2],
         }
     }

@@ -42,8 +42,9 @@ impl Kernel {
             {
                 self.files.provide_directory(&path[1..]);
                 if let (SHARED_MEMORY, Ok(id)) = (path, self.files.find(path)) {
-                    self.files.change_attributes(id, |it| {
-                        (it.is_in_memory, it.mode) = (true, Some(0o1777))
+                    self.files.change_attributes(id, |attributes| {
+                        attributes.is_in_memory = true;
+                        attributes.mode = Some(0o1777);
                     });
                 }
             }
@@ -52,10 +53,15 @@ impl Kernel {
     }
 
     fn end_sync(&mut self, sync: u64) {
-        let waits = |it: &Thread| matches!(&it.state, State::Waits(Wait::Syncs(all, _)) if all.contains(&sync));
-        let Some(id) = self.threads.iter().find(|(_, it)| waits(it)).map(|(id, _)| *id) else {
+        let waits = |thread: &Thread| match &thread.state {
+            State::Waits(Wait::Syncs(all, _)) => all.contains(&sync),
+            _ => false,
+        };
+        let Some(id) = self.threads.iter().find(|(_, thread)| waits(thread)).map(|(id, _)| *id)
+        else {
             return self.end_asynchronous_sync(sync);
         };
+
         let fails = self.must_report_error(id, sync);
         self.turn.found_disk_full |= fails;
         if let Some(thread) = self.threads.get_mut(&id)
@@ -79,17 +85,19 @@ impl Kernel {
             self.keep_dirty(id);
             self.turn.disk_trouble =
                 self.search(id).map(|path| format!("gets EIO from the sync of {path:?}"));
-            let all = self.processes.values().flat_map(|it| it.descriptors.values());
+            let all = self.processes.values().flat_map(|process| process.descriptors.values());
             self.owed_errors.extend(
-                all.filter(|it| it.open_file.on_disk() == failed).map(|it| it.open_file.id),
+                all.filter(|descriptor| descriptor.open_file.on_disk() == failed)
+                    .map(|descriptor| descriptor.open_file.id),
             );
         }
+
         let Thread { pid, registers, .. } = &self.threads[&thread];
         let own = self.processes[pid].descriptors.get(&Fd(registers.rdi as c_int));
         let own = own
             .filter(|_| ![SYS_sync, SYS_syncfs, SYS_msync].contains(&(registers.orig_rax as i64)));
         let before = self.owed_errors.len();
-        self.owed_errors.retain(|id| own.is_none_or(|it| it.open_file.id != *id));
+        self.owed_errors.retain(|id| own.is_none_or(|descriptor| descriptor.open_file.id != *id));
         failed.is_some() || self.owed_errors.len() < before
     }
 
@@ -132,12 +140,17 @@ impl Kernel {
         let made =
             if is_directory { self.files.create_directory(path) } else { self.files.create(path) };
         let id = made.map_err(|error| self.disk_error(error))?;
+
         let mode = Some(mode & 0o7777 & !self.process().umask);
         let now = self.clock.wall();
         let owner = Some(self.process().user.effective());
-        self.files.change_attributes(id, |it| {
-            (it.mode, it.owner, it.accessed, it.modified) = (mode, owner, now, now)
+        self.files.change_attributes(id, |attributes| {
+            attributes.mode = mode;
+            attributes.owner = owner;
+            attributes.accessed = now;
+            attributes.modified = now;
         });
+
         self.touch_directory(path);
         self.notify_creation(path, id);
         Ok(id)
@@ -148,7 +161,7 @@ impl Kernel {
         let Ok(root) = self.files.find("/") else { return 0 };
         let key =
             self.files.attributes(root).hash_key.unwrap_or_else(|| self.entropy.clone().bits());
-        self.files.change_attributes(root, |it| it.hash_key = Some(key));
+        self.files.change_attributes(root, |attributes| attributes.hash_key = Some(key));
         key
     }
 
@@ -159,7 +172,7 @@ impl Kernel {
     /// The time of a directory changes with its entries.
     pub fn touch_directory(&mut self, entry: &str) {
         if let Some(id) = self.directory_of(entry) {
-            self.files.change_attributes(id, |it| it.modified = self.clock.wall());
+            self.files.change_attributes(id, |attributes| attributes.modified = self.clock.wall());
         }
     }
 
@@ -175,7 +188,7 @@ impl Kernel {
     pub fn create_special(&mut self, found: &Found, kind: mode_t, content: &str) -> Result<FileId> {
         self.check_changeable(found)?;
         let id = self.create(&found.path, false, 0)?;
-        self.files.change_attributes(id, |it| it.mode = Some(kind | 0o777));
+        self.files.change_attributes(id, |attributes| attributes.mode = Some(kind | 0o777));
         self.write_file(id, 0, &bytes_of(content))?;
         self.files.store(id);
         Ok(id)
@@ -202,7 +215,7 @@ impl Kernel {
         let count =
             self.files.write_some(id, offset, bytes).map_err(|error| self.disk_error(error))?;
         self.turn.found_disk_full |= count < bytes.len();
-        self.files.change_attributes(id, |it| it.modified = self.clock.wall());
+        self.files.change_attributes(id, |attributes| attributes.modified = self.clock.wall());
         self.repeat_write(id, offset, &bytes[..count]);
         Ok(count)
     }
@@ -211,7 +224,7 @@ impl Kernel {
         self.check_end(id);
         let before = self.length_of(id);
         self.files.resize(id, length).map_err(|error| self.disk_error(error))?;
-        self.files.change_attributes(id, |it| it.modified = self.clock.wall());
+        self.files.change_attributes(id, |attributes| attributes.modified = self.clock.wall());
         self.repeat_cut(id, before.min(length)..u64::MAX);
         // File systems can store the new length before the new content, so a power loss can empty the file.
         if length < before && self.entropy.below(2) == 0 {
@@ -223,7 +236,7 @@ impl Kernel {
     pub fn punch_hole(&mut self, id: FileId, bytes: Range<u64>) {
         if bytes.start < self.length_of(id) {
             self.files.punch_hole(id, bytes.clone());
-            self.files.change_attributes(id, |it| it.modified = self.clock.wall());
+            self.files.change_attributes(id, |attributes| attributes.modified = self.clock.wall());
             self.repeat_cut(id, bytes);
         }
     }

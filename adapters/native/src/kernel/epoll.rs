@@ -36,10 +36,18 @@ pub struct Ready {
 impl Epoll {
     /// Whether it is, or contains, this instance, or is nested too deeply.
     pub fn leads_to(&self, other: &Epoll, depth: usize) -> bool {
-        let leads_on = |it: Rc<OpenFile>| matches!(&it.object, Object::Epoll(it) if it.leads_to(other, depth + 1));
+        let leads_on = |file: Rc<OpenFile>| match &file.object {
+            Object::Epoll(inner) => inner.leads_to(other, depth + 1),
+            _ => false,
+        };
         std::ptr::eq(self, other)
             || depth >= DEEPEST
-            || self.0.borrow().values().filter_map(|it| it.open_file.upgrade()).any(leads_on)
+            || self
+                .0
+                .borrow()
+                .values()
+                .filter_map(|interest| interest.open_file.upgrade())
+                .any(leads_on)
     }
 }
 
@@ -53,21 +61,20 @@ impl Kernel {
             if events == 0 {
                 continue;
             }
+
+            // Find the last change that matters to this interest.
             let [for_reader, for_writer] = self.changes(&open_file);
-            let counts = |kinds: c_int, stamp| {
-                if (interest.events & !(EPOLLERR | EPOLLHUP) | events) & kinds != 0 {
-                    stamp
-                } else {
-                    0
-                }
-            };
-            let changed = counts(!EPOLLOUT & 0xffff, for_reader)
-                .max(counts(EPOLLOUT | EPOLLERR | EPOLLHUP, for_writer));
+            let relevant = interest.events & !(EPOLLERR | EPOLLHUP) | events;
+            let stamp_if = |kinds: c_int, stamp| if relevant & kinds != 0 { stamp } else { 0 };
+            let changed = stamp_if(!EPOLLOUT & 0xffff, for_reader)
+                .max(stamp_if(EPOLLOUT | EPOLLERR | EPOLLHUP, for_writer));
+
+            // An edge-triggered interest that was reported needs a new change.
             if interest.events & EPOLLET == 0 || !interest.was_reported || changed > interest.stamp
             {
                 let since = changed.max(interest.stamp);
                 ready.insert(
-                    ready.partition_point(|it| it.since <= since),
+                    ready.partition_point(|earlier| earlier.since <= since),
                     Ready { key: *key, events, since },
                 );
             }

@@ -188,6 +188,7 @@ impl Kernel {
         if !self.is_watched(IN_ALL_EVENTS) {
             return;
         }
+
         let mask = if open_file.can_write() { IN_CLOSE_WRITE } else { IN_CLOSE_NOWRITE };
         match open_file.on_disk().zip(open_file.file()) {
             Some((id, file))
@@ -231,8 +232,10 @@ impl Kernel {
 
     /// A file lives while it has a name or is open.
     fn notify_if_gone(&mut self, id: FileId) {
-        let mut open = self.processes.values().flat_map(|it| it.descriptors.values());
-        if self.files.links(id) == 0 && !open.any(|it| it.open_file.on_disk() == Some(id)) {
+        let mut open = self.processes.values().flat_map(|process| process.descriptors.values());
+        if self.files.links(id) == 0
+            && !open.any(|descriptor| descriptor.open_file.on_disk() == Some(id))
+        {
             self.emit(of_itself(self.identity(id), IN_DELETE_SELF));
         }
     }

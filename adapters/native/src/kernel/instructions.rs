@@ -30,7 +30,7 @@ pub struct CounterReads {
 /// Whether code starts with `rdrand` or `rdseed`, and soon tests its success.
 fn is_random(code: &[u8]) -> bool {
     let tests_carry =
-        |it: &[u8]| matches!(it, [0x72 | 0x73, _] | [0x0f, 0x42 | 0x43 | 0x82 | 0x83 | 0x92]);
+        |pair: &[u8]| matches!(pair, [0x72 | 0x73, _] | [0x0f, 0x42 | 0x43 | 0x82 | 0x83 | 0x92]);
     // With 0 or 0xff in the fourth byte, these are the bytes of an offset.
     matches!(code, [0x0f, RANDOM, 0xf0..=0xff, 1..=0xfe, ..])
         && code[3..].windows(2).take(8).any(tests_carry)
@@ -88,16 +88,21 @@ impl Kernel {
         let mut code = [0; 4];
         let now = self.clock.now;
         self.memory().read_some(Address(registers.rip), &mut code);
+
+        // A REX prefix selects 64 bits, or one of the registers from `r8` on.
         let prefix = if code[0] >> 4 == 4 { code[0] } else { 0 };
         match (signal, &code[usize::from(prefix != 0)..][..3]) {
             // `rdtsc` and `rdtscp`. The counter has one tick in each nanosecond.
             (SIGSEGV, [0x0f, 0x31, _] | [0x0f, 0x01, 0xf9]) if prefix == 0 => {
-                (registers.rax, registers.rdx) = (now & 0xffff_ffff, now >> 32);
+                registers.rax = now & 0xffff_ffff;
+                registers.rdx = now >> 32;
                 (registers.rip, registers.rcx) = match code[1] {
                     0x31 => (registers.rip + 2, registers.rcx),
                     _ => (registers.rip + 3, 0),
                 };
             }
+
+            // This was `rdrand` or `rdseed`. The carry flag reports its success.
             (SIGILL, [0x0f, INVALID, operand @ 0xf0..=0xff]) => {
                 let unused_bits = if prefix & 8 != 0 { 0 } else { 32 };
                 *register(&mut registers, operand & 7 | (prefix & 1) << 3) =
@@ -107,8 +112,10 @@ impl Kernel {
             }
             _ => return false,
         }
+
         let thread = self.thread();
-        (thread.registers, thread.state) = (registers, State::Ready);
+        thread.registers = registers;
+        thread.state = State::Ready;
         true
     }
 }

@@ -14,6 +14,7 @@ use std::os::unix::fs::FileExt as _;
 impl Kernel {
     /// Loads a program. The main one has the standard streams of the machine, which ends with it.
     pub fn spawn(&mut self, command: &Command, is_main: bool) -> Result<Id, String> {
+        // Start the real process.
         let name = &*command.path.to_string_lossy();
         let command = &self.with_interpreter(command);
         let path = &*command.path.to_string_lossy();
@@ -21,6 +22,8 @@ impl Kernel {
         let padded = on_host.as_deref().and_then(real::padded);
         let random = [self.entropy.bits(), self.entropy.bits()];
         let (real, registers) = real::launch(command, padded.as_deref(), &self.shared, random)?;
+
+        // Add its process and its first thread.
         if self.last_id == 0 && self.overlay.root.is_none() {
             // Programs put their id into names that must be unique among the nodes.
             self.last_id = 999 + self.entropy.below(4_000_000) as Id;
@@ -29,6 +32,8 @@ impl Kernel {
         self.threads.insert(id, Thread::new(real, id, registers));
         self.processes.insert(id, Process::first(real, id, self.clock.now));
         self.current = id;
+
+        // Note where the program lies. If Linux has loaded it under another path, give it back its own name.
         let own_folder = paths::own_folder(on_host.as_deref().unwrap_or(name).as_ref());
         self.own_folder = self.own_folder.take().or(own_folder);
         let resolved = padded.and_then(|_| {
@@ -36,25 +41,30 @@ impl Kernel {
             Some(self.find_text(Fd::CWD, path, true).ok()?.path)
         });
         self.note_executable(name, resolved);
-        let (input, outputs) = if is_main {
+
+        if is_main {
             self.main = Some(id);
-            (
-                Object::Stream(Stream { reads: Some(self.stdin.clone()), writes: None }),
-                [Output::Standard, Output::Errors],
-            )
         } else {
             self.jobs.insert(id, None);
-            (
-                Object::File(NamedFile::new(Source::Device(Device::Null), "/dev/null".into())),
-                [Output::Log(id); 2],
-            )
+        }
+        self.open_standard_streams(id, is_main);
+        Ok(id)
+    }
+
+    /// Opens the descriptors 0, 1 and 2 of a new job. Any job but the main one has no input, and writes to its log.
+    fn open_standard_streams(&mut self, job: Id, is_main: bool) {
+        let (input, outputs) = if is_main {
+            let input = Stream { reads: Some(self.stdin.clone()), writes: None };
+            (Object::Stream(input), [Output::Standard, Output::Errors])
+        } else {
+            let input = NamedFile::new(Source::Device(Device::Null), "/dev/null".into());
+            (Object::File(input), [Output::Log(job); 2])
         };
-        for (object, flags) in
-            [(input, O_RDONLY)].into_iter().chain(outputs.map(|it| (Object::Output(it), O_WRONLY)))
-        {
+
+        let outputs = outputs.map(|output| (Object::Output(output), O_WRONLY));
+        for (object, flags) in [(input, O_RDONLY)].into_iter().chain(outputs) {
             self.open(object, flags).expect("there is room for three descriptors");
         }
-        Ok(id)
     }
 
     /// For a script of the project, Linux would give the real path to its interpreter.
@@ -104,7 +114,10 @@ impl Kernel {
 
     /// The processes of a job that have not ended. Parents come before their children.
     fn processes_of(&self, job: Id) -> Vec<Id> {
-        let own = self.processes.iter().filter(|(_, it)| it.job == job && it.status.is_none());
+        let own = self
+            .processes
+            .iter()
+            .filter(|(_, process)| process.job == job && process.status.is_none());
         own.map(|(pid, _)| *pid).collect()
     }
 
@@ -113,7 +126,7 @@ impl Kernel {
         let number = match signal {
             Signal::Terminate if targets.contains(&job) => {
                 targets = vec![job];
-                self.service.filter(|it| it.0 == job).map_or(SIGTERM, |it| it.1)
+                self.service.filter(|service| service.0 == job).map_or(SIGTERM, |service| service.1)
             }
             Signal::Terminate => {
                 targets.retain(|pid| self.processes[pid].parent.is_none());
@@ -135,13 +148,15 @@ impl Kernel {
             self.end(end_of(status));
             return;
         }
+
         if self.tests.remove(&pid) {
             self.report_exit(job, status);
-            if self.service.take_if(|it| it.0 == pid).is_some() {
+            if self.service.take_if(|service| service.0 == pid).is_some() {
                 self.end_container();
             }
             return;
         }
+
         let Some(failure) = self.jobs.get_mut(&job) else { return };
         if status != 0 {
             failure.get_or_insert(status);

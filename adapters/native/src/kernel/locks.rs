@@ -53,6 +53,7 @@ impl Kernel {
 
     /// Replaces what the owner has in this range.
     pub fn set_lock(&mut self, mut new: Lock, waits: bool) -> Result {
+        // A conflicting lock of another owner must go first.
         if self.rival(&new).is_some() {
             self.awaits_shared_lock |= waits && new.file.is_shared();
             return if waits {
@@ -61,6 +62,9 @@ impl Kernel {
                 Err(EAGAIN)
             };
         }
+
+        // Keep the locks that do not touch the new one. Join those of the same kind with it, and cut the range out of
+        // others.
         for old in std::mem::take(&mut self.locks) {
             if (old.owner, old.file) != (new.owner, new.file)
                 || old.end < new.start
@@ -68,7 +72,8 @@ impl Kernel {
             {
                 self.locks.push(old);
             } else if old.kind == new.kind {
-                (new.start, new.end) = (new.start.min(old.start), new.end.max(old.end));
+                new.start = new.start.min(old.start);
+                new.end = new.end.max(old.end);
             } else {
                 let rest = [
                     Lock { end: new.start.min(old.end), ..old },
@@ -77,6 +82,8 @@ impl Kernel {
                 self.locks.extend(rest.into_iter().filter(|lock| lock.start < lock.end));
             }
         }
+
+        // Any change can free a range for which a thread waits.
         self.files.has_shared |= new.file.is_shared();
         self.locks.extend((new.kind != F_UNLCK).then_some(new));
         self.wake_waiters();

@@ -46,24 +46,27 @@ pub fn on_host(
     match std::fs::symlink_metadata(real).map_err(host_error) {
         Err(ENOENT | ENOTDIR) => Ok(None),
         Err(error) => Err(error),
-        Ok(it) if it.is_symlink() => {
+        Ok(metadata) if metadata.is_symlink() => {
             let target = std::fs::read_link(real).map_err(host_error)?;
             Ok(target.to_str().map(|target| Entry::Link(target.to_owned())))
         }
+
         // A socket, a pipe or a device would lead out of the simulation.
-        Ok(it) if !it.is_file() && !it.is_dir() => Ok(None),
-        Ok(it) => {
+        Ok(metadata) if !metadata.is_file() && !metadata.is_dir() => Ok(None),
+
+        Ok(metadata) => {
+            // The time of a directory depends on what the host has done in it, so it is left out.
             let data = ImageFile {
-                mode: it.mode(),
-                owner: owner([it.uid(), it.gid()]),
-                size: it.len(),
-                modified: if it.is_dir() { 0 } else { it.mtime().max(0) as u64 },
-                inode: it.ino(),
+                mode: metadata.mode(),
+                owner: owner([metadata.uid(), metadata.gid()]),
+                size: metadata.len(),
+                modified: if metadata.is_dir() { 0 } else { metadata.mtime().max(0) as u64 },
+                inode: metadata.ino(),
                 target: real.into(),
             };
             Ok(Some(Entry::Lower(LowerFile {
                 path: path.into(),
-                device: it.dev(),
+                device: metadata.dev(),
                 data,
                 is_of_user: false,
             })))
@@ -91,9 +94,8 @@ impl Root {
     pub fn new(Container { mounts, files, hosts, .. }: &Container) -> Root {
         let first = Mount { target: String::new(), ..mounts.first().cloned().unwrap_or_default() };
         let owner = match &first.content {
-            Content::Host(folder) => {
-                std::fs::metadata(folder).map_or([0; 2], |it| [it.uid(), it.gid()])
-            }
+            Content::Host(folder) => std::fs::metadata(folder)
+                .map_or([0; 2], |metadata| [metadata.uid(), metadata.gid()]),
             _ => [0; 2],
         };
         let mut root =
@@ -101,21 +103,21 @@ impl Root {
         for mount in mounts.iter().skip(1) {
             // Such as `/var/run/app`, where `/var/run` is a link.
             let target = path::resolve(&root, &mount.target, true)
-                .map_or(mount.target.clone(), |it| it.path);
+                .map_or(mount.target.clone(), |found| found.path);
             root.mounts.push(Mount { target, ..mount.clone() });
         }
         root
     }
 
     pub fn mount_of(&self, path: &str) -> &Mount {
-        let around = self.mounts.iter().filter(|it| is_within(path, &it.target));
-        around.max_by_key(|it| it.target.len()).unwrap_or(&self.mounts[0])
+        let around = self.mounts.iter().filter(|mount| is_within(path, &mount.target));
+        around.max_by_key(|mount| mount.target.len()).unwrap_or(&self.mounts[0])
     }
 
     /// The mount that has the content for a path.
     fn source_of(&self, path: &str) -> &Mount {
         Some(self.mount_of(path))
-            .filter(|it| !matches!(it.content, Content::Volume))
+            .filter(|mount| !matches!(mount.content, Content::Volume))
             .unwrap_or(&self.mounts[0])
     }
 
@@ -128,15 +130,18 @@ impl Root {
     fn fixed_paths(&self) -> impl Iterator<Item = &str> {
         self.mounts
             .iter()
-            .map(|it| &*it.target)
-            .chain(self.files.iter().map(|it| &*it.0))
+            .map(|mount| &*mount.target)
+            .chain(self.files.iter().map(|file| &*file.0))
             .chain(["/etc", "/run"])
     }
 
+    /// What the container has at this path, apart from the disk.
     pub fn entry(&self, path: &str) -> Result<Option<Entry>> {
-        if let Some((_, text)) = self.files.iter().find(|it| it.0 == path) {
+        // The files that the container was given come before all mounts.
+        if let Some((_, text)) = self.files.iter().find(|file| file.0 == path) {
             return Ok(Some(Entry::Text(text.clone().into())));
         }
+
         let Mount { target, content, .. } = self.source_of(path);
         let rest = &path[target.len()..];
         let found = match content {
@@ -153,12 +158,15 @@ impl Root {
                     }
                 })
             }
+
             Content::Host(folder) => {
                 let real = format!("{}{rest}", folder.trim_end_matches('/'));
                 let real = if real.is_empty() { "/" } else { &real };
+                // The owner of the root folder appears as root.
                 let owner = |ids: [u32; 2]| {
                     [0, 1].map(|at| if ids[at] == self.owner[at] { 0 } else { ids[at] })
                 };
+
                 // Linux must not follow a link that an image or a mount has covered with a directory.
                 let is_plain =
                     !self.has_link_above(real, rest) && !["/dev", "/proc", "/sys"].contains(&real);
@@ -168,11 +176,15 @@ impl Root {
                     false => None,
                 }
             }
+
             Content::Text(text) if rest.is_empty() => Some(Entry::Text(text.clone().into())),
             Content::Memory if rest.is_empty() => Some(empty_directory(path, 0o1777)),
             _ => None,
         };
-        let is_fixed = || self.fixed_paths().any(|it| is_within(it, path.trim_end_matches('/')));
+
+        // The directories above a mount or a given file exist even if the image lacks them.
+        let is_fixed =
+            || self.fixed_paths().any(|fixed| is_within(fixed, path.trim_end_matches('/')));
         Ok(found.or_else(|| is_fixed().then(|| empty_directory(path, 0o755))))
     }
 

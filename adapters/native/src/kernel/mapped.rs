@@ -89,18 +89,21 @@ impl Kernel {
 
     /// The file whose copy contains this place of the shared memory.
     pub fn mapped_at(&self, place: u64) -> Option<FileId> {
-        self.mapped.iter().find(|(_, it)| it.start == place / SLOT * SLOT).map(|(id, _)| *id)
+        self.mapped.iter().find(|(_, copy)| copy.start == place / SLOT * SLOT).map(|(id, _)| *id)
     }
 
     pub(super) fn repeat_write(&mut self, id: FileId, offset: u64, bytes: &[u8]) {
         self.announce(News::Changed(id, offset..offset + bytes.len() as u64));
-        self.mapped.get(&id).into_iter().for_each(|it| self.shared.write(it.start + offset, bytes));
+        self.mapped
+            .get(&id)
+            .into_iter()
+            .for_each(|copy| self.shared.write(copy.start + offset, bytes));
     }
 
     pub(super) fn repeat_cut(&mut self, id: FileId, bytes: std::ops::Range<u64>) {
         self.announce(News::Changed(id, bytes.clone()));
-        self.mapped.get(&id).into_iter().for_each(|it| {
-            self.shared.clear(it.start + bytes.start..it.start + bytes.end.min(SLOT))
+        self.mapped.get(&id).into_iter().for_each(|copy| {
+            self.shared.clear(copy.start + bytes.start..copy.start + bytes.end.min(SLOT))
         });
     }
 
@@ -175,12 +178,13 @@ impl Kernel {
         let length = self.length_of(id);
         let now = self.clock.now;
         self.write_back_range(id, 0, length);
-        self.mapped.entry(id).and_modify(|it| it.due = now + length * PAUSE_PER_BYTE);
+        self.mapped.entry(id).and_modify(|copy| copy.due = now + length * PAUSE_PER_BYTE);
     }
 
     /// Without this, a torn crash could never keep a part of the unsynced pages.
     pub(super) fn write_back_in_time(&mut self) {
-        let due = self.mapped.iter().filter(|(_, it)| it.is_writable && it.due <= self.clock.now);
+        let due =
+            self.mapped.iter().filter(|(_, copy)| copy.is_writable && copy.due <= self.clock.now);
         Vec::from_iter(due.map(|(id, _)| *id)).into_iter().for_each(|id| self.write_back(id));
     }
 }

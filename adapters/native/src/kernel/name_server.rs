@@ -15,26 +15,38 @@ const NO_SUCH_NAME: u8 = 3;
 /// The size of an answer that each resolver takes.
 const LARGEST: usize = 512;
 
+/// A name as a record has it: each label behind its length, and an empty label at the end.
+fn encode_name(name: &str) -> Vec<u8> {
+    let labels = name.split('.').chain([""]);
+    labels.flat_map(|label| [&[label.len() as u8], label.as_bytes()].concat()).collect()
+}
+
 impl Kernel {
     fn host_names(&self) -> Vec<(String, Ipv4Addr)> {
         let local = |name: &str| (name.to_owned(), Ipv4Addr::LOCALHOST);
         let Some(Host { nodes, clients, .. }) = self.network.host else {
             return vec![local("localhost"), local(&self.name)];
         };
+
         let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
         // The order changes. Otherwise clients would ask only the first node of a service.
         let mut aliases = self.network.aliases.clone();
         aliases.compact_sort_by_key(|(_, id)| {
             (!self.network.preferred.contains(id), Rng::named(self.clock.now, id.0.into()).bits())
         });
+
         // A service can have the usual name of another machine.
-        let all = all.filter(|id| self.network.aliases.iter().all(|it| it.0 != host_name(*id)));
+        let all =
+            all.filter(|id| self.network.aliases.iter().all(|alias| alias.0 != host_name(*id)));
         let mut names = vec![local("localhost")];
+
         // The first name of an address is the one that a program takes for its own.
         let own = self.overlay.root.as_ref().map(|_| (self.name.clone(), self.network.ip()));
         let others =
             all.map(|id| (host_name(id), id)).chain(aliases).map(|(name, id)| (name, ip_of(id)));
-        names.extend(own.clone().into_iter().chain(others.filter(|it| Some(it) != own.as_ref())));
+        names.extend(
+            own.clone().into_iter().chain(others.filter(|name| Some(name) != own.as_ref())),
+        );
         names
     }
 
@@ -44,16 +56,23 @@ impl Kernel {
         lines + self.overlay.root.as_ref().map_or("", |root| &root.hosts)
     }
 
-    /// None if it is no query.
+    /// The answer to a DNS query for an address or for a name. None if the bytes are no such query.
     pub fn answer_query(&self, query: &[u8]) -> Option<Vec<u8>> {
+        // Read the name of the question: labels with their lengths, up to an empty one.
         let mut labels = Vec::new();
         let mut at = HEADER;
         while let length @ 1.. = usize::from(*query.get(at)?) {
             labels.push(String::from_utf8_lossy(query.get(at + 1..at + 1 + length)?));
             at += 1 + length;
         }
-        let mut answer =
-            query.get(..at + 5).filter(|it| it[2] & 0xf8 == 0 && it[4..6] == [0, 1])?.to_vec();
+
+        // The answer repeats the header and the question. Accept only a standard query with one question.
+        let mut answer = query
+            .get(..at + 5)
+            .filter(|query| query[2] & 0xf8 == 0 && query[4..6] == [0, 1])?
+            .to_vec();
+
+        // Add a record for each matching host, if it has the type that was asked for and still fits.
         let wanted = labels.join(".");
         let mut code = NO_SUCH_NAME;
         let mut count = 0;
@@ -63,17 +82,12 @@ impl Kernel {
             let (kind, data) = if wanted.eq_ignore_ascii_case(&name) {
                 (ADDRESS, ip.octets().to_vec())
             } else if wanted.eq_ignore_ascii_case(&reverse) && count == 0 {
-                (
-                    POINTER,
-                    name.split('.')
-                        .chain([""])
-                        .flat_map(|it| [&[it.len() as u8], it.as_bytes()].concat())
-                        .collect(),
-                )
+                (POINTER, encode_name(&name))
             } else {
                 continue;
             };
             code = 0;
+
             // The name of the question, the type, the class, and Docker's lifetime of 600 s.
             let record =
                 [&[0xc0, HEADER as u8, 0, kind, 0, 1, 0, 0, 2, 88, 0, data.len() as u8], &data[..]]
@@ -83,19 +97,11 @@ impl Kernel {
                 count += 1;
             }
         }
-        // It is an authoritative answer of a recursive server.
-        answer[2..HEADER].copy_from_slice(&[
-            0x84 | query[2] & 1,
-            0x80 | code,
-            0,
-            1,
-            0,
-            count,
-            0,
-            0,
-            0,
-            0,
-        ]);
+
+        // Mark it as an authoritative answer of a recursive server, with one question and `count` records.
+        let flags = [0x84 | query[2] & 1, 0x80 | code];
+        answer[2..4].copy_from_slice(&flags);
+        answer[4..HEADER].copy_from_slice(&[0, 1, 0, count, 0, 0, 0, 0]);
         Some(answer)
     }
 }

@@ -64,7 +64,8 @@ impl Overlay {
     }
 
     pub fn hides(&self, path: &str) -> bool {
-        !self.hidden.is_empty() && parents(path).chain([path]).any(|it| self.hidden.contains(it))
+        !self.hidden.is_empty()
+            && parents(path).chain([path]).any(|part| self.hidden.contains(part))
     }
 
     /// Whether this path lies in one of the directories.
@@ -112,14 +113,20 @@ impl Kernel {
                 let status = self.status_of_entry(path, &entry);
                 self.files.provide_parents(path);
                 self.files.provide_directory(path);
+
                 let is_in_memory = match &self.overlay.root {
                     Some(root) => matches!(root.mount_of(path).content, Content::Memory),
                     None => path == RUNTIME,
                 };
-                self.files.change_attributes(self.files.find(path).or(Err(ENOENT))?, |it| {
-                    (it.mode, it.owner) = (Some(MIRROR | status.mode), Some(status.owner));
-                    ([it.accessed, it.modified], it.is_in_memory) = (status.times, is_in_memory);
-                });
+                self.files.change_attributes(
+                    self.files.find(path).or(Err(ENOENT))?,
+                    |attributes| {
+                        attributes.mode = Some(MIRROR | status.mode);
+                        attributes.owner = Some(status.owner);
+                        [attributes.accessed, attributes.modified] = status.times;
+                        attributes.is_in_memory = is_in_memory;
+                    },
+                );
             }
         }
         self.files.find(directory).or(Err(ENOENT))
@@ -155,6 +162,7 @@ impl Kernel {
         let Some(entry @ (Entry::Link(_) | Entry::Text(_) | Entry::Lower(_))) = &found.entry else {
             return Ok(());
         };
+
         let status = self.status_of_entry(path, entry);
         let id = match entry {
             Entry::Link(target) => self.provide(path, &bytes_of(target))?,
@@ -166,10 +174,13 @@ impl Kernel {
             }
             _ => self.provide(path, &[])?,
         };
-        self.files.change_attributes(id, |it| {
-            (it.mode, it.owner, [it.accessed, it.modified]) =
-                (Some(status.mode), Some(status.owner), status.times);
+
+        self.files.change_attributes(id, |attributes| {
+            attributes.mode = Some(status.mode);
+            attributes.owner = Some(status.owner);
+            [attributes.accessed, attributes.modified] = status.times;
         });
+
         self.files.shadow(path);
         self.note_copy(path, id);
         found.entry = Some(Entry::Disk(id));

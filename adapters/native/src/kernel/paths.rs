@@ -141,6 +141,7 @@ impl Kernel {
         if self.files.shadows(path) {
             return Ok(None);
         }
+
         let entry = match (self.pseudo_file(path), &self.overlay.root) {
             (Some(entry), _) => Some(entry),
             _ if is_hidden(path) => None,
@@ -150,14 +151,15 @@ impl Kernel {
                 self.is_mirror(id).then(|| empty_directory(path, 0o755))
             }),
             _ if path == RUNTIME => Some(empty_directory(path, 0o755)),
-            _ if OF_THE_HOST.iter().any(|it| is_within(path, it)) => None,
+            _ if OF_THE_HOST.iter().any(|own| is_within(path, own)) => None,
             _ => match self.project.real(path) {
                 Some(real) => self.in_project(path, &real)?,
                 None => on_host(path, path, &|_| [USER; 2])?,
             },
         };
+
         Ok(entry.filter(
-            |it| !matches!(it, Entry::Lower(file) if self.overlay.hides(&file.data.target)),
+            |entry| !matches!(entry, Entry::Lower(file) if self.overlay.hides(&file.data.target)),
         ))
     }
 
@@ -175,6 +177,7 @@ impl Kernel {
                 None => names.extend(names_on_host(directory)),
             },
         }
+
         let with_type = |name: String| {
             let kind =
                 match self.lower(&format!("{}/{name}", directory.trim_end_matches('/'))).ok()?? {

@@ -156,7 +156,7 @@ impl Stream {
 
     /// Counts its ends when it is opened or closed. False if its pipe has no name.
     pub fn count_ends(&self, change: i32) -> bool {
-        let Some(mut pipe) = self.pipe().map(|it| it.borrow_mut()) else { return false };
+        let Some(mut pipe) = self.pipe().map(|pipe| pipe.borrow_mut()) else { return false };
         let Some(name) = &mut pipe.name else { return false };
         for (side, _) in
             [&self.reads, &self.writes].iter().enumerate().filter(|(_, end)| end.is_some())
@@ -179,9 +179,9 @@ impl Stream {
     pub fn events(&self) -> c_short {
         let when = |is: bool, events: c_short| if is { events } else { 0 };
         let [reads, writes] =
-            [&self.reads, &self.writes].map(|it| it.as_ref().map(|it| it.borrow()));
-        let usual = when(reads.as_ref().is_some_and(|it| it.available().is_some()), POLLIN)
-            | when(writes.as_ref().is_some_and(|it| it.room() >= ATOMIC), POLLOUT);
+            [&self.reads, &self.writes].map(|end| end.as_ref().map(|pipe| pipe.borrow()));
+        let usual = when(reads.as_ref().is_some_and(|pipe| pipe.available().is_some()), POLLIN)
+            | when(writes.as_ref().is_some_and(|pipe| pipe.room() >= ATOMIC), POLLOUT);
         usual
             | match (reads, writes) {
                 (Some(reads), Some(writes)) => {
@@ -189,10 +189,11 @@ impl Stream {
                         | when(reads.is_closed && writes.is_closed, POLLHUP | POLLOUT)
                         | when(writes.is_reset, POLLERR)
                 }
-                (Some(reads), None) => {
-                    when(reads.is_closed && reads.name.is_none_or(|it| it.opened[1] > 0), POLLHUP)
-                }
-                (None, writes) => when(writes.is_some_and(|it| it.is_closed), POLLERR),
+                (Some(reads), None) => when(
+                    reads.is_closed && reads.name.is_none_or(|name| name.opened[1] > 0),
+                    POLLHUP,
+                ),
+                (None, writes) => when(writes.is_some_and(|pipe| pipe.is_closed), POLLERR),
             }
     }
 

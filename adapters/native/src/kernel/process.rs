@@ -65,11 +65,13 @@ pub struct Process {
 }
 
 impl Process {
+    /// The first process of a job, before it has descriptors.
     pub fn first(real: Tracee, pid: Id, start: u64) -> Process {
         let mut limits = [[RLIM_INFINITY; 2]; 16];
         limits[RLIMIT_STACK as usize] = [8 << 20, RLIM_INFINITY];
         limits[RLIMIT_CORE as usize] = [0, RLIM_INFINITY];
         limits[RLIMIT_NOFILE as usize] = [MOST_DESCRIPTORS; 2];
+
         Process {
             real,
             parent: None,
@@ -77,14 +79,19 @@ impl Process {
             job: pid,
             orphan_signal: 0,
             is_reaper: pid == 1,
+
             // Many servers refuse to run as root, but their start scripts change users and owners.
             user: User::new([USER; 2], Vec::new(), true),
             start,
+
+            // The caller describes the program later.
             texts: [0; 3],
             vector: 0,
             contexts: VecMap::new(),
             executable: String::new(),
             is_dotnet: false,
+
+            // The process starts with the usual settings, and without descriptors or signals.
             directory: HOME.to_owned(),
             umask: 0o022,
             descriptors: VecMap::new(),
@@ -92,6 +99,7 @@ impl Process {
             pending: Vec::new(),
             signalled: 0,
             limits,
+
             memory: 0,
             borrows_memory: false,
             work: 0,
@@ -106,8 +114,8 @@ impl Process {
 impl Kernel {
     /// The threads of a process that have not ended.
     pub fn threads_of(&self, pid: Id) -> impl Iterator<Item = Id> {
-        let own = self.threads.iter().filter(move |(_, it)| it.pid == pid);
-        own.filter(|(_, it)| it.state != State::Ended).map(|(id, _)| *id)
+        let own = self.threads.iter().filter(move |(_, thread)| thread.pid == pid);
+        own.filter(|(_, thread)| thread.state != State::Ended).map(|(id, _)| *id)
     }
 
     /// As in a container, a parent outside has the id 0.
@@ -123,13 +131,15 @@ impl Kernel {
         let stack = self.thread().registers.rsp;
         let stack = self.memory().first_stack(stack);
         (self.process().texts, self.process().vector) =
-            stack.map(|it| (it.texts, it.vector_at)).unwrap_or_default();
+            stack.map(|stack| (stack.texts, stack.vector_at)).unwrap_or_default();
         self.thread().name =
             std::array::from_fn(|at| *name.get(at).filter(|_| at < 15).unwrap_or(&0));
+
         let real = self.project.real(&path);
         let is_of_user = real.is_some() && !path.starts_with(crate::project::BUILT);
         self.note_host_file(real.as_ref().unwrap_or(&path), is_of_user);
-        (self.process().executable, self.process().is_dotnet) = (path, false);
+        self.process().executable = path;
+        self.process().is_dotnet = false;
     }
 
     /// Ends the real process, and removes its threads.
@@ -138,8 +148,9 @@ impl Kernel {
             self.tell_probe(pid, Event::Ends);
         }
         let Some(first) = self.threads.remove(&pid) else { return };
-        let others =
-            Vec::from_iter(self.threads.values().filter(|it| it.pid == pid).map(|it| it.real));
+        let others = Vec::from_iter(
+            self.threads.values().filter(|thread| thread.pid == pid).map(|thread| thread.real),
+        );
         first.real.kill(&others);
         self.threads.retain(|_, thread| thread.pid != pid);
     }
@@ -152,19 +163,25 @@ impl Kernel {
         self.tell_probe(pid, Event::Crashes(signal));
     }
 
-    /// `status` is that of `wait4`: the exit code in the second byte, or the signal in the first one.
+    /// Ends a process. `status` is that of `wait4`: the exit code in the second byte, or the signal in the first one.
     pub fn end_process(&mut self, pid: Id, status: c_int) {
+        // Report a crash or a failure while the real process can still be inspected.
         if [SIGSEGV, SIGABRT, libc::SIGBUS, SIGILL, libc::SIGFPE, SIGTRAP].contains(&status) {
             self.report_crash(pid, status);
         } else if WEXITSTATUS(status) != 0 && self.threads_of(pid).any(|id| id == self.current) {
             self.tell_probe(pid, Event::Fails(WEXITSTATUS(status)));
         }
+
+        // End its threads. Their robust mutexes lie in its memory, so release those first.
         Vec::from_iter(self.threads_of(pid))
             .into_iter()
             .for_each(|id| self.release_robust_futexes(id));
         self.kill(pid);
+
+        // Keep the status for `wait4`, and free all else that the process holds.
         let Some(process) = self.processes.get_mut(&pid) else { return };
-        (process.status, process.memory) = (Some(status), 0);
+        process.status = Some(status);
+        process.memory = 0;
         let parent = process.parent;
         let job = process.job;
         for descriptor in std::mem::take(&mut process.descriptors).into_values() {
@@ -173,15 +190,44 @@ impl Kernel {
         self.timers.retain(|key, _| key.process() != Some(pid));
         self.end_vfork(pid);
         self.wake_waiters();
+        let orphan_signals = self.hand_over_children(pid, parent);
+
+        // The process stays as a zombie only if its parent may wait for it.
+        let action = parent.map(|parent| self.processes[&parent].actions[SIGCHLD as usize]);
+        if action.is_none_or(|action| action.handler == SIG_IGN as u64 || action.has(SA_NOCLDWAIT))
+        {
+            self.processes.remove(&pid);
+        }
+
+        // Notify the parent. Without one, the job may have ended.
+        if let Some(parent) = parent {
+            self.send_signal(parent, None, Signal::of_child(pid, status));
+        } else {
+            self.consider_end(job, pid, status);
+        }
+        for (target, signal) in orphan_signals.into_iter().filter(|(_, signal)| signal.number != 0)
+        {
+            self.send_signal(target, None, signal);
+        }
+    }
+
+    /// Gives the children of an ended process to its nearest ancestor that reaps orphans. Returns the signals that
+    /// follow, each with its target. The number 0 means no signal.
+    fn hand_over_children(&mut self, pid: Id, parent: Option<Id>) -> Vec<(Id, Signal)> {
         let mut ancestors = std::iter::successors(parent, |id| self.processes[id].parent);
         let reaper = ancestors.find(|id| self.processes[id].is_reaper);
-        // Without one, nothing will wait for its children.
-        self.processes
-            .retain(|_, it| it.parent != Some(pid) || it.status.is_none() || reaper.is_some());
-        let mut orphans = Vec::new();
-        for (id, child) in self.processes.iter_mut().filter(|(_, it)| it.parent == Some(pid)) {
+
+        // Without a reaper, nothing will wait for the children that have ended.
+        self.processes.retain(|_, child| {
+            child.parent != Some(pid) || child.status.is_none() || reaper.is_some()
+        });
+
+        // The reaper learns of each ended child. A running child gets the signal that it has asked for.
+        let mut signals = Vec::new();
+        for (id, child) in self.processes.iter_mut().filter(|(_, child)| child.parent == Some(pid))
+        {
             child.parent = reaper;
-            orphans.push(match reaper.zip(child.status) {
+            signals.push(match reaper.zip(child.status) {
                 Some((reaper, status)) => (reaper, Signal::of_child(*id, status)),
                 None => (
                     *id,
@@ -189,24 +235,15 @@ impl Kernel {
                 ),
             });
         }
-        let action = parent.map(|parent| self.processes[&parent].actions[SIGCHLD as usize]);
-        if action.is_none_or(|it| it.handler == SIG_IGN as u64 || it.has(SA_NOCLDWAIT)) {
-            self.processes.remove(&pid);
-        }
-        if let Some(parent) = parent {
-            self.send_signal(parent, None, Signal::of_child(pid, status));
-        } else {
-            self.consider_end(job, pid, status);
-        }
-        for (target, signal) in orphans.into_iter().filter(|(_, it)| it.number != 0) {
-            self.send_signal(target, None, signal);
-        }
+        signals
     }
 
     /// Lets the parent continue that has lent its memory to this process.
     pub fn end_vfork(&mut self, child: Id) {
-        let parents =
-            self.threads.values_mut().filter(|it| it.state == State::Waits(Wait::Vfork(child)));
+        let parents = self
+            .threads
+            .values_mut()
+            .filter(|thread| thread.state == State::Waits(Wait::Vfork(child)));
         parents.for_each(|thread| thread.state = State::Returns(child.into()));
     }
 }

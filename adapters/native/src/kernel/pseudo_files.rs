@@ -53,10 +53,10 @@ impl Kernel {
     pub(super) fn pseudo_names(&self, directory: &str) -> Vec<String> {
         let own = DIRECTORIES
             .iter()
-            .filter(|it| it.0 == directory)
-            .flat_map(|it| it.1.split_whitespace());
+            .filter(|listed| listed.0 == directory)
+            .flat_map(|listed| listed.1.split_whitespace());
         let mut names = Vec::from_iter(own.map(String::from));
-        names.extend(DIRECTORIES.iter().filter_map(|it| name_below(directory, it.0)));
+        names.extend(DIRECTORIES.iter().filter_map(|listed| name_below(directory, listed.0)));
         names.extend(
             self.provided.keys().filter(|_| directory == PROVIDED).map(|name| (*name).into()),
         );
@@ -64,23 +64,27 @@ impl Kernel {
         names
     }
 
+    /// The pseudo-file at this path, if there is one.
     pub(super) fn pseudo_file(&self, path: &str) -> Option<Entry> {
+        // The links of the project have a directory of their own.
         if is_within(path, Project::LINKS) {
             let Some(name) = name_below(Project::LINKS, path) else {
                 return Some(Entry::Directory);
             };
             return self.project.links.get(&name).cloned().map(Entry::Link);
         }
+
+        // Most paths lie outside of the directories that have pseudo-files.
         if !is_hidden(path) && !path.starts_with("/etc/") && !is_within(path, PROVIDED) {
             return None;
         }
-        let name = &self.name;
-        let is_container = self.overlay.root.is_some();
-        let text = |it: String| Entry::Text(it.into());
-        let link = |it: &str| Entry::Link(it.into());
+
+        let text = |content: String| Entry::Text(content.into());
+        let link = |target: &str| Entry::Link(target.into());
         if let Some(entry) = self.figures(path) {
             return Some(text(entry + "\n"));
         }
+
         Some(match path {
             "/dev/null" => Entry::Device(Device::Null),
             "/dev/zero" => Entry::Device(Device::Zero),
@@ -91,20 +95,8 @@ impl Kernel {
             "/dev/stdin" => link("/proc/self/fd/0"),
             "/dev/stdout" => link("/proc/self/fd/1"),
             "/dev/stderr" => link("/proc/self/fd/2"),
-            "/etc/group" if !is_container => {
-                text(format!("user:x:{USER}:\nroot:x:0:\nnogroup:x:65534:\n"))
-            }
-            // Without it, the C library returns only the first address of a name.
-            "/etc/host.conf" if !self.network.aliases.is_empty() => text("multi on\n".into()),
-            "/etc/hostname" => text(format!("{name}\n")),
-            "/etc/hosts" => text(self.hosts()),
-            "/etc/resolv.conf" => text("nameserver 127.0.0.1\n".into()),
-            "/etc/nsswitch.conf" if !is_container => {
-                text("passwd: files\ngroup: files\nhosts: files\n".into())
-            }
-            "/etc/passwd" if !is_container => text(format!(
-                "user:x:{USER}:{USER}::{HOME}:/bin/sh\nroot:x:0:0::{HOME}:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n"
-            )),
+
+            // Describe the simulated machine, and not the host.
             "/proc/meminfo" => {
                 let all = ["MemTotal", "MemFree", "MemAvailable"]
                     .map(|key| format!("{key}: {} kB\n", MOST_MEMORY >> 10));
@@ -116,13 +108,39 @@ impl Kernel {
             "/sys/devices/system/cpu/online" | "/sys/devices/system/cpu/possible" => {
                 text(format!("0-{}\n", self.processors() - 1))
             }
+
+            // The remaining files are found by the directory that contains them.
             PROVIDED => Entry::Directory,
             _ if is_within(path, PROVIDED) => {
                 text((*self.provided.get(&path[PROVIDED.len() + 1..])?).into())
             }
-            _ if DIRECTORIES.iter().any(|it| is_within(it.0, path)) => Entry::Directory,
+            _ if DIRECTORIES.iter().any(|listed| is_within(listed.0, path)) => Entry::Directory,
             _ if is_within(path, rules::DIRECTORY) => Entry::Device(Device::Rules),
+            _ if path.starts_with("/etc/") => text(self.file_in_etc(path)?),
             _ => self.file_of_process(path)?,
+        })
+    }
+
+    /// The text of a simulated file of `/etc`.
+    fn file_in_etc(&self, path: &str) -> Option<String> {
+        let is_container = self.overlay.root.is_some();
+        Some(match path {
+            // The names of hosts are always simulated.
+            "/etc/hostname" => format!("{}\n", self.name),
+            "/etc/hosts" => self.hosts(),
+            "/etc/resolv.conf" => "nameserver 127.0.0.1\n".into(),
+
+            // Without this file, the C library returns only the first address of a name.
+            "/etc/host.conf" if !self.network.aliases.is_empty() => "multi on\n".into(),
+
+            // A container has the users and groups of its image.
+            _ if is_container => return None,
+            "/etc/group" => format!("user:x:{USER}:\nroot:x:0:\nnogroup:x:65534:\n"),
+            "/etc/nsswitch.conf" => "passwd: files\ngroup: files\nhosts: files\n".into(),
+            "/etc/passwd" => format!(
+                "user:x:{USER}:{USER}::{HOME}:/bin/sh\nroot:x:0:0::{HOME}:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n"
+            ),
+            _ => return None,
         })
     }
 }

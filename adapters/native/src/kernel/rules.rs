@@ -34,9 +34,9 @@ impl Kernel {
             let whole = part.strip_suffix(b"\n");
             let text = whole.unwrap_or(part);
             let line = self.rules.unfinished.entry(open_file.id).or_default();
-            let kept = text.len().min(LONGEST_RULE + 1 - line.len());
-            line.extend(&text[..kept]);
-            self.rules.bytes += kept;
+            let length = text.len().min(LONGEST_RULE + 1 - line.len());
+            line.extend(&text[..length]);
+            self.rules.bytes += length;
             if whole.is_some() {
                 self.finish_rule(open_file.id);
                 if let Some(line) = self.turn.rules.last() {

@@ -109,24 +109,36 @@ impl Kernel {
     /// Runs threads until the clock is too far ahead of `world`. Returns when the next one can run.
     pub(super) fn schedule(&mut self, world: u64) -> Option<u64> {
         while self.turn.end.is_none() {
+            // Handle all that is due now. `next` is the time at which the next thing is due.
             let next = self.fire_timers().min(self.serve_network()).min(self.wake_threads());
+
+            // The caller must see a crash point, or a line that it waits for, before the machine goes on.
             if self.turn.crash_point.is_some()
                 || self.ends_turns_at_lines
                     && self.turn.logs.values().any(|log| log.ends_with(b"\n"))
             {
                 return Some(self.clock.now);
             }
+
+            // Delayed events for watchers can wake a thread of an idle machine.
             if self.scheduler.runnable.is_empty() && self.notify_unmapped() {
                 continue;
             }
+
             let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;
             if runnable.is_empty() {
+                // All threads wait. Unless one was only set aside, the count of work without a pause starts anew.
                 if *work > 0
-                    && self.threads.values().all(|it| it.state != State::Waits(Wait::Processor))
+                    && self
+                        .threads
+                        .values()
+                        .all(|thread| thread.state != State::Waits(Wait::Processor))
                 {
                     *work = 0;
                     self.threads.values_mut().for_each(|thread| thread.busy_slices = 0);
                 }
+
+                // Skip to the next event, unless it lies beyond this turn.
                 if next > world + LEAD {
                     return Some(next);
                 }
@@ -134,12 +146,14 @@ impl Kernel {
             } else if self.clock.now >= world + LEAD {
                 return Some(self.clock.now);
             } else if *work > MOST_WORK {
+                // The machine never pauses. Report the thread that has done most of the work.
                 let busiest = self.threads.iter().max_by_key(|(_, thread)| thread.busy_slices);
                 let activity = format!(
                     "kept its machine busy up to the limit of {MOST_WORK} system calls in a row"
                 );
                 self.end_busy(busiest.map_or(self.current, |(id, _)| *id), activity);
             } else {
+                // Keep the current thread, unless it cannot run or the seed draws a switch.
                 if !runnable.contains(&self.current)
                     || runnable.len() > 1 && rng.below(*switch) == 0
                 {
@@ -153,12 +167,14 @@ impl Kernel {
 
     /// Wakes the threads whose wait is over, and lists those that can run. Returns the next deadline of the others.
     fn wake_threads(&mut self) -> u64 {
-        let has_changed = std::mem::take(&mut self.has_changed);
-        let mut next = u64::MAX;
+        // Signals are rare, so look for their targets only if one is pending.
         let mut signalled = Vec::new();
         if self.processes.values().any(|process| !process.pending.is_empty()) {
             signalled.extend(self.threads.keys().filter(|id| self.next_signal(**id).is_some()));
         }
+
+        let has_changed = std::mem::take(&mut self.has_changed);
+        let mut next = u64::MAX;
         let Scheduler { runnable, slices, .. } = &mut self.scheduler;
         runnable.clear();
         let mut spinning = Vec::new();
@@ -167,6 +183,8 @@ impl Kernel {
             if has_stopped && self.processes[&thread.pid].is_stopped {
                 continue;
             }
+
+            // A woken call is tried again, and finds out itself why it has woken.
             if let State::Waits(wait) = &thread.state {
                 let due = self.clock.due(thread.deadline.unwrap_or(Deadline::Never));
                 let is_due = due <= self.clock.now;
@@ -177,6 +195,7 @@ impl Kernel {
                         thread.state = State::Calls;
                     }
                     Wait::Rest | Wait::Processor if is_due => thread.state = State::Ready,
+                    // A spinning thread is worth a look only after another thread has run.
                     Wait::Spin(before) if has_signal || before < slices && is_due => {
                         thread.state = State::Ready;
                     }
@@ -188,7 +207,8 @@ impl Kernel {
                 runnable.push(*id);
             }
         }
-        // Each look at a spinning thread is costly, so the others go first.
+
+        // Each look at a spinning thread is costly, so it runs only if no other thread can.
         if runnable.is_empty() {
             for id in spinning {
                 self.threads.entry(id).and_modify(|thread| thread.state = State::Ready);
@@ -213,22 +233,31 @@ impl Kernel {
         }
     }
 
+    /// Gives the current thread the result of its call, and delivers its signals.
     fn finish_call(&mut self, result: Result) {
         let restarts = result == Err(Error::Restart) && self.restarts();
         let thread = self.thread();
         let call = thread.registers.orig_rax;
+
+        // A call that restarts goes back by the two bytes of its `syscall` instruction.
         match result {
             Ok(value) => thread.registers.rax = value as u64,
             Err(Error::Restart) if restarts => {
-                (thread.registers.rax, thread.registers.rip) = (call, thread.registers.rip - 2);
+                thread.registers.rax = call;
+                thread.registers.rip -= 2;
             }
             Err(error) => thread.registers.rax = -error.number().unwrap_or(libc::EINTR) as u64,
         }
-        (thread.state, thread.deadline, thread.progress) = (State::Ready, None, 0);
+        thread.state = State::Ready;
+        thread.deadline = None;
+        thread.progress = 0;
         thread.rounds = 0;
+
+        // A new mapping can bring new code, or a first rival.
         if matches!(Sysno::new(call as usize), Some(Sysno::mmap | Sysno::shmat)) {
             self.breakpoints().is_current = false;
         }
+
         // The mask of a call applies to the signal that has interrupted it.
         if result == Err(EINTR) && !self.deliver_signals() {
             return;
@@ -246,6 +275,8 @@ impl Kernel {
         let clock = self.clock;
         let has_shared = std::mem::take(&mut self.files.has_shared);
         let has_rivals = self.threads.len() > 1 || has_shared;
+
+        // The seed may set the thread aside, as a busy computer would. Each stall delays the next one.
         let Scheduler { rng, policy, calm_until, .. } = &mut self.scheduler;
         let calm_until = &mut calm_until[usize::from(has_shared)];
         let stall = if has_shared { Some(STALL_ON_VOLUME) } else { policy.stall };
@@ -255,6 +286,8 @@ impl Kernel {
         let stall = stall.map(|(_, longest)| rng.below(longest));
         *calm_until =
             (*calm_until).max(clock.now - STALL_MEMORY) + stall.unwrap_or(0) * STALL_SHARE;
+
+        // A thread that keeps looking for work in vain must rest, twice as long each time.
         let thread = self.thread();
         thread.polls = match effect {
             Effect::Looked => thread.polls.saturating_add(1),
@@ -263,9 +296,11 @@ impl Kernel {
         };
         let polls = thread.polls.checked_sub(PATIENCE).filter(|_| effect == Effect::Looked);
         let rest = polls.map(|polls| LONGEST_REST.min(2_000 << polls.min(10)));
+
         if let Some(span) = stall.max(rest) {
             let wait = if rest.is_some() { Wait::Rest } else { Wait::Processor };
-            (thread.state, thread.deadline) = (State::Waits(wait), Some(clock.after(Some(span))));
+            thread.state = State::Waits(wait);
+            thread.deadline = Some(clock.after(Some(span)));
         }
     }
 }

@@ -22,17 +22,17 @@ pub fn place(id: usize) -> u64 {
 
 impl Kernel {
     pub fn attachments(&self, id: usize) -> u64 {
-        let running = self.processes.values().filter(|it| it.status.is_none());
+        let running = self.processes.values().filter(|process| process.status.is_none());
         running
-            .flat_map(|it| Memory(it.real).mappings())
-            .filter(|it| it.offset == Some(place(id)))
+            .flat_map(|process| Memory(process.real).mappings())
+            .filter(|mapping| mapping.offset == Some(place(id)))
             .count() as u64
     }
 
     pub fn segment(&self, id: usize) -> Result<&Segment> {
         self.segments
             .get(id)
-            .filter(|it| it.key.is_some() || self.attachments(id) > 0)
+            .filter(|segment| segment.key.is_some() || self.attachments(id) > 0)
             .ok_or(EINVAL)
     }
 }

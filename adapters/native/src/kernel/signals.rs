@@ -21,7 +21,8 @@ pub const fn bit(signal: c_int) -> u64 {
 }
 
 pub fn signal_name(signal: c_int) -> String {
-    nix::sys::signal::Signal::try_from(signal).map_or(signal.to_string(), |it| it.as_str().into())
+    nix::sys::signal::Signal::try_from(signal)
+        .map_or(signal.to_string(), |known| known.as_str().into())
 }
 
 /// The parts of a `struct sigaction` that decide the way of a signal.
@@ -91,26 +92,37 @@ pub struct Pending {
 }
 
 impl Kernel {
+    /// Sends a signal to a process, or to one of its threads. It stays pending until a thread can take it.
     pub fn send_signal(&mut self, pid: Id, thread: Option<Id>, signal: Signal) {
+        // Stopping and continuing take effect at once.
         let number = signal.number;
         if number == SIGSTOP || number == SIGCONT {
             self.set_stopped(pid, number == SIGSTOP);
         }
-        let Some(process) = self.processes.get(&pid).filter(|it| it.status.is_none()) else {
+        let Some(process) = self.processes.get(&pid).filter(|process| process.status.is_none())
+        else {
             return;
         };
-        let is_blocked =
-            self.threads.get(&thread.unwrap_or(pid)).is_some_and(|it| it.mask & bit(number) != 0);
-        let merges = |it: &Pending| {
-            it.signal.number == number
-                && it.thread == thread
+
+        // A standard signal is pending at most once, and so is the signal of one timer.
+        let is_blocked = self
+            .threads
+            .get(&thread.unwrap_or(pid))
+            .is_some_and(|target| target.mask & bit(number) != 0);
+        let merges = |pending: &Pending| {
+            pending.signal.number == number
+                && pending.thread == thread
                 && (number < FIRST_QUEUED
-                    || signal.code == SI_TIMER && it.signal.source == signal.source)
+                    || signal.code == SI_TIMER && pending.signal.source == signal.source)
         };
-        // See pid_namespaces(7). `abort` would end the process in another way.
+
+        // The first process of a container ignores signals without a handler; see pid_namespaces(7). `abort` would
+        // end the process in another way.
         let action = process.actions[number as usize];
         let is_ignored =
             action.ignores(number) || pid == 1 && !action.has_handler() && number != SIGABRT;
+
+        // A blocked signal is kept even if it is ignored, because the action can change before its delivery.
         if number == SIGKILL {
             self.end_process(pid, SIGKILL);
         } else if (is_blocked || !is_ignored)
@@ -131,19 +143,21 @@ impl Kernel {
         pending
             .iter()
             .enumerate()
-            .filter(move |(_, it)| it.thread.is_none_or(|thread| thread == id))
+            .filter(move |(_, pending)| pending.thread.is_none_or(|thread| thread == id))
     }
 
-    /// The same for the current thread, as a set.
+    /// The pending signals that the current thread could take, as a set.
     pub fn pending_set(&self) -> u64 {
-        self.pending_for(self.current).fold(0, |set, (_, it)| set | bit(it.signal.number))
+        self.pending_for(self.current).fold(0, |set, (_, pending)| set | bit(pending.signal.number))
     }
 
     /// Takes a pending signal of this set for the current thread, without its handler.
     pub fn take_signal(&mut self, set: u64) -> Option<Signal> {
-        let wanted =
-            self.pending_for(self.current).filter(|(_, it)| bit(it.signal.number) & set != 0);
-        let (place, _) = wanted.min_by_key(|(_, it)| (it.thread.is_none(), it.signal.number))?;
+        let wanted = self
+            .pending_for(self.current)
+            .filter(|(_, pending)| bit(pending.signal.number) & set != 0);
+        let (place, _) =
+            wanted.min_by_key(|(_, pending)| (pending.thread.is_none(), pending.signal.number))?;
         Some(self.process().pending.remove(place).signal)
     }
 
@@ -151,16 +165,17 @@ impl Kernel {
     /// does not block it.
     pub fn next_signal(&self, id: Id) -> Option<usize> {
         let pid = self.threads[&id].pid;
-        let actions = &self.processes.get(&pid).filter(|it| !it.is_stopped)?.actions;
-        let is_due = |(_, it): &(usize, &Pending)| {
-            let number = it.signal.number;
+        let actions = &self.processes.get(&pid).filter(|process| !process.is_stopped)?.actions;
+        let is_due = |(_, pending): &(usize, &Pending)| {
+            let number = pending.signal.number;
             let is_open = |id: &Id| self.threads[id].mask & bit(number) == 0;
             is_open(&id)
                 && !actions[number as usize].ignores(number)
-                && (it.thread.is_some() || self.threads_of(pid).find(is_open) == Some(id))
+                && (pending.thread.is_some() || self.threads_of(pid).find(is_open) == Some(id))
         };
         let due = self.pending_for(id).filter(is_due);
-        due.min_by_key(|(_, it)| (it.thread.is_none(), it.signal.number)).map(|(place, _)| place)
+        due.min_by_key(|(_, pending)| (pending.thread.is_none(), pending.signal.number))
+            .map(|(place, _)| place)
     }
 
     /// Whether the handler of the next signal lets an interrupted call start again.
@@ -176,16 +191,21 @@ impl Kernel {
         if self.process().pending.is_empty() {
             return true;
         }
+
         while let Some(place) = self.next_signal(self.current) {
             let pid = self.pid();
             let process = self.process();
             let signal = process.pending.remove(place).signal;
             let first = process.real;
             self.log_signal(signal.number);
+
+            // Without a handler, the signal ends the process.
             if !self.process().actions[signal.number as usize].has_handler() {
                 self.end_process(pid, signal.number);
                 return false;
             }
+
+            // Send the real signal, so that Linux builds the frame of the handler.
             let thread = self.thread();
             thread.real.set_registers(&thread.registers);
             if thread.real.raise(first, signal.number, &signal.info()).is_none() {
@@ -196,6 +216,7 @@ impl Kernel {
                 return false;
             }
         }
+
         // An ignored signal stays only while it is blocked.
         let id = self.current;
         let mask = self.thread().mask;
@@ -215,17 +236,21 @@ impl Kernel {
         if action.has(SA_RESETHAND) {
             self.process().actions[signal as usize].handler = SIG_DFL as u64;
         }
+
         let thread = self.thread();
         let Some(registers) = thread.real.enter_handler(signal) else {
             self.end_process(pid, SIGSEGV);
             return false;
         };
+
         // The real kernel has saved the real mask, which is empty.
         let saved = thread.saved_mask.take().unwrap_or(thread.mask);
         let _ = memory.write(Address(registers.rdx) + MASK_IN_CONTEXT, &words(&[saved]));
         let own = if action.has(SA_NODEFER) { 0 } else { bit(signal) };
         thread.mask |= (action.mask | own) & !UNBLOCKABLE;
-        (thread.registers, thread.state, thread.spin) = (registers, State::Ready, None);
+        thread.registers = registers;
+        thread.state = State::Ready;
+        thread.spin = None;
         true
     }
 }

@@ -45,24 +45,30 @@ impl Kernel {
 
     /// Resumes the thread without writing its registers.
     pub(super) fn run_slice(&mut self) {
+        // Give the guest its part of the virtual time, and let it run.
         let before = self.clock.now;
         let start = self.clock.now + SLICE;
         let look = if self.process().is_dotnet { LOOK_OF_DOTNET } else { LOOK };
         self.shared.set_clock(start..start + LEAD, self.clock.wall_offset, look);
         let known = self.thread().spin.take();
         let (end, registers) = self.run_past_lookups(known.as_ref());
-        // The guest can write to the page.
+
+        // Take over the time that the guest has used. It can write to the page, so limit the value.
         self.clock.now = self.shared.clock().clamp(start, start + LEAD);
         let clock = self.clock;
         let work = self.clock.now - before;
         self.process().work += work;
+
+        // A thread that only repeats its known loop has changed no memory.
         self.scheduler.work += 1;
-        self.scheduler.slices +=
-            u64::from(!matches!(&end, SliceEnd::Spin(it) if Some(it) == known.as_ref()));
+        let repeats_loop = matches!(&end, SliceEnd::Spin(spin) if Some(spin) == known.as_ref());
+        self.scheduler.slices += u64::from(!repeats_loop);
         let slices = self.scheduler.slices;
         let is_alone = self.threads.len() == 1 && self.timers.is_empty();
+
         let thread = self.thread();
-        (thread.work, thread.deadline) = (thread.work + work, None);
+        thread.work += work;
+        thread.deadline = None;
         let Some(registers) = registers else {
             self.lose();
             return;
@@ -70,6 +76,9 @@ impl Kernel {
         thread.registers = registers;
         thread.ran_until = clock.now;
         thread.busy_slices += 1;
+
+        // A loop without calls can only end if another thread or a timer changes something. Until then, the thread
+        // waits.
         match end {
             SliceEnd::Call => thread.state = State::Calls,
             SliceEnd::Fault(signal) => self.fault(signal),
@@ -78,7 +87,8 @@ impl Kernel {
             }
             SliceEnd::Spin(spin) => {
                 let length = spin.length();
-                (thread.state, thread.spin) = (State::Waits(Wait::Spin(slices)), Some(spin));
+                thread.state = State::Waits(Wait::Spin(slices));
+                thread.spin = Some(spin);
                 thread.deadline = Some(clock.after(Some(SPIN_REST)));
                 thread.busy_slices += SPIN_WORK;
                 self.scheduler.work += SPIN_WORK;
@@ -114,19 +124,23 @@ impl Kernel {
         }
     }
 
+    /// Lets the current thread run until it makes a call, faults or spins. `known` is the loop in which it was before.
     fn run_until_stop(&mut self, known: Option<&Spin>) -> SliceEnd {
         let real = self.thread().real;
         let is_first = self.current == self.pid();
+
         // The kernel would not report the death of a first thread before that of all others.
         if is_first && self.threads.len() > 1 && real.unexpected_stop().is_some() {
             self.lose();
             return SliceEnd::Machine;
         }
+
         // The first tick can come at once, so only the second one shows that the slice is long.
         let mut ticks = 0;
         let mut next_look = 2;
         let mut steps = known.map(Spin::length);
         loop {
+            // Look for a loop if that is due. Otherwise let the thread run.
             let found = steps.take().map_or(Ok(None), |steps| find_spin(real, steps, known));
             let stop = match found {
                 Ok(Some(spin)) => return SliceEnd::Spin(spin),
@@ -136,17 +150,20 @@ impl Kernel {
                 },
                 Err(stop) => stop,
             };
+
             match stop {
                 Stop::Call => return SliceEnd::Call,
+                // This is a tick. Look for a loop less and less often, but with more steps.
                 Stop::Signal(SIGSTOP) => {
                     ticks += 1;
                     if ticks >= next_look {
-                        (steps, next_look) = (Some(STEPS_PER_TICK * ticks as usize), 2 * ticks);
+                        steps = Some(STEPS_PER_TICK * ticks as usize);
+                        next_look = 2 * ticks;
                     }
                     self.check_limits(ticks);
                 }
                 Stop::Signal(signal) if real.has_faulted(signal) => return SliceEnd::Fault(signal),
-                // It comes from outside of the simulation.
+                // Any other signal comes from outside of the simulation.
                 Stop::Signal(_) | Stop::Event => {}
                 Stop::Dying | Stop::Gone => _ = self.lose(),
             }
@@ -162,6 +179,7 @@ impl Kernel {
         let (counted, before) = self.scheduler.ticks;
         let in_second = 1 + if counted == second { before } else { 0 };
         self.scheduler.ticks = (second, in_second);
+
         self.process().memory = self.memory().used();
         if self.processes.values().map(|process| process.memory).sum::<u64>() > MOST_MEMORY {
             self.end(End::OutOfMemory);

@@ -41,25 +41,35 @@ impl Snapshot {
 }
 
 impl Kernel {
+    /// Saves the state of the machine. None if it has failed, or cannot be copied at this moment.
     pub fn snapshot(&mut self) -> Option<Snapshot> {
+        // A copy could not share its memory as a process does after `vfork`.
         let has_failed = self.turn.end.is_some() && !self.threads.is_empty();
-        if has_failed || self.processes.values().any(|it| it.borrows_memory && it.status.is_none())
+        let mut processes = self.processes.values();
+        if has_failed || processes.any(|process| process.borrows_memory && process.status.is_none())
         {
             return None;
         }
-        if self.threads.iter().any(|(id, it)| *id == it.pid && it.real.unexpected_stop().is_some())
+
+        // A process may have been killed from outside since its last slice.
+        let mut threads = self.threads.iter();
+        if threads.any(|(id, thread)| *id == thread.pid && thread.real.unexpected_stop().is_some())
         {
             self.lose();
             return None;
         }
+
+        // Copy the kernel, and then the real processes. Each is a list of its threads.
         let kernel = self.without_threads(None)?;
         let mut threads = Vec::from_iter(self.threads.clone());
         threads.compact_sort_by_key(|(id, thread)| (thread.pid, *id));
         let callers = |threads: &[(Id, Thread)]| {
-            Vec::from_iter(threads.iter().map(|(_, it)| Caller(it.real, it.registers)))
+            Vec::from_iter(threads.iter().map(|(_, thread)| Caller(thread.real, thread.registers)))
         };
         let processes = Vec::from_iter(threads.chunk_by(|a, b| a.1.pid == b.1.pid).map(callers));
         let image = Image::of(&processes, &self.shared, &kernel.shared);
+
+        // The copying has made calls in the real threads. Some must return to their stops, even if it has failed.
         if self.return_to_stops().is_none() {
             self.lose();
             return None;
@@ -70,7 +80,8 @@ impl Kernel {
     pub fn reseed(&mut self, seed: u64) {
         self.seed = seed;
         // A new machine uses other streams, so its own seed repeats none of its random numbers.
-        let [entropy, scheduler, network, ports] = [3, 4, 5, 6].map(|it| Rng::named(seed, it));
+        let [entropy, scheduler, network, ports] =
+            [3, 4, 5, 6].map(|stream| Rng::named(seed, stream));
         let is_calm = self.network.host.is_some_and(|host| host.id.is_client());
         self.scheduler.reseed(scheduler, is_calm, !self.processes.is_empty());
         (self.entropy, self.network.rng, self.network.tcp.rng) = (entropy, network, ports);
@@ -93,12 +104,14 @@ impl Kernel {
         Some(())
     }
 
-    /// A copy with empty shared memory.
+    /// A copy of the kernel without threads, and with empty shared memory.
     fn without_threads(&self, core: Option<Rc<Core>>) -> Option<Kernel> {
         let mut copy = Kernel {
             name: self.name.clone(),
             entropy: self.entropy.clone(),
             scheduler: self.scheduler.clone(),
+
+            // The caller adds the threads, because each needs a real copy.
             threads: VecMap::new(),
             processes: self.processes.clone(),
             jobs: self.jobs.clone(),
@@ -110,6 +123,8 @@ impl Kernel {
             segments: self.segments.clone(),
             network: self.network.clone(),
             stdin: self.stdin.clone(),
+
+            // The disk belongs to the caller between two turns, so only its mounts are copied.
             files: Files::with_mounts(self.files.mounts.clone()),
             copies: self.copies.clone(),
             watchers: self.watchers.clone(),
@@ -117,12 +132,15 @@ impl Kernel {
             own_folder: self.own_folder.clone(),
             overlay: self.overlay.clone(),
             project: self.project.clone(),
+
+            // A probe looks only into the original.
             probe: None,
             log_ending: self.log_ending.clone(),
             provided: self.provided.clone(),
             crash_points: self.crash_points.clone(),
             loops: self.loops.clone(),
             choices: self.choices.clone(),
+
             synced: self.synced.clone(),
             owed_errors: self.owed_errors.clone(),
             rules: self.rules.clone(),
@@ -132,10 +150,14 @@ impl Kernel {
             turn: self.turn.clone(),
             log: self.log.clone(),
             busy_thread: self.busy_thread.clone(),
+
+            // Each copy has shared memory of its own. All remaining fields are plain values.
             shared: Shared::new().ok()?,
             _core: core,
             ..*self
         };
+
+        // So far, the copy shares its open files and pipes with the original.
         Copier::default().separate(&mut copy);
         Some(copy)
     }
@@ -152,13 +174,22 @@ struct Copier {
 
 impl Copier {
     fn separate(mut self, kernel: &mut Kernel) {
-        let descriptors = kernel.processes.values_mut().flat_map(|it| it.descriptors.values_mut());
-        descriptors.for_each(|it| it.open_file = self.open_file(&it.open_file));
+        let descriptors =
+            kernel.processes.values_mut().flat_map(|process| process.descriptors.values_mut());
+        descriptors
+            .for_each(|descriptor| descriptor.open_file = self.open_file(&descriptor.open_file));
         self.pipe(&mut kernel.stdin);
         let network = &mut kernel.network;
-        network.bound.iter_mut().chain(network.names.values_mut()).for_each(|it| self.weak(it));
+        network
+            .bound
+            .iter_mut()
+            .chain(network.names.values_mut())
+            .for_each(|holder| self.weak(holder));
         while let Some(pipe) = self.unfinished.pop() {
-            pipe.borrow_mut().passed.iter_mut().for_each(|(_, it)| *it = self.open_file(it));
+            pipe.borrow_mut()
+                .passed
+                .iter_mut()
+                .for_each(|(_, passed)| *passed = self.open_file(passed));
         }
     }
 
@@ -176,24 +207,31 @@ impl Copier {
     }
 
     fn weak(&mut self, weak: &mut Weak<OpenFile>) {
-        *weak = weak.upgrade().map_or(Weak::new(), |it| Rc::downgrade(&self.open_file(&it)));
+        *weak = weak.upgrade().map_or(Weak::new(), |file| Rc::downgrade(&self.open_file(&file)));
     }
 
+    /// The copy of an open file. Descriptors that share an open file also share its copy.
     fn open_file(&mut self, original: &Rc<OpenFile>) -> Rc<OpenFile> {
         if let Some(copy) = self.open_files.get(&Rc::as_ptr(original)) {
             return copy.clone();
         }
+
+        // A clone still points to the pipes, queues and open files of the original, so replace these too.
         let mut copy = OpenFile::clone(original);
         match &mut copy.object {
             Object::Stream(stream) => self.stream(stream),
             Object::Epoll(epoll) => {
-                epoll.0.get_mut().values_mut().for_each(|it| self.weak(&mut it.open_file));
+                for interest in epoll.0.get_mut().values_mut() {
+                    self.weak(&mut interest.open_file);
+                }
             }
             Object::Socket(socket) => match socket.role.get_mut() {
                 Role::Pair(stream) => self.stream(stream),
                 Role::Mailbox(queue) => _ = Rc::make_mut(queue),
                 Role::UnixListener(queue) => {
-                    Rc::make_mut(queue).get_mut().0.iter_mut().for_each(|(_, it)| self.stream(it));
+                    for (_, stream) in &mut Rc::make_mut(queue).get_mut().0 {
+                        self.stream(stream);
+                    }
                 }
                 Role::Fresh | Role::TcpListener(_) | Role::Tcp(_) | Role::Udp(_) => {}
             },

@@ -85,19 +85,18 @@ impl Socket {
             AF_UNIX => SocketAddress::Unix(Vec::new()),
             _ => SocketAddress::Netlink(0),
         });
-        let (peer, options, is_connecting, is_refused, is_shut, changed) = Default::default();
         Socket {
             family: if family == AF_INET6 { AF_INET } else { family },
             is_v6: family == AF_INET6,
             kind,
             role: role.into(),
             local,
-            peer,
-            options,
-            is_connecting,
-            is_refused,
-            is_shut,
-            changed,
+            peer: RefCell::default(),
+            options: RefCell::default(),
+            is_connecting: Cell::new(false),
+            is_refused: Cell::new(false),
+            is_shut: Cell::new([false; 2]),
+            changed: Cell::new(0),
             was_measured: Cell::new(false),
             backlog: Cell::new(0),
             last_sender: Cell::default(),
@@ -189,21 +188,34 @@ impl Kernel {
     pub(super) fn readiness(&self, socket: &Socket) -> (c_short, [u64; 2]) {
         let tcp = &self.network.tcp;
         let udp = &self.network.udp;
+
+        // A socket with a queue is readable while that has entries. Unless it listens, it is always writable.
         let always = when(!socket.listens(), POLLOUT) | when(socket.is_refused.get(), POLLERR);
         let queue = |length: usize, stamp| (always | when(length > 0, POLLIN), [stamp, 0]);
+
         let found = match &*socket.role.borrow() {
             Role::Fresh => None,
-            Role::TcpListener(at) => {
-                tcp.listener(*at).map(|it| queue(it.backlog.len(), it.waiters.stamp))
+            Role::TcpListener(at) => tcp
+                .listener(*at)
+                .map(|listener| queue(listener.backlog.len(), listener.waiters.stamp)),
+            Role::Tcp(id) => {
+                tcp.connection(*id).map(|connection| (events_of(connection), connection.stamps()))
             }
-            Role::Tcp(id) => tcp.connection(*id).map(|it| (events_of(it), it.stamps())),
-            Role::Udp(at) => udp.get(*at).map(|it| queue(it.waiting.len(), it.readers.stamp)),
-            Role::UnixListener(it) => Some(queue(it.borrow().0.len(), it.borrow().1)),
-            Role::Mailbox(it) => Some(queue(it.borrow().0.len(), it.borrow().1)),
+            Role::Udp(at) => {
+                udp.get(*at).map(|bound| queue(bound.waiting.len(), bound.readers.stamp))
+            }
+            Role::UnixListener(waiting) => {
+                Some(queue(waiting.borrow().0.len(), waiting.borrow().1))
+            }
+            Role::Mailbox(waiting) => Some(queue(waiting.borrow().0.len(), waiting.borrow().1)),
             Role::Pair(stream) => Some((stream.events(), stream.stamps())),
         };
+
+        // A stream without a connection counts as hung up.
         let (events, stamps) =
             found.unwrap_or((POLLOUT | when(socket.kind != SOCK_DGRAM, POLLHUP), [0; 2]));
+
+        // For datagrams, `shutdown` has no connection to end, so add its events here.
         let [reads, writes] = socket.is_shut.get().map(|is| is && socket.kind == SOCK_DGRAM);
         let ended = when(reads, POLLIN | POLLRDHUP) | when(reads && writes, POLLHUP);
         (events | ended, stamps.map(|stamp| stamp.max(socket.changed.get())))
@@ -224,8 +236,8 @@ impl Kernel {
 
     /// Whether one of the sockets that have taken a port fits.
     pub fn has_bound(&self, fits: &dyn Fn(&Socket) -> bool) -> bool {
-        let fits = |it: Rc<OpenFile>| it.socket().is_ok_and(fits);
-        self.network.bound.iter().filter_map(|it| it.upgrade()).any(fits)
+        let fits = |file: Rc<OpenFile>| file.socket().is_ok_and(fits);
+        self.network.bound.iter().filter_map(|holder| holder.upgrade()).any(fits)
     }
 
     /// Ends its connection, or its listening.
@@ -236,6 +248,7 @@ impl Kernel {
             Role::Udp(at)
                 if self.has_bound(&|other| matches!(other.role(), Role::Udp(its) if its == at)) => {
             }
+
             Role::TcpListener(at) => {
                 self.on_wire(|network, wire| network.tcp.stop_listening(at, wire));
                 self.free_closed_ports();

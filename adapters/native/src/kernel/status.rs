@@ -133,17 +133,21 @@ impl Kernel {
         }
     }
 
+    /// The status of what an open file refers to.
     pub fn status_of(&mut self, open_file: &OpenFile) -> Status {
+        // An object without a path belongs to the user of the calling process.
         let owner = self
             .threads
             .get(&self.current)
-            .map_or([USER; 2], |it| self.processes[&it.pid].user.effective());
+            .map_or([USER; 2], |thread| self.processes[&thread.pid].user.effective());
         let own = |kind: mode_t| Status {
             owner,
             ..Status::pseudo_file(kind | 0o600, open_file.inode(), 0)
         };
+
         match &open_file.object {
             Object::File(file) => match &file.source {
+                // A removed file has no links.
                 Source::Disk(id) if self.path_of(file).is_none() => {
                     Status { links: 0, ..self.status_on_disk(*id) }
                 }
@@ -158,6 +162,7 @@ impl Kernel {
                 Source::Device(device) => Status::of_device(*device),
                 Source::Directory => self.status_of_entry(&file.path, &Entry::Directory),
             },
+
             Object::Socket(_) => own(S_IFSOCK | 0o777),
             Object::Output(Output::Log(job)) if self.terminal == Some(*job) => {
                 Status { special: TERMINAL, ..own(S_IFCHR) }

@@ -13,25 +13,34 @@ const INTERRUPTED: [c_long; 4] =
     [SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2, SYS_rt_sigtimedwait];
 
 impl Kernel {
+    /// Stops or continues a process. Nothing happens if it has ended, or is in this state already.
     pub(super) fn set_stopped(&mut self, pid: Id, is_stopped: bool) {
-        let changes = self.processes.get_mut(&pid).filter(|it| it.status.is_none());
-        let Some(process) = changes.filter(|it| it.is_stopped != is_stopped) else { return };
+        let changes = self.processes.get_mut(&pid).filter(|process| process.status.is_none());
+        let Some(process) = changes.filter(|process| process.is_stopped != is_stopped) else {
+            return;
+        };
+
         let status = if is_stopped { STOPPED } else { CONTINUED };
-        (process.is_stopped, process.stop_status) = (is_stopped, Some(status));
+        process.is_stopped = is_stopped;
+        process.stop_status = Some(status);
         let parent = process.parent;
-        for thread in self.threads.values_mut().filter(|it| is_stopped && it.pid == pid) {
+
+        // A stop ends some waits.
+        for thread in self.threads.values_mut().filter(|thread| is_stopped && thread.pid == pid) {
             let is_interrupted = INTERRUPTED.contains(&(thread.registers.orig_rax as c_long));
             thread.state = match thread.state {
                 State::Waits(Wait::Change) if is_interrupted => {
                     State::Returns((-libc::EINTR).into())
                 }
-                // It leaves the queue, so that it takes no wake-up from a running process.
+                // The thread leaves the queue, so that it takes no wake-up from a running process.
                 State::Waits(Wait::Futex(_)) => State::Calls,
-                // It would keep the machine from counting as idle.
+                // A thread that is set aside would keep the machine from counting as idle.
                 State::Waits(Wait::Processor) => State::Ready,
                 _ => continue,
             };
         }
+
+        // Notify the parent, unless it has asked not to be.
         self.wake_waiters();
         if let Some(parent) = parent
             && !self.processes[&parent].actions[SIGCHLD as usize].has(SA_NOCLDSTOP)
@@ -43,8 +52,11 @@ impl Kernel {
     /// Whether this process is stopped. None: whether all processes are.
     pub fn is_stopped(&self, pid: Option<Id>) -> bool {
         match pid {
-            Some(pid) => self.processes.get(&pid).is_some_and(|it| it.is_stopped),
-            None => self.processes.values().all(|it| it.is_stopped || it.status.is_some()),
+            Some(pid) => self.processes.get(&pid).is_some_and(|process| process.is_stopped),
+            None => self
+                .processes
+                .values()
+                .all(|process| process.is_stopped || process.status.is_some()),
         }
     }
 }

@@ -63,21 +63,25 @@ impl Kernel {
 
     /// Lets the timers expire that are due. Returns when the next one is due.
     pub(super) fn fire_timers(&mut self) -> u64 {
-        while let Some((&key, timer)) =
-            self.timers.iter().find(|(_, it)| self.clock_of(it.base).until(it.deadline) == 0)
+        while let Some((&key, timer)) = self
+            .timers
+            .iter()
+            .find(|(_, timer)| self.clock_of(timer.base).until(timer.deadline) == 0)
         {
             let clock = self.clock_of(timer.base);
             let stamp = self.wake_waiters();
             let timer = self.timers.get_mut(&key).expect("just found");
             let late = clock.now - clock.due(timer.deadline);
             let count = 1 + late.checked_div(timer.interval).unwrap_or(0);
-            (timer.expirations, timer.stamp) = (timer.expirations.saturating_add(count), stamp);
+            timer.expirations = timer.expirations.saturating_add(count);
+            timer.stamp = stamp;
             timer.deadline =
                 clock.after(late.checked_rem(timer.interval).map(|past| timer.interval - past));
             if let Some(((signal, thread), pid)) = timer.signal.zip(key.process()) {
                 self.send_signal(pid, thread, signal);
             }
         }
+
         // The timers of a stopped process need no turn: they catch up when it continues.
         let awaited = self.timers.iter().filter(|(key, timer)| {
             matches!(timer.base, Base::Monotonic | Base::Wall) && !self.is_stopped(key.process())

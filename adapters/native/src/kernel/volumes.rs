@@ -150,7 +150,7 @@ impl Kernel {
         if self.files.mounts.is_some() {
             let open_file = descriptor.and_then(|fd| self.any_open_file(fd).ok());
             self.files.has_shared |= open_file
-                .is_some_and(|it| self.identity_of_any(&it).is_shared())
+                .is_some_and(|file| self.identity_of_any(&file).is_shared())
                 || self
                     .files
                     .volumes()
@@ -229,17 +229,20 @@ impl Kernel {
         self.files.update(self.node(), Update::HasRead);
     }
 
-    /// At the end of a turn.
+    /// At the end of a turn: records what this machine holds on the shared volumes, for the other machines.
     pub(super) fn publish(&mut self) {
         if self.files.mounts.is_none() {
             return;
         }
+
         let mut holds = Holdings {
             awaits_lock: self.awaits_shared_lock,
             events: self.watchers.shared_events,
             mapped: self.write_back_shared(),
             ..Holdings::default()
         };
+
+        // Add its locks on shared files.
         for lock in self.locks.iter().filter(|lock| lock.file.is_shared()) {
             // No process or open file of the reader has these ids.
             let owner = match lock.owner {
@@ -249,12 +252,14 @@ impl Kernel {
             };
             holds.locks.push(Lock { owner, ..*lock });
         }
+
+        // Add its sockets and named pipes, and the events that closing its files would cause.
         for (name, socket) in &self.network.names {
             if let (UnixName::File(id), 1..) = (name, socket.strong_count()) {
                 holds.channels.push(*id);
             }
         }
-        for descriptor in self.processes.values().flat_map(|it| it.descriptors.values()) {
+        for descriptor in self.processes.values().flat_map(|process| process.descriptors.values()) {
             let open_file = &descriptor.open_file;
             match &open_file.object {
                 Object::Stream(stream) => {
@@ -271,6 +276,8 @@ impl Kernel {
             }
         }
         holds.channels.retain(|id| id.is_shared());
+
+        // Record the holdings only if they have changed.
         if self.files.volumes().members.get(&self.node()).is_none_or(|own| own.holds != holds) {
             self.files.update(self.node(), Update::Holds(holds));
         }

@@ -47,8 +47,9 @@ struct Object {
 
 impl Object {
     fn within(mappings: &[Mapping], space: Range<u64>) -> Object {
-        let own = mappings.iter().filter(|it| !it.is_stack && !it.is_of_kernel);
-        let parts = own.map(|it| it.addresses.clone()).filter(|it| space.contains(&it.start));
+        let own = mappings.iter().filter(|mapping| !mapping.is_stack && !mapping.is_of_kernel);
+        let parts =
+            own.map(|mapping| mapping.addresses.clone()).filter(|part| space.contains(&part.start));
         Object { parts: parts.collect(), distance: 0 }
     }
 
@@ -78,6 +79,8 @@ pub fn place(tracee: Tracee, first: Registers) -> Option<Registers> {
     let process = Caller(tracee, first);
     let memory = Memory(tracee);
     let mappings = memory.mappings();
+
+    // Move the program and its loader to their fixed places.
     let mut program = Object::within(&mappings, 0..VDSO);
     if program.span().is_some_and(|span| span.start >= MOVABLE) {
         program.move_to(PROGRAM, &process)?;
@@ -86,11 +89,14 @@ pub fn place(tracee: Tracee, first: Registers) -> Option<Registers> {
     if let Some(span) = loader.span() {
         loader.move_to((VDSO - (span.end - span.start)) / HUGE_PAGE * HUGE_PAGE, &process)?;
     }
+
+    // Build the new stack. Its pointers into the program and the loader follow their moves.
     let moved = |address| program.moved(address).or(loader.moved(address)).unwrap_or(address);
-    let old_stack = mappings.iter().find(|it| it.is_stack)?;
+    let old_stack = mappings.iter().find(|mapping| mapping.is_stack)?;
     let stack = stack_image(memory, first.rsp..old_stack.addresses.end, &moved)?;
     let rsp = STACK_END - stack.len() as u64;
 
+    // Fill the space in which Linux could place later mappings at random, and map the new stack above it.
     let map = |range: Range<u64>, access: c_int, flags: c_int| {
         let flags = (flags | MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED) as u64;
         let length = range.end - range.start;
@@ -102,7 +108,9 @@ pub fn place(tracee: Tracee, first: Registers) -> Option<Registers> {
     map(rsp / PAGE * PAGE - SPARE_STACK..STACK_END, access, MAP_GROWSDOWN)?;
     memory.write(Address(rsp), &stack).ok()?;
 
-    let code = program.span().map(|it| it.start - program.distance..it.end - program.distance);
+    // Let Linux know the new layout.
+    let code =
+        program.span().map(|span| span.start - program.distance..span.end - program.distance);
     set_layout(&process, code.unwrap_or(PROGRAM..PROGRAM + PAGE), rsp)?;
     Some(Registers { rip: moved(first.rip), rsp, ..first })
 }
@@ -112,16 +120,21 @@ fn stack_image(memory: Memory, old: Range<u64>, moved: &dyn Fn(u64) -> u64) -> O
     let stack = memory.first_stack(old.start).ok()?;
     let texts_at = stack.texts.into_iter().find(|at| *at != 0)?;
     let texts = memory.read(Address(texts_at), (old.end - texts_at) as usize).ok()?;
+
+    // The name of the platform and the random bytes lie directly below the texts.
     let distance = STACK_END - old.end;
     let platform = (texts_at + distance) / 16 * 16 - 16;
     let random = platform - 16;
 
+    // The pointers to the arguments and the environment move with the texts.
     let lists = (stack.vector_at - old.start) as usize / 8;
     let mut table = memory.word_list(Address(old.start), lists).ok()?;
     // The first word is the number of arguments.
     for pointer in table.iter_mut().skip(1).filter(|pointer| **pointer != 0) {
         *pointer += distance;
     }
+
+    // The auxiliary vector follows them, with the new addresses.
     for (key, value) in stack.entries() {
         let value = match key {
             AT_PHDR | AT_BASE | AT_ENTRY => moved(value),
@@ -134,6 +147,7 @@ fn stack_image(memory: Memory, old: Range<u64>, moved: &dyn Fn(u64) -> u64) -> O
     }
     table.extend([AT_NULL, 0]);
 
+    // Put the parts together from the lowest address up, with zeros between them.
     let rsp = (random - (8 * lists as u64 + VECTOR).max(8 * table.len() as u64)) / 16 * 16;
     let mut image = words(&table);
     image.resize((platform - rsp) as usize, 0);

@@ -39,10 +39,11 @@ pub fn atomic_sites(path: &str) -> Arc<[Site]> {
     /// The device, the inode and the time of the last change.
     type Version = (u64, u64, i64, i64);
     static KNOWN: Mutex<Vec<(Version, Arc<[Site]>)>> = Mutex::new(Vec::new());
+
     let Ok(data) = std::fs::metadata(path) else { return Arc::default() };
     let version = (data.dev(), data.ino(), data.ctime(), data.ctime_nsec());
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some((_, sites)) = known.iter().find(|it| it.0 == version) {
+    if let Some((_, sites)) = known.iter().find(|file| file.0 == version) {
         return sites.clone();
     }
     let sites = Arc::<[Site]>::from(scan(&std::fs::read(path).unwrap_or_default()));
@@ -58,7 +59,7 @@ fn scan(file: &[u8]) -> Vec<Site> {
         }
     }
     let site = |at: &u64| Some(Site { at: *at, code: *file[*at as usize..].first_chunk()? });
-    offsets.iter().filter_map(site).filter(|it| !notices_step(&it.code)).collect()
+    offsets.iter().filter_map(site).filter(|site| !notices_step(&site.code)).collect()
 }
 
 /// Spares the decoder most functions.
@@ -87,16 +88,16 @@ fn may_have_atomics(code: &[u8]) -> bool {
 fn around_atomics(code: &[u8]) -> Vec<usize> {
     let mut decoder = Decoder::new(64, code, DecoderOptions::NONE);
     let mut found = Vec::new();
-    let mut it = Instruction::default();
+    let mut instruction = Instruction::default();
     let mut was_atomic = false;
     while decoder.can_decode() {
         let at = decoder.position();
-        decoder.decode_out(&mut it);
-        if it.is_invalid() {
+        decoder.decode_out(&mut instruction);
+        if instruction.is_invalid() {
             return Vec::new();
         }
-        let is_atomic = it.has_lock_prefix()
-            || it.mnemonic() == Mnemonic::Xchg && it.op0_kind() == OpKind::Memory;
+        let is_atomic = instruction.has_lock_prefix()
+            || instruction.mnemonic() == Mnemonic::Xchg && instruction.op0_kind() == OpKind::Memory;
         if is_atomic || was_atomic {
             found.push(at);
         }

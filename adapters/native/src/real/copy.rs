@@ -105,7 +105,7 @@ impl Template {
         self.layout.map(&first, files)?;
         self.layout.fill(first.0)?;
         self.layout.give_advice(&first)?;
-        self.other_threads.iter().try_for_each(|it| it.add_to(&mut process, self.base))?;
+        self.other_threads.iter().try_for_each(|thread| thread.add_to(&mut process, self.base))?;
         start_ticks(first.0, &self.base).map(|()| process)
     }
 }
@@ -122,12 +122,19 @@ impl Image {
     /// Each process is a list of threads that starts with its first one. The templates map `empty` instead of `shared`,
     /// so that the memory of the machine is freed with the machine.
     pub fn of(processes: &[Vec<Caller>], shared: &Shared, empty: &Shared) -> Option<Image> {
-        let templates = Option::<Vec<_>>::from_iter(processes.iter().map(|it| Template::of(it)))?;
+        let templates =
+            Option::<Vec<_>>::from_iter(processes.iter().map(|threads| Template::of(threads)))?;
         let mut contents = Contents::of(shared);
-        templates.iter().try_for_each(|it| contents.add(&it.caller(), &it.layout))?;
+        templates
+            .iter()
+            .try_for_each(|template| contents.add(&template.caller(), &template.layout))?;
         let files = contents.empty_files(empty)?;
-        templates.iter().try_for_each(|it| it.layout.map(&it.caller(), &files))?;
-        let own = templates.iter().map(|it| Memory(it.process.first()).used() + it.layout.bytes());
+        templates
+            .iter()
+            .try_for_each(|template| template.layout.map(&template.caller(), &files))?;
+        let own = templates
+            .iter()
+            .map(|template| Memory(template.process.first()).used() + template.layout.bytes());
         let bytes = contents.bytes() + own.sum::<u64>();
         Some(Image { templates, contents, bytes })
     }
@@ -135,7 +142,9 @@ impl Image {
     /// Makes new processes that map `shared`. Returns their threads in the original order. The caller must end them.
     pub fn copy(&self, shared: &Shared) -> Option<Vec<Tracee>> {
         let files = self.contents.files(shared)?;
-        let copies = Option::<Vec<_>>::from_iter(self.templates.iter().map(|it| it.copy(&files)))?;
-        Some(copies.into_iter().flat_map(|mut it| std::mem::take(&mut it.0)).collect())
+        let copies = Option::<Vec<_>>::from_iter(
+            self.templates.iter().map(|template| template.copy(&files)),
+        )?;
+        Some(copies.into_iter().flat_map(|mut process| std::mem::take(&mut process.0)).collect())
     }
 }

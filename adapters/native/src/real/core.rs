@@ -44,7 +44,8 @@ impl Core {
         let current = sched_getcpu().ok()?;
         let mut taken = taken();
         // The kernel has chosen the current core, and knows the load of other programs.
-        let load = |core: &usize| (taken.iter().filter(|it| *it == core).count(), *core != current);
+        let load =
+            |core: &usize| (taken.iter().filter(|used| *used == core).count(), *core != current);
         let allowed = (0..CpuSet::count()).filter(|core| before.is_set(*core) == Ok(true));
         let number = allowed.min_by_key(load)?;
         let mut only = CpuSet::new();

@@ -51,13 +51,17 @@ fn rule(conditions: &[Condition], action: u32) -> Vec<sock_filter> {
     code
 }
 
+/// The instructions of the filter. The first rule that matches a call decides.
 pub fn program() -> Vec<sock_filter> {
+    // A condition is the offset of a word, a mask, and the value that the masked word must have.
     let is = |offset: u32, value: u32| (offset, u32::MAX, value);
     let call = |number: c_long| is(NUMBER, number as u32);
     let behind_gate = vdso::gate() + 2;
     let other_flags = !PLAIN_MAPPING as u32 | MAP_ANONYMOUS as u32;
     let plain_mapping = [call(SYS_mmap), (argument(3), other_flags, MAP_ANONYMOUS as u32)];
     let is_small = [(argument(1), !(HUGE_PAGE as u32 - 1), 0), is(argument(1) + 4, 0)];
+
+    // These calls reach the real kernel without a stop.
     let mut allowed = Vec::from(OWN_MEMORY.map(|number| vec![call(number)]));
     allowed.extend([
         [plain_mapping, is_small].concat(),
@@ -68,14 +72,20 @@ pub fn program() -> Vec<sock_filter> {
         vec![call(SYS_exit), is(argument(5), STARTING)],
         vec![is(ADDRESS, behind_gate as u32), is(ADDRESS + 4, (behind_gate >> 32) as u32)],
     ]);
-    let mut rules = Vec::from_iter(allowed.iter().flat_map(|it| rule(it, SECCOMP_RET_ALLOW)));
+    let mut rules =
+        Vec::from_iter(allowed.iter().flat_map(|conditions| rule(conditions, SECCOMP_RET_ALLOW)));
+
     // We choose the address of a large mapping, unless the guest has.
     let has_no_hint = [call(SYS_mmap), is(argument(0), 0), is(argument(0) + 4, 0)];
     rules.extend(rule(&has_no_hint, SECCOMP_RET_TRACE));
     rules.extend(rule(&plain_mapping, SECCOMP_RET_ALLOW));
+
     // Docker's filter answers this call before a tracer sees it. It must take no time without Docker either.
     rules.extend(rule(&[call(SYS_clone3)], SECCOMP_RET_ERRNO | ENOSYS as u32));
+
+    // Each other call stops the thread.
     rules.extend(rule(&[], SECCOMP_RET_TRACE));
+
     // The calls of 32-bit code have other numbers.
     let head = [
         instruction(BPF_LD | BPF_W | BPF_ABS, ARCHITECTURE, 0),

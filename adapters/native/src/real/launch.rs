@@ -33,12 +33,16 @@ pub fn launch(
     let path = text(command.path.as_os_str())?;
     let args = command.args.iter().map(|arg| text(arg.as_ref()));
     let args = Result::<Vec<_>, _>::from_iter([Ok(path.clone())].into_iter().chain(args))?;
-    let env = Result::<Vec<_>, _>::from_iter(command.env.iter().map(|it| text(it)))?;
+    let env = Result::<Vec<_>, _>::from_iter(command.env.iter().map(|variable| text(variable)))?;
     let path = real.map_or(Ok(path), |real| text(real.as_ref()))?;
+
+    // Start the process. It stops before its first instruction.
     let refusal = |failed| explain(failed, &command.path, Barrier::here());
     let tracee = sys::spawn((&path, &args, &env), shared.file.as_fd(), &filter::program())
         .map(Tracee)
         .map_err(|failed| refusal(Some(failed)))?;
+
+    // Take control of it. The process must not outlive us, and its children are traced, too.
     let options = Options::PTRACE_O_EXITKILL
         | Options::PTRACE_O_TRACESECCOMP
         | Options::PTRACE_O_TRACESYSGOOD
@@ -59,7 +63,7 @@ pub fn launch(
 /// Prepares a program that the kernel has just loaded, and returns its first registers.
 pub fn prepare(tracee: Tracee, random: [u64; 2]) -> Option<Registers> {
     const CODE_OF_64_BITS: u64 = 0x33;
-    let mut first = tracee.registers().filter(|it| it.cs == CODE_OF_64_BITS)?;
+    let mut first = tracee.registers().filter(|registers| registers.cs == CODE_OF_64_BITS)?;
     tracee.unblock_signals();
     Memory(tracee).executable()?;
     map_vdso(tracee, &first)?;

@@ -31,6 +31,8 @@ impl Barrier {
 pub fn explain(failed: Option<(Step, Errno)>, path: &Path, barrier: Option<Barrier>) -> String {
     let path = path.display();
     let cause = failed.map(|(_, why)| why.desc().to_lowercase()).unwrap_or_default();
+
+    // Name the step that has failed, and what would allow it. Some errors need no further advice.
     let text = match failed {
         _ if barrier == Some(Barrier::Emulator) => {
             return "splitbrain runs under emulation here, such as QEMU or Rosetta, where it cannot trace a \
@@ -44,6 +46,7 @@ pub fn explain(failed: Option<(Step, Errno)>, path: &Path, barrier: Option<Barri
             );
         }
         Some((Step::Execute, _)) => return format!("cannot execute {path}: {cause}"),
+
         Some((Step::FixAddresses, _)) => format!(
             "this system forbids fixed addresses ({cause}). Run `ulimit -v unlimited`, or allow the call \
              `personality` with ADDR_NO_RANDOMIZE"
@@ -60,6 +63,8 @@ pub fn explain(failed: Option<(Step, Errno)>, path: &Path, barrier: Option<Barri
              `process_vm_readv` must be allowed"
         ),
     };
+
+    // If a seccomp filter is active, it is the likely cause.
     match failed {
         _ if barrier.is_none() => text,
         // Of all these calls, Docker's default profile refuses only `personality`.

@@ -136,10 +136,12 @@ pub struct Layout {
 impl Layout {
     pub fn of(process: Tracee) -> Option<Layout> {
         let mut regions = Region::all_of(process)?;
-        regions.retain(|it| it.backing.is_some() || ADVICE.iter().any(|(name, ..)| it.has(name)));
+        regions.retain(|region| {
+            region.backing.is_some() || ADVICE.iter().any(|(name, ..)| region.has(name))
+        });
         let mut layout = Layout::default();
         let entries = File::open(format!("/proc/{}/pagemap", process.0)).ok()?;
-        for region in regions.iter().filter(|it| it.backing.is_some()) {
+        for region in regions.iter().filter(|region| region.backing.is_some()) {
             layout.note_pages(process, region, &entries)?;
         }
         Some(Layout { regions, ..layout })
@@ -149,16 +151,18 @@ impl Layout {
     fn note_pages(&mut self, process: Tracee, region: &Region, entries: &File) -> Option<()> {
         const PRESENT_OR_SWAPPED: u8 = 0xc0;
         const OF_FILE: u8 = 0x20;
+
         let mut found = 0;
         for (start, count) in region.batches() {
             // Databases map gigabytes, and use only their beginning.
             if region.is_shared && found >= region.resident_pages {
                 break;
             }
+
             let mut batch = vec![0; 8 * count];
             entries.read_exact_at(&mut batch, start / PAGE * 8).ok()?;
             let pages = (start..).step_by(PAGE as usize).zip(batch.chunks(8));
-            for (address, entry) in pages.filter(|(_, it)| it[7] & PRESENT_OR_SWAPPED != 0) {
+            for (address, entry) in pages.filter(|(_, entry)| entry[7] & PRESENT_OR_SWAPPED != 0) {
                 found += 1;
                 if !region.is_shared && entry[7] & OF_FILE == 0 {
                     self.changed.push((address, read_pages(&memory_of(process)?, address, 1)?));
@@ -185,7 +189,7 @@ impl Layout {
 
     fn advise(&self, process: &Caller, advice: [(&str, c_int); 2]) -> Option<()> {
         for (name, advice) in advice {
-            for region in self.regions.iter().filter(|it| it.has(name)) {
+            for region in self.regions.iter().filter(|region| region.has(name)) {
                 process.call(SYS_madvise, &[region.start, region.length, advice as u64])?;
             }
         }
@@ -200,8 +204,10 @@ impl Layout {
             Memory(process.0).write(Address(SCRATCH), path.as_bytes()).ok()?;
             process.call(SYS_open, &[SCRATCH, mode as u64])
         };
+
         process.call(SYS_close, &[SHARED_FD])?;
         open(Backing::SharedFile, O_RDWR).filter(|fd| *fd == SHARED_FD)?;
+
         for region in &self.regions {
             match (region.backing, region.has("mw")) {
                 (None, _) => {}
@@ -262,6 +268,8 @@ impl Contents {
             if !self.ranges.entry(inode).or_default().insert(range) {
                 continue;
             }
+
+            // `mincore` shows which pages are in use. Read each run of them at once.
             let memory = memory_of(process.0)?;
             for (mut address, count) in region.batches() {
                 process.call(SYS_mincore, &[address, count as u64 * PAGE, SCRATCH])?;
@@ -275,9 +283,10 @@ impl Contents {
                     address += run.len() as u64 * PAGE;
                 }
             }
+
             // For `mincore`, a page in the swap space looks unused.
             let now = Region::all_of(process.0)?;
-            if now.iter().any(|it| it.backing == region.backing && it.is_swapped) {
+            if now.iter().any(|later| later.backing == region.backing && later.is_swapped) {
                 return None;
             }
         }
@@ -300,7 +309,9 @@ impl Contents {
 
     pub fn files<'a>(&self, shared: &'a Shared) -> Option<MemoryFiles<'a>> {
         let files = self.empty_files(shared)?;
-        self.parts.iter().try_for_each(|(backing, it)| write_parts(files.get(*backing), it))?;
+        self.parts
+            .iter()
+            .try_for_each(|(backing, parts)| write_parts(files.get(*backing), parts))?;
         Some(files)
     }
 }

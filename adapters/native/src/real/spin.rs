@@ -40,6 +40,7 @@ impl Spin {
 ///
 /// The stop at which it is stopped instead, if that is not one of a step.
 pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<Option<Spin>, Stop> {
+    // Step until the registers repeat. The states since their first occurrence are the loop.
     let mut seen = vec![state(tracee).ok_or(Stop::Dying)?];
     let start = loop {
         let Some(next) = step(tracee)?.filter(|_| seen.len() <= steps.min(LONGEST)) else {
@@ -50,6 +51,8 @@ pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<O
             None => seen.push(next),
         }
     };
+
+    // Go on to the least state, which does not depend on where the tick has interrupted the loop.
     let mut states = seen.split_off(start);
     let least = (0..states.len()).min_by_key(|place| states[*place]).unwrap_or(0);
     if !follows(tracee, &states[1..=least])? {
@@ -60,7 +63,9 @@ pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<O
     if known == Some(&spin) {
         return Ok(Some(spin));
     }
-    // Most loops only read. A look at all memory of a database takes a good part of a second.
+
+    // Run one more round, and check that it changes nothing. Most loops only read, and a look at all memory of a
+    // database takes a good part of a second. So compare the memory only if the loop may write.
     for with_memory in [false, true] {
         let before = whole_state(tracee, with_memory);
         let mut writes = false;
@@ -166,6 +171,7 @@ fn state(tracee: Tracee) -> Option<u64> {
 fn whole_state(tracee: Tracee, with_memory: bool) -> Option<u64> {
     /// The pages whose entries in proc_pid_pagemap(5) are read together.
     const BATCH: u64 = 4096;
+
     let memory = Memory(tracee);
     let mut hash = Fold::default();
     let numbers = ptrace::getregset::<NT_PRFPREG>(tracee.pid()).ok()?;
@@ -173,10 +179,11 @@ fn whole_state(tracee: Tracee, with_memory: bool) -> Option<u64> {
     if !with_memory {
         return Some(hash.finish());
     }
+
     let entries = std::fs::File::open(format!("/proc/{}/pagemap", tracee.0)).ok()?;
     let mut batch = vec![0; 8 * BATCH as usize];
     let mut page = vec![0; PAGE as usize];
-    for mapping in memory.mappings().iter().filter(|it| it.is_writable) {
+    for mapping in memory.mappings().iter().filter(|mapping| mapping.is_writable) {
         let pages = mapping.addresses.start / PAGE..mapping.addresses.end / PAGE;
         for first in pages.clone().step_by(BATCH as usize) {
             let batch = &mut batch[..8 * BATCH.min(pages.end - first) as usize];

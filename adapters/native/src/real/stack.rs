@@ -25,7 +25,7 @@ pub struct FirstStack {
 
 impl FirstStack {
     pub fn get(&self, key: u64) -> u64 {
-        self.vector.iter().find(|it| it[0] == key).map_or(0, |it| it[1])
+        self.vector.iter().find(|entry| entry[0] == key).map_or(0, |entry| entry[1])
     }
 
     pub fn entries(&self) -> impl Iterator<Item = (u64, u64)> {
@@ -41,7 +41,7 @@ impl FirstStack {
 
     pub fn set(&self, entries: &[(u64, u64)]) -> Result<(), Error> {
         entries.iter().try_for_each(|(key, value)| {
-            match self.vector.iter().find(|it| it[0] == *key) {
+            match self.vector.iter().find(|entry| entry[0] == *key) {
                 Some([.., at]) => self.memory.write(Address(*at), &words(&[*value])),
                 None => Ok(()),
             }
@@ -72,13 +72,14 @@ impl Memory {
         let [count, arguments] = self.words(Address(stack))?;
         let env = self.pointers(Address(stack + 8 * (count + 2)))?;
         let mut at = stack + 8 * (count + 3 + env.len() as u64);
-        let mut it = FirstStack { memory: self, texts: [0; 3], vector_at: at, vector: Vec::new() };
+        let mut first =
+            FirstStack { memory: self, texts: [0; 3], vector_at: at, vector: Vec::new() };
         while let [key @ 1..=u64::MAX, value] = self.words(Address(at))? {
-            it.vector.push([key, value, at + 8]);
+            first.vector.push([key, value, at + 8]);
             at += 16;
         }
-        let end = it.get(AT_EXECFN);
-        it.texts = [arguments, env.first().copied().unwrap_or(end), end];
-        Ok(it)
+        let end = first.get(AT_EXECFN);
+        first.texts = [arguments, env.first().copied().unwrap_or(end), end];
+        Ok(first)
     }
 }

@@ -53,14 +53,17 @@ pub fn spawn(
     shared: BorrowedFd<'_>,
     filter: &[sock_filter],
 ) -> Result<pid_t, (Step, Errno)> {
+    // Prepare all arguments here: the child shares our memory, and must not allocate.
     let list =
-        |texts: &[CString]| Vec::from_iter(texts.iter().map(|it| it.as_ptr()).chain([null()]));
+        |texts: &[CString]| Vec::from_iter(texts.iter().map(|text| text.as_ptr()).chain([null()]));
     let args = list(args);
     let env = list(env);
     let filter = sock_fprog { len: filter.len() as u16, filter: filter.as_ptr().cast_mut() };
     let zeros = [0_u64; 4];
     let stack_limit = [8_u64 << 20; 2];
     let [zeros, stack_limit] = [zeros.as_ptr() as usize, stack_limit.as_ptr() as usize];
+
+    // The child makes these calls in order. It gives up if one with a step fails. First it drops what it has inherited.
     let needed = |step| Some(step);
     let number = |constant: c_int| constant as usize;
     let mut calls = vec![
@@ -77,6 +80,8 @@ pub fn spawn(
         (None, SYS_setrlimit, [RLIMIT_CORE as usize, zeros, 0, 0]),
     ];
     calls.extend((1..=64).map(|signal| (None, SYS_rt_sigaction, [signal, zeros, 0, 8])));
+
+    // Then it lets us trace it, installs the filter, and executes the program.
     let fixing = needed(Step::FixAddresses).filter(|_| !super::addresses::can_be_placed());
     calls.extend([
         (fixing, SYS_personality, [number(ADDR_NO_RANDOMIZE), 0, 0, 0]),
@@ -90,6 +95,8 @@ pub fn spawn(
             [path.as_ptr() as usize, args.as_ptr() as usize, env.as_ptr() as usize, 0],
         ),
     ]);
+
+    // Start the child on a stack of its own. It inherits a mask that blocks all signals but `SIGTRAP`.
     let script = Script { calls: &calls, failure: Cell::new(None) };
     let mut stack = vec![0_u128; 4096];
     let all_but_trap = !(1_u64 << (SIGTRAP - 1));
@@ -105,6 +112,8 @@ pub fn spawn(
         syscall(SYS_rt_sigprocmask, SIG_SETMASK, &before, 0_usize, 8_usize);
         started
     };
+
+    // A child that has given up has ended, and must be reaped.
     let pid = started.map_err(|why| (Step::Process, why))?;
     script.failure.get().map_or(Ok(pid), |failure| {
         let _ = wait(pid, 0);

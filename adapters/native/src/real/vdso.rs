@@ -34,8 +34,9 @@ pub fn gate() -> u64 {
 pub fn image() -> Vec<u8> {
     let mut page = vec![0; 4096];
     let mut put = |at: u64, bytes: &[u8]| page[at as usize..][..bytes.len()].copy_from_slice(bytes);
-    let halves = |values: &[u16]| Vec::from_iter(values.iter().flat_map(|it| it.to_le_bytes()));
-    let ints = |values: &[u32]| Vec::from_iter(values.iter().flat_map(|it| it.to_le_bytes()));
+    let halves =
+        |values: &[u16]| Vec::from_iter(values.iter().flat_map(|value| value.to_le_bytes()));
+    let ints = |values: &[u32]| Vec::from_iter(values.iter().flat_map(|value| value.to_le_bytes()));
 
     // A shared object for x86-64 with two segments: all of it, and the dynamic section.
     put(0, b"\x7fELF\x02\x01\x01");
@@ -44,6 +45,8 @@ pub fn image() -> Vec<u8> {
     put(52, &halves(&[64, 56, 2, 64]));
     put(SEGMENTS, &words(&[1 | 5 << 32, 0, 0, 0, 4096, 4096, 4096]));
     put(SEGMENTS + 56, &words(&[2 | 4 << 32, DYNAMIC, DYNAMIC, DYNAMIC, 160, 160, 8]));
+
+    // The dynamic section has the place of each table.
     let dynamic = [
         [4, HASH],
         [5, NAMES],
@@ -56,12 +59,16 @@ pub fn image() -> Vec<u8> {
         [0x6fff_fffd, 2], // the number of definitions
     ];
     put(DYNAMIC, &words(dynamic.as_flattened()));
+
     // One bucket, with a chain through all symbols.
     put(HASH, &ints(&[1, 5, 1, 0, 2, 3, 4, 0]));
+
     // Go crashes without versions. The first definition is the object, and the second is LINUX_2.6 with its hash.
     put(VERSIONS, &halves(&[0, 2, 2, 2, 2]));
     put(DEFINITIONS, &ints(&[0x1_0001, 0x1_0001, 0, 20, 28, 1, 0]));
     put(DEFINITIONS + 28, &ints(&[1, 0x1_0002, 0x3ae_75f6, 20, 0, 17, 0]));
+
+    // Add a symbol and a name for each function, and then their code.
     let mut names = b"\0linux-vdso.so.1\0LINUX_2.6\0".to_vec();
     for (index, name) in (1..).zip(FUNCTIONS) {
         let global_function = 0x12 << 32 | 1 << 48;

@@ -34,6 +34,7 @@ pub fn find(paths: &[PathBuf]) -> Vec<Input> {
         let is_part = starts(path, OPERATIONS) && path.parent().is_some_and(is_client);
         let folder = path.ancestors().nth(2).filter(|_| is_part).unwrap_or(path);
         let folder = if is_part && folder.as_os_str().is_empty() { Path::new(".") } else { folder };
+
         if !folder.is_dir() {
             let is_stored =
                 STORED.iter().chain([&LOG, &"results.edn"]).any(|name| starts(path, name));
@@ -44,6 +45,7 @@ pub fn find(paths: &[PathBuf]) -> Vec<Input> {
             });
             continue;
         }
+
         match in_folder(folder, DEEPEST) {
             found if found.is_empty() => inputs.push(Input::Empty(path.clone())),
             found if is_part && inputs.ends_with(&found) => {}
@@ -75,18 +77,22 @@ fn in_folder(folder: &Path, depth: usize) -> Vec<Input> {
     if let Some(store) = Store::of_folder(folder) {
         return vec![Input::Store(store)];
     }
+
     // Links such as `latest` would repeat a test.
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let folders =
         entries.filter(|entry| depth > 0 && entry.file_type().is_ok_and(|kind| kind.is_dir()));
     let mut folders: Vec<PathBuf> = folders.map(|entry| entry.path()).collect();
     folders.sort();
+
     let clients = folders.iter().filter(|folder| is_client(folder));
     let files: Vec<PathBuf> = clients.filter_map(|client| stored(client, OPERATIONS)).collect();
     if !files.is_empty() {
         return vec![Input::Etcd(folder.into(), files)];
     }
-    let mut found: Vec<Input> = folders.iter().flat_map(|one| in_folder(one, depth - 1)).collect();
+
+    let mut found: Vec<Input> =
+        folders.iter().flat_map(|inner| in_folder(inner, depth - 1)).collect();
     // A test that was interrupted leaves only its log. A log above other tests is a copy of one of theirs.
     if found.is_empty() {
         let log = stored(folder, LOG).filter(|log| !store::lacks_operations(log));
@@ -111,6 +117,7 @@ impl Input {
         stopped.take().map_or(history, |reason| Ok(History::unread(reason)))
     }
 
+    /// Reads the history from all files of this input. `text` returns the text of a file.
     fn read_whole(
         &self,
         reading: &Reading,
@@ -121,9 +128,12 @@ impl Input {
             read::history_while(&text(path)?, reading, watch)
                 .map_err(|error| located(&self.name(), &error))
         };
+
         match self {
             Input::File(path) => file(path),
             Input::Store(store) => store.read(&file),
+
+            // Each etcd client has a file of its own. An error names the file that it is in.
             Input::Etcd(folder, paths) => {
                 let name =
                     |path: &Path| path.strip_prefix(folder).unwrap_or(path).display().to_string();
@@ -132,6 +142,7 @@ impl Input {
                 read::etcd_report_while(&files, reading, watch)
                     .map_err(|(name, error)| located(&folder.join(name).to_string_lossy(), &error))
             }
+
             Input::Empty(_) => Err(format!(
                 "{}: this folder has no test; expected {}, a {LOG} with operations, or client-*/{OPERATIONS} in \
                  it. Name other files directly",

@@ -81,6 +81,7 @@ impl Store {
     pub fn stored(&self) -> Stored {
         let folder = self.folder();
         let results = stored(folder, "results.edn").map(|path| (text(&path, &|| true), path));
+
         // Without a log, the other sources are used.
         let log = match stored(folder, LOG) {
             Some(path) if path.ends_with(LOG) => {
@@ -89,11 +90,13 @@ impl Store {
             Some(packed) => text(&packed, &|| true).unwrap_or_default(),
             None => String::new(),
         };
+
         // A test is stored as NAME/TIME, and `latest` is a link.
         let real = Path::new(".").join(folder).canonicalize().unwrap_or_default();
         let summary =
             results.as_ref().and_then(|(text, _)| text.as_deref().ok()).unwrap_or_default();
         let test = Test::new(&real.parent().map(name).unwrap_or_default(), &log, summary);
+
         let verdict = results.map(|(text, path)| {
             read::recorded_verdict(&text?).map_err(|error| located(&path.to_string_lossy(), &error))
         });

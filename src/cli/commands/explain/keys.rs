@@ -9,6 +9,8 @@ use sim_core::fault::Verb;
 pub fn describe(app: &App, what: &str) -> Option<String> {
     let schema = scenarios::format::schema(&app.catalogue);
     let mut lines = Vec::new();
+
+    // Read the name as a path from the top of the file. A section also lists its keys.
     let key = what.split('.').fold(&schema, |table, name| &keys_in(table, &schema)[name]);
     if let Some(text) = about(key) {
         lines.push(format!("{what}: a key of scenario files. {text}"));
@@ -20,6 +22,8 @@ pub fn describe(app: &App, what: &str) -> Option<String> {
             }
         }
     }
+
+    // Look for a key of this name in each section.
     for (section, table) in schema["properties"].as_object().into_iter().flatten() {
         if app.catalogue.get(section).is_none()
             && let Some(text) = about(&keys_in(table, &schema)[what])
@@ -27,6 +31,7 @@ pub fn describe(app: &App, what: &str) -> Option<String> {
             lines.push(format!("{what}: a key in [{section}]. {text}"));
         }
     }
+
     let wrap = |line: &String| reports::words::fill(line, terminal::width(), 4);
     (!lines.is_empty()).then(|| lines.iter().map(wrap).collect::<Vec<_>>().join("\n"))
 }

@@ -92,6 +92,8 @@ impl Content {
 /// Recognises what splitbrain writes.
 fn of_output(text: &str) -> Option<Content> {
     let first = text.lines().next()?;
+
+    // Our JSON files start with the name of their schema.
     let packed = String::from_iter(text.chars().filter(|c| !c.is_whitespace()).take(100));
     if let Some(schema) = packed.strip_prefix("{\"schema\":\"splitbrain.") {
         return Some(match schema.split('/').next() {
@@ -102,6 +104,8 @@ fn of_output(text: &str) -> Option<Content> {
             _ => Content::Report,
         });
     }
+
+    // Recognise the other files by their title or their first lines.
     let title = text.lines().find(|line| line.starts_with("title")).unwrap_or_default();
     let is_story = stored_text::starts_story(first);
     if stored_text::reduced_property(title).is_some() {

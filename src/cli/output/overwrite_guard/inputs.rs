@@ -20,6 +20,7 @@ pub struct Inputs {
 }
 
 impl Inputs {
+    /// Collects the files that a command line names, and the texts that may mention further files.
     pub fn of(cli: &Cli) -> Inputs {
         let mut inputs = Inputs::default();
         inputs.add("/dev/stdin");
@@ -27,7 +28,10 @@ impl Inputs {
             inputs.add(path);
         }
         let settings = cli.command.settings().into_iter().flat_map(|all| &all.set);
-        inputs.words.extend(settings.map(|one| one.text.clone()));
+        inputs.words.extend(settings.map(|setting| setting.text.clone()));
+
+        // An operand can mean a failure file, a path, or a scenario without its variant or ending. Take the first that
+        // exists.
         for what in cli.command.operands() {
             let failure = match &cli.command {
                 Command::Replay(args) => failure_file(&what, &args.failures.folder),
@@ -42,6 +46,8 @@ impl Inputs {
                 inputs.texts.push(path);
             }
         }
+
+        // The operands of these commands are not scenarios, so their text names no other files.
         match &cli.command {
             Command::Check(args) => {
                 inputs.texts.clear();
@@ -72,7 +78,7 @@ impl Inputs {
         let pattern = |path: &Path| {
             let mut letters =
                 Vec::from_iter(path.to_string_lossy().replace(char::is_numeric, "*").chars());
-            letters.dedup_by(|one, other| (*one, *other) == ('*', '*'));
+            letters.dedup_by(|letter, previous| (*letter, *previous) == ('*', '*'));
             letters
         };
         self.named.iter().any(|other| pattern(other) == pattern(file))

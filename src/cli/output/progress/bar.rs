@@ -12,6 +12,7 @@ impl Bar {
         if !terminal::redraws() {
             return None;
         }
+
         let bar = ProgressBar::hidden().with_prefix(what.to_owned());
         let template = match goal {
             Goal::Parts(all) => {
@@ -20,12 +21,14 @@ impl Bar {
             }
             Goal::Time(_) => "{prefix} {spinner} {human_pos}  {outlook}  {msg}",
         };
+
         let outlook = move |state: &ProgressState, to: &mut dyn std::fmt::Write| {
             let _ = to.write_str(&goal.outlook(state.pos(), state.elapsed()));
         };
         if let Ok(style) = ProgressStyle::with_template(template) {
             bar.set_style(style.with_key("outlook", outlook));
         }
+
         bar.set_draw_target(ProgressDrawTarget::stderr_with_hz(10));
         bar.enable_steady_tick(REDRAW);
         Some(Bar(bar))

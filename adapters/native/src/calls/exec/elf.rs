@@ -43,7 +43,7 @@ pub fn interpreter_in(head: &[u8]) -> Option<Vec<String>> {
     let line = text_of(head.strip_prefix(b"#!")?.split(|byte| b"\n\0".contains(byte)).next()?);
     let blank = [' ', '\t'];
     let words = Vec::from_iter(
-        line.trim_matches(blank).splitn(2, blank).map(|it| it.trim_matches(blank).to_owned()),
+        line.trim_matches(blank).splitn(2, blank).map(|word| word.trim_matches(blank).to_owned()),
     );
     Some(words).filter(|words| !words[0].is_empty())
 }
@@ -65,33 +65,37 @@ impl Program {
             head.starts_with(b"\x7fELF\x02") && field!(head, Elf64_Ehdr.e_machine) == EM_X86_64,
             ENOEXEC,
         )?;
+
         let bytes = self.read(
             field!(head, Elf64_Ehdr.e_phoff),
             size * usize::from(field!(head, Elf64_Ehdr.e_phnum)),
         )?;
-        let all = Vec::from_iter(bytes.chunks(size).map(|it| Segment {
-            kind: field!(it, Elf64_Phdr.p_type),
-            flags: field!(it, Elf64_Phdr.p_flags),
-            offset: field!(it, Elf64_Phdr.p_offset),
-            address: field!(it, Elf64_Phdr.p_vaddr),
-            in_file: field!(it, Elf64_Phdr.p_filesz),
-            in_memory: field!(it, Elf64_Phdr.p_memsz),
+        let all = Vec::from_iter(bytes.chunks(size).map(|header| Segment {
+            kind: field!(header, Elf64_Phdr.p_type),
+            flags: field!(header, Elf64_Phdr.p_flags),
+            offset: field!(header, Elf64_Phdr.p_offset),
+            address: field!(header, Elf64_Phdr.p_vaddr),
+            in_file: field!(header, Elf64_Phdr.p_filesz),
+            in_memory: field!(header, Elf64_Phdr.p_memsz),
         }));
-        let is_valid = |it: &Segment| {
-            it.address | it.in_memory | it.offset < END
-                && it.in_file <= it.in_memory
-                && it.offset % PAGE == it.address % PAGE
+
+        let is_valid = |segment: &Segment| {
+            segment.address | segment.in_memory | segment.offset < END
+                && segment.in_file <= segment.in_memory
+                && segment.offset % PAGE == segment.address % PAGE
         };
-        require(all.iter().all(|it| it.kind != PT_LOAD || is_valid(it)), ENOEXEC).map(|()| all)
+        require(all.iter().all(|segment| segment.kind != PT_LOAD || is_valid(segment)), ENOEXEC)
+            .map(|()| all)
     }
 
     /// The path of its dynamic loader.
     pub fn loader(&self) -> Result<Option<String>> {
-        let Some(it) = self.segments()?.into_iter().find(|it| it.kind == PT_INTERP) else {
+        let Some(segment) = self.segments()?.into_iter().find(|segment| segment.kind == PT_INTERP)
+        else {
             return Ok(None);
         };
         Ok(Some(
-            text_of(&self.read(it.offset, it.in_file.min(PAGE) as usize)?)
+            text_of(&self.read(segment.offset, segment.in_file.min(PAGE) as usize)?)
                 .trim_end_matches('\0')
                 .into(),
         ))
@@ -107,15 +111,18 @@ fn in_memory(bytes: &[u8]) -> Result<(File, String)> {
 }
 
 impl Kernel {
+    /// Opens the file at the path `text`, if it may be executed.
     pub(super) fn program(&mut self, text: &str) -> Result<Program> {
         let found = self.find_text(Fd::CWD, text, true)?;
         let entry = found.entry.ok_or(ENOENT)?;
         let status = self.status_of_entry(&found.path, &entry);
         require(status.is(S_IFREG) && status.mode & 0o111 != 0, EACCES)?;
+
+        // Linux needs a real file, so a program of the simulated disk is copied into memory.
         let (file, real) = match &entry {
-            Entry::Lower(it) => {
-                self.note_use(it);
-                (File::open(&it.data.target).map_err(host_error)?, it.data.target.clone())
+            Entry::Lower(lower) => {
+                self.note_use(lower);
+                (File::open(&lower.data.target).map_err(host_error)?, lower.data.target.clone())
             }
             Entry::Disk(id) => {
                 self.write_back_range(*id, 0, status.size);
@@ -124,6 +131,8 @@ impl Kernel {
             Entry::Text(text) => in_memory(text)?,
             _ => return Err(EACCES),
         };
+
+        // The head shows whether it is a script or an ELF file.
         let mut head = [0; HEAD];
         let is_on_disk = matches!(entry, Entry::Disk(_));
         file.read_at(&mut head, 0).map_err(host_error)?;
@@ -143,37 +152,31 @@ impl Kernel {
         let head = program.head;
         let memory = self.memory();
         let top = self.thread().registers.rsp;
+
+        // Reserve one range for all segments. Only a program of the type `ET_EXEC` needs the addresses that it names.
         let mut loads = program.segments()?;
-        loads.retain(|it| it.kind == PT_LOAD);
-        let low = loads.iter().map(|it| it.address / PAGE * PAGE).min().ok_or(ENOEXEC)?;
-        let high = loads.iter().map(|it| it.address + it.in_memory).fold(low, u64::max);
+        loads.retain(|segment| segment.kind == PT_LOAD);
+        let low = loads.iter().map(|segment| segment.address / PAGE * PAGE).min().ok_or(ENOEXEC)?;
+        let high =
+            loads.iter().map(|segment| segment.address + segment.in_memory).fold(low, u64::max);
         let is_fixed = field!(head, Elf64_Ehdr.e_type) == ET_EXEC;
         let base = self.map_zeros(is_fixed.then_some(low), high - low)?.wrapping_sub(low);
+
+        // Map the segments, and note where the table of segments ends up.
         let table = field!(head, Elf64_Ehdr.e_phoff);
         let mut table_at = 0;
-        for it in loads.iter().filter(|it| it.in_file > 0) {
-            let start = base.wrapping_add(it.address);
-            let skipped = it.address % PAGE;
-            let rights = [(PF_R, PROT_READ), (PF_W, PROT_WRITE), (PF_X, PROT_EXEC)];
-            let access =
-                rights.iter().filter(|(flag, _)| it.flags & flag != 0).map(|it| it.1 as u64).sum();
-            let flags = (MAP_PRIVATE | MAP_FIXED) as u64;
-            let args =
-                [start - skipped, it.in_file + skipped, access, flags, 0, it.offset - skipped];
-            self.map_read_only(&program.real, args)?;
-            if it.in_memory > it.in_file {
-                let end = start + it.in_file;
-                memory.write_some(
-                    Address(end),
-                    &vec![0; (end.next_multiple_of(PAGE) - end) as usize],
-                );
-            }
-            if (it.offset..it.offset + it.in_file).contains(&table) {
-                table_at = start + table - it.offset;
+        for segment in loads.iter().filter(|segment| segment.in_file > 0) {
+            let start = base.wrapping_add(segment.address);
+            self.map_segment(program, segment, start)?;
+            if (segment.offset..segment.offset + segment.in_file).contains(&table) {
+                table_at = start + table - segment.offset;
             }
         }
+
         // The heap can start behind the loader. It must not grow into the room of the stack.
         let _ = self.map_zeros(Some(top / PAGE * PAGE - BELOW_STACK), PAGE);
+
+        // The auxiliary vector describes the loader as the program. Make it describe the real program.
         let stack = memory.first_stack(top)?;
         stack.set(&[
             (AT_PHDR, table_at),
@@ -181,5 +184,33 @@ impl Kernel {
             (AT_BASE, stack.get(AT_ENTRY).wrapping_sub(field!(loader.head, Elf64_Ehdr.e_entry))),
             (AT_ENTRY, base.wrapping_add(field!(head, Elf64_Ehdr.e_entry))),
         ])
+    }
+
+    /// Maps the part of a segment that is in the file, so that it starts at the address `start`.
+    fn map_segment(&mut self, program: &Program, segment: &Segment, start: u64) -> Result<()> {
+        let rights = [(PF_R, PROT_READ), (PF_W, PROT_WRITE), (PF_X, PROT_EXEC)];
+        let granted = rights.iter().filter(|(flag, _)| segment.flags & flag != 0);
+        let access = granted.map(|(_, right)| *right as u64).sum();
+
+        // A mapping starts at the border of a page.
+        let skipped = segment.address % PAGE;
+        let flags = (MAP_PRIVATE | MAP_FIXED) as u64;
+        let args = [
+            start - skipped,
+            segment.in_file + skipped,
+            access,
+            flags,
+            0,
+            segment.offset - skipped,
+        ];
+        self.map_read_only(&program.real, args)?;
+
+        // Variables without a value in the file must be zero, also in the rest of its last page.
+        if segment.in_memory > segment.in_file {
+            let end = start + segment.in_file;
+            let zeros = vec![0; (end.next_multiple_of(PAGE) - end) as usize];
+            self.memory().write_some(Address(end), &zeros);
+        }
+        Ok(())
     }
 }

@@ -25,7 +25,7 @@ impl Kernel {
         let Ok([first, offset, pending]) = memory.words(head) else { return Vec::new() };
         // The lowest bit marks priority inheritance.
         let next = |entry: &u64| memory.words(Address(entry & !1)).ok().map(|[next]| next);
-        let entries = std::iter::successors(Some(first), next).take_while(|it| *it != head.0);
+        let entries = std::iter::successors(Some(first), next).take_while(|entry| *entry != head.0);
         let entries = entries.take(MOST_ENTRIES).chain((pending != 0).then_some(pending));
         entries.map(|entry| Address((entry & !1).wrapping_add(offset))).collect()
     }

@@ -15,13 +15,17 @@ impl SocketAddress {
         let bytes = memory.read(at, length)?;
         let rest = bytes.get(size_of::<sa_family_t>()..).ok_or(EINVAL)?;
         let fits = c_int::from(field!(bytes, sockaddr.sa_family)) == family;
+
         match family {
+            // Ports and addresses are in network byte order.
             AF_INET if length >= size_of::<sockaddr_in>() => {
                 require(fits, EAFNOSUPPORT)?;
                 let ip = u32::from_be(field!(bytes, sockaddr_in.sin_addr.s_addr));
                 let port = u16::from_be(field!(bytes, sockaddr_in.sin_port));
                 Ok(SocketAddress::Inet((ip.to_be_bytes(), port).into()))
             }
+
+            // An IPv6 address that only maps an IPv4 address becomes that address.
             AF_INET6 if length >= offset_of!(sockaddr_in6, sin6_scope_id) => {
                 require(fits, EAFNOSUPPORT)?;
                 let ip = *bytes[offset_of!(sockaddr_in6, sin6_addr)..]
@@ -30,10 +34,13 @@ impl SocketAddress {
                 let port = u16::from_be(field!(bytes, sockaddr_in6.sin6_port));
                 Ok(SocketAddress::Inet((IpAddr::from(ip).to_canonical(), port).into()))
             }
+
+            // A path ends at its first zero byte. An abstract name starts with one, and takes all bytes.
             AF_UNIX if fits && length <= size_of::<sockaddr_un>() => {
                 let end = rest.iter().position(|byte| *byte == 0).filter(|end| *end > 0);
                 Ok(SocketAddress::Unix(rest[..end.unwrap_or(rest.len())].to_vec()))
             }
+
             AF_NETLINK if fits => Ok(SocketAddress::Netlink(0)),
             _ => Err(EINVAL),
         }
@@ -41,19 +48,19 @@ impl SocketAddress {
 
     pub(super) fn bytes(&self, is_v6: bool) -> Vec<u8> {
         match self {
-            SocketAddress::Inet(SocketAddr::V4(it)) if !is_v6 => {
+            SocketAddress::Inet(SocketAddr::V4(inet)) if !is_v6 => {
                 let address = encode!(sockaddr_in {
                     sin_family: AF_INET,
-                    sin_port: it.port().to_be(),
-                    sin_addr: it.ip().to_bits().to_be()
+                    sin_port: inet.port().to_be(),
+                    sin_addr: inet.ip().to_bits().to_be()
                 });
                 address.to_vec()
             }
-            SocketAddress::Inet(it) => {
+            SocketAddress::Inet(inet) => {
                 let mut address =
-                    encode!(sockaddr_in6 { sin6_family: AF_INET6, sin6_port: it.port().to_be() });
+                    encode!(sockaddr_in6 { sin6_family: AF_INET6, sin6_port: inet.port().to_be() });
                 address[offset_of!(sockaddr_in6, sin6_addr)..][..16]
-                    .copy_from_slice(&as_v6(it.ip()).octets());
+                    .copy_from_slice(&as_v6(inet.ip()).octets());
                 address.to_vec()
             }
             SocketAddress::Unix(name) => {
@@ -83,7 +90,7 @@ impl Kernel {
         ResultBuffer { at, length_at }: ResultBuffer,
         address: Option<&SocketAddress>,
     ) -> Result {
-        let bytes = address.map(|it| it.bytes(socket.is_v6)).unwrap_or_default();
+        let bytes = address.map(|address| address.bytes(socket.is_v6)).unwrap_or_default();
         let room = self.room_at(length_at)?;
         self.memory().write(at, &bytes[..room.min(bytes.len())])?;
         self.memory().write(length_at, &(bytes.len() as u32).to_le_bytes()).map(|()| 0)

@@ -93,6 +93,8 @@ impl Kernel {
         else {
             return;
         };
+
+        // Each message of the answer repeats the sequence number of the request.
         let port = self.pid() as u32;
         let message = |kind: u16, body: &[u8]| {
             let head = encode!(nlmsghdr {
@@ -104,11 +106,13 @@ impl Kernel {
             });
             [&head, body].concat()
         };
+
+        // Describe each interface in the way that the request asks for.
         let kind = field!(request, nlmsghdr.nlmsg_type) & 0xff;
         let family = c_int::from(request[size_of::<nlmsghdr>()]);
-        let list = self.interfaces().map(|it| match (kind, family) {
-            (RTM_GETLINK, _) => message(RTM_NEWLINK, &it.link()),
-            (RTM_GETADDR, AF_UNSPEC | AF_INET) => message(RTM_NEWADDR, &it.address()),
+        let list = self.interfaces().map(|interface| match (kind, family) {
+            (RTM_GETLINK, _) => message(RTM_NEWLINK, &interface.link()),
+            (RTM_GETADDR, AF_UNSPEC | AF_INET) => message(RTM_NEWADDR, &interface.address()),
             _ => Vec::new(),
         });
         let answer = match socket.option(SOL_SOCKET, SO_PROTOCOL)[0] as c_int {
@@ -119,18 +123,23 @@ impl Kernel {
                 &[&(-libc::ENOENT).to_le_bytes(), &request[..16]].concat(),
             ),
         };
+
+        // The answer waits in the socket's own queue, as a datagram from the kernel.
         queue.borrow_mut().0.push_back((SocketAddress::Netlink(0), (answer, Default::default())));
         queue.borrow_mut().1 = self.wake_waiters();
     }
 
+    /// The requests of netdevice(7). Most have a `struct ifreq`: the name of an interface, and room for the answer.
     pub(super) fn interface_ioctl(&mut self, request: Ioctl, at: Address) -> Result {
         let memory = self.memory();
         let all = self.interfaces();
         let named = || {
             let name = memory.read(at, IFNAMSIZ)?;
-            all.iter().find(|it| name.starts_with(it.name)).ok_or(ENODEV)
+            all.iter().find(|interface| name.starts_with(interface.name)).ok_or(ENODEV)
         };
+
         let value = match request {
+            // Without a buffer, this request asks only for the size of the list.
             SIOCGIFCONF => {
                 let head = memory.read_struct::<InterfaceList>(at)?;
                 let room = field!(head, InterfaceList.length);
@@ -141,19 +150,24 @@ impl Kernel {
                 memory.write_if_asked(list, &bytes)?;
                 return memory.write(at, &(bytes.len() as u32).to_le_bytes()).map(|()| 0);
             }
+
+            // This request has the index, and asks for the name.
             SIOCGIFNAME => {
                 let index = memory.int(at + IFNAMSIZ as u64)?;
-                return memory
-                    .write(at, all.iter().find(|it| it.index == index).ok_or(ENODEV)?.name)
-                    .map(|()| 0);
+                let interface =
+                    all.iter().find(|interface| interface.index == index).ok_or(ENODEV)?;
+                return memory.write(at, interface.name).map(|()| 0);
             }
+
+            // These requests ask for one value of the named interface.
             SIOCGIFINDEX => named()?.index.to_le_bytes().to_vec(),
             SIOCGIFFLAGS => (named()?.flags as u16).to_le_bytes().to_vec(),
             SIOCGIFMTU => named().map(|_| MTU.to_le_bytes().to_vec())?,
             SIOCGIFADDR => address(named()?.ip),
             SIOCGIFNETMASK => named().map(|_| address(MASK))?,
             SIOCGIFHWADDR => [&named()?.hardware.to_le_bytes()[..], &named()?.mac()].concat(),
-            // The other requests for sockets.
+
+            // Report any other request of the range for sockets, because a program may depend on it.
             0x8900..0x8a00 => {
                 return Err(self.refuse(
                     format!("called `ioctl({request:#x})`, which is not simulated"),

@@ -51,6 +51,7 @@ impl Kernel {
         self.send(&open_file, &buffers.parts(self.memory())?, flags, to)
     }
 
+    /// Sends bytes over a connection, or one datagram. `to` is the address of the call, if it has one.
     pub fn send(
         &mut self,
         open_file: &Rc<OpenFile>,
@@ -63,6 +64,9 @@ impl Kernel {
             return Err(self.not_simulated("send(MSG_OOB)"));
         }
         require(flags & MSG_FASTOPEN == 0, EOPNOTSUPP)?;
+
+        // A connection has its own way to write. A datagram goes to the address of the call, or else to the socket's
+        // peer.
         let to = match (socket.role(), socket.family, socket.kind) {
             (Role::Tcp(id), ..) => return self.write_tcp(open_file, id, parts, flags),
             (Role::Pair(stream), ..) => {
@@ -79,10 +83,13 @@ impl Kernel {
                 ENOTCONN
             })?,
         };
+
+        // A datagram is sent whole, or not at all.
         require(parts.length() < SOCKET_CAPACITY, EMSGSIZE)?;
         require(!socket.is_shut.get()[1], EPIPE)?;
         let bytes = parts.gather(0, parts.length())?;
         require(bytes.len() == parts.length(), EFAULT)?;
+
         match to {
             SocketAddress::Inet(to) => self.send_udp(open_file, to, &bytes)?,
             SocketAddress::Unix(to) => self.send_unix(open_file, &to, &bytes, flags)?,
@@ -103,6 +110,7 @@ impl Kernel {
                     if peeks { waiting.front().cloned() } else { waiting.pop_front() }?;
                 Some((SocketAddress::Inet(datagram.sender(from)), datagram.bytes.0.to_vec()))
             }
+
             Role::Mailbox(queue) => {
                 let waiting = &mut queue.borrow_mut().0;
                 let (from, (bytes, sender)) = match peeks {
@@ -116,6 +124,7 @@ impl Kernel {
         }
     }
 
+    /// Reads from a connection, or takes one datagram. Returns the length, whether bytes were cut off, and the sender.
     fn receive(
         &mut self,
         open_file: &OpenFile,
@@ -126,6 +135,8 @@ impl Kernel {
         let parts = &buffers.parts(self.memory())?;
         require(flags & MSG_ERRQUEUE == 0, EAGAIN)?;
         require(flags & MSG_OOB == 0, EINVAL)?;
+
+        // A connection has its own way to read. A socket for datagrams first reports its pending error.
         match (socket.role(), socket.family, socket.kind) {
             (Role::Tcp(id), ..) => {
                 return Ok((self.read_tcp(open_file, id, parts, flags)?, false, None));
@@ -144,19 +155,20 @@ impl Kernel {
             (.., SOCK_STREAM | SOCK_SEQPACKET) => return Err(ENOTCONN),
             _ => self.take_error(socket).map_or(Ok(()), Err)?,
         }
+
+        // Without a datagram, wait for one. After `shutdown`, a blocking call returns 0 instead.
         let Some((from, bytes)) = self.next_datagram(socket, flags & MSG_PEEK != 0) else {
             if socket.is_shut.get()[0] && !open_file.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0 {
                 return Ok((0, false, None));
             }
             return self.wait_for(open_file, flags);
         };
+
+        // The rest of a long datagram is lost. With `MSG_TRUNC`, the call still returns its whole length.
         let count = parts.fill(&bytes[..bytes.len().min(parts.length())])?;
+        let length = if flags & MSG_TRUNC != 0 { bytes.len() as i64 } else { count };
         let from = Some(from).filter(|from| *from != SocketAddress::Unix(Vec::new()));
-        Ok((
-            if flags & MSG_TRUNC != 0 { bytes.len() as i64 } else { count },
-            bytes.len() > parts.length(),
-            from,
-        ))
+        Ok((length, bytes.len() > parts.length(), from))
     }
 
     pub fn recvfrom(
@@ -195,7 +207,7 @@ impl Kernel {
         let result = self.sendto(fd, buffers, flags, to);
         let bytes = start..pipe.borrow().written;
         if !bytes.is_empty() {
-            pipe.borrow_mut().passed.extend(passed.into_iter().map(|it| (bytes.clone(), it)));
+            pipe.borrow_mut().passed.extend(passed.into_iter().map(|file| (bytes.clone(), file)));
         }
         result
     }
@@ -230,14 +242,14 @@ impl Kernel {
         call: fn(&mut Kernel, Fd, Address, c_int) -> Result,
     ) -> Result {
         let count = u64::from(count.min(UIO_MAXIOV as u32));
-        for done in 0..count {
-            let at = at + done * size_of::<mmsghdr>() as u64;
-            match call(self, fd, at, flags | if done > 0 { MSG_DONTWAIT } else { 0 }) {
+        for finished in 0..count {
+            let at = at + finished * size_of::<mmsghdr>() as u64;
+            match call(self, fd, at, flags | if finished > 0 { MSG_DONTWAIT } else { 0 }) {
                 Ok(length) => self.memory().write(
                     at + offset_of!(mmsghdr, msg_len) as u64,
                     &(length as u32).to_le_bytes(),
                 )?,
-                Err(error) => return if done == 0 { Err(error) } else { Ok(done as i64) },
+                Err(error) => return if finished == 0 { Err(error) } else { Ok(finished as i64) },
             }
             self.thread().progress = 0;
         }

@@ -107,23 +107,30 @@ impl Kernel {
         (self.pid(), [users[0], groups[0]])
     }
 
+    /// Checks the value of an option, stores it, and applies it to the socket's connection.
     pub fn setsockopt(&mut self, fd: Fd, name: Name, at: Address, length: c_int) -> Result {
         let open_file = self.open_file(fd)?;
         let socket = open_file.socket()?;
         let size = size(socket, name)?;
         require(length >= if name.0 == SOL_IP { 0 } else { size as c_int }, EINVAL)?;
         let [first, second] = stored(&self.memory().read(at, size.min(length as usize))?);
+
+        // A value has at most two numbers. Check the first one, and round it as Linux does.
         let first = match name {
+            // These options can only be read.
             (
                 SOL_SOCKET,
                 SO_TYPE | SO_DOMAIN | SO_PROTOCOL | SO_ERROR | SO_ACCEPTCONN | SO_PEERCRED,
             ) => {
                 return Err(ENOPROTOOPT);
             }
+
             (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) if second >= 1_000_000 => return Err(EDOM),
             (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => 2 * first.clamp(2_304, SOCKET_CAPACITY as u64),
             (SOL_SOCKET, SO_BROADCAST | SO_KEEPALIVE | SO_REUSEADDR | SO_REUSEPORT)
             | (SOL_TCP, TCP_NODELAY) => first.min(1),
+
+            // Refuse the values that Linux refuses.
             (SOL_TCP, TCP_KEEPIDLE | TCP_KEEPINTVL | TCP_KEEPCNT)
                 if !(1..32_768).contains(&first) =>
             {
@@ -138,6 +145,7 @@ impl Kernel {
             _ => first,
         };
 
+        // The program would wait in vain for this data, so the report must mention it.
         if first != 0
             && let Some((_, option)) = UNANSWERED.iter().find(|(known, _)| *known == name)
         {
@@ -148,21 +156,25 @@ impl Kernel {
         self.set_timeouts(socket);
         self.tune(socket, 0, 0);
         if let ((SOL_TCP, TCP_QUICKACK), 1.., Role::Tcp(id)) = (name, first, socket.role()) {
-            self.with_connection(id, |it, wire| it.acknowledge_quickly(wire))?;
+            self.with_connection(id, |connection, wire| connection.acknowledge_quickly(wire))?;
         }
         Ok(0)
     }
 
+    /// Writes the value of an option, as far as it fits into the buffer.
     pub fn getsockopt(&mut self, fd: Fd, name: Name, at: Address, length_at: Address) -> Result {
         /// The states of TCP.
         const ESTABLISHED: c_int = 1;
         const CLOSED: c_int = 7;
         const LISTENING: c_int = 10;
+
         let open_file = self.open_file(fd)?;
         let socket = open_file.socket()?;
+
+        // Some options describe the state of the socket. The others have the value that was set, or their default.
         let number = |number: c_int| [number as u64, 0];
         let length = self.room_at(length_at)?.min(size(socket, name)?);
-        let mut bytes = words(&match name {
+        let option = match name {
             (SOL_SOCKET, SO_TYPE) => number(socket.kind),
             (SOL_SOCKET, SO_DOMAIN) => number(socket.domain()),
             (SOL_SOCKET, SO_PROTOCOL) if socket.family == AF_INET => {
@@ -172,6 +184,7 @@ impl Kernel {
             (SOL_SOCKET, SO_ERROR) => {
                 number(self.take_error(socket).and_then(Error::number).unwrap_or(0))
             }
+            // Of `struct tcp_info`, only the first field is simulated: the state.
             (SOL_TCP, TCP_INFO) if socket.listens() => number(LISTENING),
             (SOL_TCP, TCP_INFO) => {
                 number(if self.is_connected(socket) { ESTABLISHED } else { CLOSED })
@@ -180,7 +193,10 @@ impl Kernel {
                 .small_buffer(socket, SOCKET_CAPACITY)
                 .map_or(value(socket, name), |size| [size as u64, 0]),
             _ => value(socket, name),
-        });
+        };
+
+        // The caller also learns how many bytes it has got.
+        let mut bytes = words(&option);
         bytes.resize(length, 0);
         self.memory().write(at, &bytes)?;
         self.memory().write(length_at, &(length as u32).to_le_bytes()).map(|()| 0)
@@ -199,8 +215,8 @@ impl Kernel {
             Span(own.0.saturating_sub(idle.0)).max(Span::secs(interval))
         });
         let keepalive = socket.has(SO_KEEPALIVE).then_some(Keepalive { idle, patience });
-        let _ = self.with_connection(id, |it, _| {
-            it.timeouts = Timeouts { patience: own.unwrap_or(PATIENCE), keepalive }
+        let _ = self.with_connection(id, |connection, _| {
+            connection.timeouts = Timeouts { patience: own.unwrap_or(PATIENCE), keepalive }
         });
     }
 }

@@ -42,8 +42,11 @@ impl Kernel {
         Some((Role::Tcp(ends.id), SocketAddress::Inet(local), SocketAddress::Inet(peer)))
     }
 
+    /// Connects a socket, or continues an attempt that an earlier call has started.
     pub(super) fn connect_tcp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddr) -> Result {
         let socket = open_file.socket()?;
+
+        // The first call chooses a local port and starts the handshake.
         if let Role::Fresh = socket.role() {
             let (peer, route) = self
                 .destination(socket.inet(), Port { is_udp: false, address: to })
@@ -60,13 +63,17 @@ impl Kernel {
             self.set_timeouts(socket);
             require(!open_file.has(O_NONBLOCK), EINPROGRESS)?;
         }
+
+        // The attempt has ended as soon as the socket has any event.
         require(socket.is_connecting.get(), EISCONN)?;
         if self.events(open_file) == 0 {
             require(!open_file.has(O_NONBLOCK), EALREADY)?;
             return self
                 .wait_to_write(open_file, 0)
-                .map_err(|it| if it == EAGAIN { EINPROGRESS } else { it });
+                .map_err(|error| if error == EAGAIN { EINPROGRESS } else { error });
         }
+
+        // Report its result once. After a failure, the socket can connect again.
         socket.is_connecting.set(false);
         if self.is_connected(socket) {
             return Ok(0);
@@ -77,6 +84,7 @@ impl Kernel {
         Err(error)
     }
 
+    /// Reads from a connection. With `MSG_WAITALL`, it continues behind the bytes of the earlier attempts.
     pub(super) fn read_tcp(
         &mut self,
         open_file: &OpenFile,
@@ -88,6 +96,8 @@ impl Kernel {
         let before = if peeks { 0 } else { self.thread().progress as usize };
         let socket = open_file.socket()?;
         socket.was_measured.update(|before| before || peeks);
+
+        // Copy the bytes that have arrived, or only a part of them in a short read. `MSG_TRUNC` drops them instead.
         let short = self.short_read(socket, parts.length(), flags);
         let (count, has_ended, has_failed) = self.with_connection(id, |connection, wire| {
             let mut count = 0;
@@ -107,15 +117,20 @@ impl Kernel {
             }
             Result::Ok((count, connection.closed()[0], connection.error().is_some()))
         })??;
-        let done = before + count;
+
+        // Return the bytes if they are enough, or if no more can come. An error is reported only without bytes.
+        let total = before + count;
         let wanted = if flags & MSG_WAITALL != 0 { parts.length() } else { parts.length().min(1) };
-        match () {
-            () if done >= wanted || has_ended || has_failed && done > 0 => Ok(done as i64),
-            () if has_failed => self.take_error(open_file.socket()?).map_or(Ok(0), Err),
-            () => self.wait_for(open_file, flags).or_else(|error| self.stop_at(done, error)),
+        if total >= wanted || has_ended || has_failed && total > 0 {
+            Ok(total as i64)
+        } else if has_failed {
+            self.take_error(open_file.socket()?).map_or(Ok(0), Err)
+        } else {
+            self.wait_for(open_file, flags).or_else(|error| self.stop_at(total, error))
         }
     }
 
+    /// Writes to a connection, behind the bytes that earlier attempts of the call have written.
     pub(super) fn write_tcp(
         &mut self,
         open_file: &OpenFile,
@@ -123,32 +138,39 @@ impl Kernel {
         parts: &Parts,
         flags: c_int,
     ) -> Result {
-        let mut done = self.thread().progress as usize;
-        self.tune(open_file.socket()?, parts.length().saturating_sub(done), flags);
+        let mut written = self.thread().progress as usize;
+        self.tune(open_file.socket()?, parts.length().saturating_sub(written), flags);
+
         // A local peer acknowledges at once, which must not make the buffer look larger.
         let mut has_filled = false;
         loop {
             let connection = self.network.tcp.connection(id).ok_or(ENOTCONN)?;
             let is_over = connection.error().is_some() || connection.closed()[1];
             let room = connection.room();
-            if is_over && done == 0 {
+
+            // A closed connection is an error only if the call has written nothing yet.
+            if is_over && written == 0 {
                 let error = self.take_error(open_file.socket()?).filter(|error| *error != EPIPE);
                 return Err(error.unwrap_or_else(|| self.broken_pipe(flags)));
             }
-            if is_over || done >= parts.length() {
-                return Ok(done as i64);
+            if is_over || written >= parts.length() {
+                return Ok(written as i64);
             }
+
+            // Wait for room in the buffer, or for the end of the handshake.
             if room == 0 || has_filled || connection.ends.peer_id == 0 {
                 return self
                     .wait_to_write(open_file, flags)
-                    .or_else(|error| self.stop_at(done, error));
+                    .or_else(|error| self.stop_at(written, error));
             }
-            match parts.gather(done as u64, room) {
+
+            match parts.gather(written as u64, room) {
                 Ok(bytes) => {
-                    self.with_connection(id, |it, wire| it.push(&bytes, wire))?;
-                    (done, has_filled) = (done + bytes.len(), bytes.len() == room);
+                    self.with_connection(id, |connection, wire| connection.push(&bytes, wire))?;
+                    written += bytes.len();
+                    has_filled = bytes.len() == room;
                 }
-                Err(error) => return self.stop_at(done, error),
+                Err(error) => return self.stop_at(written, error),
             }
         }
     }

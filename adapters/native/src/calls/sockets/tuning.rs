@@ -14,7 +14,10 @@ const SHORT_READS: u64 = 8;
 impl Kernel {
     fn remote_connection(&self, socket: &Socket) -> Option<&Connection> {
         let Role::Tcp(id) = socket.role() else { return None };
-        self.network.tcp.connection(id).filter(|it| !self.network.is_own(it.ends.peer))
+        self.network
+            .tcp
+            .connection(id)
+            .filter(|connection| !self.network.is_own(connection.ends.peer))
     }
 
     /// The size of its send buffer, if that is a small one. `length` is that of the next write.
@@ -44,7 +47,7 @@ impl Kernel {
             None if is_set(TCP_MAXSEG) => SMALL_BUFFERS[1],
             None => tuning.capacity,
         };
-        let _ = self.with_connection(id, |it, wire| it.tune(tuning, wire));
+        let _ = self.with_connection(id, |connection, wire| connection.tune(tuning, wire));
     }
 
     /// The length of a short read. Linux returns all that it has, so the other bytes count as arriving just after the
@@ -55,7 +58,8 @@ impl Kernel {
         wanted: usize,
         flags: c_int,
     ) -> Option<usize> {
-        let connection = self.remote_connection(socket).filter(|it| !it.has_ended())?;
+        let connection =
+            self.remote_connection(socket).filter(|connection| !connection.has_ended())?;
         let whole = connection.available().min(wanted);
         let may_know = socket.was_measured.get() || socket.has(SO_RCVLOWAT);
         if whole < 2

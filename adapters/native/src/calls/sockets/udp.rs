@@ -42,6 +42,7 @@ impl Kernel {
         Ok(0)
     }
 
+    /// Sends one datagram. A socket without a port gets one first.
     pub(super) fn send_udp(
         &mut self,
         open_file: &Rc<OpenFile>,
@@ -51,6 +52,8 @@ impl Kernel {
         let socket = open_file.socket()?;
         require(to.port() != 0, EINVAL)?;
         self.take_port(open_file, socket.anywhere())?;
+
+        // Build the packet. One that is too large fails before an unreachable address does.
         let port = socket.inet().port();
         let destination = self.destination(socket.inet(), Port { is_udp: true, address: to });
         let header =
@@ -58,13 +61,16 @@ impl Kernel {
         let packet = sockets::udp::packet(port, to.port(), header, bytes).or(Err(EMSGSIZE))?;
         let (peer, _) = destination.ok_or_else(|| self.unreachable(to))?;
         self.take_error(socket).map_or(Ok(()), Err)?;
+
+        // A closed port of this machine refuses the datagram at once. At the name server's port, the kernel answers
+        // itself.
         let is_closed = to.is_ipv4()
             && self.network.is_own(peer.0)
             && !self.network.udp.accepts((peer.0, port), peer.0 == LOOPBACK, peer.1);
         if is_closed && peer == NAME_SERVER {
             let answer = self
                 .answer_query(bytes)
-                .and_then(|it| sockets::udp::packet(peer.1, port, None, &it).ok());
+                .and_then(|answer| sockets::udp::packet(peer.1, port, None, &answer).ok());
             answer.into_iter().for_each(|answer| self.send_packet(LOOPBACK, answer));
         } else if is_closed && self.is_connected(socket) {
             socket.is_refused.set(true);

@@ -35,6 +35,7 @@ impl Kernel {
         require([SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].contains(&kind), EINVAL)?;
         require(family == AF_UNIX, EOPNOTSUPP)?;
         require([0, PF_UNIX].contains(&protocol), EPROTONOSUPPORT)?;
+
         let own = self.credentials();
         let socket = |end| {
             let socket = Socket::new(family, kind, Role::Pair(end));
@@ -56,7 +57,7 @@ impl Kernel {
             require(found.entry.is_none(), EADDRINUSE)?;
             UnixName::File(self.create_special(&found, S_IFSOCK, "")?)
         };
-        self.network.names.retain(|_, it| it.strong_count() > 0);
+        self.network.names.retain(|_, holder| holder.strong_count() > 0);
         require(!self.network.names.contains_key(&key), EADDRINUSE)?;
         self.network.names.insert(key, Rc::downgrade(open_file));
         socket.local.replace(SocketAddress::Unix(name));
@@ -77,26 +78,34 @@ impl Kernel {
             },
         };
         let open_file =
-            self.network.names.get(&key).and_then(|it| it.upgrade()).ok_or(ECONNREFUSED)?;
+            self.network.names.get(&key).and_then(|holder| holder.upgrade()).ok_or(ECONNREFUSED)?;
         require(open_file.socket()?.kind == kind, EPROTOTYPE).map(|()| open_file)
     }
 
+    /// Connects a socket to the one with this name.
     pub(super) fn connect_unix(&mut self, open_file: &OpenFile, name: Vec<u8>) -> Result {
         let socket = open_file.socket()?;
         let target = self.socket_at(&name, socket.kind)?;
         let target = target.socket()?;
+
         let peer = match (socket.role(), target.role()) {
+            // A socket for datagrams only notes its peer.
             (Role::Mailbox(_), _) => SocketAddress::Unix(name),
+
+            // A stream is connected at once, and its other end waits in the listener's queue for `accept`.
             (Role::Fresh, Role::UnixListener(queue)) => {
                 if queue.borrow().0.len() > target.backlog.get() {
                     return self.wait_to_write(open_file, 0);
                 }
-                let [own, other] = ends(socket.kind);
+                let [own, accepted] = ends(socket.kind);
                 let mut queue = queue.borrow_mut();
-                queue.0.push_back((socket.local.borrow().clone(), other));
+                queue.0.push_back((socket.local.borrow().clone(), accepted));
                 queue.1 = self.wake_waiters();
+
+                // Each side learns which process the other one is.
                 if let Some(mut pipe) = own.writes.as_ref().map(|pipe| pipe.borrow_mut()) {
-                    (pipe.for_writer, pipe.connector) = (queue.1, self.credentials());
+                    pipe.for_writer = queue.1;
+                    pipe.connector = self.credentials();
                 }
                 socket
                     .options
@@ -105,6 +114,7 @@ impl Kernel {
                 socket.role.replace(Role::Pair(own));
                 target.local.borrow().clone()
             }
+
             (Role::Fresh, _) => return Err(ECONNREFUSED),
             _ => return Err(if socket.listens() { EINVAL } else { EISCONN }),
         };
@@ -190,6 +200,8 @@ impl Kernel {
         let Role::Pair(Stream { reads: Some(pipe), .. }) = socket.role() else {
             return (Vec::new(), false);
         };
+
+        // Each descriptor takes 4 bytes. One that has no room, or no free number, is closed.
         let passed = pipe.borrow_mut().take_passed();
         let mut fds = Vec::new();
         let mut is_cut = false;
@@ -204,6 +216,8 @@ impl Kernel {
                 is_cut = true;
             }
         }
+
+        // Put the header before the numbers, and pad the message.
         if !fds.is_empty() {
             let head = encode!(cmsghdr {
                 cmsg_len: HEADER + fds.len() as u64,

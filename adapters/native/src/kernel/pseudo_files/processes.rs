@@ -41,7 +41,7 @@ impl Kernel {
     /// The process and the thread that a path describes, and the rest of the path.
     pub fn process_at<'a>(&self, path: &'a str) -> Option<(Id, Id, &'a str)> {
         let (pid, rest) = numbered(path.strip_prefix("/proc/")?)
-            .filter(|it| self.processes.contains_key(&it.0))?;
+            .filter(|found| self.processes.contains_key(&found.0))?;
         let (id, rest) = rest.strip_prefix("task/").map_or(Some((pid, rest)), numbered)?;
         (id == pid || self.threads.get(&id)?.pid == pid).then_some((pid, id, rest))
     }
@@ -61,25 +61,33 @@ impl Kernel {
         numbers.iter().map(Id::to_string).collect()
     }
 
+    /// The entry at a path below `/proc/PID`, if there is one.
     pub(super) fn file_of_process(&self, path: &str) -> Option<Entry> {
         let (pid, id, name) = self.process_at(path)?;
         let process = &self.processes[&pid];
+
+        // A process that has ended has no memory to read.
         let memory = process.status.is_none().then_some(Memory(process.real));
         let between = |from: u64, to: u64| {
             memory
-                .and_then(|it| it.read(Address(from), to.saturating_sub(from) as usize).ok())
+                .and_then(|memory| {
+                    memory.read(Address(from), to.saturating_sub(from) as usize).ok()
+                })
                 .unwrap_or_default()
         };
         let open_file = |prefix| {
             Some(&process.descriptors.get(&Fd(name.strip_prefix(prefix)?.parse().ok()?))?.open_file)
         };
         let [arguments, env, end] = process.texts;
+
         Some(match name {
             "" | "fd" | "fdinfo" | "task" => Entry::Directory,
             "cwd" => Entry::Link(process.directory.clone()),
             "exe" => Entry::Link(memory.map(|_| process.executable.clone())?),
             "root" => Entry::Link("/".into()),
             "net" | "mounts" => Entry::Link(format!("/proc/{name}")),
+
+            // The arguments and the environment are read from the memory, where the program may have changed them.
             "environ" => Entry::Text(between(env, end)),
             "cmdline" => Entry::Text(match between(arguments, env) {
                 // A new title can continue in the place of the environment.
@@ -88,45 +96,54 @@ impl Kernel {
                 }
                 own => own,
             }),
+
             // The C library finds the stack of the first thread here.
             "maps" => {
-                let stack = memory?.mappings().into_iter().find(|it| it.is_stack)?.addresses;
+                let stack =
+                    memory?.mappings().into_iter().find(|mapping| mapping.is_stack)?.addresses;
                 Entry::Text(
                     format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", stack.start, stack.end)
                         .into(),
                 )
             }
+
+            // The rest are the entries of a descriptor, and the files with figures.
             _ => match (open_file("fd/"), open_file("fdinfo/")) {
-                (Some(it), _) => it
-                    .file()
-                    .map_or(Entry::Descriptor(it.clone()), |file| Entry::Link(file.path.clone())),
-                (_, Some(it)) => {
-                    let position = it.file().map_or(0, |file| file.position.get());
-                    Entry::Text(format!("pos:\t{position}\nflags:\t0{:o}\n", it.flags.get()).into())
+                (Some(opened), _) => {
+                    opened.file().map_or(Entry::Descriptor(opened.clone()), |file| {
+                        Entry::Link(file.path.clone())
+                    })
+                }
+                (_, Some(opened)) => {
+                    let position = opened.file().map_or(0, |file| file.position.get());
+                    Entry::Text(
+                        format!("pos:\t{position}\nflags:\t0{:o}\n", opened.flags.get()).into(),
+                    )
                 }
                 _ => Entry::Text((self.figures_of_process(pid, id, name)? + "\n").into()),
             },
         })
     }
 
+    /// The text of a file with figures on the thread `id` of a process, without the last line end.
     fn figures_of_process(&self, pid: Id, id: Id, file: &str) -> Option<String> {
+        // Collect what several files show.
         let process = &self.processes[&pid];
         let thread = self.threads.get(&id);
         let parent = self.parent_of(pid);
         let group = process.group;
         let threads = self.threads_of(pid).count().max(1);
-        let name = thread.map(|it| it.printable_name()).or(process
-            .executable
-            .rsplit('/')
-            .next()
-            .map(String::from))?;
-        let state = match thread.map(|it| &it.state) {
+        let program = process.executable.rsplit('/').next().map(String::from);
+        let name = thread.map(|thread| thread.printable_name()).or(program)?;
+        let state = match thread.map(|thread| &thread.state) {
             None | Some(State::Ended) => "Z (zombie)",
             _ if process.is_stopped => "T (stopped)",
             Some(State::Waits(_)) => "S (sleeping)",
             Some(_) => "R (running)",
         };
+
         Some(match file {
+            // Of these short files, only the name and the limit of descriptors depend on the process.
             "cgroup" => "0::/".into(),
             "comm" => name,
             "io" => "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: \
@@ -140,6 +157,8 @@ impl Kernel {
                 )
             }
             "mountinfo" => "1 0 0:2 / / rw - ext4 /dev/vda rw".into(),
+
+            // `stat` and `statm` are for programs: their fields have fixed places. What is not simulated is 0.
             "stat" => {
                 let work = process.work / TICK;
                 let start = process.start / TICK;
@@ -151,15 +170,15 @@ impl Kernel {
                 )
             }
             "statm" => format!("{PAGES} {PAGES} 0 0 0 {PAGES} 0"),
+
+            // `status` has a named line for each figure.
             "status" => {
-                let [users, groups] = process
-                    .user
-                    .ids
-                    .map(|[real, used, saved]| format!("{real}\t{used}\t{saved}\t{used}"));
-                let further =
-                    String::from_iter(process.user.groups.iter().map(|id| format!("{id} ")));
+                let user = &process.user;
+                let [users, groups] =
+                    user.ids.map(|[real, used, saved]| format!("{real}\t{used}\t{saved}\t{used}"));
+                let further = String::from_iter(user.groups.iter().map(|id| format!("{id} ")));
                 let size = 4 * PAGES;
-                let set = process.user.capabilities();
+                let set = user.capabilities();
                 format!(
                     "Name:\t{name:.15}\nState:\t{state}\nTgid:\t{pid}\nPid:\t{id}\nPPid:\t{parent}\nTracerPid:\t0\n\
                      Uid:\t{users}\nGid:\t{groups}\nGroups:\t{further}\nVmSize:\t{size} kB\nVmRSS:\t{size} kB\n\

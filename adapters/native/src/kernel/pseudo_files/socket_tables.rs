@@ -18,63 +18,69 @@ fn hexadecimal(address: SocketAddr, is_v6: bool) -> String {
     format!("{}:{:04X}", String::from_iter(words), address.port())
 }
 
+/// The line of `/proc/net/unix` for a socket with this name. An abstract name starts with `@`.
+fn unix_line(socket: &Socket, name: &[u8], inode: u64) -> String {
+    let flags = u32::from(socket.listens()) << 16;
+    let state = if socket.peer.borrow().is_some() { 3 } else { 1 };
+    let kind = socket.kind;
+    let path = String::from_utf8_lossy(name).replace('\0', "@");
+    let line =
+        format!("{:016}: 00000002 00000000 {flags:08X} {kind:04X} {state:02} {inode} {path}", 0);
+    line.trim_end().into()
+}
+
 impl Kernel {
+    /// The text of the file `/proc/net/NAME`, without the last line end.
     pub(super) fn socket_table(&self, name: &str) -> Option<String> {
-        let wanted = match name {
-            "tcp" | "tcp6" => (AF_INET, SOCK_STREAM, name == "tcp6"),
-            "udp" | "udp6" => (AF_INET, SOCK_DGRAM, name == "udp6"),
-            "unix" => (AF_UNIX, 0, false),
-            "if_inet6" => return Some(format!("{:032} 01 80 10 80       lo", 1)),
-            "dev" => {
-                return Some(format!(
-                    "Inter-| Receive | Transmit\n face |\n    lo:{0}\n  eth0:{0}",
-                    " 0".repeat(16)
-                ));
-            }
+        match name {
+            "tcp" | "tcp6" => Some(self.list_sockets((AF_INET, SOCK_STREAM, name == "tcp6"))),
+            "udp" | "udp6" => Some(self.list_sockets((AF_INET, SOCK_DGRAM, name == "udp6"))),
+            "unix" => Some(self.list_sockets((AF_UNIX, 0, false))),
+
+            // The interfaces and the routes never change.
+            "if_inet6" => Some(format!("{:032} 01 80 10 80       lo", 1)),
+            "dev" => Some(format!(
+                "Inter-| Receive | Transmit\n face |\n    lo:{0}\n  eth0:{0}",
+                " 0".repeat(16)
+            )),
             "route" => {
                 let head = "Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT";
-                return Some(
-                    format!("{head}\neth0 0000000A 00000000 0001 0 0 0 000000FF 0 0 0")
-                        .replace(' ', "\t"),
-                );
+                let table = format!("{head}\neth0 0000000A 00000000 0001 0 0 0 000000FF 0 0 0");
+                Some(table.replace(' ', "\t"))
             }
-            _ => return None,
-        };
+            _ => None,
+        }
+    }
+
+    /// The table of the sockets with this family, kind and use of IPv6. That of `AF_UNIX` has all kinds.
+    fn list_sockets(&self, wanted: (c_int, c_int, bool)) -> String {
+        // Several descriptors can share a socket, so collect the sockets by their inodes.
         let mut sockets = VecMap::new();
         for process in self.processes.values() {
-            for open_file in process.descriptors.values().map(|it| &it.open_file) {
-                sockets.extend(
-                    open_file
-                        .socket()
-                        .map(|it| (open_file.inode(), (it, process.user.effective()[0]))),
-                );
+            for open_file in process.descriptors.values().map(|descriptor| &descriptor.open_file) {
+                if let Ok(socket) = open_file.socket() {
+                    sockets.insert(open_file.inode(), (socket, process.user.effective()[0]));
+                }
             }
         }
-        let mut lines = vec![if name == "unix" { UNIX } else { INET }.to_owned()];
+
+        let is_unix = wanted.0 == AF_UNIX;
+        let mut lines = vec![if is_unix { UNIX } else { INET }.to_owned()];
         for (inode, (socket, user)) in sockets {
-            let peer = socket.peer.borrow().clone();
             match &*socket.local.borrow() {
-                SocketAddress::Unix(path) if name == "unix" => {
-                    let flags = u32::from(socket.listens()) << 16;
-                    let state = if peer.is_some() { 3 } else { 1 };
-                    let kind = socket.kind;
-                    let path = String::from_utf8_lossy(path).replace('\0', "@");
-                    let line = format!(
-                        "{:016}: 00000002 00000000 {flags:08X} {kind:04X} {state:02} {inode} {path}",
-                        0
-                    );
-                    lines.push(line.trim_end().into());
-                }
+                SocketAddress::Unix(path) if is_unix => lines.push(unix_line(socket, path, inode)),
                 SocketAddress::Inet(own)
                     if (socket.family, socket.kind, socket.is_v6) == wanted =>
                 {
                     let Some((state, unsent, unread)) = self.state_of(socket) else { continue };
-                    let peer = if let Some(SocketAddress::Inet(peer)) = peer {
-                        peer
-                    } else {
-                        socket.anywhere()
+                    let peer = match *socket.peer.borrow() {
+                        Some(SocketAddress::Inet(peer)) => peer,
+                        _ => socket.anywhere(),
                     };
-                    let [own, peer] = [*own, peer].map(|it| hexadecimal(it, socket.is_v6));
+
+                    // Each line starts with its number. The columns for timers are always 0.
+                    let [own, peer] =
+                        [*own, peer].map(|address| hexadecimal(address, socket.is_v6));
                     lines.push(format!(
                         "{:4}: {own} {peer} {state:02X} {unsent:08X}:{unread:08X} 00:00000000 00000000 {user:5} 0 \
                          {inode} 1 0000000000000000",
@@ -84,7 +90,7 @@ impl Kernel {
                 _ => {}
             }
         }
-        Some(lines.join("\n"))
+        lines.join("\n")
     }
 
     /// The number of its state in Linux's tcp_states.h, and the bytes in its two queues.
@@ -95,21 +101,27 @@ impl Kernel {
         const CLOSED: u8 = 7;
         const CLOSE_WAIT: u8 = 8;
         const LISTEN: u8 = 10;
+
         match socket.role() {
             Role::TcpListener(_) => Some((LISTEN, 0, 0)),
             Role::Udp(_) => {
                 Some((if socket.peer.borrow().is_some() { ESTABLISHED } else { CLOSED }, 0, 0))
             }
             Role::Tcp(id) => {
-                let it = self.network.tcp.connection(id).filter(|it| it.error().is_none())?;
-                let state = match it.closed() {
-                    _ if it.ends.peer_id == 0 => SYN_SENT,
+                let connection = self.network.tcp.connection(id)?;
+                if connection.error().is_some() {
+                    return None;
+                }
+
+                // `closed` says whether the peer has closed its side, and whether this socket has.
+                let state = match connection.closed() {
+                    _ if connection.ends.peer_id == 0 => SYN_SENT,
                     [false, false] => ESTABLISHED,
                     [true, false] => CLOSE_WAIT,
                     [false, true] => FIN_WAIT,
                     [true, true] => return None,
                 };
-                Some((state, it.queued(), it.available()))
+                Some((state, connection.queued(), connection.available()))
             }
             _ => None,
         }

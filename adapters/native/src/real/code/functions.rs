@@ -47,7 +47,8 @@ fn sections(file: &[u8]) -> Option<Vec<Section<'_>>> {
 /// The code of each function, with its offset in the file.
 pub fn functions(file: &[u8]) -> Vec<(u64, &[u8])> {
     let sections = sections(file).unwrap_or_default();
-    let is_go = sections.iter().any(|it| it.name == b".noptrdata");
+    let is_go = sections.iter().any(|section| section.name == b".noptrdata");
+
     let mut all = Vec::new();
     for section in &sections {
         match section.name {
@@ -60,11 +61,12 @@ pub fn functions(file: &[u8]) -> Vec<(u64, &[u8])> {
             _ => {}
         }
     }
+
     let code = |function: Range<u64>| {
-        sections.iter().filter(|it| it.is_code).find_map(|it| {
-            let at = function.start.checked_sub(it.address)?;
-            let bytes = part(it.bytes, at, function.end.checked_sub(function.start)?)?;
-            Some((it.offset + at, bytes))
+        sections.iter().filter(|section| section.is_code).find_map(|section| {
+            let at = function.start.checked_sub(section.address)?;
+            let bytes = part(section.bytes, at, function.end.checked_sub(function.start)?)?;
+            Some((section.offset + at, bytes))
         })
     };
     all.into_iter().filter_map(code).collect()
@@ -91,7 +93,7 @@ fn add_frames(
 
 /// How addresses are written, according to a common record. With "z…R", this is the last byte of its further data.
 fn encoding(bytes: &[u8], common: u64) -> Option<u8> {
-    let letters = text(bytes, common + 9).filter(|it| matches!(it, [b'z', .., b'R']))?;
+    let letters = text(bytes, common + 9).filter(|letters| matches!(letters, [b'z', .., b'R']))?;
     let length_at = common + 9 + letters.len() as u64 + 4;
     bytes.get((length_at + number(bytes, length_at, 1)?) as usize).copied()
 }
@@ -101,18 +103,20 @@ fn of_go(section: &Section<'_>, at: usize, sections: &[Section<'_>]) -> Option<V
     let table = &section.bytes[at..];
     let [version, 0xff, 0xff, 0xff, 0, 0, 1, 8, ..] = table else { return None };
     let word = |index: u64| number(table, 8 * index, 8);
+
     let (entries, names, size, base) = match version {
         0xfb => (16, 0, 8, 0),
         0xfa => (word(7)?, word(3)?, 8, 0),
         0xf0 | 0xf1 => {
             let of_module = || start_of_module(section.address.wrapping_add(at as u64), sections);
-            (word(8)?, word(4)?, 4, word(3).filter(|it| *it != 0).or_else(of_module)?)
+            (word(8)?, word(4)?, 4, word(3).filter(|base| *base != 0).or_else(of_module)?)
         }
         _ => return None,
     };
     let entries = table.get(entries as usize..)?;
     let start = |index: u64| base.checked_add(number(entries, 2 * size * index, size)?);
     let records = if *version == 0xfb { table } else { entries };
+
     let mut all = Vec::new();
     for index in 0..word(1)? {
         let record = records.get(number(entries, size * (2 * index + 1), size)? as usize..)?;
@@ -128,10 +132,10 @@ fn of_go(section: &Section<'_>, at: usize, sections: &[Section<'_>]) -> Option<V
 fn is_runtime(name: &[u8]) -> bool {
     let rest = name.strip_prefix(b"internal/").unwrap_or(name).strip_prefix(b"runtime");
     // `sync/atomic` jumps to the functions of the runtime.
-    rest.is_some_and(|it| {
-        !matches!(it, b".lock" | b".lock2")
-            && !it.starts_with(b"/atomic.")
-            && !it.starts_with(b"/internal/atomic.")
+    rest.is_some_and(|rest| {
+        !matches!(rest, b".lock" | b".lock2")
+            && !rest.starts_with(b"/atomic.")
+            && !rest.starts_with(b"/internal/atomic.")
     })
 }
 
@@ -139,9 +143,13 @@ fn is_runtime(name: &[u8]) -> bool {
 fn start_of_module(table: u64, sections: &[Section<'_>]) -> Option<u64> {
     const LEAST_ADDRESS: u64 = 20;
     const TEXT: u64 = 22;
-    sections.iter().filter(|it| matches!(it.name, b".go.module" | b".noptrdata")).find_map(|it| {
-        let first = it.bytes.chunks(8).position(|word| word == table.to_le_bytes())? as u64;
-        let word = |index| number(it.bytes, 8 * (first + index), 8);
-        word(TEXT).filter(|text| word(LEAST_ADDRESS) == Some(*text))
-    })
+    sections
+        .iter()
+        .filter(|section| matches!(section.name, b".go.module" | b".noptrdata"))
+        .find_map(|section| {
+            let first =
+                section.bytes.chunks(8).position(|word| word == table.to_le_bytes())? as u64;
+            let word = |index| number(section.bytes, 8 * (first + index), 8);
+            word(TEXT).filter(|text| word(LEAST_ADDRESS) == Some(*text))
+        })
 }
