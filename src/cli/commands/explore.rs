@@ -30,10 +30,10 @@ use std::time::Duration;
 pub fn run(app: &App, args: &Explore) -> Exit {
     let names = if args.what.is_some() { args.what.as_slice() } else { &args.subjects.protocol };
     let sources = names.iter().map(|what| overrides::apply(app.catalogue, source(app, what)?));
-    let done = sources
+    let result = sources
         .collect::<Result<Vec<_>, Error>>()
         .and_then(|sources| Ok(on_cores(args.jobs.count, |_| each(app, args, &sources))??));
-    done.unwrap_or_else(|why| app.complain(why))
+    result.unwrap_or_else(|why| app.complain(why))
 }
 
 /// A protocol stands for its shipped scenario, or else for its smallest useful cluster.

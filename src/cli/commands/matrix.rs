@@ -226,8 +226,8 @@ fn add_replays(matrix: &mut Matrix, runners: &[Runner<'_>]) {
                     && variant.is_some_and(|variant| variant.name == class.name)
             };
             let runner = runners.iter().find(is_it);
-            if let (Some(runner), Some(breach)) = (runner, &mut cell.shown) {
-                breach.replay = single_run::by_seed(runner, breach.seed);
+            if let (Some(runner), Some(violation)) = (runner, &mut cell.shown) {
+                violation.replay = single_run::by_seed(runner, violation.seed);
             }
         }
     }

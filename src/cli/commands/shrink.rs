@@ -241,9 +241,9 @@ fn remains(best: &Scenario, runs: u64) -> String {
 }
 
 /// What to type instead of a failure together with a bug that was not planted in it.
-fn other_bug(kept: &FailureFile, bug: &str) -> String {
+fn other_bug(file: &FailureFile, bug: &str) -> String {
     let program = invocation::typed();
-    let name = invocation::quoted(&kept.failure.name);
+    let name = invocation::quoted(&file.failure.name);
     format!(
         "`{bug}` was not planted in this failure; find a failure with it first:\n  \
          {program} run {name} --bug {bug}\n  {program} shrink last"

@@ -16,8 +16,8 @@ use sim_core::Time;
 use std::path::{Path, PathBuf};
 
 /// What to type instead of a failure file together with another seed.
-fn other_seed(kept: &FailureFile, seed: u64) -> String {
-    let failure = &kept.failure;
+fn other_seed(file: &FailureFile, seed: u64) -> String {
+    let failure = &file.failure;
     let program = invocation::typed();
     let bugs = match failure.overrides.bugs.as_slice() {
         [] => String::new(),
@@ -26,9 +26,9 @@ fn other_seed(kept: &FailureFile, seed: u64) -> String {
     format!(
         "{} is a failure of seed {}. To replay it:\n  {}\nTo run seed {seed} of its scenario:\n  \
          {program} replay {} --seed {seed}{bugs}",
-        kept.path.display(),
+        file.path.display(),
         failure.seed,
-        kept.replay_line(),
+        file.replay_line(),
         invocation::quoted(&failure.name)
     )
 }

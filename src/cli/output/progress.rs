@@ -61,22 +61,22 @@ impl Goal {
 struct Lines {
     quiet: bool,
     /// When the last line was printed.
-    said: Mutex<Duration>,
+    last_line_at: Mutex<Duration>,
 }
 
 impl Lines {
     fn new(quiet: bool) -> Lines {
-        Lines { quiet, said: Mutex::new(host::now()) }
+        Lines { quiet, last_line_at: Mutex::new(host::now()) }
     }
 
     /// Prints a line if the last one is long enough ago. A page also gets the name of the work and its counts.
     fn say(&self, (what, done, all): (&str, u64, Option<u64>), words: impl FnOnce() -> String) {
-        let Ok(mut said) = self.said.try_lock() else { return };
+        let Ok(mut last_line_at) = self.last_line_at.try_lock() else { return };
         let pause = if host::page().is_some() { REDRAW } else { NOW_AND_THEN };
-        if self.quiet || host::now() < *said + pause {
+        if self.quiet || host::now() < *last_line_at + pause {
             return;
         }
-        *said = host::now();
+        *last_line_at = host::now();
         match host::page() {
             Some(page) => page.report(&Event::Progress { what, done, all, words: &words() }, &[]),
             None => terminal::note(&words()),

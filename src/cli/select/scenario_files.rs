@@ -243,8 +243,8 @@ pub fn shipped(what: &str) -> Option<&'static Shipped> {
     let only = || {
         let mut found = LIBRARY.iter().filter(last);
         let first = found.next();
-        let kept = || SHORT_NAMES.into_iter().filter_map(library::named).find(last);
-        if found.next().is_none() { first } else { kept() }
+        let with_short_name = || SHORT_NAMES.into_iter().filter_map(library::named).find(last);
+        if found.next().is_none() { first } else { with_short_name() }
     };
     library::named(name).or_else(same).or_else(only)
 }

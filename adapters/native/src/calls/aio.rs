@@ -48,11 +48,13 @@ impl Kernel {
 
     pub(super) fn io_submit(&mut self, id: u64, count: i64, list: Address) -> Result {
         self.context(id).and(require(count >= 0, EINVAL))?;
-        for done in 0..count {
-            if let Err(error) =
-                self.memory().words(list + 8 * done as u64).and_then(|[at]| self.submit(id, at))
+        for submitted in 0..count {
+            if let Err(error) = self
+                .memory()
+                .words(list + 8 * submitted as u64)
+                .and_then(|[at]| self.submit(id, at))
             {
-                return if done == 0 { Err(error) } else { Ok(done) };
+                return if submitted == 0 { Err(error) } else { Ok(submitted) };
             }
         }
         Ok(count)

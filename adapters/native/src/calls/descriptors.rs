@@ -70,7 +70,7 @@ impl Kernel {
     pub(super) fn fcntl(&mut self, fd: Fd, command: c_int, argument: u64) -> Result {
         let open_file = self.any_open_file(fd)?;
         match command {
-            // These commands work on the descriptor, or only read. They are the only ones that `O_PATH` allows.
+            // A descriptor with `O_PATH` allows only these commands.
             F_DUPFD | F_DUPFD_CLOEXEC => {
                 self.dup(fd, argument as u32, command == F_DUPFD_CLOEXEC).map(i64::from)
             }
@@ -89,8 +89,8 @@ impl Kernel {
 
             F_GETPIPE_SZ | F_SETPIPE_SZ => self.pipe_capacity(&open_file, command, argument),
             _ => {
-                Err(self
-                    .refuse(format!("called `fcntl({command})`, which is not simulated"), EINVAL))
+                let refusal = format!("called `fcntl({command})`, which is not simulated");
+                Err(self.refuse(refusal, EINVAL))
             }
         }
     }
@@ -146,20 +146,17 @@ impl Kernel {
             // Report how many bytes a read could get now.
             FIONREAD => {
                 let count = match &open_file.object {
-                    Object::Stream(Stream { reads, writes }) => reads
-                        .iter()
-                        .chain(writes)
-                        .next()
-                        .map_or(0, |pipe| pipe.borrow().bytes.len() as u64),
+                    Object::Stream(Stream { reads, writes }) => {
+                        let pipe = reads.as_ref().or(writes.as_ref());
+                        pipe.map_or(0, |pipe| pipe.borrow().bytes.len() as u64)
+                    }
                     Object::File(file) if self.status_of(&open_file).is(S_IFREG) => {
                         self.status_of(&open_file).size.wrapping_sub(file.position.get())
                     }
-                    Object::Inotify => self
-                        .instance(&open_file)?
-                        .queue
-                        .iter()
-                        .map(|event| event.len() as u64)
-                        .sum(),
+                    Object::Inotify => {
+                        let events = self.instance(&open_file)?.queue.iter();
+                        events.map(|event| event.len() as u64).sum()
+                    }
                     _ => return Err(ENOTTY),
                 };
                 self.memory().write(argument, &(count as u32).to_le_bytes()).map(|()| 0)

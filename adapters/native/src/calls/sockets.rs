@@ -66,30 +66,38 @@ impl Kernel {
         let open_file = self.open_file(fd)?;
         let socket = open_file.socket()?;
         match self.read_address(socket, address)? {
-            SocketAddress::Inet(address) => {
-                let is_own =
-                    self.network.route(address).is_some_and(|(to, _)| self.network.is_own(to));
-                require(is_own, EADDRNOTAVAIL)?;
-                require(
-                    socket.inet().port() == 0 && !(address.is_ipv4() && socket.is_only_v6()),
-                    EINVAL,
-                )?;
-                let usage = Usage { binding: socket.binding_at(address), ..socket.usage() };
-                let is_held = socket.kind == SOCK_STREAM
-                    && self.network.tcp.is_in_time_wait(&usage, Time(self.clock.now));
-                require(!(is_held && self.takes(Choice::TimeWait)), EADDRINUSE)?;
-                self.note_shared_port(socket, address);
-                self.take_port(&open_file, address)?;
-                if socket.kind == SOCK_DGRAM && address.port() != 0 {
-                    self.note_open_port(Port { is_udp: true, address }, socket.is_public());
-                }
-            }
+            SocketAddress::Inet(address) => self.bind_inet(&open_file, socket, address)?,
             SocketAddress::Unix(name) => self.bind_unix(&open_file, name)?,
             SocketAddress::Netlink(_) => {
                 _ = socket.local.replace(SocketAddress::Netlink(self.pid() as u32))
             }
         }
         Ok(0)
+    }
+
+    fn bind_inet(
+        &mut self,
+        open_file: &Rc<OpenFile>,
+        socket: &Socket,
+        address: SocketAddr,
+    ) -> Result<()> {
+        // The address must belong to this machine, and the socket must have no port yet.
+        let is_own = self.network.route(address).is_some_and(|(to, _)| self.network.is_own(to));
+        require(is_own, EADDRNOTAVAIL)?;
+        require(socket.inet().port() == 0 && !(address.is_ipv4() && socket.is_only_v6()), EINVAL)?;
+
+        // A closed connection can still hold the port.
+        let usage = Usage { binding: socket.binding_at(address), ..socket.usage() };
+        let is_held = socket.kind == SOCK_STREAM
+            && self.network.tcp.is_in_time_wait(&usage, Time(self.clock.now));
+        require(!(is_held && self.takes(Choice::TimeWait)), EADDRINUSE)?;
+
+        self.note_shared_port(socket, address);
+        self.take_port(open_file, address)?;
+        if socket.kind == SOCK_DGRAM && address.port() != 0 {
+            self.note_open_port(Port { is_udp: true, address }, socket.is_public());
+        }
+        Ok(())
     }
 
     /// Binds a socket unless it has a port. The port 0 stands for a free one.

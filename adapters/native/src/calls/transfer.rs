@@ -108,16 +108,16 @@ impl Parts {
 
     /// Writes up to the first bad address, and returns the number of bytes.
     pub fn scatter(&self, bytes: &[u8]) -> Result<usize> {
-        let mut done = 0;
+        let mut copied = 0;
         for &Buffer { at, length } in &self.list {
-            let part = &bytes[done..][..(length as usize).min(bytes.len() - done)];
+            let part = &bytes[copied..][..(length as usize).min(bytes.len() - copied)];
             let count = if part.is_empty() { 0 } else { self.memory.write_some(at, part) };
-            done += count;
+            copied += count;
             if count < part.len() {
-                return Some(done).filter(|done| *done > 0).ok_or(EFAULT);
+                return Some(copied).filter(|copied| *copied > 0).ok_or(EFAULT);
             }
         }
-        Ok(done)
+        Ok(copied)
     }
 
     /// Writes all bytes, and returns their number.
@@ -156,9 +156,9 @@ impl Kernel {
     }
 
     /// The result of a transfer that must wait or fails after this many bytes.
-    pub(super) fn stop_at(&mut self, done: usize, error: Error) -> Result {
-        self.thread().progress = done as u64;
-        if done == 0 || error == Error::Blocked { Err(error) } else { Ok(done as i64) }
+    pub(super) fn stop_at(&mut self, moved: usize, error: Error) -> Result {
+        self.thread().progress = moved as u64;
+        if moved == 0 || error == Error::Blocked { Err(error) } else { Ok(moved as i64) }
     }
 
     /// Sends `SIGPIPE` unless the flags forbid it, and returns the error.

@@ -102,14 +102,12 @@ impl Kernel {
 
         // Mounts in memory are empty at each start of the container.
         if let Some(root) = self.overlay.root.clone().filter(|_| command.is_service) {
-            let mounts = root
-                .mounts
-                .iter()
-                .filter(|mount| matches!(mount.content, Content::Memory) && mount.shared.is_none());
-            mounts
-                .map(|mount| &*mount.target)
-                .chain([SHARED_MEMORY])
-                .for_each(|path| self.empty(path));
+            for mount in &root.mounts {
+                if matches!(mount.content, Content::Memory) && mount.shared.is_none() {
+                    self.empty(&mount.target);
+                }
+            }
+            self.empty(SHARED_MEMORY);
         }
 
         // Create the directories of the shared mounts.
@@ -129,6 +127,7 @@ impl Kernel {
         self.enter(directory)
             .map_err(|why| (126, format!("cannot start in {directory}: {}", cause(why))))?;
 
+        // Unless the command sets `HOME`, it is the home directory of the user.
         let variable = |name| command.env.iter().find_map(|setting| setting.strip_prefix(name));
         let mut env = command.env.clone();
         env.extend(variable("HOME=").is_none().then(|| format!("HOME={home}")));

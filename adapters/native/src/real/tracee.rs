@@ -148,7 +148,7 @@ impl Tracee {
         sys::signal(process.0, self.0, signal);
         loop {
             match self.run() {
-                Stop::Signal(it) if it == signal => break,
+                Stop::Signal(received) if received == signal => break,
                 Stop::Signal(_) => {}
                 _ => return None,
             }
