@@ -89,7 +89,7 @@ pub struct Attributes {
     pub owner: Option<[u32; 2]>,
     /// The time of its last change, in nanoseconds since 1970.
     pub modified: u64,
-    /// The same for its last use. Reading does not change it.
+    /// The time of its last use, in the same unit. Reading does not change it.
     pub accessed: u64,
     /// Whether it has ever had several names.
     pub was_linked: bool,
@@ -233,7 +233,7 @@ impl FileSystem {
         Ok(())
     }
 
-    /// The same without a look at the space, for bytes that a process has already put into a mapped file.
+    /// Writes even if the disk is full. This is for bytes that a process has already put into a mapped file.
     #[doc(hidden)]
     pub fn write_anyway(&mut self, id: FileId, offset: u64, bytes: &[u8]) {
         if !bytes.is_empty() {
@@ -283,6 +283,8 @@ impl FileSystem {
         if self.find(to) == Ok(id) {
             return Ok(());
         }
+
+        // A directory cannot move into itself. It can replace only an empty directory, and a file only a file.
         if parts(to).starts_with(&parts(from)) {
             return Err(ErrorKind::InvalidInput);
         }
@@ -293,9 +295,11 @@ impl FileSystem {
                 _ => self.check_empty(replaced)?,
             }
         }
+
         self.paths.insert(id, normal(to));
         let change = Change::Rename { from: normal(from), to: normal(to) };
         self.relink(Some(old), Some((new, id)), change);
+        // The paths of everything inside a directory change with it.
         if self.is_directory(id) {
             self.name_all();
         }
@@ -319,7 +323,7 @@ impl FileSystem {
         if let Some(file) = self.files.get(&id) {
             return file.links as usize;
         }
-        let names = self.directories.values().flat_map(|it| it.visible.values());
+        let names = self.directories.values().flat_map(|directory| directory.visible.values());
         names.filter(|named| **named == id).count()
     }
 

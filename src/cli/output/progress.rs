@@ -61,22 +61,22 @@ impl Goal {
 struct Lines {
     quiet: bool,
     /// When the last line was printed.
-    said: Mutex<Duration>,
+    last_line_at: Mutex<Duration>,
 }
 
 impl Lines {
     fn new(quiet: bool) -> Lines {
-        Lines { quiet, said: Mutex::new(host::now()) }
+        Lines { quiet, last_line_at: Mutex::new(host::now()) }
     }
 
     /// Prints a line if the last one is long enough ago. A page also gets the name of the work and its counts.
     fn say(&self, (what, done, all): (&str, u64, Option<u64>), words: impl FnOnce() -> String) {
-        let Ok(mut said) = self.said.try_lock() else { return };
+        let Ok(mut last_line_at) = self.last_line_at.try_lock() else { return };
         let pause = if host::page().is_some() { REDRAW } else { NOW_AND_THEN };
-        if self.quiet || host::now() < *said + pause {
+        if self.quiet || host::now() < *last_line_at + pause {
             return;
         }
-        *said = host::now();
+        *last_line_at = host::now();
         match host::page() {
             Some(page) => page.report(&Event::Progress { what, done, all, words: &words() }, &[]),
             None => terminal::note(&words()),
@@ -137,6 +137,7 @@ impl Progress {
         let done = self.done.fetch_add(1, Ordering::Relaxed) + 1;
         let failures =
             self.failures.fetch_add(failed.into(), Ordering::Relaxed) + u64::from(failed);
+
         if let Some(bar) = &self.bar {
             if failed {
                 bar.show(format!("{failures} failed"));
@@ -145,6 +146,7 @@ impl Progress {
             }
             return bar.set_position(done);
         }
+
         self.lines.say(self.counts(), || {
             let runs = match self.goal {
                 Goal::Parts(all) => format!("{} of {}", count(done), count(all)),
