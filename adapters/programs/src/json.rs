@@ -33,6 +33,8 @@ pub fn parse(text: &str) -> Value {
     let mut copied = 0;
     let mut at = 0;
     let bytes = text.as_bytes();
+
+    // Put each whole number that is too large into a marked string. Skip strings, because they can contain digits.
     while at < bytes.len() {
         let start = at;
         at += 1;
@@ -53,6 +55,7 @@ pub fn parse(text: &str) -> Value {
             }
         }
     }
+
     serde_json::from_str(&(exact + &text[copied..])).unwrap_or_default()
 }
 
@@ -86,10 +89,10 @@ fn abridge(value: &Value, most: usize, is_outer: bool) -> Value {
         Value::Array(items) => items.iter().map(inner).collect(),
         Value::Object(fields) => {
             let is_long = !is_outer && fields.len() > most + 1;
-            let kept = fields.iter().take(if is_long { most } else { usize::MAX });
+            let first = fields.iter().take(if is_long { most } else { usize::MAX });
             let rest = is_long.then(|| ("…".to_owned(), more(fields.len())));
             Value::Object(
-                kept.map(|(name, value)| (name.clone(), inner(value))).chain(rest).collect(),
+                first.map(|(name, value)| (name.clone(), inner(value))).chain(rest).collect(),
             )
         }
         Value::String(text) if text.chars().count() > 10 * most + 40 => {

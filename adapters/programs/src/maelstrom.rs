@@ -43,8 +43,10 @@ impl Protocol for Node {
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         // A program gets only the faults that its user names, so each of them counts.
         let kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(|kind| !kind.is_lie()));
+
         with_workloads::<Self>(&kinds)
             .without(&[checkers::properties::CATCH_UP])
+            // The run goes on until the clients have ended their requests and their final reads.
             .deadlines(&[READS_AT_THE_END], |_, nodes, _| {
                 run::with(|run| {
                     let mut all = run.clients.unfinished(&|node| nodes.process(node.0).is_some());
@@ -63,17 +65,23 @@ impl Protocol for Node {
                 program::load(options.config, options.added.get()).map(|program| program.external())
             })
             .adapter(|adapter| {
+                // Maelstrom numbers its nodes from n0.
                 (adapter.first_node, adapter.usual_causes) = (0, USUAL_CAUSES);
                 adapter.runs_twice = runs_twice;
                 adapter.takes_only_named_faults = true;
                 adapter.has_unknown_messages = true;
+
                 // Only some programs state who leads.
                 adapter.has_roles = |_| false;
                 adapter.under_disk_faults = program::with_simulated_disk;
+
+                // These templates are the files of a first scenario.
                 adapter.first_files = &[
                     ("program.toml", include_str!("../templates/program.toml")),
                     ("node.py", include_str!("../templates/node.py")),
                 ];
+
+                // Each run gets the state that its nodes share, and is repeated if it finds a loop that never waits.
                 adapter.around_run = |job, trace, go_on, simulate| {
                     let is_traced = trace.as_ref().is_some_and(|trace| !trace.is_outline());
                     loops::around(|| {

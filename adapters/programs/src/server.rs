@@ -61,7 +61,7 @@ impl Protocol for Server {
         let mut kinds = Vec::from_iter(
             FaultKind::every().filter(|kind| *kind != FaultKind::Timeout).filter(counts),
         );
-        if let Some(model) = options.added.find::<Textbook>().map(|it| it.0) {
+        if let Some(model) = options.added.find::<Textbook>().map(|textbook| textbook.0) {
             // A model has no form of an upgrade or a command, so it cannot exclude them.
             let covered = model.survives(&model.default_options());
             kinds.retain(|kind| {
@@ -70,6 +70,7 @@ impl Protocol for Server {
         }
 
         facts::promised_by_servers(workload::with_workloads::<Self>(&kinds), &kinds)
+            // The promises of progress and of recovery have a deadline after the faults.
             .deadlines(&facts::OF_PROGRESS, |_, nodes, _| Server::lack_of_progress(nodes))
             .roles(&common::protocol::election_roles())
             .promise(&kinds, &[WRITES_AGAIN, NODES_RECOVER])
@@ -85,6 +86,8 @@ impl Protocol for Server {
             .adapter(|adapter| {
                 adapter.usual_causes = USUAL_CAUSES;
                 adapter.starts_slowly = true;
+
+                // Each of these hooks answers a question about the section `[server]`.
                 adapter.choices =
                     |options, seed| kernel_choices::names(base_options(options), seed);
                 adapter.under_swarm =
@@ -96,11 +99,15 @@ impl Protocol for Server {
                 adapter.services = Some(|options| groups::services(base_options(options)));
                 adapter.has_roles =
                     |options| base_options::<options::Options>(options).has_leaders();
+
+                // These templates are the files of a first scenario.
                 adapter.first_files = &[
                     ("server.toml", include_str!("../templates/server.toml")),
                     ("store.py", include_str!("../templates/store.py")),
                     ("client.py", include_str!("../templates/client.py")),
                 ];
+
+                // Some runs are repeated, to show that the programs depend only on the seed.
                 adapter.must_repeat = |job, outcome| {
                     !job.record
                         && !rehearsal::is_only_start(job)

@@ -193,6 +193,7 @@ impl Model for Requests {
     }
     fn own_measures() -> Vec<OwnMeasure> {
         vec![
+            // These two show how hard the run was.
             own_measure!(
                 "overlap",
                 Ratio,
@@ -207,6 +208,8 @@ impl Model for Requests {
             )
             .means(Stake::Neutral)
             .labelled("share of the time under a fault"),
+
+            // These show what the clients have got.
             own_measure!(
                 "availability",
                 Ratio,
@@ -216,6 +219,7 @@ impl Model for Requests {
             .follows(&["ok"])
             .labelled("share of the operations that succeeded")
             .asks("Which share of the operations succeeds?", Better::More),
+
             own_measure!(
                 "lost-writes",
                 Count,
@@ -227,8 +231,11 @@ impl Model for Requests {
             .first()
             .labelled("acknowledged writes that were lost")
             .asks("How many acknowledged writes are lost?", Better::Less),
+
             own_measure!("unanswered", Count, "operations that got no answer before their timeout")
                 .means(Stake::Effort),
+
+            // These show what the work has cost.
             own_measure!(
                 "service-calls",
                 Ratio,
@@ -236,6 +243,7 @@ impl Model for Requests {
             )
             .means(Stake::Cost)
             .labelled("requests to services, per operation"),
+
             own_measure!(
                 "stable-median",
                 Time,
@@ -244,6 +252,7 @@ impl Model for Requests {
             .means(Stake::Cost)
             .labelled("stable latency: until all reads have a new value")
             .asks("How soon do all reads contain a new value?", Better::Less),
+
             own_measure!(
                 "stable-max",
                 Time,

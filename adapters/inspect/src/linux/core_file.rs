@@ -42,6 +42,7 @@ struct Segment {
 }
 
 impl Core<'_> {
+    /// Writes the core file: the headers, the notes, and then the memory of each segment.
     pub fn write(&self, path: &Path) -> io::Result<()> {
         let notes = self.notes();
         let mut segments = Vec::new();
@@ -49,10 +50,13 @@ impl Core<'_> {
         for mapping in &self.process.mappings {
             segments.extend(segments_of(mapping, &pages)?);
         }
+
+        // Lay the file out. The notes are one more segment, and the memory starts at the next page after them.
         let count = u16::try_from(segments.len() + 1)
             .map_err(|_| io::Error::other("it has too many mappings"))?;
         let notes_at = HEADER + SEGMENT_HEADER * u64::from(count);
         let start = (notes_at + notes.len() as u64).next_multiple_of(PAGE);
+
         let mut head = header(count);
         let mut offset = start;
         head.extend(bytes(&[elf::PT_NOTE.into(), notes_at, 0, 0, notes.len() as u64, 0, 4]));
@@ -70,18 +74,21 @@ impl Core<'_> {
         }
         head.extend(notes);
         head.resize(start as usize, 0);
+
+        // Copy the memory in batches.
         let mut file = File::create_new(path)?;
         file.write_all(&head)?;
         for Segment { addresses, stored, .. } in &segments {
-            for done in (0..*stored).step_by((BATCH * PAGE) as usize) {
-                let mut part = vec![0; (stored - done).min(BATCH * PAGE) as usize];
-                self.process.memory.read_some(Address(addresses.start + done), &mut part);
+            for copied in (0..*stored).step_by((BATCH * PAGE) as usize) {
+                let mut part = vec![0; (stored - copied).min(BATCH * PAGE) as usize];
+                self.process.memory.read_some(Address(addresses.start + copied), &mut part);
                 file.write_all(&part)?;
             }
         }
         Ok(())
     }
 
+    /// The notes of the core file, which describe the threads, the process and its mapped files.
     fn notes(&self) -> Vec<u8> {
         let mut all = Vec::new();
         let mut add = |kind: u32, content: &[u8]| {
@@ -89,6 +96,8 @@ impl Core<'_> {
             all.extend(b"CORE\0\0\0\0".iter().chain(content));
             all.resize(all.len().next_multiple_of(4), 0);
         };
+
+        // Each thread has its registers, and the details of the signal if there is one.
         for thread in self.threads {
             let (_, real, registers) = self.machine.thread(thread.id);
             add(NT_PRSTATUS, &status(thread.id, self.signal, &registers));
@@ -99,8 +108,11 @@ impl Core<'_> {
                 add(NT_FPREGSET, &numbers[..size_of::<libc::user_fpregs_struct>()]);
             }
         }
+
         add(NT_PRPSINFO, &self.summary());
         add(NT_AUXV, &bytes(self.process.vector.as_flattened()));
+
+        // The debugger reads the code from the files, so list where each one is mapped.
         let mut places = Vec::new();
         let mut names = Vec::new();
         for mapping in &self.process.mappings {
@@ -167,6 +179,7 @@ fn status(thread: i32, signal: i32, registers: &Registers) -> Vec<u8> {
     bytes(&parts.concat())
 }
 
+/// Splits a mapping into segments. Of each one, the file stores only the first `stored` bytes.
 fn segments_of(mapping: &Mapping, pages: &File) -> io::Result<Vec<Segment>> {
     let Range { start, end } = mapping.addresses;
     let rights = [('r', elf::PF_R), ('w', elf::PF_W), ('x', elf::PF_X)];
@@ -179,6 +192,7 @@ fn segments_of(mapping: &Mapping, pages: &File) -> io::Result<Vec<Segment>> {
     if flags & elf::PF_R == 0 {
         return Ok(vec![segment(start..end, 0)]);
     }
+
     let used = used_parts(mapping, pages)?;
     Ok(match mapping.source {
         // Code comes from its file, and so without breakpoints. The first page identifies the file.
@@ -187,10 +201,14 @@ fn segments_of(mapping: &Mapping, pages: &File) -> io::Result<Vec<Segment>> {
         }
         Source::File(_) => vec![segment(start..end, end - start)],
         Source::Shared if end - start <= WHOLE => vec![segment(start..end, end - start)],
+
+        // Memory that may be shared gets a segment for each part in use.
         // Its other pages need not be zero.
         Source::Shared | Source::Memory => {
             used.iter().map(|part| segment(part.clone(), part.end - part.start)).collect()
         }
+
+        // Unused pages are zero, so each segment stores one used part, and covers the hole after it.
         Source::Anonymous => {
             let mut all = vec![segment(start..end, 0)];
             for part in used {

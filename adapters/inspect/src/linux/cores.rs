@@ -71,7 +71,7 @@ impl Cores {
         self.folder.join(format!("{}.{name}.core", life.node))
     }
 
-    /// Returns the command that opens it.
+    /// Writes the core file of a process, and returns the command that opens it.
     fn write(
         &self,
         machine: Inside<'_>,
@@ -85,6 +85,8 @@ impl Cores {
         threads.sort_by_key(|thread| thread.id != machine.current());
         let process =
             Process::of(machine, threads.first().map_or(life.process, |thread| thread.id));
+
+        // If gdb would not find the libraries on the host, it gets a folder with links to them.
         let mut command = vec!["gdb".to_owned()];
         let mut links = Vec::new();
         if sysroot::is_needed(&process) {
@@ -95,6 +97,7 @@ impl Cores {
         let path_of = |real: &str| {
             links.iter().find(|link| link.0 == real).map_or(real.into(), |link| link.1.clone())
         };
+
         let path = self.path(life, name);
         let core = core_file::Core {
             machine,
@@ -104,6 +107,7 @@ impl Cores {
             path_of: &path_of,
         };
         core.write(&path).map_err(|why| format!("cannot write {}: {why}", path.display()))?;
+
         command.push(process.program().map_or("--core".into(), |real| shown(&path_of(real))));
         command.push(shown(&path));
         Ok(command)

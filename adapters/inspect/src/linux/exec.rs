@@ -17,10 +17,12 @@ struct Copy {
     clocks: Clocks,
 }
 
-/// Returns its output, between a heading and its result.
+/// Runs a command on a copy of a node, and returns its output between a heading and its result.
 pub fn run(scene: &dyn Scene, node: NodeId, at: Time, command: &str) -> Result<String, String> {
     let mut disk = scene.disk(node).cloned().unwrap_or_default();
     let now = scene.clock(node, at).0;
+
+    // Copy the machine if it runs. Otherwise start a spare one on a copy of its disk.
     let mut live = None;
     scene.with_machine(node, &mut |machine| {
         if !machine.threads().is_empty() && machine.busy_thread().is_none() {
@@ -43,16 +45,20 @@ pub fn run(scene: &dyn Scene, node: NodeId, at: Time, command: &str) -> Result<S
             scene.spare_machine(node, &mut disk)?,
         ),
     };
+
     let mut copy = Copy { machine, disk, clocks };
     copy.wait_until(now);
     // The command is not under test.
     copy.machine.choose(&[]);
+
+    // An image may have no shell. The command is then split into words, and run directly.
     let mut start =
         |words: &[String]| scene.spawn(node, &mut copy.machine, words).map(|job| copy.finish(job));
     let (mut output, mut result) = start(&[SHELL, "-c", command].map(String::from))?;
     if output.starts_with(&format!("error: the image has no program {SHELL:?}")) {
         (output, result) = start(&Vec::from_iter(command.split_whitespace().map(String::from)))?;
     }
+
     let end = if output.is_empty() || output.ends_with('\n') { "" } else { "\n" };
     Ok(format!("--- {node} at {}{state}\n{output}{end}--- the command {result}\n", at.short()))
 }
@@ -68,6 +74,7 @@ impl Copy {
         let mut output = Vec::new();
         let deadline = self.clocks.now + LONGEST.0;
         let result = loop {
+            // Give the copy a turn, and stop if the job has ended.
             let mut turn = self.machine.turn(self.clocks, &mut self.disk);
             output.append(turn.logs.entry(job).or_default());
             match turn.exits.iter().find(|exit| exit.0 == job).map(|exit| &exit.1) {
@@ -81,6 +88,8 @@ impl Copy {
                 }
                 _ => {}
             }
+
+            // Finish its syncs at once. Otherwise let the time pass until it wakes up.
             let syncs = self.disk.finish_syncs();
             syncs.iter().for_each(|sync| self.machine.synced(*sync));
             match turn.wake {
@@ -89,6 +98,7 @@ impl Copy {
                 _ => break format!("did not end within {LONGEST}. The copy reaches no other node"),
             }
         };
+
         // Bytes from a disk must not control the terminal.
         let is_hidden = |letter: char| letter.is_control() && !"\n\t".contains(letter);
         (

@@ -120,17 +120,21 @@ impl Session {
         }
     }
 
+    /// Between two steps of the run: stops the followed process if gdb is due, the user interrupts, or the property
+    /// fails.
     pub fn see_moment(&mut self, scene: &dyn Scene, history: &History) {
         let mut known =
             self.route.lives.iter().copied().take_while(|life| *life < history.lives.len());
         let Some(life) = known.find(|life| history.lives[*life].end > history.now()) else {
             return;
         };
+
+        // Find out whether to stop, and why.
         let failure = self.route.failure.as_ref().filter(|failure| failure.0 == history.now());
         let failure =
             failure.map(|(_, property)| format!("is stopped, because \"{property}\" fails now"));
         let is_due = self.is_due(history);
-        let (what, signal, earliest) =
+        let (message, signal, earliest) =
             match (self.connection().map(Connection::is_interrupted), failure) {
                 (None, _) if !is_due => return,
                 (_, Some(failure)) => (failure, Signal::SIGTRAP, self.request.end),
@@ -141,6 +145,8 @@ impl Session {
                     *self.request.at.first().unwrap_or(&self.request.end),
                 ),
             };
+
+        // Stop in the first thread of the process.
         scene.with_machine(history.lives[life].node, &mut |machine| {
             let machine = machine.inside();
             let process = history.lives[life].process;
@@ -148,7 +154,7 @@ impl Session {
             {
                 let place =
                     Place { machine, history, life, thread: thread.id, registers: None, earliest };
-                place.say(&what);
+                place.say(&message);
                 self.stop(place, place.signal(signal));
             }
         });
@@ -168,6 +174,7 @@ impl Session {
             Kind::Crash(libc::SIGFPE) => Signal::SIGFPE,
             Kind::Crash(_) | Kind::Exit(_) | Kind::Rule(_) => Signal::SIGTRAP,
         };
+
         let place = Place {
             machine,
             history,
@@ -187,6 +194,8 @@ impl Session {
         if !self.route.lives.contains(&life) {
             return real.run();
         }
+
+        // gdb may be due to start here.
         let place = || Place {
             machine,
             history,
@@ -199,7 +208,9 @@ impl Session {
             place().say("is stopped");
             self.stop(place(), Reason::DoneStep);
         }
+
         loop {
+            // Report what gdb must know first, and then run to the next trap.
             while let Some(reason) = self.pending(place()) {
                 self.stop(place(), reason);
             }
@@ -211,6 +222,8 @@ impl Session {
                 Hit::Watchpoint(addr, kind) => {
                     self.stop(place(), Reason::Watch { tid: tid(thread), kind, addr })
                 }
+
+                // The program has its own breakpoint at this place, so it must get the signal too.
                 Hit::Shared(registers) => {
                     self.stop(
                         Place { registers: Some(*registers), ..place() },
@@ -218,6 +231,7 @@ impl Session {
                     );
                     return Stop::Signal(libc::SIGTRAP);
                 }
+
                 Hit::Other(Stop::Signal(libc::SIGSTOP))
                     if std::mem::take(&mut self.has_stopped) => {}
                 Hit::Other(stop) => {
@@ -229,16 +243,20 @@ impl Session {
         }
     }
 
-    /// What gdb must learn before a thread runs.
+    /// The stop that gdb must learn of before a thread runs, if there is one.
     fn pending(&mut self, place: Place<'_>) -> Option<Reason<u64>> {
         let is_new = std::mem::replace(&mut self.life, place.life) != place.life;
         let last = self.last_thread;
         let connection = self.connection()?;
         let (process, real, _) = place.machine.thread(place.thread);
+
+        // The user may have pressed Ctrl-C.
         if connection.is_interrupted() {
             place.say("is stopped");
             return Some(place.signal(Signal::SIGINT));
         }
+
+        // A watched value may have changed since the last thread ran.
         let traps: &mut Traps = connection.traps();
         let changed = traps.changed_watchpoint(real);
         let exists = |id| {
@@ -257,6 +275,8 @@ impl Session {
                 addr,
             });
         }
+
+        // A single step ends when its thread has moved on or has ended, or when the process is a new one.
         let (stepping, from) = traps.step?;
         let is_over =
             if stepping == place.thread { place.registers?.rip != from } else { !exists(stepping) };

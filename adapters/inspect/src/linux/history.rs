@@ -116,6 +116,8 @@ impl History {
         let arguments = arguments(Memory(thread), machine.arguments(process));
         let text =
             || String::from_utf8_lossy(&arguments).replace(char::is_control, " ").trim().to_owned();
+
+        // A known process keeps its life, even with a new title, until it executes another program.
         if let Some(&number) = self.alive.get(&(node, process)) {
             let life = &mut self.lives[number];
             if life.executable == executable {
@@ -126,6 +128,8 @@ impl History {
             }
             self.end(number);
         }
+
+        // Otherwise a new life begins.
         self.alive.insert((node, process), self.lives.len());
         let executable = executable.into();
         let start = self.now();

@@ -79,7 +79,9 @@ impl Plan {
                     && (now..=now + AFTER_EXIT).contains(&request.end)
             }
         };
-        is_wanted && node(history, request).is_ok_and(|node| node.is_none_or(|it| it == life.node))
+        is_wanted
+            && node(history, request)
+                .is_ok_and(|node| node.is_none_or(|wanted| wanted == life.node))
     }
 }
 
@@ -123,19 +125,28 @@ fn is_wrapper(life: &Life) -> bool {
 fn culprit(history: &History, node: NodeId, request: &Request) -> Option<usize> {
     let rule = Kind::Rule(request.property.clone()?);
     let end = history.moment_at(request.end);
-    let is_within = |one: &Incident, span| {
-        one.after < end && history.time_after(one.after) + span >= request.end
+    let is_within = |incident: &Incident, span| {
+        incident.after < end && history.time_after(incident.after) + span >= request.end
     };
     let last = |fits: &dyn Fn(&Incident) -> bool| {
-        history.incidents.iter().rposition(|one| history.lives[one.life].node == node && fits(one))
+        history
+            .incidents
+            .iter()
+            .rposition(|incident| history.lives[incident.life].node == node && fits(incident))
     };
-    let is_exit =
-        |one: &Incident| matches!(one.kind, Kind::Exit(_)) && !is_wrapper(&history.lives[one.life]);
-    last(&|one| one.kind == rule)
-        .or_else(|| last(&|one| matches!(one.kind, Kind::Crash(_)) && is_within(one, AFTER_CRASH)))
-        .or_else(|| last(&|one| is_exit(one) && is_within(one, AFTER_EXIT)))
+    let is_exit = |incident: &Incident| {
+        matches!(incident.kind, Kind::Exit(_)) && !is_wrapper(&history.lives[incident.life])
+    };
+    last(&|incident| incident.kind == rule)
+        .or_else(|| {
+            last(&|incident| {
+                matches!(incident.kind, Kind::Crash(_)) && is_within(incident, AFTER_CRASH)
+            })
+        })
+        .or_else(|| last(&|incident| is_exit(incident) && is_within(incident, AFTER_EXIT)))
 }
 
+/// Decides which processes of a node gdb follows, and where it stops first.
 fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, String> {
     let History { lives, incidents, .. } = history;
     let fits = |life: &Life| {
@@ -147,6 +158,8 @@ fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, St
                 None => true,
             }
     };
+
+    // Unless a time is requested, gdb starts at the incident that has caused the violation.
     let end = history.moment_at(request.end);
     let incident =
         culprit(history, node, request).filter(|incident| fits(&lives[incidents[*incident].life]));
@@ -161,12 +174,14 @@ fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, St
             failure: None,
         });
     }
+
+    // Otherwise choose among the processes that have not ended by then. Prefer the culprit, then one that is no
+    // wrapper, then the one that lives longest.
     let left = Vec::from_iter(
         (0..lives.len()).filter(|life| fits(&lives[*life]) && lives[*life].end >= moment),
     );
     let rank = |life: &usize| {
         let Life { start, end, .. } = &lives[*life];
-
         (
             Some(*life) == culprit,
             !is_wrapper(&lives[*life]),
@@ -176,10 +191,12 @@ fn route(history: &History, node: NodeId, request: &Request) -> Result<Route, St
     };
     let main =
         left.iter().copied().max_by_key(rank).ok_or_else(|| no_process(history, node, request))?;
+
     // A worker has the command line of its parent, but follows only the earlier workers.
     let alike = left.iter().filter(|life| lives[**life].is_like(&lives[main]));
     let followed =
         alike.map(|life| successors(lives, *life, &fits)).find(|all| all.contains(&main));
+
     let failure =
         request.property.clone().filter(|_| culprit.is_none()).map(|property| (end, property));
     Ok(Route { lives: followed.unwrap_or(vec![main]), start: Start::At(moment), failure })

@@ -55,23 +55,28 @@ pub fn describe(machine: Inside<'_>, thread: i32) -> String {
     let all = functions(&process, Frame::of(&machine.thread(thread).2));
     // A static program has the C library inside, but without its lines.
     let needs_lines = process.libraries().is_empty()
-        && all.iter().any(|one| !one.is_standard() && one.source.is_some());
-    let is_own = |one: &Function| !one.is_standard() && (one.source.is_some() || !needs_lines);
+        && all.iter().any(|function| !function.is_standard() && function.source.is_some());
+    let is_own = |function: &Function| {
+        !function.is_standard() && (function.source.is_some() || !needs_lines)
+    };
     let first = all.iter().position(is_own).unwrap_or(all.len().min(1));
     let called = all[..first].last();
-    let callers = all.iter().skip(first + 1).filter(|one| is_own(one) && one.name.is_some());
+    let callers =
+        all.iter().skip(first + 1).filter(|function| is_own(function) && function.name.is_some());
     let own = all.get(first).into_iter().chain(callers).take(SHOWN);
     let texts = Vec::from_iter(called.into_iter().chain(own).map(Function::text));
     if texts.is_empty() { String::new() } else { format!(", in {}", texts.join(" < ")) }
 }
 
-/// From the innermost one, with those that the compiler has inlined.
+/// The functions on a stack, from the innermost one. They include those that the compiler has inlined.
 fn functions(process: &Process, mut frame: Frame) -> Vec<Function> {
     let libraries = process.libraries();
     let mut all = Vec::new();
     for depth in 0..DEEPEST {
         // A return address can already belong to the next line, or to the next function.
         let address = frame.counter().wrapping_sub(u64::from(depth > 0));
+
+        // Find the file that has this code, and the address within it.
         let mapping = process.mapping_at(address).filter(|mapping| mapping.access.contains('x'));
         let found = mapping.and_then(|mapping| {
             let real = mapping.file()?;
@@ -82,12 +87,14 @@ fn functions(process: &Process, mut frame: Frame) -> Vec<Function> {
                 module,
             ))
         });
+
+        // Name the functions there, and go on to the caller. Code without a file has no rules for that.
         let caller = match found {
             Some((real, address, module)) => {
                 let file = libraries
                     .iter()
-                    .find(|one| one.1 == real)
-                    .map_or(&process.executable, |one| &one.0);
+                    .find(|library| library.1 == real)
+                    .map_or(&process.executable, |library| &library.0);
                 for (name, source) in module.functions(address) {
                     all.push(Function { name, source, place: (base(file).into(), address) });
                 }

@@ -27,7 +27,9 @@ pub fn setting(folder: &Path, process: &Process) -> String {
 
 pub fn fill(folder: &Path, process: &Process) {
     let has_image = has_image(process);
-    for (name, real) in process.libraries().iter().filter(|one| has_image || is_elsewhere(one)) {
+    for (name, real) in
+        process.libraries().iter().filter(|library| has_image || is_elsewhere(library))
+    {
         link(folder, if has_image { name } else { name.rsplit('/').next().unwrap_or(name) }, real);
     }
 }

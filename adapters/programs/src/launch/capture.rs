@@ -62,7 +62,7 @@ pub fn see_fault(time: u64) {
     let worker = worker();
     let packets = &mut *worker.packets.borrow_mut();
     let newest = packets.iter_mut().flatten().rev();
-    newest.take_while(|it| it.0 == UNKNOWN).for_each(|it| it.0 = time);
+    newest.take_while(|record| record.0 == UNKNOWN).for_each(|record| record.0 = time);
 }
 
 /// A reset is recorded when it arrives: the world sends those of a killed process, which has no turn.

@@ -113,7 +113,7 @@ pub fn wants_calls() -> bool {
 pub fn write_lines(machine: &dyn Display, ending: &str, lines: impl FnOnce() -> Vec<String>) {
     let worker = worker();
     let calls = &mut *worker.dump.calls.borrow_mut();
-    if let Some(calls) = calls.as_mut().filter(|it| it.result.is_ok()) {
+    if let Some(calls) = calls.as_mut().filter(|calls| calls.result.is_ok()) {
         calls.result = calls.write(&format!("{machine}.{ending}"), lines());
     }
 }
@@ -164,11 +164,16 @@ pub fn before_time(next: Time, scene: &dyn Scene) {
 
 fn write_files_if(is_due: impl Fn(When) -> bool, scene: &dyn Scene) {
     let worker = worker();
-    let due =
-        worker.dump.files.borrow_mut().take_if(|it| is_due(it.0) && !super::tape::has_missed());
+    let due = worker
+        .dump
+        .files
+        .borrow_mut()
+        .take_if(|(when, _)| is_due(*when) && !super::tape::has_missed());
     let Some((_, folder)) = due else { return };
+
     let (_, volumes) = scene.surroundings();
-    let shared = Some((SHARED.to_owned(), volumes.files())).filter(|it| it.1.usage().0 > 1);
+    let shared =
+        Some((SHARED.to_owned(), volumes.files())).filter(|(_, files)| files.usage().0 > 1);
     let disks = (0..scene.count())
         .map(NodeId)
         .filter_map(|node| Some((node.to_string(), scene.disk(node)?)));
@@ -182,11 +187,12 @@ fn write_files_if(is_due: impl Fn(When) -> bool, scene: &dyn Scene) {
 fn copy(disk: &FileSystem, id: FileId, to: &Path) -> io::Result<()> {
     let Ok(bytes) = disk.read(id) else {
         fs::create_dir_all(to)?;
-        let mut entries = disk
-            .list(id)?
-            .filter(|(name, _)| Path::new(name).file_name().is_some_and(|it| it == *name));
+        let mut entries = disk.list(id)?.filter(|(name, _)| {
+            Path::new(name).file_name().is_some_and(|last_part| last_part == *name)
+        });
         return entries.try_for_each(|(name, id)| copy(disk, id, &to.join(name)));
     };
+
     let mut file = File::create_new(to)?;
     for (offset, page) in
         (0..).step_by(PAGE).zip(bytes.chunks(PAGE)).filter(|(_, page)| *page != [0; PAGE])

@@ -28,23 +28,24 @@ fn with<T>(work: impl FnOnce(&mut Loops) -> T) -> T {
 
 /// The next run is the same as the last one, and need not find its loops again.
 pub fn keep_for_next_run() {
-    with(|it| it.next = take(&mut it.last));
+    with(|search| search.next = take(&mut search.last));
 }
 
 /// Calls `run` until it finds no new loop.
 pub fn around<T>(run: impl Fn() -> T) -> T {
-    let mut loops = with(|it| take(&mut it.next));
+    let mut loops = with(|search| take(&mut search.next));
     loop {
-        with(|it| (it.known, it.found) = (loops, None));
+        with(|search| (search.known, search.found) = (loops, None));
         if let Some(watcher) = watch::watcher() {
             watcher.see_start();
         }
         let result = run();
-        loops = with(|it| take(&mut it.known));
-        match with(|it| it.found.take()) {
+
+        loops = with(|search| take(&mut search.known));
+        match with(|search| search.found.take()) {
             Some(new) if loops.len() < MOST_LOOPS && !loops.contains(&new) => loops.push(new),
             _ => {
-                with(|it| it.last = loops);
+                with(|search| search.last = loops);
                 return result;
             }
         }
@@ -55,13 +56,13 @@ pub fn around<T>(run: impl Fn() -> T) -> T {
 /// The loops that a machine must interrupt from now on, if they are more than the `count` that it has.
 pub fn due(now: u64, count: &mut usize) -> Option<Vec<Loop>> {
     with(|loops| {
-        let due = || loops.known.iter().filter(|(_, since)| *since <= now).map(|(it, _)| it);
+        let due = || loops.known.iter().filter(|(_, since)| *since <= now).map(|(known, _)| known);
         (std::mem::replace(count, due().count()) < *count).then(|| due().cloned().collect())
     })
 }
 
 pub fn see(turn: &Turn, now: u64) {
     if let Some(found) = &turn.endless_loop {
-        with(|it| it.found = Some((found.clone(), now)));
+        with(|search| search.found = Some((found.clone(), now)));
     }
 }

@@ -63,11 +63,13 @@ impl Log {
         let mut lines = self.lines.add(bytes).unwrap_or_default();
         lines.extend(has_ended.then(|| self.lines.take()).flatten());
         lines.iter().for_each(|line| see(line));
+
         // Python prints the reason of a crash last. Go, Java and Node.js print it first, and then their stacks.
         let reason = lines.iter().rposition(|line| has_ended && is_reason(line));
         if let Some(line) = reason.map_or(lines.last(), |place| lines.get(place)) {
             self.telling = Some(quoted(line));
         }
+
         // A panic of Rust has its message in the next line. It may end the program some turns later, through others.
         for line in &lines {
             match &mut self.panic {
@@ -80,6 +82,7 @@ impl Log {
                 Some(_) => {}
             }
         }
+
         lines.truncate(reason.map_or(usize::MAX, |place| place + STACK_LINES));
         if lines.len() > LOGGED {
             let left_out = format!("… {} more lines", lines.len() - LOGGED);

@@ -143,6 +143,7 @@ fn choose(
     wanted: Engine,
 ) -> Result<(Option<Engine>, Option<String>), String> {
     let bin = &options.bin;
+    // Each kind of program has a usual engine, and may have another one that is not the native one.
     let (usual, other) = match kind {
         Kind::Wasi => (Some(Engine::Wasi), Some(Engine::Wasi)),
         Kind::Go => (Some(Engine::Native), Some(Engine::Wasi)),
@@ -150,6 +151,8 @@ fn choose(
         Kind::Executable | Kind::Cargo => (Some(Engine::Native), None),
         Kind::Foreign => (None, None),
     };
+
+    // Check that the program can run as the user wants.
     let can_be_native = !matches!(kind, Kind::Wasi | Kind::Foreign);
     let engine = match wanted {
         _ if options.real_time && *kind == Kind::Wasi => {
@@ -171,6 +174,8 @@ fn choose(
             ));
         }
     };
+
+    // If this host has no native engine, fall back to the other one, and say why.
     let Some(Err(why)) = (engine == Some(Engine::Native)).then(native::availability) else {
         return Ok((engine, None));
     };
@@ -184,12 +189,15 @@ fn choose(
 }
 
 impl Program {
+    /// Checks that the program may run, builds it if necessary, and prepares it for its engine.
     fn new(options: &Options, wanted: Engine) -> Result<Program, String> {
         let bin = &options.bin;
         let kind = Kind::of(Path::new(bin))?;
         let chosen = choose(&kind, options, wanted);
+
         // No permission would help, so the user is not asked for one.
-        if cfg!(not(unix)) && chosen.as_ref().is_ok_and(|it| it.0 != Some(Engine::Wasi)) {
+        if cfg!(not(unix)) && chosen.as_ref().is_ok_and(|(engine, _)| *engine != Some(Engine::Wasi))
+        {
             return Err(format!(
                 "cannot run {bin}: on this operating system, only Go packages and WASI modules can run. Use Linux on \
                  x86-64 for other programs"
@@ -199,6 +207,8 @@ impl Program {
             permission::check(options)?;
         }
         let (engine, fallback) = chosen?;
+
+        // A package is built into an executable first.
         let path = std::path::absolute(bin).map_err(|why| format!("cannot find {bin}: {why}"))?;
         let unbuilt = |why| format!("cannot build {bin}: {why}");
         let path = match kind {
@@ -206,6 +216,8 @@ impl Program {
             Kind::Go if engine != Some(Engine::Wasi) => go::executable(&path).map_err(unbuilt)?,
             _ => path,
         };
+
+        // The hash identifies this version of the program. A module gets its hash below, when its bytes are known.
         let (mut hash, script) = match &kind {
             Kind::Script(language, name) => {
                 (hash::of_sources(&path, *language), Some((*language, name)))
@@ -213,6 +225,8 @@ impl Program {
             _ if engine == Some(Engine::Wasi) => (String::new(), None),
             _ => (hash::of_file(&path), None),
         };
+
+        // Prepare the form in which the engine runs it.
         let mut versions = Vec::new();
         let form = match (engine, script) {
             (None, _) => Form::RealTime {
@@ -235,6 +249,7 @@ impl Program {
             }
             _ => Form::Native(executable(&path, &kind, &options.args, &mut versions)?),
         };
+
         versions.insert(0, ("the hash of the program".to_owned(), hash));
         Ok(Program {
             options: options.clone(),
@@ -301,8 +316,8 @@ fn fixed_start(path: &Path, kind: &Kind, project: &mut Project) -> (PathBuf, Vec
     let fixed = |path: &Path| project.fixed(&path.to_string_lossy());
     let Kind::Script(language, name) = kind else { return (fixed(path).into(), Vec::new()) };
     // The name may be that of a slow script which only finds the interpreter.
-    let interpreter =
-        Interpreter::check(*language, name).map_or_else(|_| permission::locate(name), |it| it.path);
+    let interpreter = Interpreter::check(*language, name)
+        .map_or_else(|_| permission::locate(name), |checked| checked.path);
     (fixed(&interpreter).into(), vec![fixed(path)])
 }
 

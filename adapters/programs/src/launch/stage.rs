@@ -59,10 +59,13 @@ impl Stage {
         self.program.as_ref().ok()?.fallback.clone()
     }
 
+    /// Starts the program of one node with the engine for which it was prepared.
     pub fn start(&mut self, node: NodeId, seed: u64) -> Result<Box<dyn Guest>, String> {
         let program = self.program.clone()?;
         let args = &program.options.args;
+
         Ok(match &program.form {
+            // These two engines have simulated files.
             Form::Native(executable) => Box::new(Watched::new(
                 executable.start(&node.to_string(), seed)?,
                 (self.name, seed),
@@ -71,6 +74,8 @@ impl Stage {
                 let instance = module.start(&[&["node".into()], &args[..]].concat(), seed);
                 Box::new(Watched::new(instance, (self.name, seed)))
             }
+
+            // These two start a process of the host, in a real directory of the node.
             Form::LockStep(interpreter) => {
                 let (directory, home) = self.directories(node)?;
                 let mut command = interpreter.command(&directory, seed)?;
@@ -78,6 +83,7 @@ impl Stage {
                 let process = LockStep::new(Child::start(command, &directory)?, seed);
                 Box::new(Watched::new(process, (self.name, seed)))
             }
+
             Form::RealTime { interpreter, .. } => {
                 let (directory, home) = self.directories(node)?;
                 let mut command = Command::new(interpreter.as_ref().unwrap_or(&program.path));

@@ -52,7 +52,9 @@ impl Answer {
                 size_of::<(Turn, Edits)>() + texts.chain(packets).sum::<usize>() + both.1.bytes()
             }
             Answer::Pages(pages) => pages.bytes(),
-            Answer::Remains(_, packets) => packets.iter().map(|it| it.1.size() as usize).sum(),
+            Answer::Remains(_, packets) => {
+                packets.iter().map(|(_, packet)| packet.size() as usize).sum()
+            }
             _ => 0,
         };
         size_of::<Answer>() + content
@@ -105,6 +107,7 @@ pub fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> T {
         PLAYER.set(Player::new(state, limit));
         mark(key);
         let result = run();
+
         let Player { state, last_copy, .. } = PLAYER.replace(Player::new(cold(), 0));
         if let State::Live(..) = state {
             SESSION.tapes.executions[usize::from(last_copy.is_some())]
@@ -149,18 +152,18 @@ pub fn take_executions() -> [u64; 2] {
 
 /// Whether the machines give no real answers any more, so that the run should end at once.
 pub fn has_missed() -> bool {
-    PLAYER.with_borrow(|it| matches!(it.state, State::Missed))
+    PLAYER.with_borrow(|player| matches!(player.state, State::Missed))
 }
 
 /// Adds an event that machines can notice only on their disks.
 pub fn mark(event: &impl Hash) {
-    PLAYER.with_borrow_mut(|it| it.ask(event, |_| None));
+    PLAYER.with_borrow_mut(|player| player.ask(event, |_| None));
 }
 
 /// Copies all machines, so that later runs can continue from here.
 pub fn copy(purpose: Purpose) {
-    PLAYER.with_borrow_mut(|it| {
-        if let State::Live(machines, Some(tape)) = &mut it.state {
+    PLAYER.with_borrow_mut(|player| {
+        if let State::Live(machines, Some(tape)) = &mut player.state {
             copies::add(purpose, machines, tape);
         }
     });
@@ -209,6 +212,7 @@ impl Player {
         let hash = self.hash.finish();
         let copy = copies::at(place, before);
         self.last_copy = copy.clone().or(self.last_copy.take());
+
         if place < self.limit {
             let fits = |tape: &Tape| tape.has(place, hash);
             if fits(tape) {
@@ -217,6 +221,7 @@ impl Player {
                 return *tape = other;
             }
         }
+
         self.state = match copy {
             _ if place == 0 => State::Live(Machines::new(), Some(Tape::default())),
             Some(copy) => copy

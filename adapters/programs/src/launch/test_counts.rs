@@ -60,6 +60,7 @@ impl Counts {
         }
     }
 
+    /// The number of passed tests that a line with these words reports. None if it is no line of counts.
     fn passed_in(&mut self, words: &[&str]) -> Option<u64> {
         match words {
             // Jest, Vitest and Rust; Node.js; Mocha; Go.

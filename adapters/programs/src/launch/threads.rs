@@ -25,16 +25,18 @@ pub fn line(text: &str) -> String {
     printable(text, LENGTH)
 }
 
-/// One line for each group. With `node`, each names it.
+/// Describes where the threads wait, in one line for each group of similar threads. With `node`, each line names it.
 pub fn describe(machine: &Machine, node: Option<NodeId>) -> Vec<String> {
     let mut threads = machine.busy_thread().map_or_else(|| machine.threads(), |busy| vec![busy]);
     // Of a deadlock, the threads that have waited longest are the cause.
     threads.compact_sort_by_key(|thread| thread.waits_since);
+
     let mut groups = Vec::<Group<'_>>::new();
     for (place, thread) in threads.iter().enumerate() {
         // Where a busy thread has reached its limit depends on the host.
         let has_stack = place < STACKS && machine.busy_thread().is_none();
         let stack = if has_stack { machine.stack(thread.id) } else { String::new() };
+
         // The threads of a pool differ only in their numbers.
         let call = thread.activity.split("0x").next().unwrap_or_default();
         let shape = (thread.name.clone() + call)
@@ -45,6 +47,8 @@ pub fn describe(machine: &Machine, node: Option<NodeId>) -> Vec<String> {
             None => groups.push(Group { shape, first: thread, stack, others: 0 }),
         }
     }
+
+    // Describe each group by its first thread.
     let mut lines = Vec::new();
     let place = node.map(|node| format!(" on {node}")).unwrap_or_default();
     for Group { first, stack, others, .. } in groups.iter().take(LINES) {

@@ -65,14 +65,19 @@ impl Journal {
     where
         S: sim_core::Service<Op = Op, Reply = Json>,
     {
-        for one in all.iter().filter(|_| self.is_kept) {
-            if ids.contains(&one.id) {
-                let op = one.op.clone();
-                let returned = one.returned.clone();
-                self.blamed.push(Blamed { id: one.id, op, invoked: one.invoked, returned });
+        for operation in all.iter().filter(|_| self.is_kept) {
+            if ids.contains(&operation.id) {
+                let op = operation.op.clone();
+                let returned = operation.returned.clone();
+                self.blamed.push(Blamed {
+                    id: operation.id,
+                    op,
+                    invoked: operation.invoked,
+                    returned,
+                });
             }
-            if let (Op::Broadcast(value) | Op::Add(value), true) = (&one.op, is_lost) {
-                self.added.entry(*value).or_insert(one.invoked);
+            if let (Op::Broadcast(value) | Op::Add(value), true) = (&operation.op, is_lost) {
+                self.added.entry(*value).or_insert(operation.invoked);
             }
         }
     }
@@ -99,10 +104,10 @@ impl Journal {
     fn old_answers(&self) -> Vec<Highlight> {
         let clue = |Entry { at, node, message }: &Entry| {
             let newest = shown(message.newest.as_ref()?);
-            let is_open = |one: &&Blamed| {
-                self.asked.get(&one.id) == Some(node)
-                    && one.invoked <= *at
-                    && one.returned.as_ref().is_none_or(|(end, _)| at <= end)
+            let is_open = |blamed: &&Blamed| {
+                self.asked.get(&blamed.id) == Some(node)
+                    && blamed.invoked <= *at
+                    && blamed.returned.as_ref().is_none_or(|(end, _)| at <= end)
             };
             let id = self.blamed.iter().find(is_open)?.id;
             let service = message.src;

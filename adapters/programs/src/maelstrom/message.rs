@@ -53,7 +53,9 @@ impl Message {
         else {
             return Err(format!("a line that is not a JSON object: {}. {LOGS}", quoted(line)));
         };
-        let wrong = |what: &str, help: &str| format!("a message {what}: {}. {help}", quoted(line));
+
+        // The sender and the receiver must both exist.
+        let wrong = |flaw: &str, help: &str| format!("a message {flaw}: {}. {help}", quoted(line));
         let address = |key: &str, name: Option<Value>| {
             let name = name.ok_or_else(|| {
                 wrong(&format!("without \"{key}\""), "A message has \"src\", \"dest\" and \"body\"")
@@ -69,6 +71,8 @@ impl Message {
         };
         let src = address("src", src)?;
         let dest = address("dest", dest)?;
+
+        // The body stays as it is written. Only its type is read, for reports.
         let body = body.map(RawValue::get).filter(|body| body.starts_with('{'));
         let body = body.ok_or_else(|| wrong("without a body", "\"body\" must be an object"))?;
         let kind = serde_json::from_str(body).ok().and_then(|head: Head| head.kind);

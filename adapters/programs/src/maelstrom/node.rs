@@ -97,18 +97,21 @@ impl Running {
     fn read_inbox(&mut self, ctx: &mut Ctx<'_>) -> Step {
         while let Some(message) = self.inbox.pop_front() {
             self.delivered += 1;
-            shared::with(|it| it.journal.reads(ctx.now(), ctx.id(), &message));
+            shared::with(|state| state.journal.reads(ctx.now(), ctx.id(), &message));
             let line = message.line(self.delivered);
             self.turn(Input::Line(&line), ctx)?;
         }
         Ok(())
     }
 
+    /// Gives the program a turn with this input, and turns its output into log lines, messages and a timer.
     fn turn(&mut self, input: Input<'_>, ctx: &mut Ctx<'_>) -> Step {
         let Some(guest) = &mut self.guest else { return Ok(()) };
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
         let turn = guest.turn(clocks, input, ctx.files());
         let soonest = ctx.now() + if guest.is_polled() { Span::ZERO } else { SHORTEST_SLEEP };
+
+        // Report the calls that were refused, and the rules of the disk when the program first uses it.
         for refusal in guest.take_refusals() {
             ctx.run.notes.add(&refusal, [ctx.id().to_string()]);
             ctx.run.notes.add(
@@ -121,11 +124,15 @@ impl Running {
             self.has_written = true;
             ctx.run.notes.add(rule_for_names(ctx.added().get()), None);
         }
+
+        // Set the next wake-up. Standard error is the log, and may state facts.
         self.set_alarm(turn.wake.map(Time), soonest, ctx);
         let lines = self.log.add(&turn.stderr, turn.end.is_some(), &mut |line| {
             facts::claim(line, ctx.world, ctx.run)
         });
         lines.into_iter().for_each(|line| ctx.log(line));
+
+        // A node must never end. Say what it was doing when it did.
         if let Some(end) = &turn.end {
             let after = match input {
                 Input::Line(line) => format!(" after it read {}", quoted(line)),
@@ -138,6 +145,8 @@ impl Running {
             self.hangs = *end == native::End::NeverWaits;
             return Err(guest::describe(end, &after));
         }
+
+        // Each line of standard output is a message.
         for line in self.stdout.add(&turn.stdout).ok_or_else(Lines::too_long)? {
             let message = Message::read(line.trim_start(), ctx.nodes());
             let message = message.map_err(|why| format!("wrote {why}"))?;
@@ -167,7 +176,7 @@ impl Running {
             Address::Service(_) => ctx.id(),
             Address::Greeter => return self.on_greeted(&message, ctx),
         };
-        shared::with(|it| it.journal.sends(ctx.now(), ctx.id(), &message));
+        shared::with(|state| state.journal.sends(ctx.now(), ctx.id(), &message));
         ctx.send(to, message);
         Ok(())
     }
@@ -239,8 +248,8 @@ impl Running {
     }
 
     fn serve(&mut self, service: Service, request: &Message, ctx: &mut Ctx<'_>) -> Step {
-        let (body, newest) = shared::with(|it| {
-            it.services.answer(service, request.src, &request.fields(), ctx.rng())
+        let (body, newest) = shared::with(|state| {
+            state.services.answer(service, request.src, &request.fields(), ctx.rng())
         });
         match request.src {
             Address::Service(_) => Ok(()),
@@ -256,8 +265,9 @@ fn reply(client: NodeId, message: &Message, ctx: &mut Ctx<'_>) {
     let body = message.fields();
     let text = Json(message.body.to_string());
     let asked = ctx.run.clients.asked(client);
-    let number =
-        asked.and_then(|it| it["msg_id"].as_u64()).filter(|number| body["in_reply_to"] == *number);
+    let number = asked
+        .and_then(|request| request["msg_id"].as_u64())
+        .filter(|number| body["in_reply_to"] == *number);
     if asked.is_some_and(|asked| is_unnumbered(asked, &body)) {
         ctx.run.clients.unnumbered.insert(client, text.clone());
     }
@@ -316,16 +326,20 @@ impl Process for Node {
             inbox: VecDeque::new(),
             held: Vec::new(),
         }));
+
+        // Prepare the disk. Pages that a killed program has left in memory still reach it.
         if ctx.added().get::<Machine>().journal {
             ctx.files().use_journal();
         }
-        shared::with(|it| it.stage.dirty_pages.remove(&ctx.id()))
-            .into_iter()
-            .for_each(|write| write(ctx.files()));
+        if let Some(write) = shared::with(|state| state.stage.dirty_pages.remove(&ctx.id())) {
+            write(ctx.files());
+        }
+
+        // Start the program, greet it, and give it its first turn.
         node.step(ctx, |node, ctx| {
             ctx.run.facts.forget(ctx.id());
             node.greetings = greetings(ctx);
-            let guest = shared::with(|it| it.stage.start(ctx.id(), ctx.rng().bits()));
+            let guest = shared::with(|state| state.stage.start(ctx.id(), ctx.rng().bits()));
             let guest = node.guest.insert(guest.map_err(|why| format!("did not start: {why}"))?);
             if let Some((watcher, machine)) = watch::watcher().zip(guest.machine()) {
                 watcher.see_machine(ctx.id(), machine);
@@ -412,7 +426,7 @@ impl Foreign for Node {
         crate::launch::dump::before_time(next, nodes);
     }
     fn local_arrival(from: NodeId, own: Option<&Message>, leaves: Time) -> Time {
-        shared::with(|it| it.local.arrival(from, own, leaves))
+        shared::with(|state| state.local.arrival(from, own, leaves))
     }
     fn kind_name(message: &Message) -> Option<Cow<'static, str>> {
         Some(message.kind.clone().into())
@@ -426,8 +440,8 @@ impl Foreign for Node {
     fn on_kill(&mut self) -> Vec<(NodeId, Message)> {
         let node = self.0.get();
         let dirty_pages = node.guest.as_ref().and_then(|guest| guest.dirty_pages());
-        shared::with(|it| {
-            it.stage.dirty_pages.extend(dirty_pages.map(|dirty_pages| (node.id, dirty_pages)))
+        shared::with(|state| {
+            state.stage.dirty_pages.extend(dirty_pages.map(|dirty_pages| (node.id, dirty_pages)))
         });
         Vec::new()
     }

@@ -99,12 +99,14 @@ impl Sequential {
         let oldest = self.newest.saturating_sub(STATES - 1);
         let started = |state: u64| versions.partition_point(|(since, _)| *since <= state);
         let value_in = |state: u64| versions[..started(state)].last().map(|(_, value)| value);
+
         let first = oldest.max(*seen);
         // Maelstrom draws evenly. A caller that is one state behind then gets an old value only half of the time.
         *seen = first + rng.below(2) * rng.below(self.newest - first + 1);
         if let (answer, None) = execute(request, value_in(*seen)) {
             return (answer, newer(value_in(*seen), value_in(self.newest)));
         }
+
         let (answer, new) = execute(request, value_in(self.newest));
         versions.drain(..started(oldest).saturating_sub(1));
         if let Some(new) = new {
@@ -133,10 +135,12 @@ impl LastWriteWins {
         if timestamp(from) > timestamp(to) {
             replicas[to] = replicas[from].clone();
         }
+
         let old = replicas[asked].as_ref().map(|(_, value)| value);
         let newest = replicas.iter().flatten().max_by_key(|(timestamp, _)| *timestamp);
         let newest =
             newer(old, newest.map(|(_, value)| value)).filter(|_| request["type"] != "write");
+
         let (answer, new) = execute(request, old);
         // A write of the same value still wins over the earlier writes of other replicas.
         let is_write = answer["type"] == "write_ok" || answer["type"] == "cas_ok";

@@ -42,8 +42,12 @@ pub fn options<'a>(job: &Job<'a>) -> (&'a Options, Machine) {
 /// Calls `simulate` with all that the nodes and clients of this job share.
 pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
     sim_core::id::name_nodes_from(0);
-    let backoff =
-        job.clients.as_ref().and_then(|it| added_options(&it.load).find::<Backoff>().copied());
+
+    // All inputs of the job together name its run.
+    let backoff = job
+        .clients
+        .as_ref()
+        .and_then(|clients| added_options(&clients.load).find::<Backoff>().copied());
     // In the job, the options and the load print only as "Any".
     let inputs = (
         job.seed,
@@ -60,6 +64,8 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
         journal: Journal::new(is_traced),
         stage: Stage::new(options(job), text_hash(&format!("{inputs:?}{backoff:?}"))),
     });
+
+    // Simulate, and then complete the result with what only the programs have shown.
     let mut output = run::around(job, &Nodes, simulate);
     let Shared { journal, stage, .. } = SHARED.take();
     let outcome = &mut output.outcome;
@@ -67,6 +73,8 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
     outcome.files = crate::launch::opened::take();
     outcome.is_real_time = stage.is_real_time();
     stage.fallback().into_iter().for_each(|note| outcome.notes.add(&note, None));
+
+    // Real files lose nothing in a crash. Unless the user has chosen them, the claim about crashes stays open.
     if stage.has_real_files() && outcome.fired.of(FaultKind::Crash) > 0 {
         outcome.notes.add(REAL_FILES, None);
         let (options, machine) = options(job);
@@ -80,6 +88,7 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
             ));
         }
     }
+
     stage.close(outcome.verdict() == Verdict::Broken);
     output
 }
@@ -88,12 +97,12 @@ struct Nodes;
 
 impl Cluster for Nodes {
     fn see_call(&self, id: RequestId, node: NodeId) {
-        with(|it| it.journal.asks(id, node));
+        with(|state| state.journal.asks(id, node));
     }
     fn see_blame(&self, cited: &[RequestId], is_lost: bool, all: &[Operation<Requests>]) {
-        with(|it| it.journal.blame(cited, is_lost, all));
+        with(|state| state.journal.blame(cited, is_lost, all));
     }
     fn service_calls(&self) -> u64 {
-        with(|it| it.services.calls)
+        with(|state| state.services.calls)
     }
 }

@@ -41,7 +41,9 @@ impl Acknowledged {
             (Op::Read | Op::FinalRead, Ending::Ok(result), true) => {
                 let value = result.value();
                 let mut read = BTreeSet::<i64>::new();
-                read.extend(value.as_array().into_iter().flatten().filter_map(|one| one.as_i64()));
+                read.extend(
+                    value.as_array().into_iter().flatten().filter_map(|element| element.as_i64()),
+                );
                 self.known.extend(&read);
                 return read.len() == self.known.len();
             }

@@ -125,45 +125,38 @@ impl Caller {
     /// Sets the timer for the next operation before the final ones.
     fn plan(&mut self, ctx: &mut Ctx<'_>) {
         let ClientSettings { operations, interval, think, .. } = self.settings;
-        // The recovery has the final reads of sets and counters.
-        let workload = self.settings.load.workload;
-        let has_final_reads = workload == Workload::Kafka
-            || workload.has_final_reads() && !ctx.run.cluster().must_recover();
         self.reads = ctx.rng().below(2) == 0 || ctx.run.reads_mostly && ctx.rng().below(4) > 0;
+
+        // Find the pause before the next operation. None means that no operation is left.
         let pause = match (&self.agenda, interval) {
             (Some(agenda), _) => agenda.wait(ctx.now()),
             _ if operations > 0 && self.called >= operations => None,
             (None, Some(interval)) => Some(self.next_start(interval, ctx).since(ctx.now())),
             (None, None) => Some(think.draw(ctx.rng())),
         };
-        // It repeats no request, so `backoff` delays the next one.
+
+        // The client repeats no request, so `backoff` delays the next one.
         let backoff = ctx.added().get::<Backoff>();
-        let least = (self.failures > 0).then(|| backoff.pause(self.failures, ctx.rng())).flatten();
+        let least = if self.failures > 0 { backoff.pause(self.failures, ctx.rng()) } else { None };
         let pause = pause.map(|pause| pause.max(least.unwrap_or_default()));
+
+        // The tasks of the recovery may be due first.
         if let Some(pause) = self.until_recovery(pause, ctx) {
             self.phase = Phase::Recovery;
             self.set_left(Some(Left::Work), ctx);
             return ctx.set_timer(TIMER, pause);
         }
-        let pause = match pause {
-            Some(pause)
-                if has_final_reads
-                    && self.agenda.is_none()
-                    && ctx.now() + pause > self.healed() =>
-            {
-                // A read shows how soon the cluster answers again, so that the quiet time does not count as an outage.
-                // The first client sends one, and so does each client whose last operation has failed.
-                let is_first = self.index == 0 && self.last_call <= self.healed();
-                let at = (self.healed() + Span::millis(1)).max(self.last_call + RETRY);
-                let is_quiet = at.max(ctx.now()) < self.last_update + ctx.run.quiet;
-                match (is_first, self.failures) {
-                    (true, _) => Some((self.healed() + Span::millis(1)).since(ctx.now())),
-                    (_, 1..) if is_quiet => Some(at.since(ctx.now())),
-                    _ => None,
-                }
-            }
-            pause => pause,
-        };
+
+        // Final reads need a quiet time, so the load ends when the faults heal. Those of sets and counters may be tasks
+        // of the recovery instead.
+        let workload = self.settings.load.workload;
+        let has_final_reads = workload == Workload::Kafka
+            || workload.has_final_reads() && !ctx.run.cluster().must_recover();
+        let is_late = pause.is_some_and(|pause| {
+            has_final_reads && self.agenda.is_none() && ctx.now() + pause > self.healed()
+        });
+        let pause = if is_late { self.until_late_read(ctx) } else { pause };
+
         self.set_left(has_final_reads.then_some(Left::Work), ctx);
         match pause {
             Some(pause) => ctx.set_timer(TIMER, pause),
@@ -173,6 +166,20 @@ impl Caller {
                 ctx.world.set_timer(TIMER, (self.last_update + quiet).since(ctx.now()));
             }
             None => ctx.cancel_timer(TIMER),
+        }
+    }
+
+    /// The pause before a read after the faults, if this client sends one. Such a read shows how soon the cluster answers
+    /// again, so that the quiet time does not count as an outage. The first client sends one, and so does each client
+    /// whose last operation has failed.
+    fn until_late_read(&self, ctx: &Ctx<'_>) -> Option<Span> {
+        let is_first = self.index == 0 && self.last_call <= self.healed();
+        let at = (self.healed() + Span::millis(1)).max(self.last_call + RETRY);
+        let is_quiet = at.max(ctx.now()) < self.last_update + ctx.run.quiet;
+        match (is_first, self.failures) {
+            (true, _) => Some((self.healed() + Span::millis(1)).since(ctx.now())),
+            (_, 1..) if is_quiet => Some(at.since(ctx.now())),
+            _ => None,
         }
     }
 
@@ -193,12 +200,15 @@ impl Caller {
         is_next.then(|| start.since(ctx.now()) + Span::millis(1))
     }
 
+    /// The operation for the next task of the recovery. If none is due, the client waits or leaves the recovery.
     fn next_task(&mut self, ctx: &mut Ctx<'_>) -> Option<Op> {
         let asked = ctx.run.cluster().asked(ctx.nodes());
         self.set_left(None, ctx);
+
+        // On its first call, the client joins the recovery with its share of the nodes. It also takes the nodes of the
+        // clients that stay down.
         if self.tasks == Tasks::Ahead {
             self.tasks = Tasks::Started(None);
-            // It also takes the nodes of the clients that stay down.
             let down = ctx.run.clients.down.clone();
             let owners = (0..self.count).map(NodeId::client).cycle().zip(&asked);
             let id = ctx.id();
@@ -210,6 +220,7 @@ impl Caller {
                 ctx.run.recovery.demand_write();
             }
         }
+
         let workload = self.settings.load.workload;
         match ctx.run.recovery.next(ctx.id(), ctx.now(), &asked) {
             Next::Ask(node, op) => {
@@ -217,6 +228,8 @@ impl Caller {
                 return Some(op);
             }
             Next::Wait(pause) => ctx.set_timer(TIMER, pause),
+
+            // If the tasks have included the final reads, the client is done. Otherwise it goes on with its load.
             Next::Nothing
                 if workload.has_final_reads()
                     && workload != Workload::Kafka
@@ -268,6 +281,7 @@ impl Caller {
         }
         self.last_call = ctx.now();
         let id = RequestId { client: ctx.id(), number: self.number + 1 };
+
         if self.tasks != Tasks::Done {
             ctx.run.recovery.see_call(&op);
         }
@@ -276,6 +290,7 @@ impl Caller {
         } else if ctx.now() <= self.healed() {
             self.set_left(Some(Left::Work), ctx);
         }
+
         ctx.run.bank.see_call(id, &op);
         ctx.invoke(id, op.clone());
         let node = self.node(ctx);
@@ -309,7 +324,10 @@ impl Caller {
         let Some(Open { id, op, polled }) = self.open.take() else { return };
         ctx.run.clients.asked.remove(&ctx.id());
         let ending = match (ending, polled) {
+            // The second request of an operation has succeeded. The result is that of the first.
             (Ending::Ok(_), Some(polled)) => Ending::Ok(polled),
+
+            // A job that must be acknowledged needs a second request.
             (Ending::Ok(job), None)
                 if op.is_dequeue() && self.settings.load.acks && job.0 != queue::EMPTY =>
             {
@@ -317,6 +335,8 @@ impl Caller {
                 self.open = Some(Open { id, op, polled: Some(job) });
                 return self.ask(ack, ctx);
             }
+
+            // So does a poll that has seen new offsets, because it commits them.
             (Ending::Ok(result), None) => {
                 let commits = self.follow_logs(&op, &result, ctx);
                 if !commits.is_empty() && op == Op::Poll {
@@ -328,10 +348,16 @@ impl Caller {
                 }
                 Ending::Ok(result)
             }
+
             (ending, job) if op.is_dequeue() => {
                 // At the first failure, a job can have been on its way over the old connection.
                 let is_unsent = self.failures > 0
-                    && ctx.run.clients.exchanges.get(&ctx.id()).is_some_and(|it| it.is_unsent());
+                    && ctx
+                        .run
+                        .clients
+                        .exchanges
+                        .get(&ctx.id())
+                        .is_some_and(|exchange| exchange.is_unsent());
                 queue::after_failure(&self.settings.load, ending, job, is_unsent)
             }
             (ending, _) => ending,
@@ -341,6 +367,7 @@ impl Caller {
 
     /// Handles the end of an operation.
     fn end(&mut self, id: RequestId, op: Op, ending: Ending<Json>, ctx: &mut Ctx<'_>) {
+        // The bank and the queue may want a final operation once more, after a pause.
         let again = match &ending {
             _ if ctx.run.workload == Workload::Bank => {
                 let is_final = ctx.run.recovery.reads_key(id.client);
@@ -352,6 +379,8 @@ impl Caller {
             }
             _ => None,
         };
+
+        // Report the end to the recovery, and to the choice of later operations.
         if self.tasks != Tasks::Done {
             let node = self.node(ctx);
             let exchange = &ctx.run.clients.exchanges.remove(&ctx.id()).unwrap_or_default();
@@ -361,13 +390,29 @@ impl Caller {
         }
         self.learn(&op, &ending, ctx);
         self.failures = if matches!(ending, Ending::Ok(_)) { 0 } else { self.failures + 1 };
-        match (&op, &ending) {
+
+        self.plan_after(&op, &ending, again, ctx);
+        ctx.ret(id, ending);
+    }
+
+    /// Decides what follows an operation that has ended. `again` is the pause before it is repeated, if it must be.
+    fn plan_after(
+        &mut self,
+        op: &Op,
+        ending: &Ending<Json>,
+        again: Option<Span>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        match (op, ending) {
+            // The client holds a lock for a while.
             (Op::Acquire, Ending::Ok(token)) => {
                 self.phase = Phase::Holding(lock::enter(token, ctx));
                 let hold = self.settings.load.hold.draw(ctx.rng());
                 ctx.set_timer(TIMER, hold);
             }
             (op, _) if !op.is_final() || self.phase == Phase::Recovery => self.plan(ctx),
+
+            // A final read is the last operation, unless it must be repeated.
             (Op::FinalRead | Op::FinalDequeue, Ending::Ok(_)) => match again {
                 Some(pause) => {
                     self.set_left(Some(Left::Work), ctx);
@@ -375,6 +420,8 @@ impl Caller {
                 }
                 None => self.finish(ctx),
             },
+
+            // After the final assignment, the client polls its logs until a deadline.
             (Op::FinalAssign(_), Ending::Ok(_)) => {
                 let quiet = ctx.run.quiet;
                 let last_try = ctx.run.last_try;
@@ -386,9 +433,10 @@ impl Caller {
                 ctx.set_timer(TIMER, Span::micros(1));
             }
             (_, Ending::Ok(_)) => {}
+
+            // A final operation that has failed is tried again.
             _ => ctx.set_timer(TIMER, RETRY),
         }
-        ctx.ret(id, ending);
     }
 
     /// Lets the end of an operation influence those that are drawn later.
@@ -417,10 +465,13 @@ impl Caller {
     fn follow_logs(&mut self, op: &Op, result: &Json, ctx: &mut Ctx<'_>) -> Offsets {
         let mut seen = Offsets::new();
         match op {
+            // Remember the highest offset of each log, which the final polls must reach.
             Op::Send { key, .. } => {
                 let highest = ctx.run.clients.sent.entry(*key).or_insert(i64::MIN);
                 *highest = result.value().as_i64().unwrap_or(0).max(*highest);
             }
+
+            // Only `assign` keeps the client's own offset of a log. Otherwise it starts at the committed one, or at 0.
             Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => {
                 let own = std::mem::take(&mut self.offsets);
                 let committed = result.value();
@@ -430,6 +481,8 @@ impl Caller {
                     self.offsets.insert(key, offset);
                 }
             }
+
+            // The next poll continues after the highest offset of this one.
             Op::Poll | Op::FinalPoll => {
                 for (key, log) in result.value().as_object().into_iter().flatten() {
                     let offsets =
@@ -486,8 +539,8 @@ impl Client for Caller {
     }
     fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Self {
         let written = settings.written.iter().flatten();
-        let updates =
-            written.filter(|one| Requests::read_op(&one.op).is_some_and(|op| !op.is_read()));
+        let updates = written
+            .filter(|written_op| Requests::read_op(&written_op.op).is_some_and(|op| !op.is_read()));
         Caller {
             settings: settings.alone(),
             index,
@@ -500,7 +553,7 @@ impl Client for Caller {
             reads: false,
             slot: 0,
             failures: 0,
-            last_update: updates.map(|one| one.at).fold(settings.persists_from, Time::max),
+            last_update: updates.map(|update| update.at).fold(settings.persists_from, Time::max),
             open: None,
             offsets: Offsets::new(),
             phase: Phase::Main,

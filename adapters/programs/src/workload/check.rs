@@ -64,7 +64,7 @@ fn timed(property: &'static str, why: String, act: &ClientAct<'_, Requests>) -> 
 
 impl Check {
     fn report(&mut self, found: TimedViolation) {
-        if self.found.iter().all(|one| one.violation.property != found.violation.property) {
+        if self.found.iter().all(|known| known.violation.property != found.violation.property) {
             self.found.push(found);
         }
     }
@@ -87,9 +87,11 @@ impl Check {
     fn see_claim(&mut self, fact: &Fact, act: &ClientAct<'_, Requests>) {
         self.holders.advance(act.at, act.number);
         match *fact {
-            Fact::Enters { token, .. } => {
-                self.holders.enter(act.client, token, self.open.get(&act.client).map(|it| it.step))
-            }
+            Fact::Enters { token, .. } => self.holders.enter(
+                act.client,
+                token,
+                self.open.get(&act.client).map(|open| open.step),
+            ),
             Fact::Writes { token, .. } => self.holders.write(act.client, token, true),
             Fact::Rejects { token, .. } => self.holders.write(act.client, token, false),
             _ => self.holders.leave(act.client),
@@ -106,6 +108,8 @@ impl Check {
         let open = self.open.get_mut(&act.client)?;
         let id = open.id;
         let (node, request, sent) = open.request.take()?;
+
+        // Find the reply to a request that has failed. It may be one without the number of the request.
         let unnumbered = run.clients.unnumbered.remove(&act.client);
         let reply = match &act.cause {
             _ if is_ok => None,
@@ -114,6 +118,8 @@ impl Check {
         };
         let took = act.at.since(sent);
         let is_answered = is_ok || reply.is_some();
+
+        // A failure counts only in a calm time, after the cluster has recovered. A bad reply may count anyway.
         self.is_recovering &= !is_ok;
         let blame = if self.hardness.is_calm_since(sent) && !self.is_recovering {
             Blame::Counts
@@ -128,6 +134,8 @@ impl Check {
             }
             None => (Some(format!("{id} got no answer in {took}")), blame),
         };
+
+        // Count the request for its kind and its node, unless the client does not offer this kind.
         let end = End { failure, is_answered, blame, took, at: act.at, step: act.number };
         let is_offered = request["type"] != "cas" || !run.clients.drawn.lacks_cas;
         // A poll of no log asks for nothing.
@@ -137,7 +145,7 @@ impl Check {
         Some(end)
     }
 
-    /// Describes an error or a reply of a wrong form. If no fault can excuse it, it also says how it counts.
+    /// Describes an error or a reply of a wrong form. If no fault can excuse it, this also says how it counts.
     fn see_bad_reply(
         &mut self,
         (id, node): (RequestId, NodeId),
@@ -149,6 +157,8 @@ impl Check {
         let body = reply.value();
         let mut failure = format!("{id} got {}", quoted(&reply.0));
         let mut blame = wire::is_permanent(&body).then_some(Blame::Counts);
+
+        // A reply of a wrong form is a mistake of the program, whatever faults have occurred.
         if let Err(flaw) = wire::check_reply(request, &body, run.workload) {
             let asked = quoted(&request.to_string());
             failure = format!("{node} answered {asked} with {}: {flaw}", quoted(&reply.0));
@@ -161,6 +171,8 @@ impl Check {
                 }
             }
         }
+
+        // Keep the last error after the faults, which helps to explain a cluster that does not recover.
         if act.at > self.healed {
             let text = body["text"]
                 .as_str()
@@ -186,6 +198,7 @@ impl Check {
             }
             _ => false,
         };
+
         let end = self.see_request_end(is_served, act, run);
         let Some(Open { id, op, called, .. }) = self.open.remove(&act.client) else { return };
         self.hardness.end();
@@ -197,6 +210,7 @@ impl Check {
                 self.in_time.add(end, is_ok);
             }
         }
+
         if let Ending::Ok(result) = ending
             && let Some(why) = self.commits.see_result(&op, result)
         {
@@ -234,6 +248,7 @@ impl ClientCheck<Requests> for Check {
         });
     }
 
+    /// Follows the effects of one step of a client.
     fn see(&mut self, act: &ClientAct<'_, Requests>) {
         run::with(|run| {
             for effect in act.effects {
@@ -258,6 +273,8 @@ impl ClientCheck<Requests> for Check {
                     _ => {}
                 }
             }
+
+            // A request that a client has handed to its program is no effect, but counts like one that it has sent.
             if let Some(node) = run.clients.handed_over.take()
                 && let Some(body) = run.clients.asked(act.client).cloned()
             {
@@ -339,7 +356,9 @@ impl ClientCheck<Requests> for Check {
 
     fn counts(&self) -> Vec<(&'static str, u64)> {
         let figures = self.figures.borrow();
-        let figure = |name: &str| figures.iter().find(|one| one.name == name).map(|one| one.value);
+        let figure = |name: &str| {
+            figures.iter().find(|figure| figure.name == name).map(|figure| figure.value)
+        };
         let calls = run::with(|run| run.cluster().service_calls());
         let succeeded = self.all.succeeded;
         let all = [

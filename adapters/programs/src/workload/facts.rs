@@ -123,6 +123,7 @@ fn read(line: &str, node: NodeId, nodes: u32, run: &mut Run) -> Option<Fact> {
         let note = "wrote a fact that is not valid JSON, so it was not checked";
         run.notes.add(note, [node.to_string()]);
     }
+
     for stated in objects {
         let Some(kind) = stated["splitbrain"].as_str() else { continue };
         match run.facts.see(kind, &stated, node, nodes) {
@@ -182,6 +183,8 @@ impl Facts {
             .extend(found.filter(|new| self.found.iter().all(|old| old.property != new.property)));
     }
 
+    /// Passes one stated fact to its check. Returns the fact for the trace, if it has one, or what is wrong with its
+    /// form.
     fn see(
         &mut self,
         kind: &str,
@@ -195,7 +198,9 @@ impl Facts {
         let shard = name(&stated["shard"]);
         let epoch = stated["epoch"].as_u64().unwrap_or(0);
         let transaction = name(&stated["transaction"]);
-        let (claim, found) = match kind {
+
+        let (claim, violation) = match kind {
+            // These three are about leaders.
             "campaigns" => {
                 self.leaders.campaigns(node, &shard, Source::Fact);
                 (Some(Fact::Campaigns { epoch }), None)
@@ -205,27 +210,31 @@ impl Facts {
                 self.leaders.leads(node, &shard, &name(&stated["epoch"]), Source::Fact),
             ),
             "follows" => {
-                let leader = Some(&stated["leader"]).filter(|it| !it.is_null());
-                let leader = leader.map(|it| node_named(it, nodes)).transpose()?;
+                let leader = Some(&stated["leader"]).filter(|name| !name.is_null());
+                let leader = leader.map(|name| node_named(name, nodes)).transpose()?;
                 self.leaders.follows(node, &shard, leader, Source::Fact);
                 (Some(Fact::Follows { epoch }), None)
             }
+
             // A claim would demand that each node learns each decision.
             "decides" => {
                 let decided = Decided { value: &json::text(&stated["value"]), rest: "" };
                 self.decides(node, &shard, &name(&stated["slot"]), decided);
                 (None, None)
             }
+
+            // A vote, and the only remaining fact, which is the outcome of a transaction.
             "votes" => self.transactions.votes(node, &transaction, stated["yes"] == true),
             _ => {
                 let mut all = Vec::new();
-                for one in stated["participants"].as_array().into_iter().flatten() {
-                    all.push(node_named(one, nodes)?);
+                for participant in stated["participants"].as_array().into_iter().flatten() {
+                    all.push(node_named(participant, nodes)?);
                 }
                 (self.concludes(node, &transaction, stated["commits"] == true, &all), None)
             }
         };
-        self.report(found);
+
+        self.report(violation);
         Ok(claim)
     }
 
@@ -262,7 +271,7 @@ impl Facts {
     /// Whether the others must serve without these nodes. Without a model, a majority must, but a commit needs all.
     pub fn are_enough(&self, down: &[NodeId], all: usize) -> bool {
         let is_enough = |role: &Role| {
-            down.iter().filter(|it| role.nodes.contains(it)).count() <= role.tolerated
+            down.iter().filter(|node| role.nodes.contains(node)).count() <= role.tolerated
         };
         let commits = self.terms.baseline.commits > 0 && !self.terms.has_clients;
         match self.terms.algorithm {

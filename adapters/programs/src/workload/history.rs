@@ -22,13 +22,10 @@ pub fn judge(
     run: &mut Run,
 ) -> (HistoryVerdict, Vec<Figure>) {
     if run.recorded.is_some() {
-        let all = operations
-            .iter()
-            .map(|one| (one.id, super::recorded::of(one, is_final(one, run), run)))
-            .chain(super::recorded::demands(load))
-            .collect();
-        run.recorded = Some(all);
+        record(load, operations, run);
     }
+
+    // A workload without a model, such as a lock, has its own checker.
     let Some((property, model, level)) = load.demand() else {
         return (
             HistoryVerdict { operations: operations.len() as u64, ..Default::default() },
@@ -40,12 +37,10 @@ pub fn judge(
         operations: operations.len() as u64,
         ..Default::default()
     };
-    let mut options = Options::default();
-    (options.model, options.level, options.keeps_times) = (Some(model), level, true);
-    options.forbids_duplicates = load.delivery == Delivery::ExactlyOnce;
-    if load.workload == Workload::Bank {
-        (options.initial, options.allow_negative) = (load.total().into(), load.allow_negative);
+    if operations.is_empty() {
+        return (verdict, Vec::new());
     }
+
     // The checkers ask after every few thousand steps, so this limit does not depend on the machine.
     let asked = Cell::new(0);
     let most = budget / 100 + verdict.operations;
@@ -53,71 +48,122 @@ pub fn judge(
         _ if !go_on() => Some("the run was stopped".to_owned()),
         asked => (asked > most).then(|| "the search for an order reached its limit".to_owned()),
     };
-    if operations.is_empty() {
-        return (verdict, Vec::new());
-    }
+
+    // Run the checkers. A history that they cannot read leaves the run undecided.
+    let mut options = options_of(load);
+    (options.model, options.level) = (Some(model), level);
     let history = history(operations, run);
     let mut checked = match history.and_then(|history| histories::judge(&history, &options, &watch))
     {
         Ok(checked) => checked,
         Err(error) => {
-            let one = operations.get(error.line.wrapping_sub(1));
-            let what =
-                one.map_or("the history".to_owned(), |one| format!("`{}` ({})", one.op, one.id));
-            verdict.why = format!("{what} does not fit the workload {}", load.workload.name());
+            verdict.why = misfit(load, operations.get(error.line.wrapping_sub(1)));
             return (HistoryVerdict { verdict: Verdict::Unknown, ..verdict }, Vec::new());
         }
     };
+
     (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
     verdict.why = stored_text::with_requests(
         &checked.why,
         load.workload.has_transactions(),
-        &Vec::from_iter(operations.iter().map(|one| one.id)),
+        &Vec::from_iter(operations.iter().map(|operation| operation.id)),
     );
+
     if load.workload == Workload::Queue {
         let was_stopped = asked.get() > most + 1 || !go_on();
         if checked.verdict == Verdict::Unknown && !was_stopped {
             verdict.why = "jobs are missing, but the clients could not empty the queue within the recovery time; \
-                           raise `settle`".into();
+                raise `settle`".into();
         }
         explain_missing_jobs(load, &checked, run);
     }
-    // Without final reads, the checker takes the last reads for them.
+    if let Some(why) = lack_of_final_reads(load, operations, &checked) {
+        verdict.why = why.into();
+        return (HistoryVerdict { verdict: Verdict::NotJudged, ..verdict }, Vec::new());
+    }
+    if checked.verdict == Verdict::Broken {
+        explain_violation(load, operations, &mut checked, &mut verdict, run);
+    }
+    (verdict, checked.figures)
+}
+
+/// Keeps the operations in Maelstrom's form, for exports.
+fn record(load: &Load, operations: &[Operation<Requests>], run: &mut Run) {
+    let all = operations
+        .iter()
+        .map(|operation| {
+            (operation.id, super::recorded::of(operation, is_final(operation, run), run))
+        })
+        .chain(super::recorded::demands(load))
+        .collect();
+    run.recorded = Some(all);
+}
+
+/// The options of the checkers for this load, without a model and a level.
+fn options_of(load: &Load) -> Options {
+    let mut options = Options::default();
+    options.keeps_times = true;
+    options.forbids_duplicates = load.delivery == Delivery::ExactlyOnce;
+    if load.workload == Workload::Bank {
+        (options.initial, options.allow_negative) = (load.total().into(), load.allow_negative);
+    }
+    options
+}
+
+/// Says that an operation, or else the whole history, does not fit the workload.
+fn misfit(load: &Load, operation: Option<&Operation<Requests>>) -> String {
+    let subject = match operation {
+        Some(operation) => format!("`{}` ({})", operation.op, operation.id),
+        None => "the history".to_owned(),
+    };
+    format!("{subject} does not fit the workload {}", load.workload.name())
+}
+
+/// Why the history cannot be judged, if it lacks its final reads. The checker takes the last reads for them, so a loss
+/// that it finds may only be a delay.
+fn lack_of_final_reads(
+    load: &Load,
+    operations: &[Operation<Requests>],
+    checked: &Checked,
+) -> Option<&'static str> {
     let has_ended = !load.workload.has_final_reads()
-        || operations.iter().any(|one| {
+        || operations.iter().any(|operation| {
             matches!(
-                (&one.op, &one.returned),
+                (&operation.op, &operation.returned),
                 (Op::FinalRead | Op::FinalPoll | Op::FinalDequeue, Some((_, Ending::Ok(_))))
             )
         });
     let is_certain = |name: &String| !name.starts_with("lost-") && name != "not-converged";
-    if !has_ended && !checked.anomalies.iter().any(is_certain) {
-        let has_tried = operations.iter().any(|one| one.op.is_final());
-        verdict.why = if has_tried {
-            "no final read succeeded"
-        } else {
-            "the run ended before the final reads"
-        }
-        .into();
-        return (HistoryVerdict { verdict: Verdict::NotJudged, ..verdict }, Vec::new());
+    if has_ended || checked.anomalies.iter().any(is_certain) {
+        return None;
     }
-    if checked.verdict == Verdict::Broken {
-        if load.workload.is_set()
-            && checked.anomalies == ["lost-element"]
-            && let Some(why) =
-                super::replicas::correct(&mut checked, operations, &run.recovery.final_reads)
-        {
-            verdict.why = why;
-        }
 
-        verdict.blame = blame(&checked, operations, &verdict.why);
-        let cited = verdict.blame.iter().flat_map(|blame| &blame.operations);
-        let cited = cited.filter(|id| stored_text::mentions(&verdict.why, &id.to_string()));
-        let is_lost = checked.anomalies.iter().any(|name| name == "lost-element");
-        run.cluster().see_blame(&Vec::from_iter(cited.copied()), is_lost, operations);
-        verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
+    let has_tried = operations.iter().any(|operation| operation.op.is_final());
+    Some(if has_tried { "no final read succeeded" } else { "the run ended before the final reads" })
+}
+
+/// Adds the operations that cause a violation to its verdict, and reports them to the cluster.
+fn explain_violation(
+    load: &Load,
+    operations: &[Operation<Requests>],
+    checked: &mut Checked,
+    verdict: &mut HistoryVerdict,
+    run: &Run,
+) {
+    // An element that only some nodes lack is not lost.
+    if load.workload.is_set()
+        && checked.anomalies == ["lost-element"]
+        && let Some(why) = super::replicas::correct(checked, operations, &run.recovery.final_reads)
+    {
+        verdict.why = why;
     }
-    (verdict, checked.figures)
+
+    verdict.blame = blame(checked, operations, &verdict.why);
+    let cited = verdict.blame.iter().flat_map(|blame| &blame.operations);
+    let cited = cited.filter(|id| stored_text::mentions(&verdict.why, &id.to_string()));
+    let is_lost = checked.anomalies.iter().any(|name| name == "lost-element");
+    run.cluster().see_blame(&Vec::from_iter(cited.copied()), is_lost, operations);
+    verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
 }
 
 /// Says why missing jobs do not count as lost.
@@ -136,14 +182,15 @@ fn explain_missing_jobs(load: &Load, checked: &Checked, run: &mut Run) {
 }
 
 /// A final read that a later one has replaced was only late.
-fn is_final(one: &Operation<Requests>, run: &Run) -> bool {
-    one.op.is_final() && !run.recovery.repeated.contains(&one.id)
+fn is_final(operation: &Operation<Requests>, run: &Run) -> bool {
+    operation.op.is_final() && !run.recovery.repeated.contains(&operation.id)
 }
 
+/// Turns the operations into a history for the checkers. Its lines count from 1.
 fn history(operations: &[Operation<Requests>], run: &Run) -> Result<History, Error> {
     let mut builder = Builder::default();
-    for (line, one) in (1..).zip(operations) {
-        let (status, end, result) = match &one.returned {
+    for (line, operation) in (1..).zip(operations) {
+        let (status, end, result) = match &operation.returned {
             Some((at, Ending::Ok(result))) if result.0 == FOUND_OTHER => {
                 (Status::Mismatch, Some(at), None)
             }
@@ -151,20 +198,23 @@ fn history(operations: &[Operation<Requests>], run: &Run) -> Result<History, Err
             Some((at, Ending::Fail)) => (Status::Fail, Some(at), None),
             Some((_, Ending::Unknown)) | None => (Status::Unknown, None, None),
         };
+
         let mut call = Call::default();
-        call.client = Value::Int(one.id.client.index() as i64 + 1);
-        call.value =
-            value(&one.op, result).ok_or_else(|| Error::new(line, "cannot read the result"))?;
+        call.client = Value::Int(operation.id.client.index() as i64 + 1);
+        call.value = value(&operation.op, result)
+            .ok_or_else(|| Error::new(line, "cannot read the result"))?;
         if let Op::Get { key }
         | Op::Write { key, .. }
         | Op::Cas { key, .. }
-        | Op::Send { key, .. } = one.op
+        | Op::Send { key, .. } = operation.op
         {
             call.key = key.into();
         }
-        (call.start, call.is_final) = (one.invoked.0 as i64, is_final(one, run));
-        let mut name = one.op.name();
-        if run.clients.jobs.is_drain(one.id) {
+        (call.start, call.is_final) = (operation.invoked.0 as i64, is_final(operation, run));
+
+        // A last dequeue that has found the queue empty counts as a drain.
+        let mut name = operation.op.name();
+        if run.clients.jobs.is_drain(operation.id) {
             (name, call.value) = ("drain", Value::List([].into()));
         }
         builder.push(name, call, (status, end.map(|at| at.0 as i64)));
@@ -204,12 +254,14 @@ fn value(op: &Op, result: Option<&str>) -> Option<Value> {
 }
 
 fn blame(checked: &Checked, operations: &[Operation<Requests>], why: &str) -> Option<TraceBlame> {
-    let cited = checked.conflict.iter().filter_map(|one| operations.get(one.line as usize - 1));
-    let end = |one: &Operation<Requests>| one.returned.as_ref().map_or(one.invoked, |(at, _)| *at);
+    let cited = checked.conflict.iter().filter_map(|entry| operations.get(entry.line as usize - 1));
+    let end = |operation: &Operation<Requests>| {
+        operation.returned.as_ref().map_or(operation.invoked, |(at, _)| *at)
+    };
     let at: Time = cited.clone().map(end).max()?;
     Some(TraceBlame {
         key: 0,
-        operations: cited.map(|one| one.id).collect(),
+        operations: cited.map(|operation| operation.id).collect(),
         at,
         sentence: why.to_owned(),
     })

@@ -8,16 +8,19 @@ use sim_core::history::Operation;
 use sim_core::trace::Recorded;
 use sim_core::{Ending, NodeId, RequestId};
 
-pub fn of(one: &Operation<Requests>, is_final: bool, run: &Run) -> Recorded {
-    let result = match &one.returned {
+pub fn of(operation: &Operation<Requests>, is_final: bool, run: &Run) -> Recorded {
+    let result = match &operation.returned {
         Some((_, Ending::Ok(result))) => Some(result),
         _ => None,
     };
     let mut recorded = Recorded::default();
-    recorded.name = one.op.name();
-    recorded.values =
-        values(&one.op, result.map(|result| result.value()).unwrap_or_default(), run.workload);
-    if run.clients.jobs.is_drain(one.id) {
+    recorded.name = operation.op.name();
+    recorded.values = values(
+        &operation.op,
+        result.map(|result| result.value()).unwrap_or_default(),
+        run.workload,
+    );
+    if run.clients.jobs.is_drain(operation.id) {
         (recorded.name, recorded.values[1]) = ("drain", json!([]));
     }
     recorded.is_final = is_final;

@@ -119,6 +119,11 @@ pub fn final_read(workload: Workload) -> Op {
     if workload == Workload::Queue { Op::FinalDequeue } else { Op::FinalRead }
 }
 
+/// Whether a `cas` was served, but has found another value.
+fn has_found_other(ending: &Ending<Json>) -> bool {
+    matches!(ending, Ending::Ok(result) if result.0 == FOUND_OTHER)
+}
+
 impl Recovery {
     pub fn new(scope: Scope, workload: Workload, accounts: u32, last_write: Time) -> Recovery {
         Recovery { scope, workload, accounts: accounts.into(), last_write, ..Recovery::default() }
@@ -214,6 +219,7 @@ impl Recovery {
         }
     }
 
+    /// Gives a client the first task that is due and that it may take, or says how long it must wait.
     pub fn next(&mut self, client: NodeId, now: Time, asked: &[NodeId]) -> Next {
         let is_own = |task: &Task| {
             task.owner.is_none_or(|owner| owner == client) && self.is_wanted(task, now)
@@ -222,10 +228,13 @@ impl Recovery {
         let is_due = |task: &Task| {
             // A read is final only if no write follows.
             let must_wait = || {
-                matches!(task.goal, Goal::FinalRead(_)) && all().any(|it| it.goal == Goal::Write)
+                matches!(task.goal, Goal::FinalRead(_))
+                    && all().any(|other| other.goal == Goal::Write)
             };
             is_own(task) && task.due <= now && !must_wait()
         };
+
+        // If none is due, the client waits for the next one. Without any task left, it is done.
         let Some(place) = self.open.iter().position(is_due) else {
             let due = all()
                 .filter(|task| task.owner.is_none_or(|owner| owner == client))
@@ -235,6 +244,7 @@ impl Recovery {
                 .map_or(Next::Nothing, |due| Next::Wait(due.since(now).max(Span::millis(20))));
         };
         let task = self.open.remove(place).expect("it was found");
+
         // Only the leader, or only the owner of a key, may serve.
         let first = asked
             .iter()
@@ -247,6 +257,8 @@ impl Recovery {
             Goal::Answer(node) => Next::Ask(node, self.read(self.highest_key)),
             Goal::FinalRead(node) => Next::Ask(node, final_read(self.workload)),
         };
+
+        // The task stays taken until its operation ends.
         self.reads += u64::from(matches!(task.goal, Goal::Key(_)));
         self.calls.insert((client, now));
         self.taken.insert(client, task);
@@ -286,29 +298,21 @@ impl Recovery {
         }
     }
 
-    /// For each operation until its client has no task left.
+    /// Records the end of an operation. A client calls this for each one until it has no task left.
     pub fn see_end(&mut self, ended: &Ended<'_>) {
-        let Ended { id, node, op, ending, exchange, at, mut again } = *ended;
+        let Ended { id, node, op, ending, exchange, at, again } = *ended;
         let is_ok = matches!(ending, Ending::Ok(_));
         let is_refusal = !is_ok && exchange.is_refusal(node, at);
         let is_complete = self.acknowledged.see_end(self.workload, op, ending);
         if is_ok || is_refusal {
             *self.answered.entry(node).or_default() |= is_ok;
         }
+
         let Some(task) = self.taken.remove(&id.client) else {
-            self.used.extend(op.keys());
-            self.reads_empty_keys |=
-                matches!(ending, Ending::Ok(it) if it.0.contains("null") || it.0.contains("[]"));
-            for key in op.written_keys() {
-                if is_ok && self.keys.insert(key) {
-                    self.add(Goal::Key(key), None, Time::ZERO);
-                }
-            }
-            if !is_ok {
-                self.write_after_late_failure(at);
-            }
-            return;
+            return self.see_end_of_load(op, ending, at);
         };
+
+        // Count the attempt, and record what it shows about the node.
         match ending {
             Ending::Ok(_) => self.endings[0] += 1,
             Ending::Fail => self.endings[1] += 1,
@@ -322,18 +326,67 @@ impl Recovery {
             self.doubtful.remove(&node);
             self.doubtful.extend((!is_refusal && exchange.may_be_refusal(node)).then_some(node));
         }
-        let is_done = match task.goal {
-            Goal::Write if matches!(ending, Ending::Ok(result) if result.0 == FOUND_OTHER) => {
-                self.declined += 1;
-                again = Some(Span::millis(20));
-                false
+
+        if self.completes(&task, ended, is_refusal, is_complete) {
+            return;
+        }
+
+        // Try the task again after a pause. A `cas` that has only found another value needs just a short one.
+        let is_declined = task.goal == Goal::Write && has_found_other(ending);
+        self.declined += if is_declined { 1 } else { 0 };
+        let again = if is_declined { Some(Span::millis(20)) } else { again };
+        let is_stuck = self.scope == Scope::Keys && task.failures >= PATIENCE;
+        let due = at + again.unwrap_or(if is_ok || is_stuck { REPEAT } else { RETRY });
+        let task = Task {
+            failures: task.failures + 1,
+            was_refused: is_refusal,
+            was_served: task.was_served || is_ok,
+            due,
+            ..task
+        };
+
+        // The timeouts of programs are long, so only a few tasks can get enough attempts.
+        let place = if self.scope == Scope::Keys { 0 } else { self.open.len() };
+        self.open.insert(place, task);
+    }
+
+    /// Records the end of an operation that is no task. Each key with an acknowledged write must be read later.
+    fn see_end_of_load(&mut self, op: &Op, ending: &Ending<Json>, at: Time) {
+        let is_ok = matches!(ending, Ending::Ok(_));
+        self.used.extend(op.keys());
+        self.reads_empty_keys |= matches!(ending, Ending::Ok(result) if result.0.contains("null") || result.0.contains("[]"));
+
+        for key in op.written_keys() {
+            if is_ok && self.keys.insert(key) {
+                self.add(Goal::Key(key), None, Time::ZERO);
             }
-            Goal::Write => is_ok,
+        }
+        if !is_ok {
+            self.write_after_late_failure(at);
+        }
+    }
+
+    /// Whether this end of an operation completes its task. It also records a final read that has succeeded.
+    /// `is_complete` says that it is a read which shows all acknowledged updates.
+    fn completes(
+        &mut self,
+        task: &Task,
+        ended: &Ended<'_>,
+        is_refusal: bool,
+        is_complete: bool,
+    ) -> bool {
+        let Ended { id, node, op, ending, again, .. } = *ended;
+        let is_ok = matches!(ending, Ending::Ok(_));
+        match task.goal {
+            Goal::Write => is_ok && !has_found_other(ending),
             Goal::Key(_) => is_ok && again.is_none(),
+
+            // A refusal is an answer too. But a node that has served before gets some more attempts.
             Goal::Answer(_) if self.refusing.contains(&node) => {
                 !self.must_all_serve && task.failures >= PATIENCE
             }
             Goal::Answer(_) => is_ok || is_refusal,
+
             Goal::FinalRead(_) if is_ok => {
                 self.repeated.extend(self.final_reads.insert(node, id));
                 if op.is_dequeue() { again.is_none() } else { is_complete }
@@ -342,22 +395,6 @@ impl Recovery {
             Goal::FinalRead(_) => {
                 is_refusal && !self.answered[&node] && !self.final_reads.is_empty()
             }
-        };
-        if !is_done {
-            let is_stuck = self.scope == Scope::Keys && task.failures >= PATIENCE;
-            let due = at + again.unwrap_or(if is_ok || is_stuck { REPEAT } else { RETRY });
-            // The timeouts of programs are long, so only a few tasks can get enough attempts.
-            let place = if self.scope == Scope::Keys { 0 } else { self.open.len() };
-            self.open.insert(
-                place,
-                Task {
-                    failures: task.failures + 1,
-                    was_refused: is_refusal,
-                    was_served: task.was_served || is_ok,
-                    due,
-                    ..task
-                },
-            );
         }
     }
 
@@ -367,45 +404,54 @@ impl Recovery {
         let all = self.open.iter().filter(|task| task.failures > 0).chain(self.taken.values());
         let untried =
             self.open.iter().find(|task| task.failures == 0 && self.is_wanted(task, Time::ZERO));
-        let described = all.chain(untried).filter(|task| self.is_wanted(task, Time::ZERO)).map(
-            |task| match task.goal {
-                _ if !self.is_tried(task) => Debt::default(),
-                Goal::Write => Debt::new(WRITES_AGAIN.name, "no node took a write".into()),
-                Goal::Key(_) if task.was_served => Debt::default(),
-                Goal::Key(_) if self.workload == Workload::Bank => {
-                    Debt::new(FINAL_READS, "no node could read the balances".into())
-                }
-                Goal::Key(key) if !self.keys.contains(&key) => {
-                    Debt::new(FINAL_READS, format!("key {key} was used, but no node could read it"))
-                }
-                Goal::Key(key) => Debt::new(
-                    FINAL_READS,
-                    format!("key {key} has an acknowledged write, but no node could read it"),
-                ),
-                Goal::Answer(node) | Goal::FinalRead(node)
-                    if self.must_all_serve && self.refusing.contains(&node) =>
-                {
-                    Debt::of(node, NODES_RECOVER.name, "had served before, but only refused")
-                }
-                Goal::Answer(_) if task.was_refused => Debt::default(),
-                Goal::Answer(node) => Debt::of(
-                    node,
-                    NODES_RECOVER.name,
-                    "is up and had answered before, but gave no answer",
-                ),
-                Goal::FinalRead(node)
-                    if self.final_reads.contains_key(&node)
-                        || task.was_refused && !self.final_reads.is_empty() =>
-                {
-                    Debt::default()
-                }
-                Goal::FinalRead(_) if task.was_refused => {
-                    Debt::new(FINAL_READS, "no final read succeeded".into())
-                }
-                Goal::FinalRead(node) => Debt::of(node, FINAL_READS, "did not answer a final read"),
-            },
-        );
-        described.collect()
+        let wanted = all.chain(untried).filter(|task| self.is_wanted(task, Time::ZERO));
+        wanted.map(|task| self.debt_of(task)).collect()
+    }
+
+    /// What an open task violates if the recovery time ends now. The default debt only keeps the run going.
+    fn debt_of(&self, task: &Task) -> Debt {
+        match task.goal {
+            _ if !self.is_tried(task) => Debt::default(),
+            Goal::Write => Debt::new(WRITES_AGAIN.name, "no node took a write".into()),
+
+            // Some node must be able to read each key.
+            Goal::Key(_) if task.was_served => Debt::default(),
+            Goal::Key(_) if self.workload == Workload::Bank => {
+                Debt::new(FINAL_READS, "no node could read the balances".into())
+            }
+            Goal::Key(key) if !self.keys.contains(&key) => {
+                Debt::new(FINAL_READS, format!("key {key} was used, but no node could read it"))
+            }
+            Goal::Key(key) => Debt::new(
+                FINAL_READS,
+                format!("key {key} has an acknowledged write, but no node could read it"),
+            ),
+
+            // Each node that has answered before must answer again. A refusal counts, unless all must serve.
+            Goal::Answer(node) | Goal::FinalRead(node)
+                if self.must_all_serve && self.refusing.contains(&node) =>
+            {
+                Debt::of(node, NODES_RECOVER.name, "had served before, but only refused")
+            }
+            Goal::Answer(_) if task.was_refused => Debt::default(),
+            Goal::Answer(node) => Debt::of(
+                node,
+                NODES_RECOVER.name,
+                "is up and had answered before, but gave no answer",
+            ),
+
+            // Each node must answer a final read. It may refuse if another one has served.
+            Goal::FinalRead(node)
+                if self.final_reads.contains_key(&node)
+                    || task.was_refused && !self.final_reads.is_empty() =>
+            {
+                Debt::default()
+            }
+            Goal::FinalRead(_) if task.was_refused => {
+                Debt::new(FINAL_READS, "no final read succeeded".into())
+            }
+            Goal::FinalRead(node) => Debt::of(node, FINAL_READS, "did not answer a final read"),
+        }
     }
 
     /// Takes the reads of keys out of the measures, which a scenario with a fixed number of operations may expect.

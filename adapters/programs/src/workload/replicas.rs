@@ -20,9 +20,13 @@ fn elements_of(operation: &Operation<Requests>) -> VecSet<i64> {
         (Op::Add(element) | Op::Broadcast(element), Some((_, Ending::Ok(_)))) => {
             VecSet::from_iter([*element])
         }
-        (_, Some((_, Ending::Ok(result)))) => {
-            result.value().as_array().into_iter().flatten().filter_map(|it| it.as_i64()).collect()
-        }
+        (_, Some((_, Ending::Ok(result)))) => result
+            .value()
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(|element| element.as_i64())
+            .collect(),
         _ => VecSet::new(),
     }
 }
@@ -36,7 +40,7 @@ pub fn correct(
 ) -> Option<String> {
     let mut replicas = Vec::new();
     for (node, read) in final_reads {
-        let operation = operations.iter().find(|one| one.id == *read)?;
+        let operation = operations.iter().find(|operation| operation.id == *read)?;
         replicas.push(Replica { node: *node, read: *read, elements: elements_of(operation) });
     }
 
@@ -45,10 +49,14 @@ pub fn correct(
     let (proof, read) = cited(0).zip(cited(1))?;
     let behind = replicas.iter().find(|replica| replica.read == read.id)?;
 
-    let is_lost = |element: &i64| replicas.iter().all(|it| !it.elements.contains(element));
+    // Count the writes of elements that no node has.
+    let is_lost =
+        |element: &i64| replicas.iter().all(|replica| !replica.elements.contains(element));
     let mut has_loss = false;
     let mut lost_writes = 0;
-    for operation in operations.iter().filter(|one| elements_of(one).iter().any(is_lost)) {
+    for operation in
+        operations.iter().filter(|operation| elements_of(operation).iter().any(is_lost))
+    {
         has_loss = true;
         lost_writes += u64::from(!operation.op.is_read());
     }
@@ -64,7 +72,8 @@ pub fn correct(
         return None;
     }
 
-    let element = *elements_of(proof).iter().find(|it| !behind.elements.contains(it))?;
+    // Nothing is lost, so name an element that the node lacks, and the nodes that have it.
+    let element = *elements_of(proof).iter().find(|element| !behind.elements.contains(element))?;
     let holders = replicas.iter().filter(|replica| replica.elements.contains(&element));
     let holders = Vec::from_iter(holders.map(|replica| replica.node.to_string()));
     let have = if holders.len() == 1 { "has" } else { "have" };

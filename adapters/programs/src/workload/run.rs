@@ -96,17 +96,56 @@ pub fn around(
     cluster: &'static dyn Cluster,
     simulate: impl FnOnce() -> RunOutput,
 ) -> RunOutput {
+    RUN.set(start(job, cluster));
+    let mut output = simulate();
+    let mut run = RUN.take();
+
+    // Complete the outcome with what the clients and the checks of facts have seen.
+    note_refusals(&mut run, cluster);
+    let is_fixed = job
+        .clients
+        .as_ref()
+        .is_some_and(|clients| clients.operations > 0 || clients.written.is_some());
+    if is_fixed && run.recovery.scope == Scope::Keys {
+        run.recovery.uncount(&mut output.outcome.counts);
+    }
+    judge_forgotten_votes(&mut output, &run);
+    explain(&mut output.outcome, &run);
+
+    // Clients add the final reads and their other tasks by themselves, wherever a shorter run ends.
+    if let Some(written) = &mut output.written {
+        written.operations.retain(|call| {
+            Op::read(&call.op).is_some()
+                && !run.recovery.calls.contains(&(NodeId::client(call.client), call.at))
+        });
+    }
+
+    if let (Some(trace), Some(recorded)) = (&mut output.trace, run.recorded.take()) {
+        trace.details.recorded = recorded;
+    }
+    output.outcome.notes = std::mem::take(&mut run.notes);
+    run.store_answers.report(&mut output.outcome);
+    cluster.see_end(run);
+    output
+}
+
+/// The state with which the clients of this job start.
+fn start(job: &Job<'_>, cluster: &'static dyn Cluster) -> Run {
     let Load { workload, topology, accounts, balance, .. } = load(job);
+
+    // The last attempt of a task must have time to end before the recovery time does.
     let settle = job.settle.unwrap_or(RECOVERY);
-    let margin = job.clients.as_ref().map_or(0, |it| (it.timeout * 2).0).min(settle.0 / 4);
+    let margin =
+        job.clients.as_ref().map_or(0, |clients| (clients.timeout * 2).0).min(settle.0 / 4);
     let last_try = job.plan.heal + Span(settle.0 - margin);
+
     let mut run = Run {
         last_try,
         recovery: Recovery::new(scope(job, workload, cluster), workload, accounts, last_try),
         bank: Bank::new(balance),
         // Many reads at a node whose messages wait show whether it answers from an old state.
         reads_mostly: job.seed % 2 == 1
-            && job.plan.strikes.iter().any(|one| matches!(one.fault, Fault::Hold { .. })),
+            && job.plan.strikes.iter().any(|planned| matches!(planned.fault, Fault::Hold { .. })),
         recorded: job.show.then(BTreeMap::new),
         seed: job.seed,
         workload,
@@ -120,6 +159,8 @@ pub fn around(
         ..Run::default()
     };
     run.recovery.must_all_serve = cluster.must_all_serve();
+
+    // Give the checks of facts what they must know about the scenario.
     run.facts.leaders.election = cluster.election();
     run.facts.transactions.has_clients = job.clients.is_some();
     run.facts.terms.has_clients = job.clients.is_some();
@@ -127,13 +168,15 @@ pub fn around(
     run.facts.terms.settle = settle;
     run.facts.terms.is_lossy =
         job.settings.network.loss.0 > 0 || job.settings.network.corrupt.0 > 0;
-    run.facts.terms.has_endless_fault = job.plan.strikes.iter().any(|one| {
-        let kind = one.fault.kind();
-        one.lasts == Lasts::Forever && !kind.is_crash() && kind.disturbs() != Disturbs::Clock
+    run.facts.terms.has_endless_fault = job.plan.strikes.iter().any(|planned| {
+        let kind = planned.fault.kind();
+        planned.lasts == Lasts::Forever && !kind.is_crash() && kind.disturbs() != Disturbs::Clock
     });
-    RUN.set(run);
-    let mut output = simulate();
-    let mut run = RUN.take();
+    run
+}
+
+/// Adds notes on the nodes that have only refused after the faults, or may have.
+fn note_refusals(run: &mut Run, cluster: &dyn Cluster) {
     for node in run.recovery.refusing.iter().filter(|_| !cluster.must_all_serve()) {
         let note = "had served, but only refused after the faults. A former leader may do that; `all-serve = true` in \
                     [server] forbids it";
@@ -144,26 +187,6 @@ pub fn around(
                     refusal, raise `splitbrain.Failed`";
         run.notes.add(note, [node.to_string()]);
     }
-    let is_fixed = job.clients.as_ref().is_some_and(|it| it.operations > 0 || it.written.is_some());
-    if is_fixed && run.recovery.scope == Scope::Keys {
-        run.recovery.uncount(&mut output.outcome.counts);
-    }
-    judge_forgotten_votes(&mut output, &run);
-    explain(&mut output.outcome, &run);
-    if let Some(written) = &mut output.written {
-        // Clients add the final reads and their other tasks by themselves, wherever a shorter run ends.
-        written.operations.retain(|one| {
-            Op::read(&one.op).is_some()
-                && !run.recovery.calls.contains(&(NodeId::client(one.client), one.at))
-        });
-    }
-    if let (Some(trace), Some(recorded)) = (&mut output.trace, run.recorded.take()) {
-        trace.details.recorded = recorded;
-    }
-    output.outcome.notes = std::mem::take(&mut run.notes);
-    run.store_answers.report(&mut output.outcome);
-    cluster.see_end(run);
-    output
 }
 
 /// A program need not repeat a lost message, or serve without one of its nodes.
@@ -172,7 +195,7 @@ fn scope(job: &Job<'_>, workload: Workload, cluster: &dyn Cluster) -> Scope {
     let network = &job.settings.network;
     let heals = network.loss.0 == 0
         && network.corrupt.0 == 0
-        && faults.iter().all(|one| one.lasts != Lasts::Forever);
+        && faults.iter().all(|planned| planned.lasts != Lasts::Forever);
     let has_faults = !faults.is_empty() || !job.plan.messages.is_empty();
     let has_keys = workload == Workload::LinKv || workload.has_transactions();
     match cluster.must_recover() {
@@ -190,6 +213,7 @@ fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: 
     let may_all_know =
         all_end.verdict == Verdict::Holds || is_unstated && !transactions.has_lost_vote();
     let is_open = all_end.promised && all_end.verdict != Verdict::Broken;
+
     if let Some(missed) = transactions.missed_commit().filter(|_| is_open) {
         let why = format!(
             "in seed {}, {missed}. Store each vote; after a restart, print it or its outcome again",
@@ -197,15 +221,17 @@ fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: 
         );
         outcome.open_claims.push(Claim::open(Source::Runs, "votes survive a restart", &why));
     }
+
     if may_all_know
         && let Some(open) = outcome.open_waits.remove("in-doubt")
         && let Some(all) = outcome.samples.get_mut("in-doubt")
     {
         all.0.retain(|wait| !open.0.contains(wait));
         if let Some(trace) = trace {
-            trace.highlights.retain(|one| one.kind != "transactions in doubt");
+            trace.highlights.retain(|highlight| highlight.kind != "transactions in doubt");
         }
     }
+
     // Such a wait can have any length, so it is no sample, and no limit is known to hold.
     if transactions.has_unstated_commit() && !outcome.open_waits.contains_key("in-doubt") {
         outcome.abandoned.push(("in-doubt", vec![0]));
@@ -214,12 +240,14 @@ fn judge_forgotten_votes(RunOutput { outcome, trace, .. }: &mut RunOutput, run: 
 
 /// Adds what only the nodes and clients of a program know.
 fn explain(outcome: &mut Outcome, run: &Run) {
-    for finding in outcome.findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
+    for finding in outcome.findings.iter_mut().filter(|finding| finding.verdict == Verdict::Broken)
+    {
         // A server may lead again after a restart without the line that `leads` matches.
         finding.promised &=
             finding.property != LEADER_AGAIN.name || run.facts.leaders.is_promised();
     }
 
+    // Add the details of a crash, or the last error of a client, to the violations that they explain.
     let as_remark = |error: &String| format!("Last error: {error}");
     outcome.add_to_violations(&|property, reason| {
         let is_refused = property == super::NODES_RECOVER.name && !run.recovery.refusing.is_empty();
@@ -231,6 +259,8 @@ fn explain(outcome: &mut Outcome, run: &Run) {
             reason.remarks.extend(run.clients.last_error.as_ref().map(as_remark));
         }
     });
+
+    // A reply of a wrong form is reported, but is not one of the promises.
     if let Some(TimedViolation { violation, at, step }) = run.clients.malformed.clone() {
         outcome.findings.push(Finding {
             property: violation.property.to_owned(),

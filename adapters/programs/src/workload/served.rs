@@ -114,6 +114,7 @@ impl Served {
             let what = format!("no {name} succeeded in {} calls", tally.ended);
             return tally.violation(EACH_KIND, &what);
         }
+
         let never_swaps = |cas: &&Tally| cas.succeeded == self.mismatches && cas.failed >= CALLS;
         if let Some(cas) =
             self.kinds.get("cas").filter(never_swaps).filter(|_| self.mismatches >= MISMATCHES)
@@ -121,6 +122,7 @@ impl Served {
             return cas
                 .violation(EACH_KIND, &format!("no cas changed a value in {} calls", cas.ended));
         }
+
         if let Some((node, tally)) =
             self.nodes.iter().find(|(_, tally)| each_node && tally.never_succeeds())
         {
@@ -129,6 +131,7 @@ impl Served {
                 &format!("{node} answered no operation, although no fault occurred"),
             );
         }
+
         let (node, (tally, ..)) = self.silences.iter().find(|(_, (_, first, last))| {
             each_node && !has_final_reads && last.since(*first) >= SILENT
         })?;

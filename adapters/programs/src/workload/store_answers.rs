@@ -59,7 +59,9 @@ impl StoreAnswers {
         }
 
         let claim = self.open_claim();
-        for finding in outcome.findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
+        for finding in
+            outcome.findings.iter_mut().filter(|finding| finding.verdict == Verdict::Broken)
+        {
             let property = finding.property.as_str();
             let needs_answers = OF_PROGRESS.contains(&property)
                 || property == NODES_RECOVER.name && self.lessons.is_empty();

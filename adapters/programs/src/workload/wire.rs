@@ -27,22 +27,29 @@ pub fn request(op: &Op, workload: Workload, offsets: &Offsets) -> Option<Value> 
         Op::Generate | Op::Acquire | Op::Release | Op::Dequeue | Op::FinalDequeue => {
             json!({ "type": op.name() })
         }
+
         Op::Enqueue(job) => json!({ "type": "enqueue", "job": job }),
         Op::Transfer { from, to, amount } => {
             json!({ "type": "transfer", "from": from, "to": to, "amount": amount })
         }
+
+        // These belong to sets and counters.
         Op::Broadcast(message) => json!({ "type": "broadcast", "message": message }),
         Op::Add(element) if workload == Workload::GSet => {
             json!({ "type": "add", "element": element })
         }
         Op::Add(delta) => json!({ "type": "add", "delta": delta }),
         Op::Read | Op::FinalRead => json!({ "type": "read" }),
+
+        // These belong to registers and transactions.
         Op::Get { key } => json!({ "type": "read", "key": key }),
         Op::Write { key, value } => json!({ "type": "write", "key": key, "value": value }),
         Op::Cas { key, from, to } => json!({ "type": "cas", "key": key, "from": from, "to": to }),
         Op::Txn(steps) => {
             json!({ "type": "txn", "txn": Vec::from_iter(steps.iter().map(|step| step.parts())) })
         }
+
+        // These belong to logs, whose keys are strings.
         Op::Send { key, message } => {
             json!({ "type": "send", "key": key.to_string(), "msg": message })
         }
@@ -112,11 +119,13 @@ pub fn check_reply(request: &Value, reply: &Value, workload: Workload) -> Result
     }
 }
 
+/// Checks that a reply has the number, the type and the result that its request needs. An error says what is wrong.
 fn check_form(request: &Value, reply: &Value, workload: Workload) -> Result<(), String> {
     let kind = request["type"].as_str().unwrap_or_default();
     if reply["in_reply_to"] != request["msg_id"] {
         return Err("\"in_reply_to\" must be the number in \"msg_id\" of the request".into());
     }
+
     // An error needs no code: the library for Go leaves out the code 0.
     if reply["type"] == "error" {
         return Ok(());
@@ -124,6 +133,8 @@ fn check_form(request: &Value, reply: &Value, workload: Workload) -> Result<(), 
     if reply["type"] != format!("{kind}_ok") {
         return Err(format!("\"type\" must be \"{kind}_ok\" or \"error\""));
     }
+
+    // Some requests have a result, whose form depends on the workload.
     let Some(field) = result_field(request, workload) else { return Ok(()) };
     let value = reply.get(field).ok_or_else(|| format!("\"{field}\" is missing"))?;
     let is_pair =
@@ -149,6 +160,7 @@ fn check_form(request: &Value, reply: &Value, workload: Workload) -> Result<(), 
         }
         _ => (true, ""),
     };
+
     if fits { Ok(()) } else { Err(format!("\"{field}\" must be {form}")) }
 }
 

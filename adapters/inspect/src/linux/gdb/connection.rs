@@ -80,13 +80,16 @@ impl Connection {
         Ok(connection)
     }
 
+    /// Starts gdb, and waits until it has connected.
     fn start(request: &Request, stopped: Stopped) -> io::Result<Connection> {
+        // The socket and the links to libraries lie in a folder that only this user can read.
         let private = std::fs::Permissions::from_mode(0o700);
         let folder =
             tempfile::Builder::new().prefix("splitbrain-").permissions(private).tempdir()?;
         let socket = folder.path().join("gdb.socket");
         let listener = UnixListener::bind(&socket)?;
         sysroot::fill(folder.path(), &stopped.process);
+
         let mut command = Command::new(request.gdb.as_deref().unwrap_or("gdb"));
         // gdb would ask servers on the internet for symbols.
         command.env_remove("DEBUGINFOD_URLS").arg("-quiet");
@@ -100,6 +103,8 @@ impl Connection {
             command.args(["-batch", "-x"]).arg(script);
         }
         let mut gdb = command.args(stopped.process.program()).spawn()?;
+
+        // From here on, Ctrl-C is meant for gdb.
         let _ctrl_c = WithoutInterrupts::begin();
         let stream = accept(&listener, &mut gdb)?;
         let mut target = Target { stopped, traps: Traps::default() };

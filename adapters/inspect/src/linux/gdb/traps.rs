@@ -94,24 +94,27 @@ impl Traps {
         changed
     }
 
+    /// Runs a thread until it stops, or for one instruction if gdb steps it. Returns what it has hit.
     pub fn run(&mut self, id: i32, thread: Tracee) -> Hit {
         let memory = Memory(thread);
         let from = self.step.filter(|step| step.0 == id).map(|step| step.1);
         if from.is_none() && self.is_locked && self.step.is_some() {
             return Hit::Other(thread.run());
         }
-        // `syscall`, `pushf`, `popf` and `int3` would notice a step of the processor.
-        let places = match from
-            .map(|at| (at, code_at(memory, at)))
-            .as_ref()
-            .map(|(at, code)| (at, &code[..]))
-        {
+
+        // Choose where to set breakpoints. None means a step of the processor instead. `syscall`, `pushf`, `popf` and
+        // `int3` would notice such a step.
+        let places = match from {
             None => Some(self.loaded_breakpoints(memory)),
-            Some((at, [0x0f, 0x05, ..])) => Some(vec![at + 2]),
-            Some((at, [0x9c | 0x9d, ..])) => Some(vec![at + 1]),
-            Some((_, [INT3, ..])) => Some(Vec::new()),
-            Some(_) => None,
+            Some(at) => match &code_at(memory, at)[..] {
+                [0x0f, 0x05, ..] => Some(vec![at + 2]),
+                [0x9c | 0x9d, ..] => Some(vec![at + 1]),
+                [INT3, ..] => Some(Vec::new()),
+                _ => None,
+            },
         };
+
+        // Set the traps, run the thread, and remove them again.
         let old = Vec::from_iter(
             places.iter().flatten().filter_map(|at| Some((*at, *code_at(memory, *at).first()?))),
         );
@@ -120,6 +123,8 @@ impl Traps {
         let stop = if places.is_some() { thread.run() } else { thread.step() };
         let watched = self.disarm(thread);
         old.iter().for_each(|(at, byte)| memory.patch(Address(*at), *byte));
+
+        // Only SIGTRAP can come from one of our traps.
         let Some(mut registers) =
             thread.registers().filter(|_| stop == Stop::Signal(libc::SIGTRAP))
         else {
@@ -129,6 +134,9 @@ impl Traps {
             self.changed_watchpoint(thread);
             return Hit::Watchpoint(address, kind);
         }
+
+        // After a breakpoint, the thread stands one byte behind it. Move it back, unless the program has its own `int3`
+        // there.
         registers.rip = registers.rip.wrapping_sub(1);
         match old.iter().find(|(at, _)| *at == registers.rip) {
             _ if places.is_none() => Hit::Nothing,

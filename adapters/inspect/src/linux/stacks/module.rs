@@ -82,9 +82,11 @@ impl Module {
         let bytes = std::fs::read(path).ok()?;
         let file = object::read::elf::ElfFile64::<object::LittleEndian>::parse(&*bytes).ok()?;
         let section = |name| {
-            file.section_by_name(name).and_then(|it| Some((it.address(), it.data().ok()?.to_vec())))
+            file.section_by_name(name)
+                .and_then(|section| Some((section.address(), section.data().ok()?.to_vec())))
         };
         let range = |(start, length): (u64, u64)| start..start.saturating_add(length);
+
         let mut symbols = Vec::new();
         for symbol in file.symbols().chain(file.dynamic_symbols()) {
             if symbol.kind() == object::SymbolKind::Text
@@ -93,6 +95,7 @@ impl Module {
                 symbols.push((range((symbol.address(), symbol.size())), name.to_owned()));
             }
         }
+
         Some(Module {
             segments: file
                 .segments()
@@ -142,6 +145,7 @@ impl Module {
 
     /// The caller of the function that has this frame at this address.
     pub fn unwind(&self, address: u64, frame: &Frame, memory: Memory) -> Option<Frame> {
+        // Look up the rules for this address in `.eh_frame`. Without rules, follow the frame pointer.
         let bases = gimli::BaseAddresses::default()
             .set_eh_frame(self.rules.0)
             .set_eh_frame_hdr(self.index.0);
@@ -157,6 +161,8 @@ impl Module {
         if entry.is_signal_trampoline() {
             return interrupted(frame, memory);
         }
+
+        // The rules give the top of the frame, which is the stack pointer of the caller.
         let mut context = gimli::UnwindContext::new();
         let row = entry.unwind_info_for_address(&rules, &bases, &mut context, address).ok()?;
         let CfaRule::RegisterAndOffset { register, offset } = *row.cfa() else {
@@ -165,6 +171,8 @@ impl Module {
         let mut caller = *frame;
         let top = frame.0.get(usize::from(register.0))?.wrapping_add_signed(offset);
         (caller.0[STACK_POINTER], caller.0[COUNTER]) = (top, 0);
+
+        // They also say where the other registers are saved, including the return address.
         for (register, rule) in row.registers() {
             if let (Some(value), RegisterRule::Offset(offset)) =
                 (caller.0.get_mut(usize::from(register.0)), rule)

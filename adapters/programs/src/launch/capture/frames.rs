@@ -54,8 +54,10 @@ impl Frames {
         written.map(|()| Some(frame)).map_err(io::Error::other)
     }
 
-    /// None for a late segment of a connection whose ports a newer one has: Wireshark would mix the two.
+    /// The TCP header of a segment. None for a late segment of a connection whose ports a newer one has: Wireshark would
+    /// mix the two.
     fn header(&mut self, from: Socket, to: Socket, segment: &Segment) -> Option<TcpHeader> {
+        // Only the first segment of a connection has the port of its client, so remember that port.
         let (client, server) = if segment.is_reply { (to, from) } else { (from, to) };
         let ends = |port| [(client.0, port), (server.0, segment.port)];
         if let Body::Connect { from_port, .. } = segment.body
@@ -64,6 +66,8 @@ impl Frames {
             self.newest.insert(ends(from_port), client);
         }
         let port = *self.ports.get(&client).filter(|port| self.newest[&ends(**port)] == client)?;
+
+        // Fill in the ports, the sequence number and the flags.
         let (source, target) =
             if segment.is_reply { (segment.port, port) } else { (port, segment.port) };
         let mut header =
@@ -78,6 +82,7 @@ impl Frames {
             Body::Reset => (header.rst, header.window_size) = (true, 0),
             Body::Ack | Body::Window(_) => {}
         }
+
         // The refusal of a connection comes from no socket, and acknowledges the SYN.
         let received = if segment.from == 0 { 1 } else { segment.ack as usize };
         if received > 0

@@ -71,11 +71,13 @@ impl Child {
             }
             _ => format!("cannot execute {name}: {why}"),
         };
+
         let group =
             Group::start(temporary).map_err(|why| format!("cannot start /bin/sh: {why}"))?;
         command.process_group(group.0.id() as i32);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut process = command.spawn().map_err(wrong)?;
+
         let pipes = process.stdin.take().zip(process.stdout.take()).zip(process.stderr.take());
         let ((stdin, stdout), stderr) = pipes.expect("all three are pipes");
         rustix::io::ioctl_fionbio(&stdin, true)
@@ -100,12 +102,14 @@ impl Child {
                 Err(_) => break,
             }
         }
+
         let mut pipes = vec![PollFd::new(&self.stdout, PollFlags::IN)];
         pipes.extend(self.stderr.as_ref().map(|stderr| PollFd::new(stderr, PollFlags::IN)));
         pipes.extend((!self.unsent.is_empty()).then(|| PollFd::new(&self.stdin, PollFlags::OUT)));
         if poll(&mut pipes, Timespec::try_from(longest).ok().as_ref()).unwrap_or(0) == 0 {
             return false;
         }
+
         let is_open = read(&mut self.stdout, &mut turn.stdout);
         self.read_errors(turn);
         if turn.stdout.len() > MOST_OUTPUT {

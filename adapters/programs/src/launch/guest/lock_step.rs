@@ -67,11 +67,13 @@ impl Interpreter {
         let variable = language.interpreter().0;
         let shown = name.display();
         let help = format!("Set {variable} to the path of another interpreter");
+
         let directory = tempfile::tempdir()
             .map_err(|why| format!("cannot create a temporary directory: {why}"))?;
         let launcher = language.launcher(directory.path())?;
         let output = Command::new(name).arg(launcher).arg("--check").stdin(Stdio::null()).output();
         let output = output.map_err(|why| format!("cannot start {shown}: {why}. {help}"))?;
+
         let text = String::from_utf8_lossy(&output.stdout);
         let Some((version, path)) =
             text.trim().split_once('\n').filter(|_| output.status.success())
@@ -82,6 +84,7 @@ impl Interpreter {
                 "{shown} cannot run in virtual time: {why}. {help}, or add `--real-time`"
             ));
         };
+
         let setarch = Command::new("setarch").args(["-R", "true"]).stdin(Stdio::null()).output();
         Ok(Interpreter {
             language,
@@ -133,6 +136,7 @@ impl LockStep {
                 }
                 break;
             }
+
             if checked.elapsed() >= CHECK_AFTER && turn.end.is_none() {
                 checked = Instant::now();
                 let work = self.child.check(&mut turn);

@@ -98,19 +98,23 @@ impl RealTime {
 }
 
 impl Guest for RealTime {
+    /// Waits for the real clock, gives the program its input, and collects its output. It also records the turn.
     fn turn(&mut self, Clocks { now, .. }: Clocks, input: Input<'_>, _: &mut FileSystem) -> Turn {
+        // Without a process, the turn comes from the tape.
         let Some(child) = &mut self.child else {
             let played = self.pace.played.replace(self.pace.played.get() + 1);
             let turn = self.pace.playing.as_ref().and_then(|tape| tape.get(played));
             let ended = || Some(End::Crashed("the recorded run was interrupted here".into()));
             return turn.cloned().unwrap_or_else(|| Turn { end: ended(), ..Turn::default() });
         };
+
         if now > 0 {
             self.pace.wait_until(Duration::from_nanos(now));
         }
         if std::mem::take(&mut self.is_paused) {
             child.set_paused(false);
         }
+
         let mut turn = Turn::default();
         if let Input::Line(line) = input {
             child.write(&format!("{line}\n"));
@@ -125,6 +129,8 @@ impl Guest for RealTime {
                 self.has_spoken = !turn.stdout.is_empty();
             }
         }
+
+        // Take the output that is there, and check the process every 100 ms.
         if turn.end.is_none() {
             child.exchange(Duration::ZERO, &mut turn);
         }
@@ -132,6 +138,8 @@ impl Guest for RealTime {
             self.checked = now;
             child.check(&mut turn);
         }
+
+        // Poll often while the program is busy, and less and less often while it is idle.
         let is_busy = matches!(input, Input::Line(_)) || !turn.stdout.is_empty();
         self.poll = if is_busy { POLLS[0] } else { POLLS[1].min(2 * self.poll) };
         turn.wake = Some(now + self.poll);

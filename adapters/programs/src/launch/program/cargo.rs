@@ -19,6 +19,8 @@ pub fn build(path: &Path) -> Result<PathBuf, String> {
             compiler::first_lines(&errors[from_error.map_or(0, |at| at + 1)..])
         )
     })?;
+
+    // Cargo reports each executable with its main file, in one line of JSON.
     let program = |line: &str| {
         let message: Value = serde_json::from_str(line).ok()?;
         let source = Path::new(message["target"]["src_path"].as_str()?).canonicalize().ok()?;
@@ -26,12 +28,15 @@ pub fn build(path: &Path) -> Result<PathBuf, String> {
     };
     let mut programs = Vec::from_iter(messages.lines().filter_map(program));
     programs.compact_sort_by(Ord::cmp);
+
+    // Take the only program, or else the one whose main file was named.
     let named = path.canonicalize().ok();
     let is_source = super::kind::ending(path) == "rs";
     let chosen = match &programs[..] {
         [only] if !is_source => Some(only),
         all => all.iter().find(|(source, _)| Some(source) == named.as_ref()),
     };
+
     chosen.map(|(_, executable)| executable.clone()).ok_or_else(|| {
         let here = std::env::current_dir().unwrap_or_default();
         let sources =

@@ -21,6 +21,7 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// The kind of the program at this path. An error says why it cannot run, and what to do.
     pub fn of(path: &Path) -> Result<Kind, String> {
         let name = crate::json::shown(&path.to_string_lossy());
         let unreadable = |why| format!("cannot read the program {name}: {why}");
@@ -33,6 +34,7 @@ impl Kind {
             }
             _ => unreadable(why),
         })?;
+
         if data.is_dir() {
             return Kind::of_directory(path).ok_or_else(|| {
                 format!(
@@ -41,18 +43,21 @@ impl Kind {
                 )
             });
         }
+
         // Reading a pipe or a device could take forever.
         if !data.is_file() {
             return Err(format!("{name} is not a regular file"));
         }
+
+        // The first bytes show a module, the line `#!` of a script, or the processor of an executable.
         let mut start = Vec::new();
         std::fs::File::open(path)
             .and_then(|file| file.take(256).read_to_end(&mut start))
             .map_err(unreadable)?;
         let named = named_interpreter(&String::from_utf8_lossy(&start));
-        let first_line = start.split(|byte| *byte == b'\n').next().unwrap_or_default();
-        let has_wrong_line_break = first_line.starts_with(b"#!") && first_line.ends_with(b"\r");
         let script = |language| Ok(Kind::script(language, named.clone()));
+
+        // The ending of the name decides, and without a known ending the content does.
         match ending(path).as_str() {
             _ if start.starts_with(b"\0asm") => Ok(Kind::Wasi),
             "wasm" => Err(format!("{name} is not a WebAssembly module")),
@@ -67,21 +72,34 @@ impl Kind {
             "js" | "mjs" | "cjs" => script(Language::JavaScript),
             _ => match &named {
                 Some((language, _)) => script(*language),
-                None if has_wrong_line_break => Err(format!(
-                    "the lines of {name} end with CRLF, so it cannot start; save it with LF"
-                )),
-                None if is_executable(&data) && is_foreign(&start) => Ok(Kind::Foreign),
-                None if is_executable(&data) => match missing_interpreter(first_line) {
-                    Some(missing) => Err(format!(
-                        "the first line of {name} names the interpreter {missing:?}, which is not \
-                         installed; install it, or correct this line"
-                    )),
-                    None => Ok(Kind::Executable),
-                },
-                None => Err(format!(
-                    "{name} is not executable; compile it, or run `chmod +x` if it is a script"
-                )),
+                None => Kind::of_other_file(&name, &start, is_executable(&data)),
             },
+        }
+    }
+
+    /// The kind of a file that is in no known language. `start` has its first bytes.
+    fn of_other_file(name: &str, start: &[u8], is_executable: bool) -> Result<Kind, String> {
+        let first_line = start.split(|byte| *byte == b'\n').next().unwrap_or_default();
+        if first_line.starts_with(b"#!") && first_line.ends_with(b"\r") {
+            return Err(format!(
+                "the lines of {name} end with CRLF, so it cannot start; save it with LF"
+            ));
+        }
+        if !is_executable {
+            return Err(format!(
+                "{name} is not executable; compile it, or run `chmod +x` if it is a script"
+            ));
+        }
+        if is_foreign(start) {
+            return Ok(Kind::Foreign);
+        }
+
+        match missing_interpreter(first_line) {
+            Some(missing) => Err(format!(
+                "the first line of {name} names the interpreter {missing:?}, which is not \
+                 installed; install it, or correct this line"
+            )),
+            None => Ok(Kind::Executable),
         }
     }
 

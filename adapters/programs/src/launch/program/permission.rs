@@ -48,7 +48,7 @@ pub(crate) fn locate(name: &Path) -> PathBuf {
     let is_here = name.components().count() != 1 || super::kind::Kind::of(name).is_ok();
     let directories = std::env::var_os("PATH").unwrap_or_default();
     let found = std::env::split_paths(&directories)
-        .map(|it| it.join(name))
+        .map(|directory| directory.join(name))
         .find(|path| !is_here && path.is_file());
     std::path::absolute(found.as_deref().unwrap_or(name)).unwrap_or_default()
 }

@@ -61,9 +61,10 @@ pub const FIXED: [(&str, &str); 3] =
     [("PWD", HOME), ("PYTHONDONTWRITEBYTECODE", "1"), ("TZ", "UTC")];
 
 fn is_passed_on(name: &str) -> bool {
-    let is_prefix = |it: &str| it.len() > 1 && it.ends_with('_') && name.starts_with(it);
+    let is_prefix =
+        |passing: &str| passing.len() > 1 && passing.ends_with('_') && name.starts_with(passing);
     // The last one would hide a missing flush on some machines.
-    !PASSING.iter().any(|it| *it == name || is_prefix(it))
+    !PASSING.iter().any(|passing| *passing == name || is_prefix(passing))
         && FIXED.iter().all(|(fixed, _)| *fixed != name)
         && name != "PYTHONUNBUFFERED"
 }
@@ -89,6 +90,7 @@ pub fn versions(libraries: &[PathBuf], environment: &[OsString]) -> Vec<(String,
     let mut hashes = Vec::from_iter(libraries.iter().map(|path| hash::of_file(path)));
     hashes.compact_sort_by(Ord::cmp);
     let libraries = hashes.concat();
+
     let read = |path| std::fs::read_to_string(path).unwrap_or_default();
     let processors = read("/proc/cpuinfo");
     let field = |name: &str| {
@@ -101,6 +103,7 @@ pub fn versions(libraries: &[PathBuf], environment: &[OsString]) -> Vec<(String,
         field("cpu family"),
         field("model")
     );
+
     let all = [
         ("the hash of its libraries", hash::of_bytes(libraries.as_bytes())),
         ("the hash of its environment", hash::of_bytes(format!("{environment:?}").as_bytes())),

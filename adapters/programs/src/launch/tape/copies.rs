@@ -65,6 +65,7 @@ pub(super) fn add(purpose: Purpose, machines: &mut Machines, tape: &Tape) {
     {
         return;
     }
+
     let snapshots = machines.iter_mut().map(|(slot, machine)| Some((*slot, machine.snapshot()?)));
     let Some(machines) = snapshots.collect::<Option<VecMap<_, _>>>() else { return };
     let bytes = tape.bytes as u64 + machines.values().map(Snapshot::bytes).sum::<u64>();
@@ -72,9 +73,10 @@ pub(super) fn add(purpose: Purpose, machines: &mut Machines, tape: &Tape) {
     with(|all| {
         all.retain(|other| other.purpose != purpose || purpose == Purpose::Later);
         all.push(Rc::new(Copied { purpose, tape: tape.clone().into(), machines, bytes }));
-        let is_later = |it: &Rc<Copied>| it.purpose == Purpose::Later;
+
+        let is_later = |copy: &Rc<Copied>| copy.purpose == Purpose::Later;
         while !all.is_empty()
-            && (all.iter().filter(|it| is_later(it)).count() > LATER
+            && (all.iter().filter(|copy| is_later(copy)).count() > LATER
                 || SESSION.tapes.bytes_of_copies.load(Ordering::Relaxed) > most_bytes())
         {
             all.remove(all.iter().position(is_later).unwrap_or(all.len() - 1));
@@ -86,14 +88,14 @@ pub(super) fn add(purpose: Purpose, machines: &mut Machines, tape: &Tape) {
 pub(super) fn at(place: usize, hash: u64) -> Option<Rc<Copied>> {
     with(|all| {
         let found =
-            all.iter().position(|it| it.place() == place && it.tape.has(place - 1, hash))?;
+            all.iter().position(|copy| copy.place() == place && copy.tape.has(place - 1, hash))?;
         all[found..].rotate_left(1);
         all.last().cloned()
     })
 }
 
 pub(super) fn tape(fits: &dyn Fn(&Tape) -> bool) -> Option<Arc<Tape>> {
-    with(|all| all.iter().find(|it| fits(&it.tape)).map(|it| it.tape.clone()))
+    with(|all| all.iter().find(|copy| fits(&copy.tape)).map(|copy| copy.tape.clone()))
 }
 
 /// Frees the copies of this thread. At the end of splitbrain, their processes would become zombies.

@@ -25,7 +25,10 @@ impl Taped {
         PLAYER.with_borrow_mut(|player| {
             let slot = player.place;
             job(player.ask(input, |all| {
-                create().map(|it| all.insert(slot, it)).err().map(|why| Answer::Job(Err(why)))
+                create()
+                    .map(|machine| all.insert(slot, machine))
+                    .err()
+                    .map(|why| Answer::Job(Err(why)))
             }))?;
             if let State::Playing(_, alive) = &mut player.state {
                 alive.insert(slot);
@@ -39,8 +42,8 @@ impl Taped {
         input: impl Hash,
         execute: impl FnOnce(&mut Machine) -> Option<Answer>,
     ) -> Option<Arc<Answer>> {
-        PLAYER.with_borrow_mut(|it| {
-            it.ask(&(self.0, input), |all| execute(all.get_mut(&self.0).expect("it exists")))
+        PLAYER.with_borrow_mut(|player| {
+            player.ask(&(self.0, input), |all| execute(all.get_mut(&self.0).expect("it exists")))
         })
     }
 
@@ -52,52 +55,53 @@ impl Taped {
     }
 
     pub fn spawn(&self, command: &Command, is_main: bool) -> Result<Job, String> {
-        job(self
-            .ask(("spawn", command, is_main), |it| Some(Answer::Job(it.spawn(command, is_main)))))
+        job(self.ask(("spawn", command, is_main), |machine| {
+            Some(Answer::Job(machine.spawn(command, is_main)))
+        }))
     }
 
     pub fn spawn_test(&self, command: &Command, directory: &str) -> Result<Job, String> {
-        job(self.ask(("test", command, directory), |it| {
-            Some(Answer::Job(it.spawn_test(command, directory)))
+        job(self.ask(("test", command, directory), |machine| {
+            Some(Answer::Job(machine.spawn_test(command, directory)))
         }))
     }
 
     pub fn spawn_in_terminal(&self, command: &Command, directory: &str) -> Result<Job, String> {
-        job(self.ask(("terminal", command, directory), |it| {
-            Some(Answer::Job(it.spawn_in_terminal(command, directory)))
+        job(self.ask(("terminal", command, directory), |machine| {
+            Some(Answer::Job(machine.spawn_in_terminal(command, directory)))
         }))
     }
 
     pub fn share_localhost(&self, ports: &[(NodeId, native::Port)]) {
-        self.tell(("ports", ports), |it| it.share_localhost(ports));
+        self.tell(("ports", ports), |machine| machine.share_localhost(ports));
     }
 
     pub fn set_held_ports(&self, ports: &[(NodeId, native::Port)]) {
-        self.tell(("held ports", ports), |it| it.set_held_ports(ports));
+        self.tell(("held ports", ports), |machine| machine.set_held_ports(ports));
     }
 
     pub fn exec(&self, command: &Exec) -> Result<Job, String> {
-        job(self.ask(("exec", command), |it| Some(Answer::Job(it.exec(command)))))
+        job(self.ask(("exec", command), |machine| Some(Answer::Job(machine.exec(command)))))
     }
 
     pub fn receive(&self, from: NodeId, packet: &Packet) {
-        self.tell(("receive", from, packet), |it| it.receive(from, packet.clone()));
+        self.tell(("receive", from, packet), |machine| machine.receive(from, packet.clone()));
     }
 
     pub fn feed(&self, bytes: &[u8]) {
-        self.tell(("feed", bytes), |it| it.feed(bytes));
+        self.tell(("feed", bytes), |machine| machine.feed(bytes));
     }
 
     pub fn synced(&self, sync: u64) {
-        self.tell(("synced", sync), |it| it.synced(sync));
+        self.tell(("synced", sync), |machine| machine.synced(sync));
     }
 
     pub fn signal(&self, job: Job, signal: Signal) {
-        self.tell(("signal", job, signal), |it| it.signal(job, signal));
+        self.tell(("signal", job, signal), |machine| machine.signal(job, signal));
     }
 
     pub fn prefer_hosts(&self, nodes: &[NodeId]) {
-        self.tell(("prefer", nodes), |it| it.prefer_hosts(nodes));
+        self.tell(("prefer", nodes), |machine| machine.prefer_hosts(nodes));
     }
 
     pub fn end_turns_at_crash_points(&self) {
@@ -105,9 +109,10 @@ impl Taped {
     }
 
     pub fn reseed(&self, seed: u64) {
-        self.tell(("reseed", seed), |it| it.reseed(seed));
+        self.tell(("reseed", seed), |machine| machine.reseed(seed));
     }
 
+    /// Gives the machine a turn, or plays that turn from a tape. In both cases, the disk and the volumes get its edits.
     pub fn turn(
         &self,
         id: NodeId,
@@ -122,19 +127,21 @@ impl Taped {
             let (turn, edits) = machine.turn_with_edits(clocks, files);
             machine.swap_volumes(volumes);
             dump::write_calls(&id, machine);
-            Some(
-                match edits.bytes() == 0 && turn == (Turn { wake: turn.wake, ..Turn::default() }) {
-                    true => Answer::Wake(turn.wake),
-                    false => Answer::Turn((turn, edits).into()),
-                },
-            )
+
+            // A turn without any effect needs only its next time on the tape.
+            let is_idle =
+                edits.bytes() == 0 && turn == (Turn { wake: turn.wake, ..Turn::default() });
+            Some(if is_idle { Answer::Wake(turn.wake) } else { Answer::Turn((turn, edits).into()) })
         });
+
+        // A machine that really ran has already changed the files.
         match answer.as_deref() {
             Some(Answer::Turn(both)) => {
+                let (turn, edits) = &**both;
                 if is_played {
-                    both.1.apply_with(files, volumes);
+                    edits.apply_with(files, volumes);
                 }
-                both.0.clone()
+                turn.clone()
             }
             Some(Answer::Wake(wake)) => Turn { wake: *wake, ..Turn::default() },
             _ => Turn::default(),
@@ -142,7 +149,7 @@ impl Taped {
     }
 
     pub fn unwritten(&self) -> Unwritten {
-        let answer = self.ask("unwritten", |it| Some(Answer::Pages(it.unwritten())));
+        let answer = self.ask("unwritten", |machine| Some(Answer::Pages(machine.unwritten())));
         if let Some(Answer::Pages(pages)) = answer.as_deref() {
             pages.clone()
         } else {
@@ -151,8 +158,8 @@ impl Taped {
     }
 
     pub fn remains(&self) -> Option<(Tcp, Vec<(NodeId, Packet)>)> {
-        let answer = self.ask("remains", |it| {
-            let (connections, packets) = it.remains();
+        let answer = self.ask("remains", |machine| {
+            let (connections, packets) = machine.remains();
             Some(Answer::Remains(Box::new(connections.into()), packets))
         });
         let Answer::Remains(connections, packets) = answer.as_deref()? else { return None };
@@ -161,19 +168,19 @@ impl Taped {
 
     /// The connections must follow from earlier inputs and marks.
     pub fn inherit(&self, connections: Tcp) {
-        self.tell("inherit", |it| it.inherit(connections));
+        self.tell("inherit", |machine| machine.inherit(connections));
     }
 
     pub fn set_uptime(&self, at: u64, uptime: u64) {
-        self.tell(("uptime", at, uptime), |it| it.set_uptime(at, uptime));
+        self.tell(("uptime", at, uptime), |machine| machine.set_uptime(at, uptime));
     }
 
     pub fn interrupt_loops(&self, loops: &[Loop]) {
-        self.tell(("loops", loops), |it| it.interrupt_loops(loops));
+        self.tell(("loops", loops), |machine| machine.interrupt_loops(loops));
     }
 
     pub fn choose(&self, choices: &[Choice]) {
-        self.tell(("choose", choices), |it| it.choose(choices));
+        self.tell(("choose", choices), |machine| machine.choose(choices));
     }
 
     /// Does nothing if a tape answers for it.
@@ -196,8 +203,9 @@ impl Taped {
                     Some(text)
                 }
                 State::Playing(tape, _) => tape.threads.get(&key).cloned().or_else(|| {
-                    let fits = |it: &Tape| {
-                        it.has(key.0 - 1, player.hash.finish()) && it.threads.contains_key(&key)
+                    let fits = |other: &Tape| {
+                        other.has(key.0 - 1, player.hash.finish())
+                            && other.threads.contains_key(&key)
                     };
                     Some(store::find(&fits)?.threads[&key].clone())
                 }),

@@ -20,10 +20,10 @@ pub(super) fn add(tape: Arc<Tape>) {
         let known = all.iter().position(|(other, _)| Arc::ptr_eq(other, &tape));
         let entry = known.map_or((tape, false), |place| all.remove(place));
         all.push(entry);
-        while all.iter().filter(|it| !it.1).count() > RECENT
-            || all.iter().map(|it| it.0.bytes).sum::<usize>() > MOST
+        while all.iter().filter(|(_, is_kept)| !is_kept).count() > RECENT
+            || all.iter().map(|(tape, _)| tape.bytes).sum::<usize>() > MOST
         {
-            all.remove(all[..all.len() - 1].iter().position(|it| !it.1).unwrap_or(0));
+            all.remove(all[..all.len() - 1].iter().position(|(_, is_kept)| !is_kept).unwrap_or(0));
         }
     });
 }

@@ -8,40 +8,48 @@ use sim_core::trace::{Highlight, Trace, TraceCause};
 use sim_core::{Ending, NodeId, Time};
 use std::collections::BTreeSet;
 
-/// None if no value is lost.
+/// The highlights that show where a lost value has gone. None if no value is lost.
 pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
     let (value, read) = lost(journal)?;
     let node = *journal.asked.get(&read.id)?;
     let end = read.returned.as_ref()?.0;
+
+    // Find the messages that have carried the value until the end of the read.
     let has_value = carries(journal, value);
-    let has_value = |one: &&Entry| one.at <= end && has_value(one);
+    let has_value = |entry: &&Entry| entry.at <= end && has_value(entry);
     let received = Vec::from_iter(journal.read.iter().filter(has_value));
     let sent = Vec::from_iter(journal.sent.iter().filter(has_value));
-    let to_node = sent.iter().filter(|one| one.message.dest == Address::Id(node));
+    let to_node = sent.iter().filter(|entry| entry.message.dest == Address::Id(node));
+
     let receives = |Entry { at, node, message }: &Entry| {
         (*at, format!("{node} receives {value} from {}, in `{}`", message.src, message.kind))
     };
-    let sends = |one: &Entry, last: &str| {
-        let from = one.sender();
-        let to = one.message.dest;
-        let kind = &one.message.kind;
-        let sends = (one.at, format!("{from} sends {value} to {to}, in `{kind}`. {last}"));
-        [sends].into_iter().chain(dropped(one, trace))
+    let sends = |entry: &Entry, last: &str| {
+        let from = entry.sender();
+        let to = entry.message.dest;
+        let kind = &entry.message.kind;
+        let sends = (entry.at, format!("{from} sends {value} to {to}, in `{kind}`. {last}"));
+        [sends].into_iter().chain(dropped(entry, trace))
     };
-    let mut clues = Vec::from_iter(received.first().map(|one| receives(one)));
+
+    // The story starts where a node first received the value.
+    let mut clues = Vec::from_iter(received.first().map(|entry| receives(entry)));
     let mut ending = String::new();
     if let Some(last) = received.iter().rfind(|one| one.node == node) {
+        // The node has had the value, so a crash may have taken it.
         clues.push(receives(last));
         let crash = first_crash(last, end, trace);
         ending = if crash.is_none() { ", although it has received it".into() } else { ending };
         clues.extend(crash);
     } else if let Some(last) = to_node.clone().next_back() {
+        // The value was sent to the node, but never arrived.
         let how_often = match to_node.count() {
             1 => format!("No other message to {node} has it"),
             tries => format!("It is the last of {tries} messages to {node} that have it"),
         };
         clues.extend(sends(last, &how_often));
     } else {
+        // No message to the node has the value, so show where it was seen last.
         clues.extend(
             sent.last()
                 .into_iter()
@@ -52,6 +60,7 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
         let holder = received.first().filter(|_| sent.is_empty());
         clues.extend(holder.and_then(|holder| first_crash(holder, end, trace)));
     }
+
     clues.push((end, format!("{node} answers {} without {value}{ending}", read.id)));
     clues.dedup();
     let clue = |(at, text)| Highlight { at, text, kind: "Where the value was lost" };
@@ -61,9 +70,9 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
 /// The value, and the read that lacks it. The other operation of the violation has added it, or read it.
 fn lost(journal: &Journal) -> Option<(i64, &Blamed)> {
     let [known, read] = journal.blamed.as_slice() else { return None };
-    let values = |one: &Blamed| {
+    let values = |blamed: &Blamed| {
         let mut all = BTreeSet::new();
-        match (&one.op, &one.returned) {
+        match (&blamed.op, &blamed.returned) {
             (Op::Broadcast(value) | Op::Add(value), _) => _ = all.insert(*value),
             (_, Some((_, Ending::Ok(result)))) => all
                 .extend(result.value().as_array().into_iter().flatten().filter_map(Value::as_i64)),
@@ -79,18 +88,18 @@ fn lost(journal: &Journal) -> Option<(i64, &Blamed)> {
 /// has a number that is not a value yet.
 fn carries(journal: &Journal, value: i64) -> impl Fn(&Entry) -> bool {
     let mut others = BTreeSet::new();
-    for one in &journal.sent {
-        numbers(&one.message.fields(), &one.message.kind, &mut |field, number| {
-            if journal.added.get(&number).is_none_or(|added| *added > one.at)
+    for entry in &journal.sent {
+        numbers(&entry.message.fields(), &entry.message.kind, &mut |field, number| {
+            if journal.added.get(&number).is_none_or(|added| *added > entry.at)
                 && !others.contains(field)
             {
                 others.insert(field.to_owned());
             }
         });
     }
-    move |one| {
+    move |entry| {
         let mut has_value = false;
-        numbers(&one.message.fields(), &one.message.kind, &mut |field, number| {
+        numbers(&entry.message.fields(), &entry.message.kind, &mut |field, number| {
             has_value |= number == value && !others.contains(field);
         });
         has_value

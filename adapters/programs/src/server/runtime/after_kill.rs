@@ -37,7 +37,7 @@ impl Lives {
 
     /// The answer to a packet for a killed machine.
     pub fn answer(&mut self, packet: &Packet) -> Option<Packet> {
-        let answer = self.killed.values_mut().find_map(|it| it.receive_abandoned(packet));
+        let answer = self.killed.values_mut().find_map(|machine| machine.receive_abandoned(packet));
         answer.inspect(|_| tape::mark(packet)).unwrap_or_else(|| packet.reset())
     }
 }

@@ -92,26 +92,28 @@ fn hosts_of(id: NodeId, shared: &RunState) -> Vec<(String, NodeId)> {
         let is_near = |(name, node): &(String, NodeId)| {
             service_of(*node, shared).is_none_or(|other| groups::resolves(own, name, other))
         };
-        all.retain(|one| {
-            is_near(one)
-                || !shared.settings.hosts.iter().any(|other| other.0 == one.0 && is_near(other))
+        all.retain(|host| {
+            is_near(host)
+                || !shared.settings.hosts.iter().any(|other| other.0 == host.0 && is_near(other))
         });
     }
     all
 }
 
-/// It has its files and the names of the others.
+/// Makes a machine that has its files and knows the names of the others, but runs no program yet.
 pub fn empty_machine(host: Host, seed: u64, shared: &RunState) -> Result<Machine, String> {
     let mut machine = Machine::on_network(host, seed)?;
     machine.provide("splitbrain.py", PYTHON_MODULE);
     if shared.settings.tester == Some(host.id) {
         machine.provide(STOP_FAULTS, STOP_FAULTS_SCRIPT);
     }
+
     machine.limit_cpu(shared.settings.cpu_limit);
     match container_of(host.id, shared) {
         Some(container) => machine.contain(&container),
         None => machine.show(shared.settings.installed.project.clone()),
     }
+
     if shared.settings.has_terminals {
         machine.share_localhost(&[]);
     }
@@ -121,6 +123,7 @@ pub fn empty_machine(host: Host, seed: u64, shared: &RunState) -> Result<Machine
     if let Some(ending) = shared.settings.log_ending.as_ref().filter(|_| !host.id.is_client()) {
         machine.follow_log(ending);
     }
+
     machine.name_hosts(&hosts_of(host.id, shared));
     shared.settings.installed.hidden.iter().for_each(|path| machine.hide(path));
     Ok(machine)
@@ -139,11 +142,13 @@ pub fn spawn_on_copy(
     let usual =
         server.or(roles.test.as_ref().map(|test| &test.surroundings)).cloned().unwrap_or_default();
     let start = Start { bin: words[0].clone(), args: words[1..].into(), ..usual };
+
     if let Some(command) =
         installed.exec(&start, &container_of(id, shared).unwrap_or_default().name, false)
     {
         return copy.exec(&command);
     }
+
     let command =
         Command { env: installed.variables(&start), path: start.bin.into(), args: start.args };
     if server.is_some() && !shared.settings.has_terminals {
@@ -153,21 +158,35 @@ pub fn spawn_on_copy(
     }
 }
 
+/// The name under which the real time of a machine is counted.
+fn name_in_costs(id: NodeId, shared: &RunState) -> String {
+    match shared.settings.roles.nodes.get(id.index()) {
+        _ if id.is_client() => "the clients".into(),
+        Some(role) if NodeId::labelled(&id.to_string()).is_none() => role.server.bin.clone(),
+        Some(_) => id.to_string(),
+        None => "the tests".into(),
+    }
+}
+
 impl Computer {
+    /// Boots an empty machine for the current process of the world.
     pub fn new(ctx: &mut Ctx<'_>) -> Result<Computer, Stop> {
         let Ctx { world, shared, .. } = ctx;
         let id = world.id();
         let phase = shared.start.phase;
         let awaits_lines = !shared.settings.awaited.is_empty();
+
+        // Each life of a machine has its own numbers.
+        let key = if phase == Phase::Own { world.rng().bits() } else { shared.start.seed(phase) };
+        let (seed, ahead) = draw(key, id);
+
+        // Put the machine behind a tape, which records its answers.
         let host = Host {
             id,
             nodes: world.nodes(),
             clients: shared.settings.roles.clients.len() as u32,
             processors: shared.settings.processors,
         };
-        // Each life of a machine has its own numbers.
-        let key = if phase == Phase::Own { world.rng().bits() } else { shared.start.seed(phase) };
-        let (seed, ahead) = draw(key, id);
         let container = container_of(id, shared);
         let machine = Taped::new(&(host, seed, awaits_lines), || {
             let mut machine = empty_machine(host, seed, shared)?;
@@ -176,6 +195,8 @@ impl Computer {
             watch::watcher().iter().for_each(|watcher| watcher.see_machine(id, &mut machine));
             Ok(machine)
         })?;
+
+        // Linux's choices apply only after the shared start. One of them is a short uptime.
         let choices = choices_of(id, shared);
         if phase == Phase::Own {
             machine.choose(&choices);
@@ -187,12 +208,8 @@ impl Computer {
             shared.choices.taken.insert(Choice::ShortUptime);
             Choice::ShortUptime.stream(seed).within(Span::secs(3), Span::secs(30)).0
         });
-        let cost = Cost::of(match shared.settings.roles.nodes.get(id.index()) {
-            _ if id.is_client() => "the clients".into(),
-            Some(role) if NodeId::labelled(&id.to_string()).is_none() => role.server.bin.clone(),
-            Some(_) => id.to_string(),
-            None => "the tests".into(),
-        });
+
+        let cost = Cost::of(name_in_costs(id, shared));
         let epoch = (shared.settings.date + ahead).saturating_sub(world.epoch().0);
         Ok(Computer {
             id,
@@ -349,6 +366,7 @@ impl Computer {
                 .received
                 .insert(from, ctx.world.now());
         }
+
         ctx.shared.evidence.connections.see_arrived(packet, ctx.world.true_now());
         if packet.message().is_some() {
             ctx.shared.ports.links.insert([from, self.id]);
@@ -359,6 +377,7 @@ impl Computer {
                 false => facts.lives.see_input(self.id),
             }
         }
+
         self.machine.receive(from, packet);
     }
 
@@ -368,6 +387,7 @@ impl Computer {
         dump::write_lines(&self.id, "packets", || {
             packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()
         });
+
         for (to, packet) in packets {
             if self.id.is_client() && packet.message().is_some() {
                 ctx.run
@@ -378,6 +398,7 @@ impl Computer {
                     .sent
                     .insert(to, ctx.world.now());
             }
+
             ctx.shared.ports.senders.insert(self.id);
             ctx.shared.connections.see_sent(self.id, &packet, now);
             ctx.shared.crash_points.see_sent(&packet, now);
@@ -386,11 +407,47 @@ impl Computer {
         }
     }
 
+    /// Gives the programs of the machine a turn, sends their packets, and sets the timer for the next turn.
     pub fn turn(&mut self, ctx: &mut Ctx<'_>) -> Turn {
+        // Bring the machine up to date with the run.
         self.follow_phase(ctx);
         if let Some(loops) = loops::due(ctx.true_now().0, &mut self.loops) {
             self.machine.interrupt_loops(&loops);
         }
+        self.update_ports(ctx);
+
+        // Run the programs, and measure the real time that they take.
+        let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
+        let phase = ctx.shared.phase(ctx.true_now());
+        let (mut turn, took) = self.cost.measure(phase, || {
+            self.machine.turn(self.id, clocks, ctx.world.files(), &mut ctx.shared.volumes)
+        });
+        ctx.shared.uncopied += took;
+
+        // Record what they have done.
+        hide_values_in_start_errors(&mut turn, ctx.shared);
+        loops::see(&turn, ctx.true_now().0);
+        opened::see(&turn);
+        ctx.shared.ports.see(self.id, &turn);
+        self.note_problems(&turn, ctx);
+        if turn.end.is_some() {
+            // How far the machine came before a limit depends on the host, so nothing of it may reach the digest.
+            ctx.files().wipe();
+            (turn.packets, turn.wake) = Default::default();
+        }
+        self.collect_evidence(&mut turn, ctx);
+
+        // Send the packets, and wake up when a held message or a program is due.
+        self.send(std::mem::take(&mut turn.packets), ctx);
+        if let Some(end) = ctx.shared.connections.next_release(self.id) {
+            self.wake_at(ctx.now() + end.since(ctx.true_now()).max(Span::micros(1)), ctx);
+        }
+        self.wake_at(turn.wake.map_or(Time::NEVER, Time), ctx);
+        turn
+    }
+
+    /// Shows the machine which ports the other machines have opened since its last turn, and which they hold.
+    fn update_ports(&mut self, ctx: &Ctx<'_>) {
         let ports = &ctx.shared.ports.opened[self.ports..];
         if ctx.shared.settings.has_terminals && !ports.is_empty() {
             self.ports += ports.len();
@@ -398,32 +455,15 @@ impl Computer {
                 ports.iter().copied().filter(|(owner, _)| *owner != self.id),
             ));
         }
+
         if self.port_changes < ctx.shared.ports.changes {
             self.port_changes = ctx.shared.ports.changes;
             self.machine.set_held_ports(&ctx.shared.ports.held_by_others(self.id));
         }
-        let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
-        let phase = ctx.shared.phase(ctx.true_now());
-        let (mut turn, took) = self.cost.measure(phase, || {
-            self.machine.turn(self.id, clocks, ctx.world.files(), &mut ctx.shared.volumes)
-        });
-        ctx.shared.uncopied += took;
-        // The machine reports a program that cannot start in the output of its job.
-        for (job, _) in turn.exits.iter().filter(|(_, end)| Status::of(end) == Status::NotExecuted)
-        {
-            if let Some(bytes) = turn.logs.get_mut(job) {
-                *bytes = ctx
-                    .shared
-                    .settings
-                    .installed
-                    .containers
-                    .as_written(String::from_utf8_lossy(bytes).into())
-                    .into();
-            }
-        }
-        loops::see(&turn, ctx.true_now().0);
-        opened::see(&turn);
-        ctx.shared.ports.see(self.id, &turn);
+    }
+
+    /// Adds highlights for the crashes of a turn, and advice for the problems that a scenario can avoid.
+    fn note_problems(&self, turn: &Turn, ctx: &mut Ctx<'_>) {
         for (_, crash) in &turn.crashes {
             highlight(
                 "crashes",
@@ -431,12 +471,14 @@ impl Computer {
                 ctx,
             );
         }
+
         if turn.end == Some(End::NeverWaits) {
             ctx.run.notes.add(
                 "if a long computation has reached a limit of CPU time, raise `cpu-limit` in [server]",
                 None,
             );
         }
+
         if turn.logs.values().any(|bytes| rejects_certificate(bytes)) {
             let start =
                 std::time::UNIX_EPOCH + std::time::Duration::from_nanos(ctx.shared.settings.date);
@@ -446,27 +488,22 @@ impl Computer {
             );
             ctx.run.notes.add(&note, [self.id.to_string()]);
         }
-        if turn.end.is_some() {
-            // How far it came before a limit depends on the host, so nothing of it may reach the digest.
-            ctx.files().wipe();
-            (turn.packets, turn.wake) = Default::default();
-        }
+    }
+
+    /// Takes the choices, the rules, the obstacle and the refusals of a turn into the state of the run.
+    fn collect_evidence(&mut self, turn: &mut Turn, ctx: &mut Ctx<'_>) {
         ctx.shared.choices.taken.extend(turn.choices.iter().copied());
+
         self.has_reported_setup = false;
         turn.rules.iter().for_each(|line| self.read_rule(line, ctx));
+
         self.obstacle =
-            turn.obstacle.take().map(|what| format!("{} {what}", self.id)).or(self.obstacle.take());
+            turn.obstacle.take().map(|why| format!("{} {why}", self.id)).or(self.obstacle.take());
         for refusal in &turn.refusals {
             ctx.shared.evidence.refusals.push((self.id, refusal.clone()));
             ctx.run.notes.add(refusal, [ctx.id().to_string()]);
             ctx.world.log(format!("({} {refusal})", ctx.id()));
         }
-        self.send(std::mem::take(&mut turn.packets), ctx);
-        if let Some(end) = ctx.shared.connections.next_release(self.id) {
-            self.wake_at(ctx.now() + end.since(ctx.true_now()).max(Span::micros(1)), ctx);
-        }
-        self.wake_at(turn.wake.map_or(Time::NEVER, Time), ctx);
-        turn
     }
 
     /// A timer that is too early costs one turn. Moving it would cost an effect in each step.
@@ -492,6 +529,17 @@ impl Drop for Computer {
     }
 }
 
+/// The machine reports a program that cannot start in the output of its job. If its name came from a variable, this
+/// quotes the command as it is written instead.
+fn hide_values_in_start_errors(turn: &mut Turn, shared: &RunState) {
+    let containers = &shared.settings.installed.containers;
+    for (job, _) in turn.exits.iter().filter(|(_, end)| Status::of(end) == Status::NotExecuted) {
+        if let Some(bytes) = turn.logs.get_mut(job) {
+            *bytes = containers.as_written(String::from_utf8_lossy(bytes).into()).into();
+        }
+    }
+}
+
 /// Some libraries use the same words for a certificate that has expired.
 fn rejects_certificate(output: &[u8]) -> bool {
     let text = String::from_utf8_lossy(output);
@@ -502,7 +550,7 @@ fn rejects_certificate(output: &[u8]) -> bool {
         "certificate not valid yet",
     ]
     .iter()
-    .any(|it| text.contains(it))
+    .any(|phrase| text.contains(phrase))
 }
 
 /// A packet with all its bytes.

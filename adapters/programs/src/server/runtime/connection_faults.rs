@@ -83,14 +83,16 @@ fn caller(segment: &Segment) -> SocketId {
 impl Connections {
     pub fn new(plan: &Plan, seed: u64) -> Connections {
         let mut planned = Vec::new();
-        for one in plan.strikes.iter().filter(|it| it.fault.kind().is_of_connection()) {
-            let rng = &mut Rng::named(seed, u64::from(one.id.fault) << 32 | u64::from(one.id.nth));
-            let longer = match one.fault {
+        for strike in plan.strikes.iter().filter(|strike| strike.fault.kind().is_of_connection()) {
+            let rng =
+                &mut Rng::named(seed, u64::from(strike.id.fault) << 32 | u64::from(strike.id.nth));
+            let longer = match strike.fault {
                 Fault::HoldConnection { longer: Some(longer), .. } => longer.draw(rng),
                 _ => Span::ZERO,
             };
-            let lasts = if let Lasts::For(lasts) = one.lasts { lasts } else { Span(plan.heal.0) };
-            planned.push(Planned { id: one.id, kind: one.fault.kind(), lasts, longer });
+            let lasts =
+                if let Lasts::For(lasts) = strike.lasts { lasts } else { Span(plan.heal.0) };
+            planned.push(Planned { id: strike.id, kind: strike.fault.kind(), lasts, longer });
         }
         Connections { planned, healed: plan.heal, ..Connections::default() }
     }
@@ -102,7 +104,9 @@ impl Connections {
         if step.kind.is_crash() {
             self.holds.retain(|hold| !step.hit.contains(&hold.to));
         }
-        let Some(&fault) = self.planned.iter().find(|it| it.id == step.id) else { return };
+        let Some(&fault) = self.planned.iter().find(|planned| planned.id == step.id) else {
+            return;
+        };
         let until = self.healed.min(step.at + fault.lasts);
         for &node in step.hit {
             let awaited = awaited(node);
@@ -112,14 +116,19 @@ impl Connections {
         self.unfelt.push((fault.id, fault.kind));
     }
 
+    /// Decides what happens to a packet that reaches its machine: it arrives, is held, or turns into a reset.
     pub fn arrive(&mut self, [from, to]: [NodeId; 2], packet: &Packet, at: Time) -> Fate {
         let Packet::Tcp(segment) = packet else { return Fate::Arrives };
         let connection = caller(segment);
+
+        // A packet must not overtake a held one of its connection.
         if let Some(hold) = self.hold_at(to, segment) {
             hold.watch(segment, at);
             hold.packets.push(packet.clone());
             return Fate::Waits;
         }
+
+        // A message sets off the first fault that still waits for it.
         let fits = |trap: &Trap| match trap.awaited {
             _ if at >= trap.until => false,
             Awaited::Sent => trap.node == from,
@@ -131,9 +140,12 @@ impl Connections {
         };
         let Trap { fault, until, .. } = self.traps.remove(place);
         self.unfelt.retain(|(id, _)| *id != fault.id);
+
         if fault.kind == FaultKind::Reset {
             return Fate::Reset(fault.id, Packet::Tcp(Segment { body: Body::Reset, ..*segment }));
         }
+
+        // Otherwise the fault is a hold, and this packet is its first one.
         let next_of_caller = if segment.is_reply { segment.ack } else { segment.number + 1 };
         let packets = vec![packet.clone()];
         self.holds.push(Hold {

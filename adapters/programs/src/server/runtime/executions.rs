@@ -27,6 +27,7 @@ struct Executions<'a> {
     known: RefCell<Answers>,
 }
 
+/// Runs a job with the rehearsals that it needs, and keeps their answers for the other seeds of the scenario.
 pub fn around(
     job: &Job<'_>,
     trace: Option<Trace>,
@@ -37,11 +38,14 @@ pub fn around(
     let proofs = Proofs::of(options);
     let key = format!("{options:?}{:?}", job.settings);
     let answers = || lock(&SESSION.servers.answers);
+
+    // Start from the answers that earlier runs have found, unless they may be out of date.
     // A page stays open while its user edits the programs.
     let is_page = permission::check_unsealed().is_err();
     let is_cold = job.record || is_page || dump::wants_calls() || proofs.is_unsteady();
     let known = answers().get(&key).filter(|_| !is_page).cloned().unwrap_or_default();
     let all = Executions { job, trace, go_on, simulate, is_cold, known: known.into() };
+
     let subject = rehearsal::is_only_start(job).then_some(Question::Starts);
     if job.record && Proofs::is_due() && worker().repetition.last_seed.get() == Some(job.seed) {
         loops::keep_for_next_run();
@@ -58,7 +62,7 @@ pub fn around(
         let mut answers = answers();
         let mut new = all.known.take();
         let known = answers.entry(key).or_default();
-        new.retain(|one| !known.contains(one));
+        new.retain(|answer| !known.contains(answer));
         known.append(&mut new);
     }
     output
@@ -69,12 +73,14 @@ impl Executions<'_> {
     fn run_as_recorded(&self, subject: Option<Question>, recorded: Option<Recorded>) -> RunOutput {
         let own = self.known.borrow().clone();
         let mut stored =
-            recorded.as_ref().map_or(Vec::new(), |it| it.other_runs.rehearsals.clone());
+            recorded.as_ref().map_or(Vec::new(), |recorded| recorded.other_runs.rehearsals.clone());
         stored.retain(|(key, _)| own.iter().all(|(known, _)| known != key));
         self.known.borrow_mut().extend(stored.iter().cloned());
 
         let (output, _) = self.run(subject.clone(), Machines::Drawn);
-        if stored.is_empty() || recorded.is_none_or(|it| it.digest == output.outcome.digest) {
+        if stored.is_empty()
+            || recorded.is_none_or(|recorded| recorded.digest == output.outcome.digest)
+        {
             return output;
         }
 
@@ -116,20 +122,25 @@ impl Executions<'_> {
         dump::forget_calls();
     }
 
+    /// Executes the job once, or the rehearsal of `subject`. Also returns why it broke off, if it did.
     fn once(&self, subject: &Option<Question>, machines: Machines) -> (RunOutput, Option<Break>) {
         sim_core::id::name_nodes_from(1);
         capture::start_run();
         worker().repetition.last_seed.set(None);
+
         let mut job =
             subject.as_ref().map_or_else(|| self.job.clone(), |question| question.job(self.job));
         // Control runs and shrinking change the plan too, and must not bring a node back without its state.
         if base_options::<Options>(job.options).disk == Some(false) {
-            job.plan.strikes.retain(|one| one.fault.kind() != FaultKind::Restart);
-            for planned in job.plan.strikes.iter_mut().filter(|one| one.fault.kind().is_crash()) {
+            job.plan.strikes.retain(|planned| planned.fault.kind() != FaultKind::Restart);
+            for planned in
+                job.plan.strikes.iter_mut().filter(|planned| planned.fault.kind().is_crash())
+            {
                 planned.lasts = Lasts::Forever;
             }
         }
 
+        // Set up the state that the machines share. A rehearsal gets a smaller scenario.
         let mut shared = RunState::new(&job, machines);
         if *subject == Some(Question::Starts) {
             shared.only_start(self.job);
@@ -143,12 +154,15 @@ impl Executions<'_> {
             shared.evidence.connections.keep_requests();
         }
         shared.rehearsal = Rehearsal::new(subject.clone(), self.known.borrow().clone());
+
+        // Simulate. The tests run on one more node.
         job.settings.nodes += u32::from(shared.settings.tester.is_some());
         let (mut output, mut shared) = run_state::around(shared, &job, &|| match subject {
             None | Some(Question::Starts) => (self.simulate)(&job, self.trace.clone(), self.go_on),
             // A limit of virtual time is meant for the run itself.
             Some(_) => (self.simulate)(&job, None, &|_| (self.go_on)(Time::ZERO)),
         });
+
         shared.finish_set_up(&output.outcome);
         let end = shared.rehearsal.end.take();
         shared.conclude(&mut output);

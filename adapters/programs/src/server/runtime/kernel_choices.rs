@@ -38,7 +38,10 @@ fn is_drawn(choice: Choice, seed: u64) -> bool {
 pub fn names(options: &Options, seed: u64) -> Vec<String> {
     let mut all = vec![format!("{:?}", options.disk_rules(seed)).to_ascii_lowercase()];
     all.extend(
-        Choices::new(seed, options, Machines::Drawn).chosen.iter().map(|it| it.name().to_owned()),
+        Choices::new(seed, options, Machines::Drawn)
+            .chosen
+            .iter()
+            .map(|choice| choice.name().to_owned()),
     );
     all
 }
@@ -46,11 +49,14 @@ pub fn names(options: &Options, seed: u64) -> Vec<String> {
 impl Choices {
     /// To leave some out changes nothing else that the seed draws.
     pub fn new(seed: u64, options: &Options, machines: Machines) -> Choices {
-        let is_never =
-            |it: &Choice| options.never.iter().any(|name| name == "all" || name == it.name());
+        let is_never = |choice: &Choice| {
+            options.never.iter().any(|name| name == "all" || name == choice.name())
+        };
         let mut chosen = Choice::ALL.to_vec();
         let seed = options.choices_of_seed.unwrap_or(seed);
-        chosen.retain(|it| is_drawn(*it, seed) && !is_never(it) && machines == Machines::Drawn);
+        chosen.retain(|choice| {
+            is_drawn(*choice, seed) && !is_never(choice) && machines == Machines::Drawn
+        });
         Choices { chosen, ..Choices::default() }
     }
 
@@ -58,7 +64,7 @@ impl Choices {
     pub fn has_cut_a_message(&self) -> bool {
         [Choice::SmallSegments, Choice::SmallBuffers, Choice::ShortReads]
             .iter()
-            .any(|it| self.taken.contains(it))
+            .any(|choice| self.taken.contains(choice))
     }
 
     /// Clients and tests are not under test. They get only what changes the input of servers.
@@ -66,7 +72,7 @@ impl Choices {
         self.chosen
             .iter()
             .copied()
-            .filter(|it| is_under_test || *it == Choice::SmallSegments)
+            .filter(|choice| is_under_test || *choice == Choice::SmallSegments)
             .collect()
     }
 }

@@ -144,6 +144,8 @@ pub fn next(policy: &Policy, state: State, event: Event) -> (State, Action) {
 
 fn after_exit(policy: &Policy, exit: Exit) -> (State, Action) {
     let is_job = policy.is_job() || policy.kind == Kind::ServerOrJob && exit.ends_by_itself;
+
+    // Some exits are decided by their circumstances. For the others, the policy says what follows.
     let then = match (exit.status, exit.disk) {
         (Status::Success, _) if is_job => return (State::Ended, Action::Complete),
         (Status::Success | Status::Failure, _) if exit.is_leaving => {
@@ -157,6 +159,7 @@ fn after_exit(policy: &Policy, exit: Exit) -> (State, Action) {
         (_, Disk::Sound) | (Status::Segfault, Disk::Failing) => policy.after_failure,
         _ => return (State::Waiting, Action::Excuse),
     };
+
     match then {
         Then::Restart if policy.attempts.is_none_or(|most| exit.restarts < most) => {
             (State::Waiting, Action::Restart(pause(policy, exit)))

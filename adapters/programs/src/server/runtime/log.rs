@@ -54,15 +54,18 @@ impl Log {
         lines.iter().for_each(|line| facts::claim(line, ctx.world, ctx.run));
         let lines =
             Vec::from_iter(lines.iter().map(|line| printable(&without_colours(line), LOGGED)));
+
         for line in &lines {
             self.count += 1;
             ctx.log(line.clone());
+
             // A stack would push its cause out. Go's frames after a fatal error also look like errors.
             let is_fatal =
-                self.first.first().is_some_and(|(_, it)| it.starts_with("fatal error: "));
+                self.first.first().is_some_and(|(_, first)| first.starts_with("fatal error: "));
             if line.trim_start().starts_with("at ") || is_fatal && is_frame_of_go(line) {
                 continue;
             }
+
             if is_reason(line) || line.contains("panicked at ") {
                 self.first.clear();
             }
@@ -113,10 +116,12 @@ impl Log {
         let errors = self.last.iter().rev().filter(|(_, line)| logs::weight(line) == Weight::Error);
         let mut all = Values::new();
         for (_, line) in errors.take(ERRORS).chain(self.last.back()) {
-            let words = line.split(|it: char| !it.is_alphanumeric() && !"-_.".contains(it));
+            let words =
+                line.split(|letter: char| !letter.is_alphanumeric() && !"-_.".contains(letter));
             let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
-            let pairs =
-                words.windows(2).filter(|pair| pair[1].contains(|it: char| it.is_ascii_digit()));
+            let pairs = words
+                .windows(2)
+                .filter(|pair| pair[1].contains(|letter: char| letter.is_ascii_digit()));
             all.extend(
                 pairs
                     .take(2)

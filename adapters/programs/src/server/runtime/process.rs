@@ -124,6 +124,7 @@ impl Server {
             ctx.run.facts.see_time(ctx.world.true_now());
             ctx.shared.watch_set_up(ctx.run);
             ctx.shared.crash_points.leave();
+
             computer.release_held(ctx);
             event(computer, ctx);
             let step = match software {
@@ -133,6 +134,7 @@ impl Server {
             };
             let step = computer.obstacle.take().map_or(step, |why| Err(why.into()));
             step.unwrap_or_else(|stop| stop.end_run(ctx));
+
             ctx.shared.see_step(ctx.true_now());
             if let Some(Break::Asks(_)) = ctx.shared.rehearsal.end {
                 ctx.shared.see_question();
@@ -167,6 +169,7 @@ impl Server {
                 return Vec::new();
             }
 
+            // Sort the nodes into those that have crashed, those that have ended or left, and those that are up.
             let mut survivors = Survivors::default();
             for (node, past) in (0..).map(NodeId).zip(&shared.nodes) {
                 if nodes.process(node.0).is_none() {
@@ -182,11 +185,12 @@ impl Server {
             }
             run.facts.look_at_progress(&survivors);
 
+            // An entry without a name keeps the run going, but is no violation.
             let mut all = Vec::new();
             for (property, standing) in &run.facts.progress.standings {
                 match standing {
                     Standing::Met => {}
-                    Standing::Late(what) => all.push((*property, what.clone())),
+                    Standing::Late(why) => all.push((*property, why.clone())),
                     Standing::Untested(_) | Standing::Unclear(_) => all.push(("", String::new())),
                 }
             }
@@ -194,18 +198,21 @@ impl Server {
         })
     }
 
-    /// What keeps a run going after the faults. It keeps the details for the verdict.
+    /// What keeps a run going after the faults. The details stay in the evidence, for the verdict.
     pub fn unfinished(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
         enter(|shared, run| {
             let mut down = VecSet::from_iter((0..nodes.len() as u32).map(NodeId));
             let mut debts = Vec::new();
             let mut suspects = Vec::new();
             let mut owed = None;
+
+            // Ask each machine that runs. A debt without a name only keeps the run going.
             for running in nodes.live().filter_map(|(_, node)| node.0.as_ref()) {
                 match &running.get().1 {
                     Software::Node(node) if !shared.nodes[node.id.index()].is_member() => {
                         debts.extend(node.is_up(shared).then(Debt::default));
                     }
+
                     Software::Node(supervisor) => {
                         if supervisor.is_up(shared) {
                             down.remove(&supervisor.id);
@@ -217,6 +224,7 @@ impl Server {
                         debts.extend(supervisor.may_fail_again(shared).then(Debt::default));
                         owed = owed.or_else(|| supervisor.owed(shared));
                     }
+
                     Software::Tests(tester) => {
                         owed = owed.or_else(|| tester.owed().map(Complaint::from))
                     }
@@ -224,6 +232,8 @@ impl Server {
                 }
             }
             debts.extend(shared.early_exit().map(|why| Debt::new(NODES_RECOVER.name, why)));
+
+            // Add what the clients and the checks of recovery still wait for.
             let of_clients = run.clients.unfinished(&|node| !down.contains(&node));
             for debt in of_clients.into_iter().chain(run.recovery.unfinished(down)) {
                 suspects.push(Suspect {
@@ -233,12 +243,15 @@ impl Server {
                 });
                 debts.push(debt);
             }
+
+            // The scenario itself may need more time.
             if owed.is_some()
                 || shared.settings.runs_to_the_end
                 || shared.missing_work(&run.facts).is_some()
             {
                 debts.push(Debt::default());
             }
+
             (shared.evidence.owed, shared.evidence.suspects) = (owed, suspects);
             Debt::for_engine(debts)
         })
@@ -314,27 +327,27 @@ impl Foreign for Server {
         dump::before_time(next, nodes);
     }
     fn tester() -> Option<NodeId> {
-        run_state::with(|it| it.settings.tester)
+        run_state::with(|shared| shared.settings.tester)
     }
     fn take_quiet_period() -> Option<Time> {
-        run_state::with(|it| it.quiet_period.take())
+        run_state::with(|shared| shared.quiet_period.take())
     }
     fn take_seed() -> Option<u64> {
-        run_state::with(|it| it.start.new_seed.take())
+        run_state::with(|shared| shared.start.new_seed.take())
     }
     fn take_woken() -> Option<(NodeId, Wake)> {
-        run_state::with(|it| it.volumes.take_woken()).map(|node| (node, Wake))
+        run_state::with(|shared| shared.volumes.take_woken()).map(|node| (node, Wake))
     }
 
     fn on_fault(step: &FaultStep<'_>) -> Option<Wake> {
-        run_state::with(|it| it.see_fault(step));
+        run_state::with(|shared| shared.see_fault(step));
         step.kind.is_for_servers().then_some(Wake)
     }
     fn is_awaited(fault: u32, line: &str) -> bool {
-        run_state::with(|it| it.is_awaited(fault, line))
+        run_state::with(|shared| shared.is_awaited(fault, line))
     }
     fn is_at_crash_point(fault: u32) -> bool {
-        run_state::with(|it| it.crash_points.is_due(fault))
+        run_state::with(|shared| shared.crash_points.is_due(fault))
     }
     fn kind_name(_: &Packet) -> Option<Cow<'static, str>> {
         None
@@ -347,7 +360,7 @@ impl Foreign for Server {
         )
     }
     fn is_too_early(fault: &PlannedFault) -> bool {
-        run_state::with(|it| it.is_too_early(fault))
+        run_state::with(|shared| shared.is_too_early(fault))
     }
     fn on_synced(&mut self, sync: u64, ctx: &mut World) {
         self.step(ctx, &|computer, _| computer.machine.synced(sync));
@@ -363,7 +376,7 @@ impl Foreign for Server {
         })
     }
     fn reject(packet: &Packet) -> Option<Packet> {
-        run_state::with(|it| it.choices.lives.answer(packet))
+        run_state::with(|shared| shared.choices.lives.answer(packet))
     }
     fn boot_library(options: &Options, ctx: &mut World) -> Option<Self> {
         Some(Server::boot(options, &[], ctx))

@@ -64,11 +64,12 @@ fn describe(spent: VecMap<(String, &str), Duration>, runs: u64) -> Option<String
         };
         Vec::from_iter(sums.iter().take(NAMED).map(share)).join(", ")
     };
+
     (total.as_secs() >= runs.clamp(3, 30)).then(|| {
         format!(
             "Time by program: {}. By phase: {}",
-            shares(|it| it.0.clone()),
-            shares(|it| it.1.into())
+            shares(|(program, _)| program.clone()),
+            shares(|(_, phase)| (*phase).into())
         )
     })
 }

@@ -79,6 +79,7 @@ impl Rehearsal {
         if !may_ask {
             return false;
         }
+
         let key = question.key();
         let Some(known) = self.known.iter().find(|(known, _)| *known == key) else {
             self.end.get_or_insert(Break::Asks(question));
@@ -176,13 +177,20 @@ impl Question {
             Question::Baseline(until) => *until,
             Question::GoesOn(after) => *after + ROUND,
         };
+
         if matches!(self, Question::Baseline(_) | Question::GoesOn(_)) {
             job.settings.network.loss = Chance::NEVER;
             job.settings.network.corrupt = Chance::NEVER;
         }
+
         job.plan = Plan { strikes: Vec::new(), messages: Vec::new(), heal };
-        (job.seed, job.settle, job.limit) = (0, Some(Span::secs(1)), u64::MAX);
-        (job.record, job.digest, job.brief) = (false, true, false);
+        job.seed = 0;
+        job.settle = Some(Span::secs(1));
+        job.limit = u64::MAX;
+        job.record = false;
+        job.digest = true;
+        job.brief = false;
+
         match (self, &mut job.clients) {
             (Question::OpensPort(_) | Question::Completes(_), _) | (_, None) => {
                 (job.clients, job.settings.clients) = (None, 0)

@@ -43,13 +43,15 @@ impl Proofs {
         let mut known = self.failures.lock().unwrap_or_else(PoisonError::into_inner);
         let mut must = !self.has_run.swap(true, Ordering::Relaxed) || self.is_unsteady();
         let mut is_shown = must;
-        for finding in outcome.findings.iter().filter(|one| one.verdict >= Verdict::Unknown) {
+        for finding in outcome.findings.iter().filter(|finding| finding.verdict >= Verdict::Unknown)
+        {
             let print = fingerprint(&finding.property, &finding.why);
             if known.get(&print).is_none_or(|lowest| outcome.seed < *lowest) {
                 known.insert(print, outcome.seed);
                 (must, is_shown) = (must || finding.verdict == Verdict::Broken, true);
             }
         }
+
         if is_shown {
             crate::launch::tape::keep_last();
         }

@@ -86,7 +86,10 @@ const READABLE: &str = "readable-rules";
 
 impl Rules {
     pub fn without(messages: &[String]) -> Rules {
-        Rules { ignored: messages.iter().map(|it| name_for(it)).collect(), ..Rules::default() }
+        Rules {
+            ignored: messages.iter().map(|message| name_for(message)).collect(),
+            ..Rules::default()
+        }
     }
 
     pub fn declare(&mut self, name: &str, rule: Rule) {
@@ -157,12 +160,15 @@ impl Rules {
         read.unwrap_or_else(Line::Ignored)
     }
 
+    /// Reads one line of rules. An error says why the line was left out.
     fn try_read(&mut self, line: &[u8], node: NodeId, at: Time) -> Result<Line, &'static str> {
         let text = String::from_utf8_lossy(line);
         let text = text.trim_start_matches('\u{feff}').trim();
         if text.is_empty() {
             return Ok(Line::Silent);
         }
+
+        // Our own scripts write these two lines, which are no JSON.
         if let Some(seconds) = text.strip_prefix(STOP_FAULTS) {
             let span = format!("{}s", seconds.trim()).parse().map(Line::StopFaults);
             return span.or(Err("called $ANTITHESIS_STOP_FAULTS without a number of seconds"));
@@ -170,13 +176,16 @@ impl Rules {
         if text == REPAIRED {
             return Ok(Line::Repaired);
         }
+
+        // All other lines are JSON objects in the format of the Antithesis SDKs.
         let Some(mut line) = lenient::parse(text) else {
             return Err("wrote a line of rules that is no JSON object, which was ignored");
         };
-        if line.get("antithesis_setup").is_some_and(|it| it["status"] == "complete") {
+        if line.get("antithesis_setup").is_some_and(|setup| setup["status"] == "complete") {
             self.is_set_up = true;
             return Ok(Line::SetUp);
         }
+
         match line.remove("antithesis_assert") {
             Some(assertion) => {
                 self.see(serde_json::from_value(assertion).map_err(|_| MALFORMED)?, node, at)
@@ -191,19 +200,24 @@ impl Rules {
         }
     }
 
-    fn see(&mut self, it: Assertion, node: NodeId, at: Time) -> Result<Line, &'static str> {
-        let is_hit = it.hit != Some(false);
-        let must_hit = it.must_hit != Some(false);
-        let condition = it.condition.or((!is_hit).then_some(false)).ok_or(MALFORMED);
-        let (kind, is_true) = match it.assert_type {
+    /// Applies an assertion to its rule. Only the first violation of a rule is kept.
+    fn see(&mut self, assertion: Assertion, node: NodeId, at: Time) -> Result<Line, &'static str> {
+        // An assertion that was not hit only declares its rule, so it needs no condition.
+        let is_hit = assertion.hit != Some(false);
+        let must_hit = assertion.must_hit != Some(false);
+        let condition = assertion.condition.or((!is_hit).then_some(false)).ok_or(MALFORMED);
+        let (kind, is_true) = match assertion.assert_type {
             Type::Always => (RuleKind::Always, condition?),
             Type::Sometimes => (RuleKind::Sometimes, condition?),
             Type::Reachability if must_hit => (RuleKind::Reachable, true),
             Type::Reachability => (RuleKind::Unreachable, false),
         };
-        let name =
-            name_for(&it.message.filter(|text| !text.is_empty()).or(it.id).ok_or(MALFORMED)?);
+        let name = name_for(
+            &assertion.message.filter(|text| !text.is_empty()).or(assertion.id).ok_or(MALFORMED)?,
+        );
         let is_violation = is_hit && !is_true && kind != RuleKind::Sometimes;
+
+        // Leave out the rules that the scenario ignores. Beyond the limit of rules, only violations get some more room.
         if self.ignored.contains(&name) {
             return Ok(if is_violation {
                 Line::Ignored("violated a rule of `ignore-rules`")
@@ -218,10 +232,17 @@ impl Rules {
                 "stated more than 1000 rules. The others were ignored; put values into the details",
             );
         }
-        let file =
-            printable(&from_here(it.location["file"].as_str().unwrap_or_default()), LONGEST_NAME);
-        let rule =
-            Rule::new(kind, file, it.location["begin_line"].as_u64().filter(|line| *line > 0));
+
+        // Declare the rule, and record whether this assertion meets it.
+        let file = printable(
+            &from_here(assertion.location["file"].as_str().unwrap_or_default()),
+            LONGEST_NAME,
+        );
+        let rule = Rule::new(
+            kind,
+            file,
+            assertion.location["begin_line"].as_u64().filter(|line| *line > 0),
+        );
         self.declare(&name, rule.clone());
         let state = self.by_name.get_mut(&name).expect("it was declared");
         if is_hit {
@@ -231,15 +252,8 @@ impl Rules {
         if !is_violation || state.violation.is_some() {
             return Ok(Line::Silent);
         }
-        // All that can vary stands in backticks, so that a rule has one fingerprint.
-        let code = |text: &str| format!("`{}`", printable(text, LONGEST_DETAILS).replace('`', "'"));
-        let place = if rule.source.is_empty() { "an unknown place".into() } else { rule.place() };
-        let mut reason =
-            Reason::from(format!("`{node}` found a violation of this rule at {}", code(&place)));
-        if !it.details.is_null() && it.details.as_object().is_none_or(|all| !all.is_empty()) {
-            reason.what += &format!("\n{}", code(&it.details.to_string()));
-            collect("", &it.details, &mut reason.values);
-        }
+
+        let reason = reason_for(&rule, node, &assertion.details);
         (state.rule, state.violation) = (rule, Some((at, reason)));
         Ok(Line::Violation(format!("{node} finds a violation of \"{name}\"")))
     }
@@ -260,6 +274,7 @@ impl Rules {
                 None if is_met => (Verdict::Holds, None, String::new()),
                 None => (Verdict::NotJudged, None, doubt.into()),
             };
+
             outcome.rules.push((property.clone(), rule));
             outcome.findings.push(Finding {
                 property,
@@ -285,6 +300,21 @@ pub fn violated_rule(line: &[u8]) -> Option<String> {
 
 const MALFORMED: &str = "wrote a rule without a valid `antithesis_assert`, `assert_type`, `message` or `condition`, \
     which was ignored";
+
+/// Describes a violation of `rule` that `node` has found.
+fn reason_for(rule: &Rule, node: NodeId, details: &Value) -> Reason {
+    // All that can vary stands in backticks, so that a rule has one fingerprint.
+    let code = |text: &str| format!("`{}`", printable(text, LONGEST_DETAILS).replace('`', "'"));
+    let place = if rule.source.is_empty() { "an unknown place".into() } else { rule.place() };
+    let mut reason =
+        Reason::from(format!("`{node}` found a violation of this rule at {}", code(&place)));
+
+    if !details.is_null() && details.as_object().is_none_or(|all| !all.is_empty()) {
+        reason.what += &format!("\n{}", code(&details.to_string()));
+        collect("", details, &mut reason.values);
+    }
+    reason
+}
 
 /// A rule must not take the place of one of our properties.
 fn name_for(message: &str) -> String {

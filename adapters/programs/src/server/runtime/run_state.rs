@@ -166,21 +166,21 @@ struct Servers;
 
 impl Cluster for Servers {
     fn asked(&self, _: u32) -> Vec<NodeId> {
-        with(|it| it.settings.roles.asked.clone())
+        with(|shared| shared.settings.roles.asked.clone())
     }
     fn is_open(&self) -> bool {
-        with(|it| it.is_open())
+        with(|shared| shared.is_open())
     }
     fn has_libraries(&self) -> bool {
         true
     }
     fn election(&self) -> Election {
-        with(|it| {
-            let Settings { roles, has_terminals, tester, .. } = &it.settings;
+        with(|shared| {
+            let Settings { roles, has_terminals, tester, .. } = &shared.settings;
             let any = |statement| roles.nodes.iter().any(|role| role.pattern(statement).is_some());
             match (any(Statement::Follows), *has_terminals) {
                 (_, false) if tester.is_some() || !roles.clients.is_empty() => Election::Beside,
-                (false, false) if it.settings.is_application => Election::Beside,
+                (false, false) if shared.settings.is_application => Election::Beside,
                 (false, false) => Election::Watched,
                 (false, true) => Election::OnlyLeaders,
                 (true, _) if any(Statement::Leads) => Election::Complete,
@@ -189,10 +189,10 @@ impl Cluster for Servers {
         })
     }
     fn must_all_serve(&self) -> bool {
-        with(|it| it.settings.must_all_serve)
+        with(|shared| shared.settings.must_all_serve)
     }
     fn see_end(&self, run: run::Run) {
-        with(|it| it.run = run);
+        with(|shared| shared.run = run);
     }
     fn must_recover(&self) -> bool {
         true
@@ -258,8 +258,11 @@ impl RunState {
         let other = point.transfer.as_ref().map_or(node, |transfer| transfer.other);
         let settings = &self.settings;
         let ends = [node, other];
-        let place =
-            Place { group: settings.group_of(node), state, ends: ends.map(|it| settings.end(it)) };
+        let place = Place {
+            group: settings.group_of(node),
+            state,
+            ends: ends.map(|end| settings.end(end)),
+        };
         self.crash_points.reach(place, at, point);
     }
 
@@ -301,6 +304,7 @@ impl RunState {
             self.uncopied = Duration::ZERO;
             tape::copy(tape::Purpose::Later);
         }
+
         if self.started_at.is_none() && (self.has_started() || self.settings.first_random.is_none())
         {
             self.started_at = Some(now);
@@ -356,7 +360,7 @@ impl RunState {
                 .settings
                 .awaited
                 .get(&fault)
-                .is_some_and(|all| all.iter().any(|it| it.is_match(line)))
+                .is_some_and(|all| all.iter().any(|pattern| pattern.is_match(line)))
     }
 
     /// The fault that has most likely kept a service from answering since this time.
@@ -408,16 +412,21 @@ impl RunState {
     }
 
     fn see_end(&mut self, id: FaultId, at: Time) {
-        if let Some((_, _, end, _)) = self.disturbances.iter_mut().rfind(|it| it.0 == id) {
+        if let Some((_, _, end, _)) =
+            self.disturbances.iter_mut().rfind(|disturbance| disturbance.0 == id)
+        {
             *end = at;
         }
     }
 
+    /// Informs all parts of the run that a fault has occurred, has healed, or has had no effect.
     pub fn see_fault(&mut self, step: &FaultStep<'_>) {
         capture::see_fault(self.settings.date + step.at.0);
+
+        // A fault ends the shared start.
         if step.phase != FaultPhase::Idle {
             self.start.enter(Phase::Own);
-            // The others reach a machine only through its inputs.
+            // The tape must know these faults. The others reach a machine only through its inputs.
             if matches!(
                 step.kind.disturbs(),
                 Disturbs::Process | Disturbs::Disk | Disturbs::SyncedData
@@ -426,27 +435,50 @@ impl RunState {
                 tape::mark(&(step.id, step.at, step.words, disk));
             }
         }
+
+        // Pass the step on to those that carry out faults or wait for them.
         self.active.retain(|id| *id != step.id);
-        self.settings
-            .faults
-            .get(&step.id)
-            .into_iter()
-            .for_each(|fault| self.operator.see(step, fault));
+        if let Some(fault) = self.settings.faults.get(&step.id) {
+            self.operator.see(step, fault);
+        }
         if step.phase == FaultPhase::Heals {
             self.see_end(step.id, step.at);
         }
         self.evidence.highlights.extend(self.crash_points.see_fault(step));
         self.connections.see_fault(step, &|node| self.crash_points.awaited(step.id, node));
         if step.phase == FaultPhase::Strikes {
-            self.note_fault(step);
-            if [FaultKind::FullDisk, FaultKind::IoError].contains(&step.kind) {
-                self.evidence.unfelt.push((step.id, step.kind, step.hit.to_vec()));
-            }
-            if step.kind.disturbs() != Disturbs::Clock {
-                let end = if step.kind.lasts() { Time::NEVER } else { step.at };
-                self.disturbances.push((step.id, step.kind, end, step.words.to_owned()));
-            }
-            for node in step.hit.iter().filter(|node| !node.is_client() && step.kind.is_crash()) {
+            self.see_strike(step);
+        }
+
+        self.evidence
+            .coverage
+            .see_faults(step.at.min(self.settings.deadlines.healed), !self.active.is_empty());
+
+        // After any other fault, the cluster may need the damaged data for the first time.
+        for past in self.nodes.iter_mut().filter(|_| step.phase != FaultPhase::Idle) {
+            past.is_disturbed = past.damage.is_some();
+        }
+    }
+
+    /// Records a fault that has just occurred.
+    fn see_strike(&mut self, step: &FaultStep<'_>) {
+        let hit_nodes = || step.hit.iter().filter(|node| !node.is_client());
+        self.note_fault(step);
+
+        // A fault of the disk has no effect until a call meets it.
+        if [FaultKind::FullDisk, FaultKind::IoError].contains(&step.kind) {
+            self.evidence.unfelt.push((step.id, step.kind, step.hit.to_vec()));
+        }
+
+        // Any fault but one of a clock can explain why a service does not answer.
+        if step.kind.disturbs() != Disturbs::Clock {
+            let end = if step.kind.lasts() { Time::NEVER } else { step.at };
+            self.disturbances.push((step.id, step.kind, end, step.words.to_owned()));
+        }
+
+        // A crash takes the machine away from its service and from the shared volumes.
+        if step.kind.is_crash() {
+            for node in hit_nodes() {
                 let past = &mut self.nodes[node.index()];
                 if past.is_ready() {
                     past.last_ready = step.at;
@@ -454,24 +486,18 @@ impl RunState {
                 self.apply(*node, Event::MachineLost);
                 self.volumes.leave(*node);
             }
-            self.active.extend(step.kind.lasts().then_some(step.id));
-            self.evidence.is_tested |= self.has_served;
-            self.has_faults |= step.kind != FaultKind::ClockDrift;
-            self.first_fault = self.first_fault.or(self.has_faults.then_some(step.at));
-            for node in step
-                .hit
-                .iter()
-                .filter(|node| !node.is_client() && step.kind.disturbs() == Disturbs::SyncedData)
-            {
+        }
+
+        self.active.extend(step.kind.lasts().then_some(step.id));
+        self.evidence.is_tested |= self.has_served;
+        self.has_faults |= step.kind != FaultKind::ClockDrift;
+        self.first_fault = self.first_fault.or(self.has_faults.then_some(step.at));
+
+        // Remember which disks may have lost synced data, because that can excuse an exit.
+        if step.kind.disturbs() == Disturbs::SyncedData {
+            for node in hit_nodes() {
                 self.nodes[node.index()].damage = Some(step.kind);
             }
-        }
-        self.evidence
-            .coverage
-            .see_faults(step.at.min(self.settings.deadlines.healed), !self.active.is_empty());
-        // After any other fault, the cluster may need the damaged data for the first time.
-        for past in self.nodes.iter_mut().filter(|_| step.phase != FaultPhase::Idle) {
-            past.is_disturbed = past.damage.is_some();
         }
     }
 }

@@ -52,11 +52,14 @@ fn family(seed: u64, most: u64, grows: bool) -> Range<u64> {
 }
 
 impl SharedStart {
+    /// Chooses the seed of each phase, so that neighbouring seeds have the same setup and the same start.
     pub fn new(job: &Job<'_>, options: &Options, roles: &Roles) -> SharedStart {
         // No two of these runs would have the same start anyway.
         let differs = options.faults_at_start || job.settings.clocks != Default::default();
         let most =
             u64::from(if differs { 1 } else { options.seeds_per_start.unwrap_or(SEEDS_PER_START) });
+
+        // The setup is a phase of its own only if each node that starts first has one.
         let mut first = roles
             .nodes
             .iter()
@@ -64,13 +67,15 @@ impl SharedStart {
             .peekable();
         let has_setup =
             most > 1 && first.peek().is_some() && first.all(|role| role.setup.is_some());
+
         // The start of an application costs the most, and decides little. Others choose a leader or a first command.
         let services = groups::services(options);
         let grows = !services.is_application()
             || services.has_terminals
             || options.has_leaders()
-            || roles.test.as_ref().is_some_and(|it| it.template.is_some());
+            || roles.test.as_ref().is_some_and(|test| test.template.is_some());
         let family = family(job.seed, most, grows);
+
         let phase = if has_setup { Phase::Setup } else { Phase::Start };
         let warm_up = WarmUp::of(job.options).max(options.warm_up).unwrap_or_default();
         let seeds = [

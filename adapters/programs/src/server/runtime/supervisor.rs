@@ -58,11 +58,14 @@ pub struct Supervisor {
 }
 
 impl Supervisor {
+    /// Takes over a node whose machine has just started, for the first time or after a crash.
     pub fn new(ctx: &mut Ctx<'_>) -> Supervisor {
         let id = ctx.id();
         let role = ctx.shared.settings.roles.nodes[id.index()].clone();
         log_facts::see_start(&role, ctx);
         ctx.shared.apply(id, Event::MachineLost);
+
+        // Look at what the last life has left on the disk. If its files are gone, the setup must run again.
         let past = &mut ctx.shared.nodes[id.index()];
         let files = ctx.world.files();
         ctx.shared.evidence.has_lost_changes |= !files.lost().is_empty();
@@ -73,6 +76,7 @@ impl Supervisor {
             pages.write_to(files);
         }
         past.is_set_up &= [HOME, SHARED_MEMORY].iter().any(|path| files.find(path).is_ok());
+
         Supervisor {
             id,
             orders: Default::default(),
@@ -106,7 +110,9 @@ impl Supervisor {
         !self.past(shared).has_ended() && shared.operator.stop(self.id).is_none()
     }
 
+    /// Gives the machine a turn, reacts to what its programs have done, and starts what is due.
     pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
+        // Carry out the orders of the operator first.
         self.obey(computer, ctx)?;
         self.start_actions(computer, ctx)?;
         if !self.sees_crash_points && ctx.shared.wants_crash_points() {
@@ -119,6 +125,7 @@ impl Supervisor {
             self.past_mut(ctx.shared).has_new_disk = false;
         }
 
+        // Run the programs, and read their output.
         let turn = computer.turn(ctx);
         let runs = self.past(ctx.shared).state().runs();
         self.watch_disk(&turn, ctx);
@@ -126,25 +133,15 @@ impl Supervisor {
         if let Some(end) = &turn.end {
             return Err(self.stop(end, self.is_at_start(ctx)));
         }
-        if runs && (turn.has_listened || computer.has_reported_setup) {
-            let past = self.past_mut(ctx.shared);
-            if !past.listens() {
-                self.health.port_opened = ctx.world.true_now();
-            }
-            past.listened_in = Some(past.starts);
-            past.first_port.get_or_insert(ctx.world.true_now());
-            ctx.shared.rehearsal.answer(&Question::OpensPort(self.id), true);
-            ctx.shared.apply(self.id, Event::Sign(Readiness::Port));
-        }
-        ctx.shared.apply(self.id, Event::Sign(Readiness::AtOnce));
-        self.note_readiness(ctx);
-        self.has_recovered |= self.past(ctx.shared).is_ready()
-            && ctx.true_now() >= ctx.shared.settings.deadlines.healed
-            && ctx.now() >= self.service.start + START;
+
+        self.watch_readiness(runs && (turn.has_listened || computer.has_reported_setup), ctx);
+
+        // Without the pattern `follows`, only the epoch of a newer leader shows that this node no longer leads.
         if self.role.pattern(Statement::Follows).is_none() && ctx.shared.epoch > self.epoch {
             self.step_down(ctx);
         }
 
+        // Handle each program that has exited. An action may take the node out of its cluster.
         let mut then = None;
         for (job, end) in &turn.exits {
             let status =
@@ -164,6 +161,8 @@ impl Supervisor {
         let next_check = self.watch_health(computer, ctx)?;
         self.note_readiness(ctx);
         self.reach(turn.point.filter(|_| runs), ctx);
+
+        // Start what is due, and wake up when the next thing is.
         let next = self
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)
@@ -173,6 +172,26 @@ impl Supervisor {
             .min(self.type_lines(computer, ctx));
         computer.wake_at(next.min(next_check), ctx);
         Ok(())
+    }
+
+    /// Passes the signs of readiness on to the life cycle. `has_opened_port` is about the last turn of the server.
+    fn watch_readiness(&mut self, has_opened_port: bool, ctx: &mut Ctx<'_>) {
+        if has_opened_port {
+            let past = self.past_mut(ctx.shared);
+            if !past.listens() {
+                self.health.port_opened = ctx.world.true_now();
+            }
+            past.listened_in = Some(past.starts);
+            past.first_port.get_or_insert(ctx.world.true_now());
+            ctx.shared.rehearsal.answer(&Question::OpensPort(self.id), true);
+            ctx.shared.apply(self.id, Event::Sign(Readiness::Port));
+        }
+        ctx.shared.apply(self.id, Event::Sign(Readiness::AtOnce));
+
+        self.note_readiness(ctx);
+        self.has_recovered |= self.past(ctx.shared).is_ready()
+            && ctx.true_now() >= ctx.shared.settings.deadlines.healed
+            && ctx.now() >= self.service.start + START;
     }
 
     fn note_readiness(&self, ctx: &mut Ctx<'_>) {
@@ -237,6 +256,7 @@ impl Supervisor {
                 kind: "log lines",
             });
         }
+
         if !self.past(ctx.shared).is_ready()
             && ready.as_ref().is_some_and(|pattern| pattern.is_match(line))
         {
@@ -270,6 +290,7 @@ impl Supervisor {
         } else if self.awaited(ctx.shared).is_some() || self.gives_head_start(ctx) {
             return Ok(ctx.now() + POLL);
         }
+
         let Role { server, setup, .. } = &*self.role;
         let is_new = !self.past(ctx.shared).is_set_up;
         // A setup that was interrupted starts again from nothing, as an operator would do it.
@@ -281,6 +302,7 @@ impl Supervisor {
             files.spare_files();
             self.past_mut(ctx.shared).has_new_disk = true;
         }
+
         let due = Event::Due { needs_setup: is_new && setup.is_some() };
         match (ctx.shared.apply(self.id, due), setup) {
             (Action::RunSetup, Some(setup)) => {

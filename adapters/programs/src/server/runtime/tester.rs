@@ -75,26 +75,40 @@ impl Running {
 }
 
 impl Tester {
+    /// Draws the commands of this run, declares a rule for each stage, and enters the first stage.
     pub fn new(mut steps: Steps, ctx: &mut Ctx<'_>) -> Tester {
         let Ctx { world, shared, run } = ctx;
         let Installed { template, unused, .. } = &*shared.settings.installed;
         steps.draw_from(template, shared.start.seed(Phase::Start), world.rng());
-        if steps.commands.iter().any(|it| it.stage == Stage::Drivers) {
+        if steps.commands.iter().any(|command| command.stage == Stage::Drivers) {
             shared.evidence.coverage.drivers_passed = Some(0);
         }
-        for command in template.iter().filter(|it| it.is_drawn()) {
+
+        // Each command of a template must be reached in some run.
+        for command in template.iter().filter(|command| command.is_drawn()) {
             shared
                 .evidence
                 .rules
                 .declare(&command.rule(), Rule::new(RuleKind::Reachable, String::new(), None));
         }
-        for note in steps.commands.iter().filter_map(|it| it.hidden_failure()).chain(unused.clone())
+
+        for note in steps
+            .commands
+            .iter()
+            .filter_map(|command| command.hidden_failure())
+            .chain(unused.clone())
         {
             run.notes.add(&note, None);
         }
+
+        // Each stage that has commands becomes a finding of its own.
         for stage in [Stage::Drivers, Stage::Eventually, Stage::Finally] {
             let texts = Vec::from_iter(
-                steps.commands.iter().filter(|it| it.stage == stage).map(|it| &*it.text),
+                steps
+                    .commands
+                    .iter()
+                    .filter(|command| command.stage == stage)
+                    .map(|command| &*command.text),
             );
             if !texts.is_empty() {
                 let source = printable(steps.template.as_ref().unwrap_or(&texts.join("; ")), 120);
@@ -102,6 +116,7 @@ impl Tester {
                 ctx.shared.evidence.rules.declare(stage.name(), rule);
             }
         }
+
         let mut tester = Tester {
             steps,
             stage: None,
@@ -146,11 +161,13 @@ impl Tester {
         if let Some(end) = &turn.end {
             return Err(format!("the machine of the tests {}", describe(end)).into());
         }
+
         self.time_drivers(&turn, ctx);
         for (job, end) in &turn.exits {
             self.read(*job, b"\n", ctx);
             self.running.remove(job).map_or(Ok(()), |running| self.ended(&running, end, ctx))?;
         }
+
         let is_ready = now >= self.deadlines.healed && ctx.shared.are_all_ready(Time::NEVER);
         self.ready_since = self.ready_since.or(Some(now)).filter(|_| is_ready);
         self.kill_long_drivers(computer, ctx)?;
@@ -158,6 +175,7 @@ impl Tester {
         if now + POLL * 2 >= self.deadlines.end {
             self.judge_open(computer, ctx)?;
         }
+
         if self.stage.is_some() {
             let pause =
                 self.free.iter().filter(|at| **at > now).map(|at| *at - now).fold(POLL, Span::min);
@@ -176,10 +194,12 @@ impl Tester {
         }
     }
 
-    /// Starts a command or the next stage, if one is due.
+    /// Starts a command or the next stage, if one is due. Returns whether it has done so.
     fn advance(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Result<bool, Stop> {
         let (Some(stage), now) = (self.stage, ctx.true_now()) else { return Ok(false) };
         let Some(place) = self.free.iter().position(|at| *at <= now) else { return Ok(false) };
+
+        // Ask the state machine of the tests what comes next.
         let period = if !ctx.shared.is_open() {
             Period::Start
         } else if now < self.deadlines.healed {
@@ -189,13 +209,8 @@ impl Tester {
         };
         let may_go_on = self.running.is_empty() && self.may_go_on(stage, ctx);
         let pending = self.pending.first().copied();
-        let next = match transitions::next(Situation {
-            stage,
-            period,
-            may_go_on,
-            pending,
-            rounds: self.rounds,
-        }) {
+        let situation = Situation { stage, period, may_go_on, pending, rounds: self.rounds };
+        let next = match transitions::next(situation) {
             Action::Wait => None,
             Action::DrawDriver => self.next_driver(ctx),
             Action::Run(command) => Some(command),
@@ -212,6 +227,8 @@ impl Tester {
                 return Ok(true);
             }
         };
+
+        // Start the command in the free slot.
         let Some(command) = next else { return Ok(false) };
         self.free.swap_remove(place);
         ctx.shared.evidence.rules.meet(&self.steps.commands[command].rule());
@@ -276,6 +293,7 @@ impl Tester {
         let mut first = Vec::from_iter(ctx.shared.settings.groups.iter().filter_map(next));
         first.retain(|node| ctx.shared.nodes[node.index()].is_ready());
         computer.machine.prefer_hosts(&first);
+
         let mut needed = Span::ZERO;
         let left = self.deadlines.end.since(now);
         for (command, length) in &self.lengths {
@@ -312,7 +330,9 @@ impl Tester {
         let hurried = "`settle` is too short to run each driver again. It must be at least three times as long as \
                        the drivers took under faults";
         let mut is_skipped = false;
-        for (command, _) in std::mem::take(&mut self.has_cases).iter().filter(|one| !one.1) {
+        for (command, _) in
+            std::mem::take(&mut self.has_cases).iter().filter(|(_, has_cases)| !**has_cases)
+        {
             let name = self.name(*command);
             ctx.run.notes.add(
                 &format!("{name} passed, but seems to have skipped all its cases, or found none"),
@@ -320,6 +340,7 @@ impl Tester {
             );
             is_skipped = true;
         }
+
         match stage {
             Stage::First => ctx.shared.see_preparation(now),
             _ if is_skipped => ctx.shared.evidence.rules.skip(stage.name()),
@@ -335,14 +356,17 @@ impl Tester {
 
     fn next_driver(&mut self, ctx: &mut Ctx<'_>) -> Option<usize> {
         let concurrency = |place: usize| self.steps.commands[place].concurrency;
-        let has = |wanted| self.running.values().any(|it| concurrency(it.command) == wanted);
+        let has =
+            |wanted| self.running.values().any(|running| concurrency(running.command) == wanted);
         let is_left = |place: &usize| {
             concurrency(*place) != Concurrency::Singleton
                 || self.pending.contains(place) && !has(Concurrency::Singleton)
         };
+
         let next = self.drawn.or_else(|| {
             ctx.rng().choose(&Vec::from_iter(self.commands().filter(is_left)), 1).pop()
         })?;
+
         let waits = match concurrency(next) {
             Concurrency::Anytime => false,
             own => {

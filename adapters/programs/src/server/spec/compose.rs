@@ -16,12 +16,14 @@ pub fn project(options: &Options) -> Result<Option<Arc<Project>>, String> {
     };
     let key = format!("{files:?} {values:?} {profiles:?} {without:?}");
     let mut read = lock(&SESSION.servers.projects);
-    if let Some((_, project)) = read.iter().find(|it| it.0 == key) {
+    if let Some((_, project)) = read.iter().find(|(known, _)| *known == key) {
         return Ok(Some(project.clone()));
     }
+
     permission::check_unsealed()?;
-    let [profiles, without] = [profiles, without]
-        .map(|it| Vec::from_iter(groups::words(it.as_deref().unwrap_or("")).map(String::from)));
+    let [profiles, without] = [profiles, without].map(|names| {
+        Vec::from_iter(groups::words(names.as_deref().unwrap_or("")).map(String::from))
+    });
     let files = Vec::from_iter(paths(files).iter().map(PathBuf::from));
     let project =
         Arc::new(compose::read(&files, &Vec::from_iter(values.clone()), &profiles, &without)?);
@@ -31,7 +33,11 @@ pub fn project(options: &Options) -> Result<Option<Arc<Project>>, String> {
 
 /// The services that run, each with the name of its group.
 pub fn services(project: &Project) -> impl Iterator<Item = (String, &Service)> {
-    project.services.iter().filter(|it| it.replicas > 0).map(|it| (groups::name_for(&it.name), it))
+    project
+        .services
+        .iter()
+        .filter(|service| service.replicas > 0)
+        .map(|service| (groups::name_for(&service.name), service))
 }
 
 /// The same options with a group for each service, and a client for `put`. What the scenario says stays.
@@ -40,6 +46,7 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
         return Ok(Cow::Owned(expand(&super::http_store::with_client(options)?)?.into_owned()));
     }
     let Some(project) = project(options)? else { return Ok(Cow::Borrowed(options)) };
+
     let mut all = options.clone();
     let machines = services(&project).count();
     if machines > MOST_NODES as usize {
@@ -47,6 +54,8 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
             "the compose file has {machines} services, and at most {MOST_NODES} can run. List others in `without`"
         ));
     }
+
+    // Give each service a group. A key that the scenario has written for this group wins.
     let mut names = Vec::new();
     for (name, service) in services(&project) {
         if names.contains(&name) {
@@ -56,6 +65,7 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
             ));
         }
         names.push(name.clone());
+
         let group = all.groups.entry(name).or_default();
         if group.root.is_none() {
             group.image.get_or_insert_with(|| service.image.clone());
@@ -63,18 +73,22 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
         if group.nodes.is_none() {
             group.count.get_or_insert(service.replicas);
         }
+
+        // A service is a job if another one waits for its completion.
         let is_job =
-            project.services.iter().flat_map(|it| &it.depends_on).any(|(other, condition)| {
-                *other == service.name && *condition == Condition::Completed
-            });
+            project.services.iter().flat_map(|dependent| &dependent.depends_on).any(
+                |(other, condition)| *other == service.name && *condition == Condition::Completed,
+            );
         let restarts = (service.restart != Restart::No).then_some(OnExit::Restart);
         group.on_exit = group.on_exit.or(is_job.then_some(OnExit::Done)).or(restarts);
     }
+
+    // A group without a program is probably a mistyped name of a service.
     let names = names.join(", ");
     match all
         .groups
         .iter()
-        .find(|(_, it)| it.image.is_none() && it.root.is_none() && it.bin.is_none())
+        .find(|(_, group)| group.image.is_none() && group.root.is_none() && group.bin.is_none())
     {
         Some((name, _)) => {
             Err(format!("the group {name:?} has no `bin`, and is none of the services {names}"))
@@ -86,27 +100,35 @@ pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
 /// The commands that write the archive of all images.
 pub fn save_command(options: &Options) -> String {
     let flags = |flag: &str, all: &mut dyn Iterator<Item = &str>| {
-        String::from_iter(all.map(|it| format!(" {flag} {}", permission::as_word(it))))
+        String::from_iter(all.map(|value| format!(" {flag} {}", permission::as_word(value))))
     };
+
+    // Collect the tag of each image. An image that needs another tag for the archive gets it first.
     let mut tags = Vec::new();
     let mut tagging = String::new();
     for image in options.groups.values().flat_map(|group| &group.image) {
         let tag = containers::image::tag_for(image);
         let [image, name] =
-            [image, tag.as_ref().unwrap_or(image)].map(|it| permission::as_word(it));
+            [image, tag.as_ref().unwrap_or(image)].map(|word| permission::as_word(word));
         if !tags.contains(&name) {
             tagging.extend(tag.map(|_| format!("docker tag {image} {name} && ")));
             tags.push(name);
         }
     }
+
     let archive = permission::as_word(
-        paths(&options.images).iter().find(|it| it.ends_with(".tar")).map_or("images.tar", |it| it),
+        paths(&options.images)
+            .iter()
+            .find(|path| path.ends_with(".tar"))
+            .map_or("images.tar", |path| path),
     );
     let save = format!("{tagging}docker save -o {archive} {}", tags.join(" "));
+
+    // With a compose file, Docker must pull and build the images before it can save them.
     let files = match paths(&options.compose) {
         [] => return save,
         // With `-f`, Docker would leave out the override file.
-        [one] if ["compose.yaml", "compose.yml"].contains(&one.trim_start_matches("docker-")) => {
+        [file] if ["compose.yaml", "compose.yml"].contains(&file.trim_start_matches("docker-")) => {
             String::new()
         }
         all => flags("-f", &mut all.iter().map(String::as_str)),

@@ -7,7 +7,7 @@ use super::roles::Start;
 use super::{compose, groups, images};
 use crate::json::printable;
 use crate::launch::program::hash;
-use containers::compose::{Condition, Restart, Service, Source, Written};
+use containers::compose::{Condition, Project, Restart, Service, Source, Written};
 use containers::image::Config;
 use native::{Container, Content, Exec, HOME, Mount};
 use sim_core::Span;
@@ -68,6 +68,7 @@ fn span(time: std::time::Duration) -> Span {
     Span(time.as_nanos().min(1 << 60) as u64)
 }
 
+/// Checks the keys of a scenario that are about containers.
 pub fn check(options: &Options) -> Result<(), String> {
     for (name, group) in &options.groups {
         let why = match () {
@@ -86,8 +87,11 @@ pub fn check(options: &Options) -> Result<(), String> {
         };
         return Err(format!("the group {name:?} {why}"));
     }
+
+    // The tests can only take the files of a group that has its own.
+    let groups = options.groups.iter();
     let contained = Vec::from_iter(
-        options.groups.iter().filter(|it| options.is_contained(it.1)).map(|it| it.0),
+        groups.filter(|(_, group)| options.is_contained(group)).map(|(name, _)| name),
     );
     match options.test.as_ref().and_then(|test| test.from.as_deref()) {
         Some(name) if !contained.contains(&&groups::name_for(name)) => Err(format!(
@@ -109,7 +113,7 @@ pub fn sources(options: &Options) -> impl Iterator<Item = &str> {
     files
         .iter()
         .chain(&options.root)
-        .chain(options.groups.values().flat_map(|it| &it.root))
+        .chain(options.groups.values().flat_map(|group| &group.root))
         .map(String::as_str)
 }
 
@@ -117,17 +121,18 @@ pub fn sources(options: &Options) -> impl Iterator<Item = &str> {
 pub fn describe(options: &Options) -> String {
     let Ok(Some(project)) = compose::project(options) else { return String::new() };
     let mut lines = Vec::new();
-    for (name, it) in compose::services(&project) {
-        lines.push(format!("{name} ({}) runs the image {}", it.place, it.image));
-        let Written { entrypoint, command, health, .. } = &it.written;
-        for (what, text) in
+    for (name, service) in compose::services(&project) {
+        lines.push(format!("{name} ({}) runs the image {}", service.place, service.image));
+        let Written { entrypoint, command, health, .. } = &service.written;
+        for (part, text) in
             [("entry point", entrypoint), ("command", command), ("health check", health)]
         {
             if let Some(text) = text {
-                lines.push(format!("  its {what} is {text:?}"));
+                lines.push(format!("  its {part} is {text:?}"));
             }
         }
-        for mount in &it.mounts {
+
+        for mount in &service.mounts {
             if let Source::Host(path) = &mount.source {
                 let path = path.canonicalize().unwrap_or(path.clone());
                 lines.push(format!(
@@ -138,31 +143,28 @@ pub fn describe(options: &Options) -> String {
             }
         }
     }
+
     lines.extend(project.files.iter().map(|path| format!("settings come from {}", path.display())));
     lines.iter().map(|line| format!("\n  {}", printable(line, usize::MAX))).collect()
 }
 
 impl Containers {
+    /// Prepares the files and the settings of each group that has an image or a root.
     pub fn new(options: &Options) -> Result<Containers, String> {
         let mut all = Containers::default();
         let project = compose::project(options)?;
         if let Some(project) = &project {
-            let ignored = project.ignored.join(", ");
-            all.notes.extend(
-                (!ignored.is_empty())
-                    .then(|| format!("these keys of the compose file have no effect: {ignored}")),
-            );
-            all.notes.extend(project.notes.clone());
-            let hashes = String::from_iter(project.files.iter().map(|path| hash::of_file(path)));
-            all.versions
-                .push(("the hash of the compose file".into(), hash::of_bytes(hashes.as_bytes())));
+            all.describe_project(project);
         }
+
+        // Prepare each group. The nodes without a group count as one with an empty name.
         let rest = (&String::new(), &Group::default());
-        let services = VecMap::from_iter(project.iter().flat_map(|it| compose::services(it)));
+        let services =
+            VecMap::from_iter(project.iter().flat_map(|project| compose::services(project)));
         let mut mounts = mounts::of_services(&services, options, &mut all.notes)?;
         all.notes.extend(mounts::additions(&services, options));
         for (name, group) in
-            options.groups.iter().chain([rest]).filter(|it| options.is_contained(it.1))
+            options.groups.iter().chain([rest]).filter(|(_, group)| options.is_contained(group))
         {
             let mut contained = all.prepare(group, services.get(name).copied(), options)?;
             // Of two mounts at one path, the later one counts.
@@ -173,27 +175,43 @@ impl Containers {
             all.groups.insert(name.clone(), contained);
         }
         all.check_dependencies(options);
-        let mounts = all.groups.values().flat_map(|it| &it.mounts);
-        let hashes = String::from_iter(mounts.map(|it| match &it.content {
-            Content::Host(path) if it.target != "/" => hash::of_mount(path.as_ref()),
+
+        // A run also depends on the files of the host that are mounted.
+        let mounts = all.groups.values().flat_map(|contained| &contained.mounts);
+        let hashes = String::from_iter(mounts.map(|mount| match &mount.content {
+            Content::Host(path) if mount.target != "/" => hash::of_mount(path.as_ref()),
             _ => String::new(),
         }));
-        all.versions.extend(
-            (!hashes.is_empty())
-                .then(|| ("the hash of the mounts".into(), hash::of_bytes(hashes.as_bytes()))),
-        );
+        if !hashes.is_empty() {
+            all.versions.push(("the hash of the mounts".into(), hash::of_bytes(hashes.as_bytes())));
+        }
         Ok(all)
+    }
+
+    /// Takes the notes of a compose file, and its hash.
+    fn describe_project(&mut self, project: &Project) {
+        let ignored = project.ignored.join(", ");
+        if !ignored.is_empty() {
+            self.notes.push(format!("these keys of the compose file have no effect: {ignored}"));
+        }
+        self.notes.extend(project.notes.clone());
+
+        let hashes = String::from_iter(project.files.iter().map(|path| hash::of_file(path)));
+        self.versions
+            .push(("the hash of the compose file".into(), hash::of_bytes(hashes.as_bytes())));
     }
 
     /// Docker refuses to wait for the health of a service that has no check. Stored scenarios must still run.
     fn check_dependencies(&mut self, options: &Options) {
-        for service in self.groups.values().flat_map(|it| &it.service) {
-            for (name, _) in service.depends_on.iter().filter(|it| it.1 == Condition::Healthy) {
+        for service in self.groups.values().flat_map(|contained| &contained.service) {
+            for (name, _) in
+                service.depends_on.iter().filter(|(_, condition)| *condition == Condition::Healthy)
+            {
                 let group = groups::name_for(name);
                 if self
                     .groups
                     .get(&group)
-                    .is_some_and(|it| it.health_check(&Start::default()).is_none())
+                    .is_some_and(|contained| contained.health_check(&Start::default()).is_none())
                     && options.groups[&group].health.is_none()
                 {
                     self.notes.push(format!(
@@ -208,9 +226,9 @@ impl Containers {
 
     /// An error names the program of a command. If that has the value of a variable, it quotes the command instead.
     pub fn as_written(&self, mut error: String) -> String {
-        for service in self.groups.values().flat_map(|it| &it.service) {
+        for service in self.groups.values().flat_map(|contained| &contained.service) {
             let Written { entrypoint, command, health, .. } = &service.written;
-            let check = service.health.as_ref().and_then(|it| it.command.clone());
+            let check = service.health.as_ref().and_then(|health| health.command.clone());
             for (words, written) in
                 [(&service.entrypoint, entrypoint), (&service.command, command), (&check, health)]
             {
@@ -226,23 +244,27 @@ impl Containers {
         error
     }
 
+    /// Finds the root of a group, and merges the settings of its image, its service and the scenario.
     fn prepare(
         &mut self,
         group: &Group,
         service: Option<&Service>,
         options: &Options,
     ) -> Result<Contained, String> {
+        // The root is an image with its own settings, or a folder of the host.
         let mut config = Config::default();
         let root = if let Some(tag) = &group.image {
             let image = images::find(tag, options)?;
             if let Some((name, digest)) = tag.split_once('@')
-                && let Some((name, _)) = name.rsplit_once(':').filter(|it| !it.1.contains('/'))
+                && let Some((name, _)) =
+                    name.rsplit_once(':').filter(|(_, after)| !after.contains('/'))
                 && images::find(&format!("{name}@{digest}"), options).is_err()
             {
                 self.notes.push(format!(
                     "no archive has the digest of {tag}, so the image with its tag ran"
                 ));
             }
+
             let version = (format!("the digest of {tag}"), image.0.digest.clone());
             self.versions.extend((!self.versions.contains(&version)).then_some(version));
             config = image.0.config.clone();
@@ -251,7 +273,7 @@ impl Containers {
             config.directory = Some(HOME.into());
             config.volumes.push(HOME.into());
             let folder =
-                Path::new(group.root.as_ref().or(options.root.as_ref()).map_or("", |it| it));
+                Path::new(group.root.as_ref().or(options.root.as_ref()).map_or("", |root| root));
             if !folder.is_dir() {
                 return Err(format!(
                     "in `root`, {} is no folder; an archive belongs into `images`",
@@ -260,50 +282,69 @@ impl Containers {
             }
             on_host(folder)?
         };
-        let mut mounts = vec![Mount::new("/", root, service.is_some_and(|it| it.is_read_only))];
+
+        let mut mounts =
+            vec![Mount::new("/", root, service.is_some_and(|service| service.is_read_only))];
         mounts.extend(config.volumes.iter().map(|path| Mount::new(path, Content::Volume, false)));
-        if let Some(it) = service.cloned() {
-            if let Some(entrypoint) = it.entrypoint {
-                (config.entrypoint, config.command) = (entrypoint, Vec::new());
-            }
-            if config.entrypoint == [""] {
-                config.entrypoint.clear();
-            }
-            config.command = it.command.unwrap_or(config.command);
-            config.env.extend(it.env);
-            config.ports.extend(it.ports);
-            config.user = it.user.or(config.user);
-            config.directory = it.directory.or(config.directory);
-            config.stop_signal = it.stop_signal.or(config.stop_signal);
+
+        // The compose file overrides the image, and the scenario overrides both.
+        if let Some(service) = service.cloned() {
+            override_config(&mut config, service);
         }
         config.user = group.user.clone().or(config.user);
+
         let is_like_docker = group.image.is_some() || service.is_some();
         Ok(Contained { mounts, config, service: service.cloned(), is_like_docker })
     }
 }
 
+/// Applies the settings of a service to those of its image. A new entry point also drops the command of the image.
+fn override_config(config: &mut Config, service: Service) {
+    if let Some(entrypoint) = service.entrypoint {
+        (config.entrypoint, config.command) = (entrypoint, Vec::new());
+    }
+    if config.entrypoint == [""] {
+        config.entrypoint.clear();
+    }
+    if let Some(command) = service.command {
+        config.command = command;
+    }
+
+    config.env.extend(service.env);
+    config.ports.extend(service.ports);
+    config.user = service.user.or(config.user.take());
+    config.directory = service.directory.or(config.directory.take());
+    config.stop_signal = service.stop_signal.or(config.stop_signal.take());
+}
+
 impl Contained {
     /// The files and names of a node, or of the tests, which also get the folder `here`.
     pub fn container(&self, node: &str, start: &Start, here: Option<&str>) -> Container {
-        let mut it = Container::default();
-        let own =
-            self.service.as_ref().and_then(|it| it.host_name.clone()).filter(|_| here.is_none());
-        it.name = own.unwrap_or(node.into());
-        it.hosts = self
+        let mut container = Container::default();
+        let own = self
+            .service
+            .as_ref()
+            .and_then(|service| service.host_name.clone())
+            .filter(|_| here.is_none());
+        container.name = own.unwrap_or(node.into());
+        container.hosts = self
             .service
             .iter()
-            .flat_map(|it| &it.extra_hosts)
+            .flat_map(|service| &service.extra_hosts)
             .map(|(name, ip)| format!("{ip} {name}\n"))
             .collect();
-        it.mounts = self.mounts.clone();
-        it.mounts.iter_mut().for_each(|mount| mount.is_substitute &= here.is_some());
-        it.mounts.extend(here.map(|path| Mount::new(HERE, Content::Host(path.into()), false)));
-        it.files = start
+
+        container.mounts = self.mounts.clone();
+        container.mounts.iter_mut().for_each(|mount| mount.is_substitute &= here.is_some());
+        container
+            .mounts
+            .extend(here.map(|path| Mount::new(HERE, Content::Host(path.into()), false)));
+        container.files = start
             .files
             .iter()
             .map(|(name, text)| (format!("{HOME}/{name}"), text.clone()))
             .collect();
-        it
+        container
     }
 
     pub fn arguments(&self, start: &Start) -> Vec<String> {
@@ -322,29 +363,32 @@ impl Contained {
         // The last folder has the module `splitbrain`.
         let path = env.entry("PYTHONPATH".into()).or_default();
         path.extend([if path.is_empty() { "" } else { ":" }, native::PROVIDED]);
-        let mut it = Exec::default();
+
+        let mut exec = Exec::default();
         let config = &self.config;
-        (it.args, it.is_service) = (self.arguments(start), is_service);
-        it.env = env.iter().map(|(name, value)| format!("{name}={value}")).collect();
-        [it.user, it.directory, it.stop_signal] =
+        (exec.args, exec.is_service) = (self.arguments(start), is_service);
+        exec.env = env.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        [exec.user, exec.directory, exec.stop_signal] =
             [&config.user, &config.directory, &config.stop_signal]
                 .map(|text| text.clone().unwrap_or_default());
-        it.has_init = self.service.as_ref().map_or(!self.is_like_docker, |it| it.has_init);
-        it.keeps_input_open =
-            is_service && self.service.as_ref().is_some_and(|it| it.keeps_input_open);
-        it
+        service.has_init =
+            self.service.as_ref().map_or(!self.is_like_docker, |service| service.has_init);
+        exec.keeps_input_open =
+            is_service && self.service.as_ref().is_some_and(|service| service.keeps_input_open);
+        exec
     }
 
     pub fn health_check(&self, server: &Start) -> Option<HealthCheck> {
-        let both = || self.service.iter().flat_map(|it| &it.health).chain(&self.config.health);
-        let (bin, args) = both().find_map(|it| it.command.as_ref())?.split_first()?;
+        let both =
+            || self.service.iter().flat_map(|service| &service.health).chain(&self.config.health);
+        let (bin, args) = both().find_map(|health| health.command.as_ref())?.split_first()?;
         let [interval, timeout] =
-            [both().find_map(|it| it.interval), both().find_map(|it| it.timeout)]
-                .map(|time| time.filter(|it| !it.is_zero()).map_or(HEALTH_TIME, span));
-        let start_period = both().find_map(|it| it.start_period).map_or(Span::ZERO, span);
+            [both().find_map(|health| health.interval), both().find_map(|health| health.timeout)]
+                .map(|time| time.filter(|time| !time.is_zero()).map_or(HEALTH_TIME, span));
+        let start_period = both().find_map(|health| health.start_period).map_or(Span::ZERO, span);
         let check =
             HealthCheck::new(Start { bin: bin.clone(), args: args.into(), ..server.clone() });
-        let written = self.service.as_ref().and_then(|it| it.written.health.clone());
+        let written = self.service.as_ref().and_then(|service| service.written.health.clone());
         let shown = written.filter(|text| !text.is_empty()).unwrap_or(check.shown);
         Some(HealthCheck { command: check.command, interval, timeout, start_period, shown })
     }
@@ -363,12 +407,12 @@ impl Contained {
     }
 
     pub fn restart(&self) -> Option<Restart> {
-        self.service.as_ref().map(|it| it.restart)
+        self.service.as_ref().map(|service| service.restart)
     }
 
     /// The groups for which it waits, and whether it needs more than their start.
     pub fn dependencies(&self) -> impl Iterator<Item = (String, bool)> {
-        let all = self.service.iter().flat_map(|it| &it.depends_on);
+        let all = self.service.iter().flat_map(|service| &service.depends_on);
         all.map(|(name, condition)| (groups::name_for(name), *condition != Condition::Started))
     }
 }

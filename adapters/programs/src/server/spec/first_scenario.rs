@@ -79,9 +79,11 @@ fn tomorrow() -> String {
 pub fn scenario_for(file: &str) -> (String, Result<String, String>) {
     let options = Options { compose: Some(Paths::One(file.into())), ..Options::default() };
     let project = project(&options).unwrap_or_default();
-    let all = Vec::from_iter(project.iter().flat_map(|it| services(it)));
+    let all = Vec::from_iter(project.iter().flat_map(|project| services(project)));
     let main = all.iter().rev().max_by_key(|(_, service)| rank(service));
-    let port = main.and_then(|(_, it)| http_port(&it.published).or(http_port(&it.ports)));
+    let port =
+        main.and_then(|(_, service)| http_port(&service.published).or(http_port(&service.ports)));
+
     let mut repairs = String::new();
     for (name, service) in &all {
         if let Some(files) = lock_files(service) {
@@ -92,11 +94,12 @@ pub fn scenario_for(file: &str) -> (String, Result<String, String>) {
             );
         }
     }
+
     let text = include_str!("../../../templates/compose.toml")
         .replace("DATE", &tomorrow())
         .replace("PORT", &port.unwrap_or(80).to_string())
         .replace("SERVICE", main.map_or("web", |(name, _)| name))
         .replace("# REPAIRS\n", &repairs)
         .replace("\"FILE\"", &serde_json::Value::from(file).to_string());
-    (text, expand(&options).map(|it| save_command(&it)))
+    (text, expand(&options).map(|expanded| save_command(&expanded)))
 }

@@ -79,7 +79,10 @@ pub fn nodes_named(names: &str, options: &Options, count: u32) -> Result<Vec<Nod
     for name in words(names) {
         let before = nodes.len();
         nodes.extend(
-            counted.iter().filter(|(_, group, own)| *group == name || own == name).map(|it| it.0),
+            counted
+                .iter()
+                .filter(|(_, group, own)| *group == name || own == name)
+                .map(|(node, ..)| *node),
         );
         if nodes.len() == before {
             for name in words(
@@ -89,6 +92,7 @@ pub fn nodes_named(names: &str, options: &Options, count: u32) -> Result<Vec<Nod
             }
         }
     }
+
     nodes.compact_sort_by(Ord::cmp);
     nodes.dedup();
     match nodes.last() {
@@ -98,8 +102,10 @@ pub fn nodes_named(names: &str, options: &Options, count: u32) -> Result<Vec<Nod
     }
 }
 
+/// Checks the names and the sizes of the groups.
 pub fn check(options: &Options) -> Result<(), String> {
     for (name, group) in &options.groups {
+        // A group without `nodes` names its own nodes, so its name must be a host name.
         let is_letter = |letter: char| {
             letter.is_ascii_lowercase() || letter.is_ascii_digit() || "-_".contains(letter)
         };
@@ -123,6 +129,8 @@ pub fn check(options: &Options) -> Result<(), String> {
         };
         return Err(format!("the group {name:?} {why}"));
     }
+
+    // The name that a node gets from its group must not be that of another group.
     match counted(options)
         .iter()
         .find(|(_, group, own)| own != group && options.groups.contains_key(own))
@@ -138,6 +146,7 @@ pub fn check(options: &Options) -> Result<(), String> {
 pub fn services(options: &Options) -> Services {
     let mut all = Services::default();
     let options = &*compose::expand(options).unwrap_or_default();
+
     // The size of a group of all nodes is not known here.
     for (name, group) in
         options.groups.iter().filter(|(_, group)| group.nodes.as_deref() != Some("all"))
@@ -149,6 +158,8 @@ pub fn services(options: &Options) -> Services {
         }
         all.groups.push((name.clone(), nodes));
     }
+
+    // Describe what runs, and what checks it.
     all.nodes = all.nodes.max(options.terminals.len() as u32);
     all.has_terminals = !options.terminals.is_empty();
     all.is_unchecked = all.has_terminals
@@ -157,20 +168,24 @@ pub fn services(options: &Options) -> Services {
         && options.client.is_none();
     all.algorithm = options.algorithm().map(Algorithm::name);
     all.has_no_disk = options.disk == Some(false);
+
     // With an algorithm, drivers only give work.
     all.needs_all_nodes = options.commits.is_some()
         || options.aborts.is_some()
         || options.test.as_ref().is_some_and(|test| {
             all.algorithm.is_none() || test.finally.is_some() || test.eventually.is_some()
         });
+
     all.facts = super::patterns::events(options);
     all.labels = counted(options).into_iter().map(|(node, _, name)| (node, name)).collect();
     (all.has_tests, all.has_client) = (options.test.is_some(), options.client.is_some());
     all.versions = options.versions.keys().cloned().chain([ORIGINAL.into()]).collect();
     all.has_safe_start = options.first_start == Some(FirstStart::Safe)
         || all.has_no_disk
-        || !options.groups.is_empty() && options.groups.values().all(|it| options.is_contained(it));
+        || !options.groups.is_empty()
+            && options.groups.values().all(|group| options.is_contained(group));
 
+    // List the actions that the fault `command` can run.
     for (name, written) in &options.actions {
         let action = written.action();
         all.actions.push(name.clone());
@@ -183,31 +198,34 @@ pub fn services(options: &Options) -> Services {
     all
 }
 
-/// The further names of the machines.
+/// The further names of the machines, each with a node that it resolves to.
 pub fn hosts(services: &Services, options: &Options, count: u32) -> Vec<(String, NodeId)> {
     let mut all = Vec::from_iter(services.labels.iter().map(|(node, name)| (name.clone(), *node)));
+
+    // The name of a group resolves to all of its nodes, unless the name is taken.
     for (name, nodes) in &services.groups {
         let is_free = numbered(name, count).is_err() && !name.contains(char::is_whitespace);
         if is_free && all.iter().all(|(other, _)| other != name) {
             all.extend(nodes.iter().map(|node| (name.clone(), *node)));
         }
     }
+
+    // A service also has its aliases, and the names that Docker gives to its containers.
     if let Ok(Some(project)) = compose::project(options) {
         for (group, service) in compose::services(&project) {
             for (number, node) in (1..).zip(nodes_named(&group, options, count).unwrap_or_default())
             {
                 let container = format!("{}-{}-{number}", project.name, service.name);
-                for entry in service
-                    .aliases
-                    .iter()
-                    .chain([&service.name, &container])
-                    .map(|it| (it.clone(), node))
-                {
-                    all.extend((!all.contains(&entry)).then_some(entry));
+                for name in service.aliases.iter().chain([&service.name, &container]) {
+                    let entry = (name.clone(), node);
+                    if !all.contains(&entry) {
+                        all.push(entry);
+                    }
                 }
             }
         }
     }
+
     let is_free = all.iter().all(|(name, _)| name != Services::TESTER);
     all.extend(
         services.tester(count).filter(|_| is_free).map(|node| (Services::TESTER.into(), node)),

@@ -5,14 +5,16 @@ use super::options::Options;
 /// The module that sends them.
 pub const CLIENT: &str = include_str!("../../../client/splitbrain_http.py");
 
-/// The same options with that client.
+/// Returns the options with the built-in HTTP client in the place of `put` and `get`.
 pub fn with_client(options: &Options) -> Result<Options, String> {
     if options.client.is_some() {
         return Err("`put` and `get` replace `client`; remove it".into());
     }
+
     let mut all = options.clone();
     all.client = Some("python3".into());
     all.client_args = vec!["-m".into(), "splitbrain_http".into()];
+
     let put = ("put", all.put.take(), "PUT http://localhost:{port}/{key} {value}");
     for (key, request, example) in
         [put, ("get", all.get.take(), "GET http://localhost:{port}/{key}")]
@@ -24,6 +26,7 @@ pub fn with_client(options: &Options) -> Result<Options, String> {
                 "`{key}` needs a method, a URL and its placeholders; write one such as {example:?}"
             ));
         }
+
         // The client fills these in for each request.
         for name in ["{key}", "{value}", "{name}", "{number}", "{index}", "{port}"] {
             request = request.replace(name, &format!("{{{name}}}"));

@@ -51,7 +51,7 @@ impl native::Image for Directory {
 
 fn cache() -> Result<PathBuf, String> {
     let folder = |name, rest| {
-        Some(PathBuf::from(std::env::var_os(name).filter(|it| !it.is_empty())?).join(rest))
+        Some(PathBuf::from(std::env::var_os(name).filter(|value| !value.is_empty())?).join(rest))
     };
     folder("SPLITBRAIN_CACHE", "images")
         .or(folder("XDG_CACHE_HOME", "splitbrain/images"))
@@ -60,15 +60,19 @@ fn cache() -> Result<PathBuf, String> {
         .ok_or("there is no folder for unpacked images; name one in SPLITBRAIN_CACHE".into())
 }
 
+/// Returns the image with this tag from the first archive that has it. Each image is unpacked only once.
 pub fn find(tag: &str, options: &Options) -> Result<Arc<Unpacked>, String> {
     let key = format!("{tag} {:?}", options.images);
     let mut opened = lock(&SESSION.servers.images);
-    if let Some((_, image)) = opened.iter().find(|it| it.0 == key) {
+    if let Some((_, image)) = opened.iter().find(|(known, _)| *known == key) {
         return Ok(image.clone());
     }
+
     let progress = |what: &str, done, all| {
-        SESSION.servers.unpacking.get().into_iter().for_each(|it| it(what, done, all))
+        SESSION.servers.unpacking.get().into_iter().for_each(|show| show(what, done, all))
     };
+
+    // Search the archives. For the error, collect why each of them does not have the image.
     let mut causes = Vec::from_iter(
         options.images.is_none().then(|| "[server] has no images = \"images.tar\"".to_owned()),
     );
@@ -88,6 +92,7 @@ pub fn find(tag: &str, options: &Options) -> Result<Arc<Unpacked>, String> {
             None => format!("{path} has the tags {:?}", archive.tags()),
         });
     }
+
     Err(format!(
         "cannot find the image {tag:?}: {}. splitbrain never pulls or builds images. To save them, run:\n  {}",
         causes.join(", and "),

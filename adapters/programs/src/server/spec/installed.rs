@@ -106,27 +106,35 @@ fn refusal(options: &Options, missing: &[&str]) -> String {
     )
 }
 
+/// Fails unless this host can simulate programs, and each program exists and is allowed.
+fn check_programs(options: &Options, written: &Options) -> Result<(), String> {
+    native::check().map_err(|why| format!("servers run only inside the simulation, and {why}"))?;
+    if let Some(name) =
+        options.programs().into_iter().find(|name| !permission::locate(name.as_ref()).exists())
+    {
+        return Err(format!(
+            "cannot find the program {name:?} of [server]; install it, or write its path from the current directory"
+        ));
+    }
+    if let missing @ [_, ..] = &*not_allowed(options) {
+        return Err(refusal(written, missing));
+    }
+    Ok(())
+}
+
 impl Installed {
+    /// Checks that the programs exist and are allowed, and prepares all that their machines need.
     fn new(written: &Options) -> Result<Installed, String> {
         let options = &*compose::expand(written)?;
-        native::check()
-            .map_err(|why| format!("servers run only inside the simulation, and {why}"))?;
-        if let Some(name) =
-            options.programs().into_iter().find(|name| !permission::locate(name.as_ref()).exists())
-        {
-            return Err(format!(
-                "cannot find the program {name:?} of [server]; install it, or write its path from the current directory"
-            ));
-        }
-        if let missing @ [_, ..] = &*not_allowed(options) {
-            return Err(refusal(written, missing));
-        }
+        check_programs(options, written)?;
         crate::launch::guest::allow_many_pipes();
+
         let mut installed = Installed::default();
-        let mut path = String::new();
         installed.containers = Containers::new(options)?;
         installed.versions = std::mem::take(&mut installed.containers.versions);
         installed.find_folders()?;
+
+        // A template of tests lies on the host, or in the image of a service.
         if let Some(Test { template: Some(folder), from, .. }) = &options.test {
             let from = from
                 .as_deref()
@@ -134,6 +142,9 @@ impl Installed {
             installed.has_template_here = !folder.starts_with('/');
             (installed.template, installed.unused) = steps::read_template(folder, from)?;
         }
+
+        // Tests and terminals must find the same programs as in the user's shell.
+        let mut path = String::new();
         let tests = options.test.iter().filter(|test| test.from.is_none());
         if tests.clone().next().is_some() || !options.terminals.is_empty() {
             let commands = tests.flat_map(Test::commands).map(|(_, command)| &command[..]);
@@ -146,30 +157,41 @@ impl Installed {
                 .versions
                 .push(("the PATH of its tests".into(), path.trim_end_matches(':').into()));
         }
-        let mut later = String::new();
-        for name in options.programs() {
-            let launch = program::launch(
-                &behind_shim(permission::locate(name.as_ref())),
-                Arc::make_mut(&mut installed.project),
-            )?;
-            // Commands find the tools that lie beside a server.
-            // A folder of the system comes last, so that it does not hide the Python of the client.
-            let own = launch
-                .path
-                .parent()
-                .filter(|folder| SYSTEM_PATH.split(':').all(|it| Path::new(it) != *folder));
-            let (path, folder) =
-                if own.is_some() { (&mut path, own) } else { (&mut later, launch.path.parent()) };
-            path.extend(folder.map(|directory| format!("{}:", directory.display())));
-            installed.versions.push((format!("the hash of {name}"), launch.hash.clone()));
-            installed.programs.insert(name.to_owned(), launch);
-        }
-        installed.env = environment(&(path + &later + SYSTEM_PATH));
+
+        let path = installed.add_programs(options, path)?;
+        installed.env = environment(&path);
+
+        // A run also depends on the libraries that the programs load.
         let env = Vec::from_iter(
             installed.env.values().filter(|_| !installed.programs.is_empty()).map(Into::into),
         );
         installed.versions.extend(surroundings::versions(&installed.libraries(options)?, &env));
         Ok(installed)
+    }
+
+    /// Prepares each program of the scenario. Returns the whole `PATH`, which starts with `path`.
+    fn add_programs(&mut self, options: &Options, mut path: String) -> Result<String, String> {
+        let mut later = String::new();
+        for name in options.programs() {
+            let launch = program::launch(
+                &behind_shim(permission::locate(name.as_ref())),
+                Arc::make_mut(&mut self.project),
+            )?;
+
+            // Commands find the tools that lie beside a server.
+            // A folder of the system comes last, so that it does not hide the Python of the client.
+            let own = launch
+                .path
+                .parent()
+                .filter(|folder| SYSTEM_PATH.split(':').all(|system| Path::new(system) != *folder));
+            let (path, folder) =
+                if own.is_some() { (&mut path, own) } else { (&mut later, launch.path.parent()) };
+            path.extend(folder.map(|directory| format!("{}:", directory.display())));
+
+            self.versions.push((format!("the hash of {name}"), launch.hash.clone()));
+            self.programs.insert(name.to_owned(), launch);
+        }
+        Ok(path + &later + SYSTEM_PATH)
     }
 
     fn find_folders(&mut self) -> Result<(), String> {
@@ -179,8 +201,8 @@ impl Installed {
             std::env::var_os("SPLITBRAIN_FAILURES").into_iter().chain(["failures".into()]);
         self.hidden = failures
             .map(|folder| here.join(folder))
-            .filter(|it| !here.starts_with(it))
-            .map(|it| text(&it))
+            .filter(|folder| !here.starts_with(folder))
+            .map(|folder| text(&folder))
             .collect();
         (self.here, self.project) = (text(&here), Project::here().into());
         Ok(())
@@ -194,13 +216,15 @@ impl Installed {
             1,
         )?;
         let host = Host { id: NodeId(0), nodes: MOST_NODES, clients: 0, processors: None };
+
+        // Start each program once on a machine of its own, and see which files it loads.
         let mut all = Vec::new();
         let starts = roles
             .nodes
             .iter()
             .map(|role| &role.server)
             .chain(&roles.clients)
-            .filter(|it| it.container.is_none());
+            .filter(|start| start.container.is_none());
         for start in
             self.programs.keys().filter_map(|name| starts.clone().find(|start| start.bin == *name))
         {
@@ -211,6 +235,8 @@ impl Installed {
             machine.spawn(&self.command(start), true)?;
             all.extend(files_at_start(machine, disk));
         }
+
+        // The programs themselves have their own hashes.
         let own = Vec::from_iter(
             self.programs.keys().flat_map(|name| permission::locate(name.as_ref()).canonicalize()),
         );
@@ -310,8 +336,8 @@ fn environment(path: &str) -> Texts {
     let local = std::env::var("HOME").map(|home| home + "/.local").ok();
     env.extend(
         local
-            .filter(|it| PathBuf::from(it).join("lib").is_dir())
-            .map(|it| ("PYTHONUSERBASE".into(), it)),
+            .filter(|folder| PathBuf::from(folder).join("lib").is_dir())
+            .map(|folder| ("PYTHONUSERBASE".into(), folder)),
     );
     env
 }

@@ -18,7 +18,7 @@ type Services<'a> = VecMap<String, &'a Service>;
 pub fn on_host(path: &Path) -> Result<Content, String> {
     let real =
         path.canonicalize().map_err(|why| format!("cannot find {}: {why}", path.display()))?;
-    match ["/dev", "/proc", "/sys"].iter().any(|it| real.starts_with(it))
+    match ["/dev", "/proc", "/sys"].iter().any(|folder| real.starts_with(folder))
         || !real.is_dir() && !real.is_file()
     {
         true => Err(format!(
@@ -29,35 +29,30 @@ pub fn on_host(path: &Path) -> Result<Content, String> {
     }
 }
 
-/// As the tests get them: for those, a private volume is only a substitute.
+/// The mounts of each service, as the tests get them: for those, a private volume is only a substitute.
 pub fn of_services(
     services: &Services<'_>,
     options: &Options,
     notes: &mut Vec<String>,
 ) -> Result<VecMap<String, Vec<Mount>>, String> {
+    // Which volumes are shared, and what they start with, depends on the replicas and the image of each service.
     let names = Vec::from_iter(services.keys());
     let mut images = Vec::new();
-    let mut users = Vec::new();
     for name in &names {
-        images.push(
-            options.groups[*name]
-                .image
-                .as_ref()
-                .map(|tag| images::find(tag, options))
-                .transpose()?,
-        );
+        let tag = options.groups[*name].image.as_ref();
+        images.push(tag.map(|tag| images::find(tag, options)).transpose()?);
     }
+    let mut users = Vec::new();
     for ((name, service), image) in services.iter().zip(&images) {
-        users.push((
-            *service,
-            nodes_named(name, options, MOST_NODES)?.len(),
-            image.as_ref().map(|it| &it.0),
-        ));
+        let replicas = nodes_named(name, options, MOST_NODES)?.len();
+        users.push((*service, replicas, image.as_ref().map(|unpacked| &unpacked.0)));
     }
     let placed = volumes::place(&users, &Path::new(".").canonicalize().unwrap_or_default());
-    let mut all = VecMap::<String, Vec<Mount>>::new();
     notes.extend(volumes::notes(&users, &placed));
+
+    let mut all = VecMap::<String, Vec<Mount>>::new();
     for Placed { user, mount, shared, content, .. } in placed {
+        // Choose what the mount starts with. `first` is the directory of an image that fills it.
         let first = content.and_then(|(user, path)| Some(Directory(images[user].clone()?, path)));
         let is_filled = volumes::is_filled(&mount);
         let content = match (mount.source, first) {
@@ -75,6 +70,7 @@ pub fn of_services(
             _ if is_filled => Content::Volume,
             _ => Content::Empty,
         };
+
         let mut own = Mount::new(&mount.target, content, mount.is_read_only);
         own.is_substitute =
             shared.is_none() && (mount.volume.is_some() || matches!(own.content, Content::Empty));
@@ -92,8 +88,10 @@ pub fn additions(services: &Services<'_>, options: &Options) -> Option<String> {
         all.push(format!("the archive `{path}`"));
     }
     for (name, group) in &options.groups {
-        if let Some(image) =
-            group.image.as_ref().filter(|it| services.get(name).is_none_or(|own| own.image != **it))
+        if let Some(image) = group
+            .image
+            .as_ref()
+            .filter(|image| services.get(name).is_none_or(|own| own.image != **image))
         {
             all.push(format!("the image `{image}` for {name}"));
         }

@@ -361,11 +361,14 @@ impl Options {
         super::compose::expand(self)?.check_expanded()
     }
 
+    /// Checks options that already have the groups of their compose file.
     fn check_expanded(&self) -> Result<(), String> {
         super::containers::check(self)?;
         super::terminals::check(self)?;
         self.algorithm.as_deref().map(Algorithm::named).transpose()?;
         super::patterns::check(self)?;
+
+        // Check the keys that no module of their own checks.
         if self.cpu_limit.is_some_and(|limit| !(Span::secs(1)..=Span::secs(3_600)).contains(&limit))
         {
             return Err("`cpu-limit` must be from 1s to 1h".into());
@@ -395,6 +398,8 @@ impl Options {
         self.epoch()?;
         check_never(self)?;
         super::groups::check(self)?;
+
+        // The remaining mistakes show when the roles are resolved, so try that for the largest cluster.
         let bin = Some(self.bin.clone().unwrap_or_default());
         Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
     }
@@ -461,21 +466,23 @@ impl Options {
         group.image.is_some() || group.root.is_some() || self.root.is_some()
     }
 
-    /// The programs of the host that it starts.
+    /// The programs of the host that the scenario starts, each once.
     pub fn programs(&self) -> Vec<&str> {
+        // A group with an image or a root brings its own programs.
         let groups = || self.groups.values().filter(|group| !self.is_contained(group));
         let has_own = !self.terminals.is_empty()
             || self.root.is_none() && self.bin.is_some()
             || groups().next().is_some();
-        let mut commands = groups().flat_map(|it| [&it.setup, &it.repair, &it.health]).chain([
-            &self.setup,
-            &self.repair,
-            &self.health,
-        ]);
+
+        // Commands and tests on the host need the shell.
+        let mut commands = groups()
+            .flat_map(|group| [&group.setup, &group.repair, &group.health])
+            .chain([&self.setup, &self.repair, &self.health]);
         let has_commands =
             !self.commands.is_empty() || !self.actions.is_empty() || commands.any(Option::is_some);
         let has_tests = self.test.as_ref().is_some_and(|test| test.from.is_none());
         let shell = (has_own && has_commands || has_tests).then_some(SHELL);
+
         let named = self
             .bin
             .iter()
@@ -483,14 +490,10 @@ impl Options {
             .chain(self.versions.values().flat_map(|version| &version.bin))
             .filter(|_| has_own)
             .chain(&self.client);
+        let of_terminals = self.terminals.iter().map(|command| super::terminals::split(command).0);
+
         let mut all = Vec::new();
-        for program in self
-            .terminals
-            .iter()
-            .map(|command| super::terminals::split(command).0)
-            .chain(named.map(String::as_str))
-            .chain(shell)
-        {
+        for program in of_terminals.chain(named.map(String::as_str)).chain(shell) {
             if !all.contains(&program) {
                 all.push(program);
             }
@@ -501,7 +504,7 @@ impl Options {
 
 /// Checks the key `never`.
 pub fn check_never(options: &Options) -> Result<(), String> {
-    let names = Vec::from_iter(Choice::ALL.iter().map(|it| it.name()));
+    let names = Vec::from_iter(Choice::ALL.iter().map(|choice| choice.name()));
     match options.never.iter().find(|name| *name != "all" && !names.contains(&name.as_str())) {
         Some(name) => Err(format!(
             "`never` has the unknown choice {name:?}; write \"{}\" or \"all\"",

@@ -91,7 +91,7 @@ impl Statement {
     }
 }
 
-/// Those of one node.
+/// Compiles the patterns of one node.
 pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String> {
     let mut all = Vec::new();
     for (statement, key) in KEYS {
@@ -99,6 +99,8 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
         if text.contains("{term}") && !names.options.values.contains_key("term") {
             return Err(format!("`{key}` has the unknown placeholder {{term}}; write {{epoch}}"));
         }
+
+        // Each placeholder becomes a named group, unless `values` defines it. A number keeps the names apart.
         let mut filled = text.clone();
         let mut groups = Vec::new();
         let free =
@@ -111,6 +113,8 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
             }
         }
         let regex = in_key(key, pattern(&filled, names))?;
+
+        // A placeholder inside a character class is no group.
         // Released scenarios have no terminals, and must still open.
         let is_lost = |group: &String| regex.capture_names().flatten().all(|own| own != group);
         if !names.options.terminals.is_empty() && groups.iter().any(is_lost) {
@@ -145,7 +149,8 @@ pub fn events(options: &Options) -> Vec<String> {
 
 /// Whether any node has one.
 pub fn has_any(options: &Options) -> bool {
-    let has = |group: &Group| KEYS.iter().any(|(it, _)| it.text(options, group).is_some());
+    let has =
+        |group: &Group| KEYS.iter().any(|(statement, _)| statement.text(options, group).is_some());
     has(&Group::default()) || options.groups.values().any(has)
 }
 
@@ -156,6 +161,7 @@ pub fn need_baseline(options: &Options) -> bool {
     has_results || if terminals.is_empty() { algorithm.is_some() } else { has_any(options) }
 }
 
+/// Checks that the patterns of a scenario capture what their checks need, and fit together.
 pub fn check(options: &Options) -> Result<(), String> {
     let Options { decides, applies, begins, votes, refuses, commits, aborts, does, undoes, .. } =
         options;

@@ -92,7 +92,7 @@ impl Placeholders<'_> {
             (_, "count") => self.listed.len().to_string(),
             (_, "here")
                 if self.own == NodeId(self.count)
-                    && self.options.test.iter().any(|it| it.from.is_some()) =>
+                    && self.options.test.iter().any(|test| test.from.is_some()) =>
             {
                 super::containers::HERE.into()
             }
@@ -123,6 +123,7 @@ impl Placeholders<'_> {
             |item: &str| item.match_indices('{').all(|(at, _)| list(&item[at..]).is_none());
         let (names, item) =
             inner.split_once(':').filter(|(_, item)| is_flat(item)).ok_or_else(wrong)?;
+
         let nodes = if names.is_empty() {
             self.listed.to_vec()
         } else {
@@ -132,6 +133,7 @@ impl Placeholders<'_> {
         for own in nodes.into_iter().filter(|node| kind != "others" || *node != self.own) {
             items.push(Placeholders { own, ..*self }.fill(item)?);
         }
+
         let separator = match kind {
             "lines" => "\n",
             "words" => " ",

@@ -58,6 +58,7 @@ pub enum Then {
 impl Policy {
     /// `restart` is None if the scenario decides.
     pub fn new(readiness: Readiness, on_exit: OnExit, restart: Option<Restart>) -> Policy {
+        // A service that Docker would not restart after a success may be a job, unless it has a health check.
         let kind = match (on_exit, restart) {
             (OnExit::Done, _) => Kind::Job,
             (_, Some(Restart::No | Restart::OnFailure)) if readiness != Readiness::HealthCheck => {
@@ -65,6 +66,7 @@ impl Policy {
             }
             _ => Kind::Server,
         };
+
         let after_failure = match (on_exit, restart) {
             (OnExit::Fail, _) | (OnExit::Done, None | Some(Restart::No)) => Then::Fail,
             (OnExit::Restart | OnExit::Done, _) => Then::Restart,
@@ -72,13 +74,14 @@ impl Policy {
         };
         let after_success =
             if restart == Some(Restart::OnFailure) { Then::Fail } else { after_failure };
+
         Policy {
             kind,
             readiness,
             after_success,
             after_failure,
             attempts: None,
-            backs_off: restart.is_some_and(|it| it != Restart::No),
+            backs_off: restart.is_some_and(|restart| restart != Restart::No),
             is_optional: false,
             is_container: false,
             is_terminal: false,

@@ -116,76 +116,36 @@ pub fn table(tables: &[&Texts], names: Placeholders<'_>) -> Result<Texts, String
     Ok(all)
 }
 
+/// The value of a key in a group, or else its value in `[server]`.
+fn either(own: &Option<String>, common: &Option<String>) -> Option<String> {
+    own.clone().or(common.clone())
+}
+
 impl Role {
     pub fn pattern(&self, statement: Statement) -> Option<&Pattern> {
-        self.patterns.iter().find(|one| one.statement == statement)
+        self.patterns.iter().find(|pattern| pattern.statement == statement)
     }
 
+    /// Resolves what one node runs. A key of its group wins over the same key of `[server]`.
     fn new(name: &str, group: &Group, names: Placeholders<'_>) -> Result<Role, String> {
         let Placeholders { options, own, count, .. } = names;
-        let either = |own: &Option<String>, common: &Option<String>| own.clone().or(common.clone());
         let pattern = |key, own, common| {
             let text = either(own, common).filter(|text| !text.is_empty());
             in_key(key, text.map(|text| pattern(&text, names)).transpose())
         };
-        let terminal = options.terminals.get(own.index()).map(|command| terminals::split(command));
-        let (bin, args) = match &terminal {
-            Some((program, args)) => {
-                (&Some(program.to_string()), &args.iter().map(ToString::to_string).collect())
-            }
-            None if group.image.is_some() || options.compose.is_some() && group.root.is_some() => {
-                (&Some(String::new()), &Vec::new())
-            }
-            None => (&options.bin, &options.args),
-        };
-        let server = Start {
-            container: options.is_contained(group).then(|| name.into()),
-            bin: either(&group.bin, bin).ok_or_else(|| {
-                format!("{} is in no group, and `bin` is missing", name_of(own, options))
-            })?,
-            args: in_key("args", arguments(group.args.as_ref().unwrap_or(args), names))?,
-            env: in_key("env", table(&[&options.env, &group.env], names))?,
-            files: in_key("files", table(&[&options.files, &group.files], names))?,
-        };
-        if let Some(path) =
-            server.files.keys().find(|path| path.split('/').any(|part| ["", ".."].contains(&part)))
-        {
-            return Err(format!(
-                "in `files`, {path:?} is no file below {HOME}; write a path such as \"server.conf\""
-            ));
-        }
-        let mut commands = Vec::<(Option<Span>, String)>::new();
-        for command in &options.commands {
-            if command.run.trim().is_empty() {
-                return Err(
-                    "in `commands`, `run` is missing; write the command for the shell".into()
-                );
-            }
-            if in_key("on", nodes_named(command.on.as_deref().unwrap_or("n1"), options, count))?
-                .contains(&own)
-            {
-                let place = commands.partition_point(|(at, _)| *at <= command.at);
-                commands.insert(place, (command.at, in_key("run", names.fill(&command.run))?));
-            }
-        }
-        let mut versions = VecMap::new();
-        for (name, version) in &options.versions {
-            let key = format!("versions.{name}");
-            let mut start = server.clone();
-            start.bin = version.bin.clone().unwrap_or(start.bin);
-            start.args = in_key(
-                &key,
-                version.args.as_ref().map_or(Ok(start.args), |args| arguments(args, names)),
-            )?;
-            start.env.extend(in_key(&key, table(&[&version.env], names))?);
-            versions.insert(name.clone(), start);
-        }
         let command = |key, own, common| {
             in_key(key, either(own, common).map(|text| names.fill(&text)).transpose())
         };
+
+        let server = Role::server_of(name, group, names)?;
+        let commands = Role::commands_of(names)?;
+        let versions = Role::versions_of(&server, names)?;
+
+        // A health check decides when the server is ready, else a log line, else its first port.
         let health = command("health", &group.health, &options.health)?;
-        let health =
-            health.filter(|it| !it.is_empty()).map(|it| HealthCheck::new(server.shell(&it)));
+        let health = health
+            .filter(|text| !text.is_empty())
+            .map(|text| HealthCheck::new(server.shell(&text)));
         let ready = pattern("ready", &group.ready, &options.ready)?;
         let readiness = match &ready {
             _ if health.is_some() => Readiness::HealthCheck,
@@ -193,19 +153,19 @@ impl Role {
             Some(_) => Readiness::LogLine,
             None => Readiness::Port,
         };
+
+        // The program of a terminal may be a job.
         let mut policy = Policy::new(readiness, group.on_exit.unwrap_or(options.on_exit), None);
         let mut previous = Vec::new();
-        if terminal.is_some() {
+        if own.index() < options.terminals.len() {
             policy.is_terminal = true;
             policy.kind = if policy.is_job() { Kind::Job } else { Kind::ServerOrJob };
             // A user opens one terminal after the other. A later one may be needed for a line of `ready`.
-            previous.extend(
-                own.0
-                    .checked_sub(1)
-                    .filter(|_| group.at.is_none() && readiness == Readiness::Port)
-                    .map(NodeId),
-            );
+            if group.at.is_none() && readiness == Readiness::Port {
+                previous.extend(own.0.checked_sub(1).map(NodeId));
+            }
         }
+
         Ok(Role {
             health,
             after_start: Vec::new(),
@@ -230,6 +190,83 @@ impl Role {
             commands,
         })
     }
+
+    /// How the server of a node starts.
+    fn server_of(name: &str, group: &Group, names: Placeholders<'_>) -> Result<Start, String> {
+        let Placeholders { options, own, .. } = names;
+
+        // Find the default for the program and its arguments. An image or a compose file brings its own.
+        let terminal = options.terminals.get(own.index()).map(|command| terminals::split(command));
+        let (bin, args) = match &terminal {
+            Some((program, args)) => {
+                (&Some(program.to_string()), &args.iter().map(ToString::to_string).collect())
+            }
+            None if group.image.is_some() || options.compose.is_some() && group.root.is_some() => {
+                (&Some(String::new()), &Vec::new())
+            }
+            None => (&options.bin, &options.args),
+        };
+
+        let server = Start {
+            container: options.is_contained(group).then(|| name.into()),
+            bin: either(&group.bin, bin).ok_or_else(|| {
+                format!("{} is in no group, and `bin` is missing", name_of(own, options))
+            })?,
+            args: in_key("args", arguments(group.args.as_ref().unwrap_or(args), names))?,
+            env: in_key("env", table(&[&options.env, &group.env], names))?,
+            files: in_key("files", table(&[&options.files, &group.files], names))?,
+        };
+
+        if let Some(path) =
+            server.files.keys().find(|path| path.split('/').any(|part| ["", ".."].contains(&part)))
+        {
+            return Err(format!(
+                "in `files`, {path:?} is no file below {HOME}; write a path such as \"server.conf\""
+            ));
+        }
+        Ok(server)
+    }
+
+    /// The entries of `commands` that run on this node, in the order of their times.
+    fn commands_of(names: Placeholders<'_>) -> Result<Vec<(Option<Span>, String)>, String> {
+        let Placeholders { options, own, count, .. } = names;
+        let mut commands = Vec::<(Option<Span>, String)>::new();
+        for command in &options.commands {
+            if command.run.trim().is_empty() {
+                return Err(
+                    "in `commands`, `run` is missing; write the command for the shell".into()
+                );
+            }
+            if in_key("on", nodes_named(command.on.as_deref().unwrap_or("n1"), options, count))?
+                .contains(&own)
+            {
+                let place = commands.partition_point(|(at, _)| *at <= command.at);
+                commands.insert(place, (command.at, in_key("run", names.fill(&command.run))?));
+            }
+        }
+        Ok(commands)
+    }
+
+    /// How each version of `server` starts after an upgrade.
+    fn versions_of(
+        server: &Start,
+        names: Placeholders<'_>,
+    ) -> Result<VecMap<String, Start>, String> {
+        let options = names.options;
+        let mut versions = VecMap::new();
+        for (name, version) in &options.versions {
+            let key = format!("versions.{name}");
+            let mut start = server.clone();
+            start.bin = version.bin.clone().unwrap_or(start.bin);
+            start.args = in_key(
+                &key,
+                version.args.as_ref().map_or(Ok(start.args), |args| arguments(args, names)),
+            )?;
+            start.env.extend(in_key(&key, table(&[&version.env], names))?);
+            versions.insert(name.clone(), start);
+        }
+        Ok(versions)
+    }
 }
 
 fn actions(names: Placeholders<'_>, count: u32) -> Result<VecMap<String, Action>, String> {
@@ -251,36 +288,48 @@ impl Roles {
         let count = self.nodes.len() as u32;
         for role in self.nodes.iter_mut().filter_map(Rc::get_mut) {
             let Some(name) = &role.server.container else { continue };
-            let Some(it) = containers.groups.get(name).filter(|it| it.is_like_docker) else {
+            let Some(contained) =
+                containers.groups.get(name).filter(|contained| contained.is_like_docker)
+            else {
                 continue;
             };
+
+            // Docker's health check counts unless the scenario has its own. The dependencies always count.
             let group = written.groups.get(name).cloned().unwrap_or_default();
             if group.health.is_none() && options.health.is_none() {
-                role.health = it.health_check(&role.server).filter(|_| !role.policy.is_job());
+                role.health =
+                    contained.health_check(&role.server).filter(|_| !role.policy.is_job());
             }
-            for (other, needs_more) in it.dependencies() {
+            for (other, needs_more) in contained.dependencies() {
                 let list = if needs_more { &mut role.after } else { &mut role.after_start };
                 list.extend(nodes_named(&other, options, count).unwrap_or_default());
             }
-            let restart = it.restart().filter(|_| group.on_exit.is_none());
+
+            // Docker's restart policy counts unless the scenario says what follows an exit.
+            let restart = contained.restart().filter(|_| group.on_exit.is_none());
             let readiness =
                 if role.health.is_some() { Readiness::HealthCheck } else { role.policy.readiness };
             let on_exit = options.groups[name].on_exit.unwrap_or(options.on_exit);
-            let service = it.service.as_ref().filter(|_| restart.is_some());
+            let service = contained.service.as_ref().filter(|_| restart.is_some());
             // Only another service that waits for it has made it a job.
             let is_awaited = options.groups[name].on_exit == Some(OnExit::Done);
             role.policy = Policy {
-                attempts: service.and_then(|it| it.attempts),
-                is_optional: is_awaited && service.is_some_and(|it| !it.must_complete),
+                attempts: service.and_then(|service| service.attempts),
+                is_optional: is_awaited && service.is_some_and(|service| !service.must_complete),
                 is_container: true,
-                has_ports: it.has_ports(),
-                publishes: it.service.as_ref().is_some_and(|it| !it.published.is_empty()),
-                grace: it.grace(),
+                has_ports: contained.has_ports(),
+                publishes: contained
+                    .service
+                    .as_ref()
+                    .is_some_and(|service| !service.published.is_empty()),
+                grace: contained.grace(),
                 ..Policy::new(readiness, on_exit, restart)
             };
         }
+
+        // Tests that run in the image of a service also get its variables. Their own ones win.
         if let Some(Start { container: group @ Some(_), env, .. }) =
-            self.test.as_mut().map(|it| &mut it.surroundings)
+            self.test.as_mut().map(|steps| &mut steps.surroundings)
             && let Some(role) = self.nodes.iter().find(|role| role.server.container == *group)
         {
             let own = std::mem::replace(env, role.server.env.clone());
@@ -288,7 +337,9 @@ impl Roles {
         }
     }
 
+    /// Resolves what each node, each client and the machine of the tests start.
     pub fn new(options: &Options, count: u32, clients: u32) -> Result<Roles, String> {
+        // Find the group of each node. A node can be in at most one.
         let mut groups = vec![None; count as usize];
         for name in options.groups.keys() {
             for node in in_key(&format!("groups.{name}.nodes"), nodes_named(name, options, count))?
@@ -301,8 +352,11 @@ impl Roles {
                 }
             }
         }
+
         let asked = nodes_named(options.client_nodes.as_deref().unwrap_or("all"), options, count);
         let mut roles = Roles { asked: in_key("client-nodes", asked)?, ..Roles::default() };
+
+        // In the texts of a node, a list without names has the nodes of its group.
         let all = (0..count).map(NodeId);
         let no_group = Group::default();
         for (own, group) in all.clone().zip(&groups) {
@@ -312,6 +366,8 @@ impl Roles {
                 .nodes
                 .push(Role::new(name, group, Placeholders { options, count, own, listed })?.into());
         }
+
+        // For the clients and the tests, it has the nodes that clients ask.
         for own in (0..clients).map(NodeId::client) {
             let Some(bin) = options.client.clone() else { break };
             let names = Placeholders { options, count, own, listed: &roles.asked };

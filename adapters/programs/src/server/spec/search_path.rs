@@ -11,12 +11,15 @@ use std::path::{Path, PathBuf};
 /// A script may call these, although no command names them.
 const RUNTIMES: [&str; 3] = ["python3", "node", "java"];
 
-/// It has the folders of the programs that the commands name. The other runtimes become links of the project.
+/// Returns the start of `PATH`, with the folders of the programs that the commands name. The other runtimes become
+/// links of the project.
 pub fn of(project: &mut Project, here: &str, commands: &[&str]) -> String {
     let all = Vec::from_iter(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()));
     let folder_of = |name: &str| all.iter().find(|folder| folder.join(name).is_file());
     let words = commands.iter().flat_map(|command| command.split([' ', '\n', ';', '(']));
     let named = Vec::from_iter(words.filter(|word| !word.contains('/')).filter_map(folder_of));
+
+    // Keep the order of the user's `PATH`, and leave out the folders that nothing needs.
     let mut listed = Vec::<PathBuf>::new();
     for folder in &all {
         let runtimes =
@@ -24,6 +27,7 @@ pub fn of(project: &mut Project, here: &str, commands: &[&str]) -> String {
         if runtimes.is_empty() && !named.contains(&folder) {
             continue;
         }
+
         for real in real_folders(&Path::new(here).join(folder)) {
             // Behind a link, Python would not find its virtual environment.
             if named.contains(&folder) || real.with_file_name("pyvenv.cfg").exists() {
@@ -32,6 +36,8 @@ pub fn of(project: &mut Project, here: &str, commands: &[&str]) -> String {
                 }
                 continue;
             }
+
+            // A link must not hide a program in an earlier folder.
             for name in programs_in(&real, &runtimes) {
                 if !listed.iter().any(|earlier| earlier.join(&name).is_file()) {
                     let target = project.fixed(&real.join(&name).to_string_lossy());
@@ -40,6 +46,7 @@ pub fn of(project: &mut Project, here: &str, commands: &[&str]) -> String {
             }
         }
     }
+
     let folders = listed.iter().map(|folder| project.fixed(&folder.to_string_lossy()) + ":");
     format!("{}:{}", Project::LINKS, String::from_iter(folders))
 }
@@ -57,7 +64,7 @@ fn real_folders(folder: &Path) -> Vec<PathBuf> {
 
 /// The runtimes in a folder, with their tools. Each `PATH` has the other programs of the system.
 fn programs_in(folder: &Path, runtimes: &[&str]) -> Vec<String> {
-    if SYSTEM_PATH.split(':').any(|it| Path::new(it) == folder) {
+    if SYSTEM_PATH.split(':').any(|system| Path::new(system) == folder) {
         return runtimes.iter().map(ToString::to_string).collect();
     }
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();

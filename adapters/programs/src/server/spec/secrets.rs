@@ -27,7 +27,9 @@ impl Secrets {
                 match &mount.source {
                     Source::Text(text) => all.add(text),
                     Source::Host(path)
-                        if path.metadata().is_ok_and(|it| it.is_file() && it.len() <= LARGEST) =>
+                        if path
+                            .metadata()
+                            .is_ok_and(|file| file.is_file() && file.len() <= LARGEST) =>
                     {
                         all.add(&std::fs::read_to_string(path).unwrap_or_default());
                     }

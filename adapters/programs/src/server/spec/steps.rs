@@ -67,7 +67,8 @@ impl TestCommand {
     /// A note, if the shell would not report that its test has failed.
     pub fn hidden_failure(&self) -> Option<String> {
         let last = self.text.rsplit_once('|').and_then(|(_, last)| last.split_whitespace().next());
-        let is_hidden = last.is_some_and(|it| ["tee", "tail", "head", "cat"].contains(&it))
+        let is_hidden = last
+            .is_some_and(|program| ["tee", "tail", "head", "cat"].contains(&program))
             || self.text.ends_with('&');
         (is_hidden && self.stage != Stage::First).then(|| {
             format!(
@@ -129,6 +130,7 @@ impl Test {
 }
 
 impl Steps {
+    /// Checks `[server.test]`, and fills in its placeholders.
     pub fn new(test: &Test, names: Placeholders<'_>) -> Result<Steps, String> {
         let mut commands = Vec::new();
         for (stage, text) in test.commands() {
@@ -141,6 +143,8 @@ impl Steps {
             }
             commands.push(TestCommand { stage, concurrency: Concurrency::Parallel, text });
         }
+
+        // Reject the settings with which the tests could not run, or could not fail.
         let count = test.count.unwrap_or(1 + u32::from(test.template.is_some()));
         let allowed_output = test.allowed_output.as_ref().map(|text| pattern(text, names));
         let allowed_output = in_key("test.allowed-output", allowed_output.transpose())?;
@@ -153,11 +157,14 @@ impl Steps {
                 "`test.allowed-output` matches any output; write a text such as \"refused\"".into(),
             );
         }
+
+        // The commands of a template may call the script that stops the faults.
         let mut env = in_key("test.env", table(&[&test.env], names))?;
         if test.template.is_some() {
             env.entry("ANTITHESIS_STOP_FAULTS".into())
                 .or_insert(format!("{}/{STOP_FAULTS}", native::PROVIDED));
         }
+
         Ok(Steps {
             selection: Selection::Drawn,
             allows_any_failure: false,
@@ -180,27 +187,34 @@ impl Steps {
         let one_of = |rng: &mut Rng, fits: fn(&&TestCommand) -> bool| {
             rng.choose(&Vec::from_iter(template.iter().filter(fits)), 1).pop()
         };
-        let first = one_of(&mut Rng::named(start, 0), |it| it.stage == Stage::First);
-        let driver =
-            one_of(rng, |it| it.stage == Stage::Drivers && it.concurrency != Concurrency::Anytime);
-        let singleton = driver.filter(|it| it.concurrency == Concurrency::Singleton);
-        let others = template.iter().filter(|it| match (it.stage, it.concurrency) {
+        // The first command comes from the seed of the start, which several runs share.
+        let first = one_of(&mut Rng::named(start, 0), |command| command.stage == Stage::First);
+        let driver = one_of(rng, |command| {
+            command.stage == Stage::Drivers && command.concurrency != Concurrency::Anytime
+        });
+        let singleton = driver.filter(|command| command.concurrency == Concurrency::Singleton);
+        let others = template.iter().filter(|command| match (command.stage, command.concurrency) {
             (Stage::First, _) | (_, Concurrency::Singleton) => false,
             (Stage::Drivers, Concurrency::Parallel | Concurrency::Serial) => singleton.is_none(),
             _ => true,
         });
         self.commands.extend(first.into_iter().chain(singleton).chain(others).cloned());
 
-        let named = |text: &String| template.iter().find(|it| it.text == *text).cloned();
+        // A rehearsal may need only some of the commands.
+        let named = |text: &String| template.iter().find(|command| command.text == *text).cloned();
         match &self.selection {
             Selection::Nothing => self.commands.clear(),
-            Selection::WithoutDrivers => self.commands.retain(|it| it.stage == Stage::First),
-            Selection::WithDriver(text) if self.commands.iter().all(|it| it.text != *text) => {
-                self.commands.retain(|it| it.concurrency != Concurrency::Singleton);
+            Selection::WithoutDrivers => {
+                self.commands.retain(|command| command.stage == Stage::First)
+            }
+            Selection::WithDriver(text)
+                if self.commands.iter().all(|command| command.text != *text) =>
+            {
+                self.commands.retain(|command| command.concurrency != Concurrency::Singleton);
                 self.commands.extend(named(text));
             }
             Selection::OnlyDriver(text) => {
-                self.commands.retain(|it| it.stage != Stage::Drivers);
+                self.commands.retain(|command| command.stage != Stage::Drivers);
                 self.commands.extend(named(text));
             }
             Selection::Drawn | Selection::WithDriver(_) => {}
@@ -213,8 +227,10 @@ pub fn read_template(
     folder: &str,
     from: Option<&Contained>,
 ) -> Result<(Vec<TestCommand>, Option<String>), String> {
-    let mut names =
-        from.filter(|_| folder.starts_with('/')).map_or(Vec::new(), |it| it.list(folder));
+    // Look into the image first, if the path is absolute, and then at the host.
+    let mut names = from
+        .filter(|_| folder.starts_with('/'))
+        .map_or(Vec::new(), |contained| contained.list(folder));
     if names.is_empty() {
         let hint = match from {
             Some(_) => "The service of `test.from` has no such folder either",
@@ -228,6 +244,8 @@ pub fn read_template(
     }
     names.compact_sort_by(Ord::cmp);
     names.dedup();
+
+    // The prefix of a name says in which stage its command runs, and beside which others.
     let all = Vec::from_iter(names.iter().filter_map(|name| {
         let (_, stage, concurrency) =
             *PREFIXES.iter().find(|(prefix, ..)| name.starts_with(prefix))?;
@@ -237,16 +255,22 @@ pub fn read_template(
             text: as_word(&format!("{}/{name}", folder.trim_end_matches('/'))),
         })
     }));
-    let prefixes = PREFIXES.map(|(prefix, ..)| prefix).join(", ");
+
+    // The other entries may be mistyped, unless they are hidden or helpers.
     names.retain(|name| {
         !name.starts_with(['.', '_'])
             && !name.starts_with("helper")
-            && PREFIXES.iter().all(|it| !name.starts_with(it.0))
+            && PREFIXES.iter().all(|(prefix, ..)| !name.starts_with(prefix))
     });
     let unused = crate::json::quoted(&names.join(" "));
     let note = (!names.is_empty())
         .then(|| format!("in the template, these have no name of a test or helper: {unused}"));
-    Some((all, note)).filter(|(all, _)| !all.is_empty()).ok_or(format!(
-        "the template {folder:?} has no test command; their names start with {prefixes}"
-    ))
+
+    if all.is_empty() {
+        let prefixes = PREFIXES.map(|(prefix, ..)| prefix).join(", ");
+        return Err(format!(
+            "the template {folder:?} has no test command; their names start with {prefixes}"
+        ));
+    }
+    Ok((all, note))
 }

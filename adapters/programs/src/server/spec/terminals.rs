@@ -34,6 +34,7 @@ pub fn split(command: &str) -> (&str, Vec<&str>) {
     {
         return (SHELL, vec!["-c", command]);
     }
+
     // A compiler runs once, outside of the simulation.
     let (program, args): (_, &[&str]) = match words[..] {
         ["go", "run", first, second, ..] if second.ends_with(".go") => {
@@ -54,9 +55,13 @@ pub fn check(options: &Options) -> Result<(), String> {
         || !options.args.is_empty()
         || options.root.is_some()
         || options.compose.is_some()
-        || groups.values().any(|it| {
-            it.nodes.is_none() || it.bin.is_some() || it.args.is_some() || options.is_contained(it)
+        || groups.values().any(|group| {
+            group.nodes.is_none()
+                || group.bin.is_some()
+                || group.args.is_some()
+                || options.is_contained(group)
         });
+
     if terminals.is_empty() && !typing.is_empty() {
         return Err("`typing` needs `terminals`; write the command of each node there".into());
     } else if !terminals.is_empty() && has_programs {
@@ -64,10 +69,11 @@ pub fn check(options: &Options) -> Result<(), String> {
                     its `nodes`"
             .into());
     } else if terminals.len() > MOST_NODES as usize
-        || terminals.iter().any(|it| it.trim().is_empty())
+        || terminals.iter().any(|command| command.trim().is_empty())
     {
         return Err(format!("`terminals` needs 1 to {MOST_NODES} commands, and none may be empty"));
     }
+
     for command in terminals {
         if matches!(split(command).0, "go" | "cargo") || command.contains("&& go run ") {
             return Err(format!(
@@ -81,9 +87,10 @@ pub fn check(options: &Options) -> Result<(), String> {
 /// The lines for one node.
 pub fn typed(names: Placeholders<'_>) -> Result<Vec<Typed>, String> {
     let mut all = Vec::new();
-    for one in &names.options.typing {
-        let start = Time::ZERO + one.at.unwrap_or_default();
-        let when = match (one.at, one.every, &one.after) {
+    for typing in &names.options.typing {
+        // The keys `at`, `every` and `after` say when the line is typed.
+        let start = Time::ZERO + typing.at.unwrap_or_default();
+        let when = match (typing.at, typing.every, &typing.after) {
             (None, None, None) => When::AtEachStart,
             (None, None, Some(text)) => When::After(in_key("typing.after", pattern(text, names))?),
             (.., Some(_)) => {
@@ -95,14 +102,16 @@ pub fn typed(names: Placeholders<'_>) -> Result<Vec<Typed>, String> {
             }
             (Some(_), ..) => When::Once(start),
         };
+
+        // Keep the line if it is for this node. `{n}` stays, because it is filled in each time that the line is typed.
         let nodes = nodes_named(
-            one.on.as_deref().unwrap_or("n1"),
+            typing.on.as_deref().unwrap_or("n1"),
             names.options,
             names.options.terminals.len() as u32,
         );
         if in_key("typing.on", nodes)?.contains(&names.own) {
             all.push(Typed {
-                line: in_key("typing.line", names.fill(&one.line.replace("{n}", "{{n}}")))?,
+                line: in_key("typing.line", names.fill(&typing.line.replace("{n}", "{{n}}")))?,
                 when,
             });
         }
@@ -115,7 +124,8 @@ pub fn scenario_for_terminals(commands: &[String]) -> Result<(String, Vec<String
     scenario_for_algorithm(commands, None)
 }
 
-/// The same with the patterns of an algorithm.
+/// Writes a first scenario for these commands, with the patterns of an algorithm. Also returns the programs that it
+/// starts.
 pub fn scenario_for_algorithm(
     commands: &[String],
     algorithm: Option<&str>,
@@ -124,8 +134,9 @@ pub fn scenario_for_algorithm(
     let options = Options { terminals: commands.to_vec(), ..Options::default() };
     options.check()?;
 
+    // The scenario starts with the algorithm and the commands.
     let mut text = include_str!("../../../templates/terminals/start.toml").to_owned();
-    if algorithm.is_none_or(|it| CAN_BE_STORES.contains(&it)) {
+    if algorithm.is_none_or(|algorithm| CAN_BE_STORES.contains(&algorithm)) {
         text += "clients  = { interval = \"300ms\" }    # the pace of `put` and `get`\n";
     }
     text += "\n[server]\n";
@@ -136,6 +147,8 @@ pub fn scenario_for_algorithm(
     for command in commands {
         text += &format!("    {},\n", serde_json::Value::from(&**command));
     }
+
+    // The patterns that suit the algorithm follow as comments.
     text += "]\n\n# The first run lists the lines that your nodes print. Adapt these keys, and remove their `#`.\n";
     text += match algorithm {
         None => include_str!("../../../templates/terminals/any.toml"),

@@ -73,13 +73,14 @@ impl Facts {
         self.decides_at(node, &format!("{shard}\n{slot}"), &place, decided);
     }
 
-    /// For a line without a slot. The value before it names its place in the order.
+    /// Records a value from a line without a slot. The value before it names its place in the order.
     pub fn applies(&mut self, node: NodeId, decided: Decided<'_>) {
         let Facts { decisions, lives, terms, .. } = self;
         let stops = lives.stops(node);
         let value = decided.value;
         lives.see_fact(node);
 
+        // Count how often the node has applied this value in its current life. A request must be applied only once.
         let times = decisions.applied.0.entry(format!("{node} {stops} {value}")).or_default();
         *times += 1;
         let times = *times;
@@ -89,6 +90,7 @@ impl Facts {
         let is_request = decisions.proposals.origin(value) >= Origin::Number;
         let is_repeated_request = times > 1 && is_request && checks_requests(terms, EXACTLY_ONCE);
 
+        // Check that all nodes apply the same value at this place.
         let all = &mut decisions.last_applied;
         all.resize(all.len().max(node.index() + 1), None);
         let last = all[node.index()].replace(Applied { value: value.into(), times, stops });
@@ -139,8 +141,10 @@ impl Facts {
         }
     }
 
+    /// Adds a slot that is decided for the first time, and checks that its value was proposed.
     fn see_new_slot(&mut self, node: NodeId, place: &str, Decided { value, rest }: Decided<'_>) {
         let Facts { decisions, lives, terms, .. } = self;
+        // The first node that decides a slot defines its value.
         decisions.values.of(value);
         decisions.slots.push(Slot {
             place: place.into(),
@@ -160,6 +164,7 @@ impl Facts {
             return;
         }
 
+        // No node was given this value. An algorithm with a log may still have one form of no-op.
         let mut why = format!("{node} decided {} {place}, but no node was given it", quoted(value));
         if terms.algorithm.is_some_and(Algorithm::has_log) {
             let shape = value.replace(|letter: char| letter.is_ascii_digit(), "");
@@ -208,7 +213,7 @@ impl Decisions {
     /// Whether it has two values, with the one of the run without faults. Otherwise `agreement` could not fail.
     pub fn has_rivals(&self, baseline: &Baseline) -> bool {
         let is_other =
-            |slot: &Slot| baseline.first_value.is_some_and(|it| it != text_hash(&slot.value));
+            |slot: &Slot| baseline.first_value.is_some_and(|first| first != text_hash(&slot.value));
         self.values.0.len() > 1 || self.slots.iter().any(is_other)
     }
 

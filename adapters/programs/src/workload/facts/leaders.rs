@@ -98,7 +98,7 @@ impl Leaders {
         self.set(node, shard, Belief::Unknown, source);
     }
 
-    /// The epoch may be empty.
+    /// Records that a node leads a shard, and checks that no other has led this epoch. The epoch may be empty.
     pub fn leads(
         &mut self,
         node: NodeId,
@@ -108,6 +108,7 @@ impl Leaders {
     ) -> Option<Violation> {
         self.epochs += u64::from(!epoch.is_empty());
         let term = epoch.parse().ok().filter(|_| self.has_terms);
+        // A new epoch of the only shard counts as a change, even if the same node leads.
         if let [only] = &self.shards[..]
             && !epoch.is_empty()
             && !only.epochs.has(epoch)
@@ -115,11 +116,13 @@ impl Leaders {
             self.tenure.unseen.push((node, Belief::Leads, true));
         }
 
-        let it = self.set(node, shard, Belief::Leads, source);
-        it.latest = it.latest.max(term.map(|term| (term, node)));
-        let number = (!epoch.is_empty()).then(|| it.epochs.of(epoch))?;
+        let state = self.set(node, shard, Belief::Leads, source);
+        state.latest = state.latest.max(term.map(|term| (term, node)));
+
+        // Each epoch has at most one leader.
+        let number = (!epoch.is_empty()).then(|| state.epochs.of(epoch))?;
         let name = quoted(epoch) + &of_shard(shard);
-        let mut why = it.checker.lead_named(node, number, &name).err()?;
+        let mut why = state.checker.lead_named(node, number, &name).err()?;
         if source == Source::Pattern && shard.is_empty() {
             // Shards all start with the same epoch. Two leaders of the same data would also show to the clients.
             self.has_unnamed_shards |= number == 1 && self.election == Election::Beside;
@@ -157,8 +160,11 @@ impl Leaders {
     pub fn identify(&mut self, name: &str, node: NodeId) {
         for shard in &mut self.shards {
             let Some(&number) = shard.unknown_leaders.0.get(name) else { continue };
-            for belief in
-                shard.beliefs.iter_mut().flatten().filter(|it| **it == Belief::FollowsName(number))
+            for belief in shard
+                .beliefs
+                .iter_mut()
+                .flatten()
+                .filter(|belief| **belief == Belief::FollowsName(number))
             {
                 *belief = Belief::Follows(node);
             }
@@ -211,10 +217,10 @@ impl Leaders {
 
     /// What keeps the live nodes of a shard from having one leader.
     pub fn disagreement(&self, live: &[NodeId]) -> Option<String> {
-        let (number, why) = (1..).zip(self.judged()).find_map(|(number, it)| {
+        let (number, why) = (1..).zip(self.judged()).find_map(|(number, shard)| {
             Some((
                 number,
-                it.disagreement(
+                shard.disagreement(
                     live,
                     self.shards.len() > 1,
                     if self.has_facts { Election::Complete } else { self.election },
@@ -229,18 +235,21 @@ impl Leaders {
 }
 
 impl Shard {
+    /// What keeps the live nodes of this shard from having one leader. `has_others` says that there are more shards.
     fn disagreement(
         &self,
         live: &[NodeId],
         has_others: bool,
         election: Election,
     ) -> Option<String> {
-        let beliefs =
-            || live.iter().filter_map(|node| Some((*node, (*self.beliefs.get(node.index())?)?)));
+        let beliefs = || self.beliefs_of(live);
+
         // A small shard can lose its majority while the cluster keeps one.
         if has_others && 2 * beliefs().count() <= self.beliefs.iter().flatten().count() {
             return None;
         }
+
+        // If the leader is unknown or states nothing, the followers must at least name the same one.
         let mut named = beliefs().filter_map(|(node, belief)| match belief {
             Belief::Follows(leader) => Some((node, leader.to_string())),
             Belief::FollowsName(name) => Some((node, quoted(self.unknown_leaders.name(name)))),
@@ -249,11 +258,11 @@ impl Shard {
         let first = named.next();
         let has_leader = beliefs().any(|(_, belief)| belief == Belief::Leads);
         let has_unknown = beliefs().any(|(_, belief)| matches!(belief, Belief::FollowsName(_)));
-        if let Some((one, name)) =
-            first.filter(|_| has_unknown || election == Election::OnlyFollowers && !has_leader)
+        if let Some((follower, name)) = first
+            && (has_unknown || election == Election::OnlyFollowers && !has_leader)
         {
             if let Some((node, other)) = named.find(|(_, other)| *other != name) {
-                return Some(format!("{one} follows {name}, but {node} follows {other}"));
+                return Some(format!("{follower} follows {name}, but {node} follows {other}"));
             }
             // The leader itself may only name its name, or nothing.
             if !has_leader {
@@ -268,14 +277,29 @@ impl Shard {
                 });
             }
         }
+
+        self.disagreement_with_leader(live, election)
+    }
+
+    /// The live nodes that have stated a belief about this shard, each with its last one.
+    fn beliefs_of(&self, live: &[NodeId]) -> impl Iterator<Item = (NodeId, Belief)> {
+        live.iter().filter_map(|node| Some((*node, (*self.beliefs.get(node.index())?)?)))
+    }
+
+    /// Checks that a live node leads, and that no other live node contradicts it.
+    fn disagreement_with_leader(&self, live: &[NodeId], election: Election) -> Option<String> {
+        let beliefs = || self.beliefs_of(live);
         let Some((leader, _)) = beliefs().find(|(_, belief)| *belief == Belief::Leads) else {
             return Some("no node leads".into());
         };
+
+        // Without followers, only the terms show which of the leaders is the current one.
         if let Some((_, last)) = self.latest.filter(|_| !self.has_followers)
             && !beliefs().any(|belief| belief == (last, Belief::Leads))
         {
             return Some(format!("{last} led the last term, and has stopped"));
         }
+
         beliefs().find_map(|(node, belief)| match belief {
             // If no node ever says that it follows, a later epoch ends an earlier one.
             Belief::Leads

@@ -68,7 +68,9 @@ impl Progress {
     }
 
     pub fn needs_work(&self) -> bool {
-        let is_unmet = |it: Property| self.standing(it.name).is_some_and(|it| *it != Standing::Met);
+        let is_unmet = |property: Property| {
+            self.standing(property.name).is_some_and(|standing| *standing != Standing::Met)
+        };
         [DECIDES_AGAIN, COMMITS_AGAIN, CATCH_UP].into_iter().any(is_unmet)
     }
 }
@@ -103,18 +105,22 @@ impl Facts {
         self.are_enough(&nodes.crashed, nodes.up.len() + nodes.crashed.len())
     }
 
+    /// Whether the cluster decides again after the faults. None if it need not.
     fn decides_again(&mut self, nodes: &Survivors) -> Option<Standing> {
         let terms = &self.terms;
         let slots = self.decisions.slots.len().max(terms.baseline.slots);
         if !self.must_make_progress() || slots == 0 {
             return None;
         }
+
+        // A single decision without new work cannot be repeated, so it only must have been made.
         if slots == 1 && terms.work == Work::Nothing {
             let why = "nothing was decided. If a fault can lose the only proposal, repeat it with `typing`";
             let is_missing = self.decisions.count == 0 && self.may_be_enough(nodes);
             return is_missing.then(|| Standing::Unclear(why.into()));
         }
 
+        // A decision soon after the faults may only be a backlog, so it does not count.
         let due = (terms.healed + BACKLOG).min(terms.recovery_at(10));
         if self.decisions.last_progress > due || terms.has_one_decision && self.decisions.count > 0
         {
@@ -128,6 +134,7 @@ impl Facts {
         let is_due = terms.has_one_decision || terms.work == Work::Fresh && slots > 1;
         let standing = self.standstill(what, is_due, nodes)?;
 
+        // A node that stayed down, and whose role is unknown, may be needed. The standstill is then no violation.
         let is_unknown = |node: &&NodeId| !self.terms.has_role(node);
         if let Standing::Late(_) = standing
             && let Some(node) = nodes.crashed.iter().find(is_unknown)
@@ -176,6 +183,7 @@ impl Facts {
     fn standstill(&mut self, what: &str, is_due: bool, nodes: &Survivors) -> Option<Standing> {
         let may_be_enough = self.may_be_enough(nodes);
         let Facts { terms, lives, progress, .. } = self;
+        // Unless the work is due, only a run without faults shows whether it would go on.
         match progress.endurance {
             _ if is_due => {}
             Endurance::GoesOn => {}
@@ -196,6 +204,8 @@ impl Facts {
         if nodes.ended.iter().any(|node| terms.baseline.deciders.contains(node)) {
             return Some(Standing::Untested("a node had ended"));
         }
+
+        // Find out whether a live node has kept getting work late in the recovery.
         let gets_work = |node: &&NodeId| lives.last_work(**node) >= Some(terms.recovery_at(50));
         let worker = nodes.up.iter().find(gets_work).filter(|_| progress.attempts >= ATTEMPTS);
         let is_whole = nodes.crashed.is_empty() && nodes.ended.is_empty();
@@ -209,6 +219,7 @@ impl Facts {
         let is_failover =
             may_be_enough && nodes.ended.is_empty() && nodes.crashed.iter().all(is_replica);
 
+        // Only then is the standstill a violation, or if the nodes need no work and all are up.
         Some(match (worker, leader) {
             (None, _) if !is_whole && is_failover => Standing::Unclear(format!(
                 "no live node got work while {} stayed down; give it to all nodes, or write nemesis.forever = false",
@@ -227,6 +238,7 @@ impl Facts {
         })
     }
 
+    /// Whether each live node that states decisions has learnt those of the others. None if it need not.
     fn catches_up(&self, nodes: &Survivors) -> Option<Standing> {
         let Facts { terms, decisions, lives, .. } = self;
         let gets_work = terms.work != Work::Nothing && !terms.has_one_decision;

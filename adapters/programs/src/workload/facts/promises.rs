@@ -51,7 +51,7 @@ pub const OF_PROGRESS: [Property; 5] = [
 const LATE_LINE: Span = Span::millis(500);
 
 impl Facts {
-    /// An entry that names no property only keeps the run going.
+    /// The promises about facts that are not met yet. An entry that names no property only keeps the run going.
     pub(super) fn unfinished(
         &self,
         live: &[NodeId],
@@ -74,6 +74,7 @@ impl Facts {
             all = vec![(LEADER_AGAIN.name, "the leader kept changing, and none stayed".into())];
         }
 
+        // A transaction may wait for a node that is down, so all must end only if the cluster is whole.
         if is_whole {
             let doubt = transactions.in_doubt().or_else(|| transactions.surely_lost_vote(lives));
             all.extend(doubt.map(|why| (ALL_END.name, why)));
@@ -86,7 +87,8 @@ impl Facts {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let Facts { leaders, decisions, transactions, sagas, terms, .. } = self;
-        let requests = |it| if checks_requests(terms, it) { decisions.count } else { 0 };
+        let requests =
+            |property| if checks_requests(terms, property) { decisions.count } else { 0 };
         let all = [
             (SINGLE_LEADER, leaders.epochs, "leaders"),
             (LEADER_AGAIN, leaders.electors(), "nodes"),
@@ -200,7 +202,7 @@ pub fn decide(property: &str) -> bool {
 fn has(property: Property) -> bool {
     run::with(|run| {
         let evidence = run.facts.evidence(property.name);
-        evidence.is_some_and(|it| it.count > 0)
+        evidence.is_some_and(|evidence| evidence.count > 0)
             || run.facts.progress.standing(property.name).is_some()
     })
 }

@@ -102,6 +102,7 @@ impl Facts {
         self.report(Some(property.violation(why)));
     }
 
+    /// Records the compensation of a step. Each step that was done is undone at most once, in reverse order.
     pub fn undoes(&mut self, node: NodeId, saga: &str, step: Option<&str>) {
         let Facts { sagas, lives, .. } = self;
         sagas.compensations += 1;
@@ -111,6 +112,7 @@ impl Facts {
 
         let mut mistake = None;
         if let Some(own) = saga.steps.iter().position(|step| step.name == name) {
+            // The step is known. No earlier one may be undone before it, and it must not be undone twice.
             let earlier =
                 saga.steps[..own].iter().find(|step| step.is_undone && step.done.is_some());
             mistake = earlier
@@ -120,6 +122,7 @@ impl Facts {
                 mistake = Some((STEPS_ONCE, "twice".into()));
             }
         } else {
+            // No line has shown the step. Each stop of the node excuses one such line.
             saga.steps.push(Step {
                 name: name.clone(),
                 node,
@@ -133,8 +136,8 @@ impl Facts {
             }
         }
 
-        let what = format!("in saga {}, {name} was undone", saga.name);
-        self.report(mistake.map(|(property, how)| property.violation(format!("{what} {how}"))));
+        let event = format!("in saga {}, {name} was undone", saga.name);
+        self.report(mistake.map(|(property, how)| property.violation(format!("{event} {how}"))));
         self.check_atomicity(place);
     }
 

@@ -66,7 +66,11 @@ impl Transaction {
     /// A node may answer a repeated request differently, so any yes of it counts.
     fn lacks_yes(&self, name: &str, participants: &[NodeId]) -> Option<Violation> {
         let node = self.committed_by?;
-        let other = self.no.iter().chain(participants).find(|one| !self.yes.contains(one))?;
+        let other = self
+            .no
+            .iter()
+            .chain(participants)
+            .find(|participant| !self.yes.contains(participant))?;
         let how = if self.no.contains(other) { "voted no" } else { "had not voted" };
         Some(
             EVERY_YES.violation(format!(
@@ -94,21 +98,22 @@ impl Transactions {
     ) -> (Option<Fact>, Option<Violation>) {
         self.votes += 1;
         let transaction = self.number(name);
-        let it = &mut self.all[transaction as usize - 1];
-        if yes { &mut it.yes } else { &mut it.no }.push(node);
+        let state = &mut self.all[transaction as usize - 1];
+        if yes { &mut state.yes } else { &mut state.no }.push(node);
         if yes {
-            it.yes_times.push(self.now);
+            state.yes_times.push(self.now);
             super::terms::include(&mut self.voters, node);
         }
 
-        let is_open = !it.concluded.contains(&node);
-        if yes && is_open && !it.is_late {
+        let is_open = !state.concluded.contains(&node);
+        if yes && is_open && !state.is_late {
             self.doubts.push((node, transaction));
-            self.forgotten.retain(|one| one.vote != (node, transaction));
+            self.forgotten.retain(|forgotten| forgotten.vote != (node, transaction));
         }
-        (is_open.then_some(Fact::Votes { transaction, yes }), it.lacks_yes(name, &[]))
+        (is_open.then_some(Fact::Votes { transaction, yes }), state.lacks_yes(name, &[]))
     }
 
+    /// Records that a node commits or aborts a transaction. Returns the fact if it is new, and its violations.
     pub fn concludes(
         &mut self,
         node: NodeId,
@@ -118,31 +123,35 @@ impl Transactions {
     ) -> (Option<Fact>, Vec<Violation>) {
         self.outcomes += 1;
         let transaction = self.number(name);
-        let it = &mut self.all[transaction as usize - 1];
-        if it.concluded.is_empty() {
-            it.ended = self.now;
+        let state = &mut self.all[transaction as usize - 1];
+
+        // The first outcome ends the transaction.
+        if state.concluded.is_empty() {
+            state.ended = self.now;
             if commits {
                 self.commits += 1;
                 self.last_commit = self.now;
-                self.has_late_commit |= it.is_late;
+                self.has_late_commit |= state.is_late;
             } else {
                 self.aborts += 1;
-                self.late_aborts += usize::from(it.is_late);
+                self.late_aborts += usize::from(state.is_late);
             }
         }
 
-        let is_new = !it.concluded.contains(&node);
-        it.concluded.extend(is_new.then_some(node));
-        it.committed_by = it.committed_by.or(commits.then_some(node));
+        // This node is no longer in doubt.
+        let is_new = !state.concluded.contains(&node);
+        state.concluded.extend(is_new.then_some(node));
+        state.committed_by = state.committed_by.or(commits.then_some(node));
         self.doubts.retain(|doubt| *doubt != (node, transaction));
-        self.forgotten.retain(|one| one.vote != (node, transaction));
-        // Diagrams have only the number.
+        self.forgotten.retain(|forgotten| forgotten.vote != (node, transaction));
+
+        // Check that the outcomes agree, and that a commit has each yes. Show the number, because diagrams have only that.
         let shown = quoted(&format!("{name} (number {transaction})"));
         let conflicts =
             self.checker.violations_named(node, (transaction, &shown), commits).into_iter();
         (
             is_new.then_some(Fact::Concludes { transaction, commits }),
-            conflicts.chain(it.lacks_yes(name, participants)).collect(),
+            conflicts.chain(state.lacks_yes(name, participants)).collect(),
         )
     }
 
@@ -161,18 +170,20 @@ impl Transactions {
 
     /// Whether a restarted node has not stated a commit that it voted for. To forget an abort is harmless.
     pub fn has_unstated_commit(&self) -> bool {
-        self.forgotten.iter().any(|one| self.is_committed(one.vote.1))
+        self.forgotten.iter().any(|forgotten| self.is_committed(forgotten.vote.1))
     }
 
     /// Whether such a commit was first stated after the node had stopped. This is very likely a bug.
     pub fn has_lost_vote(&self) -> bool {
-        self.forgotten.iter().any(|one| !one.may_know_commit && self.is_committed(one.vote.1))
+        self.forgotten
+            .iter()
+            .any(|forgotten| !forgotten.may_know_commit && self.is_committed(forgotten.vote.1))
     }
 
     /// Describes a lost vote, or any unstated commit if no client checks the data.
     pub fn missed_commit(&self) -> Option<String> {
-        let is_missed = |one: &&Forgotten| {
-            self.is_committed(one.vote.1) && !(one.may_know_commit && self.has_clients)
+        let is_missed = |forgotten: &&Forgotten| {
+            self.is_committed(forgotten.vote.1) && !(forgotten.may_know_commit && self.has_clients)
         };
         let (node, transaction) = self.forgotten.iter().find(is_missed)?.vote;
         Some(format!(

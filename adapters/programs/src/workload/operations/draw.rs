@@ -74,8 +74,10 @@ impl Drawn {
             let key = self.new_key(load);
             self.keys.push(key);
         }
+
         // With large numbers, two mistakes in a sum rarely cancel each other.
         let most = if self.seed % 3 == 2 { 100 } else { 5 };
+
         match load.workload {
             Workload::Echo => Op::Echo(format!("Please echo {}", rng.below(128))),
             Workload::UniqueIds => Op::Generate,
@@ -87,10 +89,14 @@ impl Drawn {
                 let length = 1 + rng.below(load.max_txn_length.into());
                 Op::Txn((0..length).map(|_| self.step(load, rng)).collect())
             }
+
+            // For a queue, a read is a dequeue.
             // The queue grows, so that it has jobs to lose when a fault occurs.
             Workload::Queue if reads && rng.below(4) > 0 => Op::Dequeue,
             // A client could mistake the job 0 for none.
             Workload::Queue => Op::Enqueue(1 + self.values.next(rng)),
+
+            // The remaining workloads all have the same read, and one kind of update.
             _ if reads => Op::Read,
             Workload::Bank => transfer(load, rng),
             Workload::Broadcast => Op::Broadcast(self.values.next(rng)),
@@ -103,7 +109,7 @@ impl Drawn {
     /// Notes that the result of an operation is unknown.
     pub fn doubt(&mut self, op: &Op) {
         if let Op::Write { key, .. } | Op::Cas { key, .. } = op
-            && let Some(key) = self.keys.iter_mut().find(|one| one.name == *key)
+            && let Some(key) = self.keys.iter_mut().find(|known| known.name == *key)
         {
             key.unknown += 1;
         }
@@ -166,8 +172,9 @@ impl Drawn {
         if rng.below(2) == 0 {
             return Step::Read(self.key(load, rng));
         }
-        let key = self.writable(load, rng);
-        let (key, value) = (key.name, key.values.next(rng));
+        let writable = self.writable(load, rng);
+        let key = writable.name;
+        let value = writable.values.next(rng);
         if load.workload == Workload::TxnListAppend {
             Step::Append(key, value)
         } else {

@@ -102,8 +102,9 @@ pub enum Consistency {
 /// Each one is less than those that it implies. A greater one need not be implied.
 impl Ord for Consistency {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        let place =
-            |one: &Self| Model::ListAppend.levels().iter().position(|level| *level == one.level());
+        let place = |consistency: &Self| {
+            Model::ListAppend.levels().iter().position(|level| *level == consistency.level())
+        };
         place(self).cmp(&place(other))
     }
 }
@@ -135,7 +136,7 @@ impl Consistency {
     /// Its name, which is also that of its property.
     pub fn name(self) -> &'static str {
         let mut all = Self::ALL.iter().chain(&Self::STRONG_SNAPSHOTS);
-        all.find(|(_, one)| *one == self).map_or("", |(name, _)| name)
+        all.find(|(_, consistency)| *consistency == self).map_or("", |(name, _)| name)
     }
 
     /// Whether transactions that keep this one also keep the other. Of two, neither may imply the other.

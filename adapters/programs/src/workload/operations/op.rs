@@ -176,23 +176,27 @@ impl Step {
 }
 
 impl fmt::Display for Op {
+    /// Writes the name of the operation and its numbers, in the form that `Op::read` reads.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let with = |name: &str, numbers: &[i64]| {
             numbers.iter().fold(name.to_owned(), |text, number| format!("{text} {number}"))
         };
+
         let text = match self {
             Op::Echo(text) => format!("echo {text}"),
             Op::Generate | Op::Read | Op::Poll | Op::Acquire | Op::Release | Op::Dequeue => {
                 self.name().to_owned()
             }
-            Op::Broadcast(one) | Op::Add(one) | Op::Enqueue(one) | Op::Get { key: one } => {
-                with(self.name(), &[*one])
-            }
+            Op::Broadcast(number)
+            | Op::Add(number)
+            | Op::Enqueue(number)
+            | Op::Get { key: number } => with(self.name(), &[*number]),
             Op::Write { key, value } | Op::Send { key, message: value } => {
                 with(self.name(), &[*key, *value])
             }
             Op::Cas { key, from, to } => with("cas", &[*key, *from, *to]),
             Op::Transfer { from, to, amount } => with("transfer", &[*from, *to, *amount]),
+
             Op::Txn(steps) => {
                 let steps = steps.iter().map(|step| step.parts());
                 let steps =
@@ -201,6 +205,8 @@ impl fmt::Display for Op {
             }
             Op::Assign(keys) => with("assign", keys),
             Op::Resume(keys) => with("resume", keys),
+
+            // Only clients start these, so scenarios have no text for them.
             Op::FinalRead | Op::FinalAssign(_) | Op::FinalPoll | Op::FinalDequeue => {
                 format!("final {}", self.name())
             }

@@ -52,10 +52,11 @@ impl Topology {
             Topology::Tree3 => (high - 1) / 3 == low,
             Topology::Tree4 => (high - 1) / 4 == low,
         };
-        let neighbours = |one: usize| {
-            let others = (0..names.len()).filter(|other| *other != one);
-            let linked = others.filter(|other| is_link(one.min(*other), one.max(*other)));
-            (names[one].as_str(), linked.map(|other| names[other].as_str()).collect())
+
+        let neighbours = |node: usize| {
+            let others = (0..names.len()).filter(|other| *other != node);
+            let linked = others.filter(|other| is_link(node.min(*other), node.max(*other)));
+            (names[node].as_str(), linked.map(|other| names[other].as_str()).collect())
         };
         let mut all = BTreeMap::new();
         all.extend((0..names.len()).map(neighbours));

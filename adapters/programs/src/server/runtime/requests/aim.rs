@@ -63,8 +63,10 @@ pub struct Aim {
 impl Aim {
     /// Adds a fault, and returns its series.
     pub fn add(&mut self, stage: Stage, pick: Pick, fault: FaultKind) -> usize {
-        let known =
-            self.series.iter().position(|it| (it.stage, it.pick, it.fault) == (stage, pick, fault));
+        let known = self
+            .series
+            .iter()
+            .position(|series| (series.stage, series.pick, series.fault) == (stage, pick, fault));
         let place = known.unwrap_or(self.series.len());
         if known.is_none() {
             self.series.push(Series {
@@ -104,12 +106,12 @@ impl Aim {
     }
 
     pub fn see_ready(&mut self, node: NodeId, at: Time) {
-        for state in self.lanes.values_mut().filter(|it| **it == State::Restarts(node)) {
+        for state in self.lanes.values_mut().filter(|state| **state == State::Restarts(node)) {
             *state = State::FreeSince(at);
         }
     }
 
-    /// If it returns true, the fault must occur.
+    /// Whether the fault `id` of the series at `place` takes this request. If it returns true, the fault must occur.
     pub fn takes(
         &mut self,
         (id, place): (FaultId, usize),
@@ -119,6 +121,7 @@ impl Aim {
     ) -> bool {
         let node = if request.stage.is_at_sender() { request.sender } else { request.peer };
         let series = &mut self.series[place];
+
         // If only tests and clients send requests, the services get the faults of senders as they serve them.
         let is_stand_in = series.stage.is_at_sender()
             && !series.fault.is_of_connection()
@@ -130,41 +133,72 @@ impl Aim {
         {
             return false;
         }
+
+        // Decide. The faults of one lane follow each other, so the state of the lane counts too.
         let kind = &kinds.all[&request.kind];
         let lane = series.lane(kind);
         let state = *self.lanes.entry(lane).or_insert(State::FreeSince(at));
         let is_rare = self.is_rare(kind, request.stage, at);
-        let series = &self.series[place];
-        let rng = &mut Rng::named(self.seed, at.0 + place as u64);
+        if !self.is_due(place, request, kinds, state, at) {
+            return false;
+        }
+
+        // Count the try. The lane is busy until this fault is over.
+        let series = &mut self.series[place];
         let tries = series.tries_of(request.kind);
-        let is_due = match (series.pick, state) {
+        series.tries.insert(request.kind, tries + 1);
+        series.passed.clear();
+        series.left = series.left.saturating_sub(1);
+        series.credit += if is_rare { -1 } else { 1 };
+        self.lanes.insert(lane, State::Busy(id, series.fault.takes_down().then_some(node)));
+        true
+    }
+
+    /// Whether the series at `place` should have its next fault at this request. `state` is that of its lane.
+    fn is_due(
+        &mut self,
+        place: usize,
+        request: &Request,
+        kinds: &Kinds,
+        state: State,
+        at: Time,
+    ) -> bool {
+        let series = &self.series[place];
+        let kind = &kinds.all[&request.kind];
+        let is_rare = self.is_rare(kind, request.stage, at);
+        let tries = series.tries_of(request.kind);
+        let rng = &mut Rng::named(self.seed, at.0 + place as u64);
+        let is_worth_waiting_for =
+            |other: &Kind| !series.skips(other) && other.passes[request.stage as usize] > 2;
+
+        match (series.pick, state) {
             // A job that fails at one connection may go on, and so do other jobs. Each kind fails only once.
             (Pick::Late { write }, _) if series.fault.is_of_connection() => {
                 tries == 0 && request.in_job >= Some(write)
             }
+
+            // All other faults need a free lane, and a sender that still waits.
             (_, State::Busy(..)) => false,
             _ if request.is_abandoned => false,
             (Pick::Late { write }, _) => tries == 0 && request.in_job >= Some(write),
+
             // The requests of services are reset at their own crash points.
             _ if (series.fault, series.stage) == (FaultKind::Reset, Stage::AnswerSent) => {
                 !kind.is_sender_tested
             }
+
             (Pick::InRecovery, _) => {
                 tries == 0 && is_drawn_in_recovery(request, kinds, is_rare, rng)
             }
+
+            // A series that has begun to fail a kind several times finishes that first.
             (Pick::InTurn { times, .. }, _) if tries % times > 0 => true,
             // Many mistakes show only if the retry succeeds.
             _ if tries > 0 && kind.is_retry(request.stage) => false,
-            _ if series.skips(kind)
-                && kinds
-                    .all
-                    .values()
-                    .any(|it| !series.skips(it) && it.passes[request.stage as usize] > 2) =>
-            {
-                false
-            }
+            _ if series.skips(kind) && kinds.all.values().any(is_worth_waiting_for) => false,
             // Otherwise all seeds would hit the same round of a loop, and the same one of several rare kinds.
             _ if rng.below(if kind.is_midway { 2 } else { 6 }) == 0 => false,
+
             // A rare kind cannot wait for its turn. Its chance is the share of the kinds that this run can try.
             (Pick::InTurn { times, .. }, _)
                 if is_rare
@@ -174,8 +208,10 @@ impl Aim {
             {
                 true
             }
+
+            // Any other kind waits for its turn. If the kinds before it do not come, it gets the fault after all.
             (Pick::InTurn { round, times }, State::FreeSince(since)) => {
-                let pause = if lane == Lane::Processes { PAUSE } else { 0 };
+                let pause = if series.lane(kind) == Lane::Processes { PAUSE } else { 0 };
                 // A hold takes so long that further ones would keep the run from reaching its rare kinds.
                 let is_costly = tries > 0 && series.fault == FaultKind::HoldConnection;
                 if !is_costly && self.has_turn(series, (round, times), request, kinds, at) {
@@ -187,16 +223,7 @@ impl Aim {
                 }
             }
             _ => false,
-        };
-        if is_due {
-            let series = &mut self.series[place];
-            series.tries.insert(request.kind, tries + 1);
-            series.passed.clear();
-            series.left = series.left.saturating_sub(1);
-            series.credit += if is_rare { -1 } else { 1 };
-            self.lanes.insert(lane, State::Busy(id, series.fault.takes_down().then_some(node)));
         }
-        is_due
     }
 
     /// The same for a change of a file, which is this write of a periodic job. `name` is its hash.
@@ -239,6 +266,7 @@ impl Aim {
                 kind.passes[stage] == 0 || kind.is_new && self.is_rare(kind, request.stage, at);
             **key == request.kind || !may_not_return && !series.skips(kind)
         });
+
         // With reversed bits, the rounds start at 0, 1/2, 1/4, 3/4 and so on. Each action has its own origin.
         let origin = Rng::named(stage as u64, series.fault as u64).bits() as u32;
         let first =
@@ -247,6 +275,7 @@ impl Aim {
         let keys = ring.iter().cycle().skip(first as usize).map(|(key, _)| **key);
         let earlier =
             keys.take_while(|key| *key != request.kind).filter(|key| series.tries_of(*key) == own);
+
         // The order does not matter among the kinds for which faults are left.
         earlier.count() < series.left.div_ceil(times) as usize
             && ring.iter().all(|(key, _)| series.tries_of(**key) >= own)
@@ -283,7 +312,7 @@ impl Series {
 fn is_drawn_in_recovery(request: &Request, kinds: &Kinds, is_rare: bool, rng: &mut Rng) -> bool {
     let kind = &kinds.all[&request.kind];
     let is_new = kind.is_new && is_rare;
-    let of_link = || kinds.all.values().filter(|it| it.link == kind.link);
+    let of_link = || kinds.all.values().filter(|other| other.link == kind.link);
     if !is_new && !request.follows_restart {
         false
     } else if kind.is_write {

@@ -121,6 +121,7 @@ impl Kind {
 }
 
 impl Kinds {
+    /// Counts a request that passes a stage, and returns it with its kind.
     pub fn pass(
         &mut self,
         transfer: &Transfer,
@@ -130,6 +131,8 @@ impl Kinds {
     ) -> Request {
         let Transfer { stage, connection, port, .. } = *transfer;
         let (sender, peer) = if stage.is_at_sender() { (own, other) } else { (other, own) };
+
+        // Find its kind, or add a new one.
         let link = format!("{} > {}:{port}", sender.service, peer.service);
         let hash = text_hash(&format!("{link} [{}]", name.private));
         let verb = name.private.split(' ').next().unwrap_or_default();
@@ -148,17 +151,22 @@ impl Kinds {
             is_peer_tested: peer.is_under_test,
             ..Kind::default()
         });
+
+        // Count the pass. After a restart of the sender, earlier failures no longer count as a row.
         let last = std::mem::replace(&mut kind.last[stage as usize], at);
         let follows_restart = self.ended.get(&sender.node).is_some_and(|ended| last <= *ended);
         kind.passes[stage as usize] += 1;
         if follows_restart {
             kind.failures = 0;
         }
+
+        // The request may be a part of a periodic job.
         if stage == Stage::BeforeRequest && sender.is_under_test {
             let write = (!kind.is_read).then_some(hash);
             let work = Work { node: sender.node, write, first: kind.first };
             self.late.see_request(work, peer.node, connection, at);
         }
+
         Request {
             in_job: self.late.number(connection),
             kind: key,
@@ -174,8 +182,8 @@ impl Kinds {
     /// A shape that occurs only once may come from the data. It counts as the first shape of its name.
     fn form(&mut self, title: u64, shape: u64) -> u64 {
         let known = self.shapes.entry(title).or_insert_with(|| vec![(shape, true)]);
-        let has_room = known.iter().filter(|it| it.1).count() < MOST_FORMS;
-        match known.iter().position(|it| it.0 == shape) {
+        let has_room = known.iter().filter(|(_, is_kind)| *is_kind).count() < MOST_FORMS;
+        match known.iter().position(|(known_shape, _)| *known_shape == shape) {
             Some(place) if known[place].1 || has_room => {
                 known[place].1 = true;
                 return shape;
@@ -204,6 +212,7 @@ impl Kinds {
             _ if hit == request.peer => (PEER, ANSWER),
             _ => return,
         };
+
         let action = match fault.verb() {
             FaultKind::Kill => process,
             FaultKind::Stop => process + 1,
@@ -213,6 +222,7 @@ impl Kinds {
             FaultKind::HoldConnection => message + 1,
             _ => return,
         };
+
         kind.tried[action] = true;
         if fault == FaultKind::Reset || action == PEER && request.stage != Stage::AnswerSent {
             kind.failures = if kind.is_retry(request.stage) { kind.failures + 1 } else { 1 };

@@ -77,7 +77,9 @@ pub enum Protocol {
 }
 
 impl Protocol {
+    /// Names the request that starts with these bytes, and remembers the protocol of the connection if they reveal it.
     pub fn name(&mut self, bytes: &[u8]) -> Name {
+        // Some first bytes reveal the protocol: the preface of HTTP/2, a TLS record, HTTP, or a login to PostgreSQL.
         if bytes.starts_with(b"PRI * HTTP/2") {
             *self = Protocol::Http2;
         } else if let [0x14..=0x17, 3, 1..=4, ..] = bytes {
@@ -96,6 +98,8 @@ impl Protocol {
             *self = Protocol::Postgres(Prepared::new());
             return Name::Sure("login".into());
         }
+
+        // All other bytes are read in the protocol that is known so far.
         match self {
             Protocol::Http | Protocol::Tls => Name::Continuation,
             Protocol::Http2 => http2(bytes),
@@ -111,7 +115,7 @@ impl Protocol {
 
 /// The word with `*` for its numbers and random parts.
 pub fn without_id(word: &str) -> String {
-    let stem = word.trim_end_matches(|it: char| !it.is_ascii_alphabetic());
+    let stem = word.trim_end_matches(|letter: char| !letter.is_ascii_alphabetic());
     let count = |class: fn(&u8) -> bool| stem.bytes().skip(1).filter(class).count();
     let is_random = count(u8::is_ascii_lowercase) > 0
         && 3 * count(u8::is_ascii_uppercase) > stem.len()
@@ -222,12 +226,14 @@ fn command(line: &[u8]) -> Option<String> {
     (is_word && is_command).then(|| with_table(first, key.unwrap_or_default()))
 }
 
+/// Guesses a name for a request of an unknown protocol.
 fn guess(bytes: &[u8]) -> Label {
+    // In JSON, some keys usually hold the name.
     let text = String::from_utf8_lossy(bytes);
     for key in JSON_KEYS {
         if let Some((_, value)) = text.split_once(key)
             && let Some(name) =
-                value.split('"').nth(1).and_then(|it| first_two(words(it.as_bytes())))
+                value.split('"').nth(1).and_then(|string| first_two(words(string.as_bytes())))
         {
             // The next string can belong to another key.
             let is_its_value = value.split('"').next().is_some_and(|between| between.trim() == ":");
@@ -237,6 +243,8 @@ fn guess(bytes: &[u8]) -> Label {
             };
         }
     }
+
+    // A request in plain text is named by the start of its first line.
     let start = &bytes[..bytes.len().min(START)];
     let line = start.trim_ascii().split(|byte| *byte == b'\n').next().unwrap_or_default();
     if start.iter().take(12).all(|byte| matches!(byte, b'\t' | b'\n' | b'\r' | b' '..=b'~')) {
@@ -251,6 +259,7 @@ fn guess(bytes: &[u8]) -> Label {
             [first_two(words), command(line)].map(|name| name.unwrap_or("text".into()));
         return Label { private, shown };
     }
+
     // Compressed bytes have short words by chance. Half of them are not ASCII.
     let is_dense = 4 * start.iter().filter(|byte| !byte.is_ascii()).count() > start.len();
     let mut words = words(start);

@@ -49,9 +49,12 @@ fn words(text: &[u8], dialect: Dialect) -> Vec<String> {
     let text = String::from_utf8_lossy(text).to_ascii_uppercase();
     let mut rest = &*text;
     let mut words = Vec::new();
-    let is_letter = |it: char| {
-        it.is_ascii_alphanumeric() || "_.`".contains(it) || it == '"' && dialect != Dialect::MySql
+    let is_letter = |letter: char| {
+        letter.is_ascii_alphanumeric()
+            || "_.`".contains(letter)
+            || letter == '"' && dialect != Dialect::MySql
     };
+
     while let Some(first) = rest.chars().next() {
         let skipped = [("--", "\n"), ("/*", "*/"), ("'", "'")];
         if let Some(after) = after_string(rest, dialect) {
@@ -60,7 +63,8 @@ fn words(text: &[u8], dialect: Dialect) -> Vec<String> {
         {
             rest = rest[start.len()..].split_once(end).map_or("", |(_, after)| after);
         } else if is_letter(first) {
-            let (word, after) = rest.split_at(rest.find(|it| !is_letter(it)).unwrap_or(rest.len()));
+            let (word, after) =
+                rest.split_at(rest.find(|letter| !is_letter(letter)).unwrap_or(rest.len()));
             // The schema adds little.
             let word = word.rsplit('.').next().unwrap_or(word).trim_matches(['"', '`']);
             let is_call = dialect != Dialect::Common
@@ -87,6 +91,7 @@ fn statement(text: &[u8], dialect: Dialect) -> String {
     let Some(verb) = (0..words.len()).find(is_write).or_else(read) else {
         return words.first().map_or("empty query".into(), |word| without_id(word));
     };
+
     let is_table = |place: &usize| {
         is_one_of(place - 1, &["FROM", "INTO", "UPDATE"])
             && !is_one_of(*place, &VERBS)
@@ -95,6 +100,7 @@ fn statement(text: &[u8], dialect: Dialect) -> String {
                 &["EXTRACT", "SUBSTRING", "EXTRACT(", "SUBSTRING("],
             )
     };
+
     // Without a table, the name of a function says the most.
     let function =
         words.get(verb + 1).filter(|word| dialect == Dialect::Common || word.ends_with('('));
@@ -108,6 +114,7 @@ fn statement(text: &[u8], dialect: Dialect) -> String {
 /// None if these messages of PostgreSQL's frontend protocol only continue a request.
 pub fn postgres(mut bytes: &[u8], prepared: &mut Prepared) -> Option<Label> {
     let mut name: Option<Label> = None;
+    // Each message has a type byte and a length, which counts its own four bytes.
     while let [kind, 0, high, middle, low, rest @ ..] = bytes {
         let length = (u32::from_be_bytes([0, *high, *middle, *low]) as usize).checked_sub(4)?;
         let (body, after) = rest.split_at(length.min(rest.len()));
@@ -115,6 +122,8 @@ pub fn postgres(mut bytes: &[u8], prepared: &mut Prepared) -> Option<Label> {
         let first = strings.next()?;
         let second = strings.next().unwrap_or_default();
         bytes = after;
+
+        // The types are Query, Parse, Bind, password and Terminate. Bind takes the name of its prepared statement.
         let own = match kind {
             b'Q' => label(first, Dialect::Postgres),
             b'P' => {
@@ -132,6 +141,8 @@ pub fn postgres(mut bytes: &[u8], prepared: &mut Prepared) -> Option<Label> {
             b'C' | b'D' | b'E' | b'H' | b'S' => continue,
             _ => break,
         };
+
+        // The first statement names the request, unless it only begins a transaction.
         if name.as_ref().is_none_or(|name| name.private == "BEGIN") {
             name = Some(own);
         }

@@ -93,6 +93,7 @@ impl Traffic {
             }
             _ => {}
         }
+
         if self.closed > MOST_CLOSED {
             self.connections.retain(|_, connection| !connection.is_closed);
             self.closed = 0;
@@ -126,6 +127,7 @@ impl Traffic {
             Name::Guess(name) if at >= connection.continues_until => Some(name),
             Name::Guess(_) | Name::Continuation => None,
         };
+
         if let Some(name) = name {
             // All transactions end with the same word.
             let shape = if name.private == "COMMIT" { !connection.shape } else { shape(bytes) };
@@ -137,6 +139,7 @@ impl Traffic {
             (connection.shape, connection.began) = (shape, at);
             (connection.request_parts, connection.answer_parts) = (0, 0);
         }
+
         connection.request_parts += 1;
         if bytes.len() > HEADER {
             connection.continues_until = at + BURST;
@@ -149,7 +152,7 @@ fn limited(known: &mut Vec<(u16, String)>, port: u16, name: String) -> String {
     fn start(name: &str) -> &str {
         &name[..name.rfind([' ', '/']).map_or(0, |place| place + 1)]
     }
-    let of_port = || known.iter().filter(|it| it.0 == port).map(|it| &it.1);
+    let of_port = || known.iter().filter(|(own, _)| *own == port).map(|(_, name)| name);
     if of_port().any(|other| *other == name) {
         name
     } else if of_port().filter(|other| start(other) == start(&name)).count() >= MOST_ENDINGS {

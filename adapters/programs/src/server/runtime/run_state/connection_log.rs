@@ -102,13 +102,18 @@ impl ConnectionLog {
         self.exchanges = Some(Vec::new());
     }
 
+    /// Follows a packet that `ends[0]` sends to `ends[1]`.
     pub fn see_sent(&mut self, ends: [NodeId; 2], packet: &Packet, at: Time) {
         let Packet::Tcp(segment) = packet else { return };
         self.traffic.see_sent(packet, at);
+
+        // A caller that closes its side no longer waits for an answer.
         let (id, sender) = origin(segment);
         if sender == CALLER && matches!(segment.body, Body::Close | Body::Reset) {
             self.abandon(id);
         }
+
+        // Update the state of the connection.
         let has_room = self.open.len() < MOST;
         match (&segment.body, self.open.get_mut(&id)) {
             (Body::Connect { .. }, None) if has_room => {
@@ -127,6 +132,8 @@ impl ConnectionLog {
                 self.open.insert(id, new);
             }
             (Body::Accept, Some(connection)) => connection.is_open[CALLED] = true,
+
+            // A repeated segment has no new data.
             (Body::Data(bytes), Some(connection)) if segment.number >= connection.next[sender] => {
                 connection.next[sender] = segment.number + 1;
                 self.see_data((id, sender), &bytes.0, at);
@@ -136,11 +143,14 @@ impl ConnectionLog {
         }
     }
 
+    /// Records the data that one end of a connection has sent.
     fn see_data(&mut self, (id, sender): (SocketId, usize), bytes: &[u8], at: Time) {
         let Some(connection) = self.open.get_mut(&id) else { return };
         if sender == CALLER {
             (connection.awaits, connection.since) = (Awaits::Answer, at);
         }
+
+        // If this data begins a new request, remember its name. A run with a trace also keeps the whole exchange.
         if let Some((name, began)) =
             self.traffic.current(id).filter(|(_, began)| *began != connection.began)
         {
@@ -160,15 +170,19 @@ impl ConnectionLog {
                 });
             }
         }
+
+        // Note in which period this kind of request was sent, and whether it gets answers.
         if let Some(name) = connection.request.clone() {
             let kind = self.kinds.entry((connection.ends, connection.port, name)).or_default();
             let period = self.healed.map_or(0, |healed| if at < healed { 1 } else { 2 });
             kind.periods[period] |= sender == CALLER;
             kind.has_answer |= sender == CALLED;
         }
+
+        // Keep the first bytes, in which a story searches for values.
         if let Some(exchange) = self.exchange(id) {
-            let kept = &mut exchange.bytes[sender];
-            kept.extend_from_slice(&bytes[..bytes.len().min(SEARCHED - kept.len())]);
+            let start = &mut exchange.bytes[sender];
+            start.extend_from_slice(&bytes[..bytes.len().min(SEARCHED - start.len())]);
         }
     }
 
@@ -177,7 +191,9 @@ impl ConnectionLog {
     }
 
     fn abandon(&mut self, id: SocketId) {
-        if let Some(exchange) = self.exchange(id).filter(|it| it.answer == Answer::Awaited) {
+        if let Some(exchange) =
+            self.exchange(id).filter(|exchange| exchange.answer == Answer::Awaited)
+        {
             exchange.answer = Answer::Abandoned;
         }
     }
@@ -195,6 +211,7 @@ impl ConnectionLog {
             (Body::Reset, CALLED, _) => self.abandon(id),
             _ => {}
         }
+
         match (&segment.body, self.open.get_mut(&id)) {
             (Body::Accept, Some(connection)) if connection.awaits == Awaits::Acceptance => {
                 connection.awaits = Awaits::Anything
@@ -208,10 +225,14 @@ impl ConnectionLog {
         }
     }
 
-    /// This end waits no more.
+    /// Closes one end of a connection. If that end has waited long and in vain, this records a silence.
     fn close(&mut self, id: SocketId, end: usize, until: Time) {
-        let Some(connection) = self.open.get_mut(&id).filter(|it| it.is_open[end]) else { return };
+        let Some(connection) = self.open.get_mut(&id).filter(|connection| connection.is_open[end])
+        else {
+            return;
+        };
         connection.is_open[end] = false;
+
         let Connection { ends, port, since, lost_in, .. } = *connection;
         let awaits = if end == CALLER { connection.awaits } else { Awaits::Anything };
         let is_in_vain = lost_in.is_some()
@@ -230,6 +251,7 @@ impl ConnectionLog {
                 lost_in,
             });
         }
+
         if connection.is_open == [false; 2] {
             self.open.remove(&id);
         }
@@ -238,9 +260,9 @@ impl ConnectionLog {
     pub fn see_crash(&mut self, step: &FaultStep<'_>) {
         for id in Vec::from_iter(self.open.keys().copied()) {
             for end in [CALLER, CALLED] {
-                let is_hit = |it: &Connection| {
-                    step.hit.contains(&it.ends[end])
-                        && (end == CALLER || it.awaits != Awaits::Acceptance)
+                let is_hit = |connection: &Connection| {
+                    step.hit.contains(&connection.ends[end])
+                        && (end == CALLER || connection.awaits != Awaits::Acceptance)
                 };
                 if self.open.get(&id).is_some_and(is_hit) {
                     if end == CALLER {
@@ -258,10 +280,12 @@ impl ConnectionLog {
     /// The newest open request of the one node that this fault hits.
     pub fn hit_of_process(&self, step: &FaultStep<'_>) -> Option<Hit> {
         let [node] = step.hit else { return None };
-        let open = self.open.values().filter(|it| {
-            it.awaits == Awaits::Answer && it.is_open == [true; 2] && it.ends.contains(node)
+        let open = self.open.values().filter(|connection| {
+            connection.awaits == Awaits::Answer
+                && connection.is_open == [true; 2]
+                && connection.ends.contains(node)
         });
-        let connection = open.max_by_key(|it| it.since)?;
+        let connection = open.max_by_key(|connection| connection.since)?;
         connection.hit(
             (step.id, step.kind),
             usize::from(connection.ends[CALLED] == *node),
@@ -294,12 +318,15 @@ impl ConnectionLog {
             {
                 continue;
             }
-            let all = self.exchanges.iter().flatten().take_while(|one| one.at <= until);
-            let mut found =
-                Vec::from_iter(all.filter_map(|one| Some((one.at, one.describe(value)?))));
+            let all = self.exchanges.iter().flatten().take_while(|exchange| exchange.at <= until);
+            let mut found = Vec::from_iter(
+                all.filter_map(|exchange| Some((exchange.at, exchange.describe(value)?))),
+            );
             if (1..=MOST_WITH_VALUE).contains(&found.len()) {
                 // A list has the value each time that it is read.
-                found.dedup_by(|next, one| next.1 == one.1 && next.0.since(one.0) > LONG);
+                found.dedup_by(|next, previous| {
+                    next.1 == previous.1 && next.0.since(previous.0) > LONG
+                });
                 found.truncate(SHOWN);
                 best = (value.len(), found);
             }

@@ -161,14 +161,15 @@ impl CrashPoints {
     pub fn new(job: &Job<'_>, traffic: Traffic) -> CrashPoints {
         let mut all =
             CrashPoints { seed: job.seed, until: job.plan.heal, traffic, ..CrashPoints::default() };
-        for (place, one) in (0..).zip(&job.plan.strikes) {
-            let Some(on) = &one.on else { continue };
+        for (place, planned) in (0..).zip(&job.plan.strikes) {
+            let Some(on) = &planned.on else { continue };
             let Some(text) = on.event.strip_prefix(CRASH_POINT).map(str::trim) else { continue };
-            let id = one.id;
-            let kind = one.fault.kind();
+            let id = planned.id;
+            let kind = planned.fault.kind();
+
             let aimed = requests::read(&on.event);
             if let Some((_, requests::Pick::Late { .. })) = aimed {
-                all.kinds.late.from.get_or_insert(one.at);
+                all.kinds.late.from.get_or_insert(planned.at);
             }
             let wanted = match aimed {
                 Some((stage, pick)) => Wanted::Request(all.aim.add(stage, pick, kind)),
@@ -180,8 +181,10 @@ impl CrashPoints {
             all.faults
                 .insert(place, Waiting { id, kind, wanted, by, hit, after: on.after, found: None });
         }
-        let is_error =
-            |it: &Waiting| it.kind == FaultKind::IoError || !matches!(it.wanted, Wanted::Any);
+
+        let is_error = |fault: &Waiting| {
+            fault.kind == FaultKind::IoError || !matches!(fault.wanted, Wanted::Any)
+        };
         all.has_only_errors = all.faults.values().all(is_error);
         all
     }
@@ -201,7 +204,7 @@ impl CrashPoints {
         self.current = None;
     }
 
-    /// After a step that has ended at a point.
+    /// After a step that has ended at a point: names the point, and makes this pass the current one.
     pub fn reach(
         &mut self,
         Place { group: service, state, ends }: Place<'_>,
@@ -215,6 +218,8 @@ impl CrashPoints {
             self.since = Some(at);
             self.aim.begin(self.seed, at, self.until);
         }
+
+        // The same call is another point in another service, and in the code that starts or stops.
         let mut place = service.map_or(String::new(), |_| format!(" in {}", ends[0].service));
         place += match state {
             State::Stopping => " while it stops",
@@ -223,6 +228,8 @@ impl CrashPoints {
         };
         let mut short_name = format!("{reached}{place}");
         let mut name = short_name.clone();
+
+        // If the call belongs to a request, the name of the request is a part of the name of the point.
         let mut request = None;
         let mut shown = None;
         let mut subject = None;
@@ -233,6 +240,8 @@ impl CrashPoints {
             shown = Some(with_request(&reached, transfer, &own.name.shown) + &place);
             subject = Some(own.name.shown);
         }
+
+        // Beyond the limit, new points share the first two words of their names.
         let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
         // The names of requests have their own limit.
         if request.is_none()
@@ -242,6 +251,8 @@ impl CrashPoints {
             name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
             (short_name, is_at_start) = (name.clone(), false);
         }
+
+        // Count this pass of the point.
         let call = (reached.side, reached.call);
         let shown = shown.unwrap_or_else(|| name.clone());
         let previous = self.last_passes.insert(shown.clone(), at).or(self.since).unwrap_or(at);
@@ -257,15 +268,16 @@ impl CrashPoints {
             tried: Vec::new(),
         };
         let point = self.points.entry(name.clone()).or_insert(new);
-        if point.passes == 0 {
-            let names = self.short_names.entry(short_name.clone()).or_default();
-            *self.sizes.entry(service).or_default() += u64::from(*names == 0);
-            *names += 1;
-        }
         point.passes += 1;
         (point.last, point.pause) = (at, at.since(point.last));
+        let first = point.first;
+        if point.passes == 1 {
+            self.count_new_point(&short_name, service);
+        }
+
+        // A change of a file may be a write of a periodic job.
         let is_change = call.0 == Side::After && ![Call::Sync, Call::Transfer].contains(&call.1);
-        let work = Work { node: ends[0].node, write: Some(text_hash(&name)), first: point.first };
+        let work = Work { node: ends[0].node, write: Some(text_hash(&name)), first };
         let pass = Pass {
             in_job: is_change.then(|| self.kinds.late.see_change(work, at)).flatten(),
             node: ends[0].node,
@@ -279,6 +291,13 @@ impl CrashPoints {
             is_open: false,
         };
         self.current = Some(Pass { is_open: self.is_open(&pass), ..pass });
+    }
+
+    /// Counts a point for its short name. A new short name also counts for its service.
+    fn count_new_point(&mut self, short_name: &str, service: Option<usize>) {
+        let names = self.short_names.entry(short_name.to_owned()).or_default();
+        *self.sizes.entry(service).or_default() += u64::from(*names == 0);
+        *names += 1;
     }
 
     /// Whether the fault at this place of the plan takes the current point.
@@ -304,6 +323,7 @@ impl CrashPoints {
                 self.aim.takes_change((fault.id, *series), change, pass.node)
             }),
         };
+
         if is_due && let Some(fault) = self.faults.get_mut(&place) {
             let is_named = matches!(fault.wanted, Wanted::Named(_));
             fault.found = if is_named { self.current.clone() } else { self.current.take() };
@@ -335,11 +355,12 @@ impl CrashPoints {
             }
             _ => (1, true),
         };
+
         let all = WAIT.0 * self.sizes[&point.service] * self.sizes.len() as u64;
         let chance = weighted(self.interval(point, pass.at).0, point, kind)
             / (1 + point.tried.len() as u64)
             / self.short_names.get(&pass.short_name).unwrap_or(&1);
-        fits && point.tried.iter().filter(|it| **it == kind).count() < most
+        fits && point.tried.iter().filter(|tried| **tried == kind).count() < most
             && Rng::named(self.seed, stable_hash(&(id, &pass.name, point.passes))).below(all)
                 < chance.min(all / 2)
     }
@@ -356,12 +377,13 @@ impl CrashPoints {
         let rare = || self.points.values().filter(is_rare);
         if is_rare(&point) {
             // Rare points come in a row, as in a compaction. The first ones must not take all crashes.
-            let row = rare().filter(|it| it.service == point.service).count() as u64;
+            let row = rare().filter(|other| other.service == point.service).count() as u64;
             let odds = (row / 3).clamp(1, 6)
                 * (1 + 4 * point.tried.len() as u64)
                 * if is_unsynced(point) { 1 } else { 2 };
             return Rng::named(self.seed, stable_hash(&(name, point.passes))).below(odds) == 0;
         }
+
         // Some work begins only after a long life. So in half of the seeds, some lives end only at a rare point.
         let is_patient = Rng::named(self.seed, stable_hash(&"patience")).below(2) == 0
             && self.crashes.is_multiple_of(3);
@@ -378,8 +400,10 @@ impl CrashPoints {
         if step.phase != FaultPhase::Strikes {
             return None;
         }
+
+        // If the fault has waited for a point, count it as tried there.
         self.kinds.see_fault(step.kind, step.hit, step.at);
-        let fault = self.faults.values_mut().find(|it| it.id == step.id)?;
+        let fault = self.faults.values_mut().find(|fault| fault.id == step.id)?;
         let Pass { node, at, name, shown, .. } = fault.found.clone()?;
         fault.hit = step.hit.to_vec();
         if step.hit.contains(&node) {
@@ -388,11 +412,14 @@ impl CrashPoints {
         if fault.kind.is_crash() {
             (self.last_crash, self.crashes) = (at, self.crashes + 1);
         }
+
+        // Describe the point for the report.
         let when = match fault.after {
             Span::ZERO => "at".to_owned(),
             after => format!("{} after", after.short()),
         };
         let text = format!("{} {when} the crash point `{shown}`", step.id);
+
         if !matches!(fault.wanted, Wanted::Named(_)) {
             self.chosen.push((step.id, at, node, shown));
         }
@@ -404,7 +431,7 @@ impl CrashPoints {
 
     /// The point at which this fault has occurred.
     pub fn hit(&self, id: FaultId) -> Option<Hit> {
-        let fault = self.faults.values().find(|it| it.id == id)?;
+        let fault = self.faults.values().find(|fault| fault.id == id)?;
         let Pass { node, at, shown, subject, previous, .. } = fault.found.clone()?;
         Some(Hit {
             fault: id,
@@ -424,7 +451,7 @@ impl CrashPoints {
     }
 
     fn count_try(&mut self, id: FaultId) {
-        if let Some(fault) = self.faults.values().find(|it| it.id == id)
+        if let Some(fault) = self.faults.values().find(|fault| fault.id == id)
             && let Some(Pass { request: Some(request), .. }) = &fault.found
         {
             for node in &fault.hit {
@@ -440,7 +467,7 @@ impl CrashPoints {
     pub fn awaited(&self, id: FaultId, node: NodeId) -> Awaited {
         self.faults
             .values()
-            .find(|it| it.id == id)
+            .find(|fault| fault.id == id)
             .map_or(Awaited::Sent, |fault| fault.awaited(node))
     }
 
@@ -452,10 +479,13 @@ impl CrashPoints {
         {
             return None;
         }
+
         let likeness = |name: &&String| {
             let triples = text.as_bytes().windows(3);
             (
-                triples.filter(|it| name.as_bytes().windows(3).any(|own| own == *it)).count(),
+                triples
+                    .filter(|triple| name.as_bytes().windows(3).any(|own| own == *triple))
+                    .count(),
                 Reverse(name.len()),
             )
         };

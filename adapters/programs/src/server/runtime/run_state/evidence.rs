@@ -87,7 +87,8 @@ impl RunState {
             text += "The disks had weaker rules than ext4, which POSIX allows.\n";
         }
 
-        let names = Vec::from_iter(self.choices.taken.iter().map(|it| format!("`{}`", it.name())));
+        let names =
+            Vec::from_iter(self.choices.taken.iter().map(|choice| format!("`{}`", choice.name())));
         match self.choices.taken.iter().next() {
             Some(only) if names.len() == 1 => {
                 text +=
@@ -99,16 +100,22 @@ impl RunState {
         text.trim_end().to_owned()
     }
 
+    /// Adds what the machines have observed to the outcome, and the details for a story to the trace.
     pub(super) fn report_observations(&mut self, outcome: &mut Outcome, trace: Option<&mut Trace>) {
         let circumstances = self.circumstances();
         let evidence = &mut self.evidence;
-        let violations = || outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken);
-        let times = || violations().filter_map(|one| one.at);
+
+        // The signs describe the run at its first violation, or else at its end.
+        let violations =
+            || outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
+        let times = || violations().filter_map(|finding| finding.at);
         let end = times().fold(Time::ZERO + outcome.lasted, Time::max);
         let first = times().fold(end, Time::min);
         let silences = evidence.connections.take_silences(end);
         let signs = std::mem::take(&mut evidence.signs).finish(&self.settings, &silences, first);
+
         if let Some(trace) = trace {
+            // Each violation gets its circumstances, and the requests that contain its values.
             for finding in violations() {
                 if !circumstances.is_empty() {
                     trace.details.needs.push((finding.property.clone(), circumstances.clone()));
@@ -120,6 +127,8 @@ impl RunState {
                     trace.details.requests.push((finding.property.clone(), at, text));
                 }
             }
+
+            // The threads are those at the end, so they cannot explain a violation during the faults.
             for (node, lines) in
                 evidence.threads.iter().filter(|_| first >= self.settings.deadlines.healed)
             {
@@ -127,6 +136,7 @@ impl RunState {
             }
             trace.details.silences = silences;
         }
+
         (outcome.signs, outcome.hits) = (Some(signs), std::mem::take(&mut evidence.hits));
     }
 }

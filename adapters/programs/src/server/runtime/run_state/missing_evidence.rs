@@ -27,15 +27,17 @@ pub fn is_first_look(outcome: &Outcome) -> bool {
 }
 
 impl RunState {
+    /// Adds the claims that this run leaves open, and notes on likely mistakes in the scenario.
     pub(super) fn add_open_claims(&self, outcome: &mut Outcome) {
         self.doubt_set_up(outcome);
         self.add_notes(outcome);
 
         let has_failed = outcome.verdict() >= Verdict::Unknown;
-        let has_facts = outcome.findings.iter().any(|one| facts::decide(&one.property));
+        let has_facts = outcome.findings.iter().any(|finding| facts::decide(&finding.property));
         let has_rules = outcome.rules.iter().any(|(name, _)| name != "drivers");
         let has_other_checks = has_rules || !self.settings.roles.clients.is_empty();
 
+        // The set-up must be proved, and something must check the algorithm.
         let mut claims = self.unproved_set_up(has_other_checks, outcome.seed);
         let is_algorithm = self.settings.has_terminals || self.settings.model.is_some();
         if is_algorithm && !has_other_checks && !has_facts && self.patterns().next().is_none() {
@@ -45,6 +47,7 @@ impl RunState {
             claims.push(open(THE_ALGORITHM, why, seen));
         }
 
+        // A run that has not failed is evidence only if its checks could have failed.
         if !has_failed {
             claims.extend(self.questions(outcome));
             if !has_other_checks {
@@ -59,12 +62,14 @@ impl RunState {
         outcome.open_claims.append(&mut claims);
     }
 
+    /// The claims about the set-up that are open: the nodes meet, each pattern matches, and work gets done.
     fn unproved_set_up(&self, has_other_checks: bool, seed: u64) -> Vec<Claim> {
         let mut claims = Vec::from_iter(self.single_machine());
         if let Some(why) = self.isolation(&self.run) {
             claims.push(open("the nodes reach each other", &why, self.open_ports()));
         }
 
+        // A pattern that never matches checks nothing. Similar lines help to correct it.
         for pattern in self.patterns() {
             let name = format!("the pattern `{}`", pattern.statement.key());
             // Beside clients or tests, it only keeps the target `leader` current.
@@ -86,15 +91,15 @@ impl RunState {
             }
         }
 
-        if let Some(what) = self.missing_work(&self.run.facts) {
-            claims.push(open_in(seed, "work gets done", &format!("the lines showed no {what}")));
+        if let Some(work) = self.missing_work(&self.run.facts) {
+            claims.push(open_in(seed, "work gets done", &format!("the lines showed no {work}")));
         }
         claims
     }
 
     /// A missing line is a violation only if the set-up can show such a line. Otherwise the run is undecided.
     fn doubt_set_up(&self, outcome: &mut Outcome) {
-        for finding in outcome.findings.iter_mut().filter(|one| one.promised) {
+        for finding in outcome.findings.iter_mut().filter(|finding| finding.promised) {
             if finding.verdict == Verdict::Broken
                 && let Some(doubt) = self.doubt_about(&finding.property)
             {
@@ -126,7 +131,7 @@ impl RunState {
         }
 
         // If each line has matched a pattern, none is mistyped.
-        let unmatched = needed.iter().find(|it| self.lacks_lines(&[**it], facts))?;
+        let unmatched = needed.iter().find(|statement| self.lacks_lines(&[**statement], facts))?;
         let may_be_mistyped = self.evidence.statements.has_other_line(None, Default::default());
         may_be_mistyped.then(|| format!("no line has matched `{}`", unmatched.key()))
     }
@@ -137,6 +142,7 @@ impl RunState {
         let is_promised = |name| outcome.finding(name).is_some_and(|finding| finding.promised);
         let mut claims = Vec::new();
 
+        // A promise of progress may be neither met nor clearly violated.
         for (property, standing) in &facts.progress.standings {
             if let Standing::Unclear(why) = standing
                 && is_promised(property)
@@ -146,6 +152,7 @@ impl RunState {
             }
         }
 
+        // A pattern may capture only the start of values that differ later.
         if let lines @ [_, ..] = facts.decisions.cut_values() {
             let why = "two lines differ only after {value}. Capture more with (?P<value>.*), or add the text that \
                        follows it to the pattern";
@@ -154,6 +161,7 @@ impl RunState {
             claims.push(claim);
         }
 
+        // A transaction may have ended without a line from one of its participants.
         let Facts { transactions, terms, lives, .. } = facts;
         let nodes = terms.usual_participants();
         let unknown = transactions.unknown_commit(nodes, terms).filter(|_| self.run.is_whole);
@@ -168,6 +176,7 @@ impl RunState {
         claims
     }
 
+    /// Adds notes on what the checks have left out, and on mistakes in the scenario that may explain a violation.
     fn add_notes(&self, outcome: &mut Outcome) {
         let facts = &self.run.facts;
         if outcome.verdict() < Verdict::Unknown
@@ -176,6 +185,7 @@ impl RunState {
             outcome.notes.add(&note, None);
         }
 
+        // Name the nodes that run the same command as the others, but do not print the same lines.
         let baseline = &facts.terms.baseline;
         let electors = facts.leaders.unsharded_electors();
         for node in self.with_twins(&baseline.electors) {
@@ -196,8 +206,14 @@ impl RunState {
             outcome.notes.add(note, None);
         }
 
-        // These mistakes of a scenario look like violations.
-        for finding in outcome.findings.iter().filter(|one| one.verdict == Verdict::Broken) {
+        self.note_possible_mistakes(outcome);
+    }
+
+    /// Some mistakes of a scenario look like violations. Adds a note for each violation that may be one.
+    fn note_possible_mistakes(&self, outcome: &mut Outcome) {
+        let facts = &self.run.facts;
+        for finding in outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken)
+        {
             let note = match &*finding.property {
                 "each-kind-served" if self.settings.has_terminals => {
                     "if your timeouts assume the speed of localhost, `network.delay` must be below 1ms"
@@ -233,24 +249,26 @@ impl RunState {
         let is_algorithm = self.settings.has_terminals
             || self.patterns().next().is_some() && self.settings.roles.clients.is_empty();
         let mut servers =
-            self.ports.opened.iter().filter(|one| (one.0.0 as usize) < self.nodes.len());
+            self.ports.opened.iter().filter(|(owner, _)| (owner.0 as usize) < self.nodes.len());
         let (node, _) = *servers.next()?;
-        let mut inner = Vec::from_iter(
-            self.ports
-                .sought
-                .iter()
-                .filter(|one| one.0 == node && self.ports.owners(&one.1).contains(&node)),
-        );
-        inner.dedup_by_key(|one| one.1.address.port());
+
+        // Find the ports that this node has both opened and sought at localhost.
+        let sought = self.ports.sought.iter();
+        let mut inner =
+            Vec::from_iter(sought.filter(|(seeker, port)| {
+                *seeker == node && self.ports.owners(port).contains(&node)
+            }));
+        inner.dedup_by_key(|(_, port)| port.address.port());
+
         let why = format!(
             "they all run on {node}, so no fault can separate them; give each its own command in `terminals`"
         );
-        (is_algorithm && inner.len() > 1 && servers.all(|one| one.0 == node))
+        (is_algorithm && inner.len() > 1 && servers.all(|(owner, _)| *owner == node))
             .then(|| open("faults between the nodes", &why, self.open_ports()))
     }
 
     fn weak_election(&self) -> Option<Claim> {
-        let has_epochs = self.patterns().any(|one| one.captures("epoch"));
+        let has_epochs = self.patterns().any(|pattern| pattern.captures("epoch"));
         let why = match &self.evidence.statements.unknown_leader {
             Some(name) => format!(
                 "it is unknown which node `{name}` is; add {{leader}} to `leads`, or write `ids`"
@@ -267,20 +285,24 @@ impl RunState {
         Some(open("one leader remains", &why, Vec::new()))
     }
 
+    /// An open claim, if the lines of this run could not have shown that the nodes disagree.
     fn weak_agreement(&self) -> Option<Claim> {
         let facts = &self.run.facts;
         let baseline = &facts.terms.baseline;
         let slots = &self.evidence.statements.slots;
+
+        // Find out what the patterns can show.
         let decides = self.has_any_pattern(&Statement::DECISIONS);
         let has_log = facts.terms.algorithm.is_some_and(Algorithm::has_log);
         // One node may end all sagas, or all transactions that it has begun.
-        let commits = Statement::OUTCOMES.iter().all(|it| self.has_pattern(*it))
+        let commits = Statement::OUTCOMES.iter().all(|statement| self.has_pattern(*statement))
             && facts.terms.algorithm != Some(Algorithm::Saga);
         let has_starts = self.has_any_pattern(&[Statement::Votes, Statement::Does])
             || self.has_pattern(Statement::Begins)
                 && facts.terms.algorithm == Some(Algorithm::Saga);
         let deciders = facts.deciders.len().max(baseline.deciders.len());
 
+        // Agreement can fail only if two nodes state results, and these could contradict each other.
         let why = if (decides || commits) && self.nodes.len() > 1 && deciders < 2 {
             "fewer than two nodes stated a result. If more have one, match their lines too"
         } else if self.has_any_pattern(&Statement::OUTCOMES) && !commits && !has_starts {
@@ -303,7 +325,7 @@ impl RunState {
         let can_fail = self.has_pattern(Statement::Refuses)
             || !terms.participants.is_empty()
             || terms.baseline.do_all_vote
-            || terms.baseline.coordinators.iter().all(|it| !terms.baseline.voters.contains(it));
+            || terms.baseline.coordinators.iter().all(|node| !terms.baseline.voters.contains(node));
         let why = "a commit without a yes would not show; add `refuses` or `participants`";
         (self.has_pattern(Statement::Votes) && !can_fail)
             .then(|| open("each vote counts", why, Vec::new()))
@@ -321,6 +343,7 @@ impl RunState {
                     && self.nodes.iter().all(super::Past::has_ended)
             }
         };
+
         let why = match self.settings.first_random {
             Some(_) => {
                 "nothing was decided after the first fault. If the nodes decide only once, write \

@@ -84,6 +84,7 @@ impl RunState {
         Some(format!("the log lines cannot show these promises of {name}: {}", join(&unchecked)))
     }
 
+    /// Whether the patterns and the baseline give the check of this promise anything to judge.
     fn can_show(&self, promise: &str, facts: &Facts) -> bool {
         let terms = &facts.terms;
         let baseline = &terms.baseline;
@@ -95,12 +96,15 @@ impl RunState {
         let works = terms.work != Work::Nothing && !baseline.deciders.is_empty();
 
         match promise {
+            // These promises are about elections.
             "election-safety" => has_facts || self.captures(Statement::Leads, "epoch"),
             "leader-again" | "leaders-agree" => elects,
             "highest-leads" => is_ranked,
             "no-lower-leader" | "one-leader" => {
                 is_ranked && (has_facts || self.captures(Statement::Follows, "leader"))
             }
+
+            // These are about consensus and its log.
             "agreement" | "state-machine-safety" | "integrity" => baseline.slots > 0,
             "validity" => baseline.decides_typed_values,
             "exactly-once" => baseline.decides_typed_values && self.has_pattern(Statement::Applies),
@@ -108,6 +112,8 @@ impl RunState {
             "catch-up" => !baseline.learners.is_empty(),
             "live-again" => terms.has_clients || works && !terms.has_one_transaction,
             "linearizable" => terms.has_clients,
+
+            // These are about transactions and sagas.
             "outcomes-agree" | "outcome-stands" => concludes,
             "commit-needs-every-yes" | "all-end" => !baseline.voters.is_empty(),
             "sagas-end" => self.has_any_pattern(&[Statement::Begins, Statement::Does]),

@@ -52,11 +52,15 @@ impl Ports {
     }
 
     pub fn of(&self, node: NodeId) -> impl Iterator<Item = &Port> {
-        self.opened.iter().filter(move |one| one.0 == node).map(|one| &one.1)
+        self.opened.iter().filter(move |(owner, _)| *owner == node).map(|(_, port)| port)
     }
 
     pub fn owners(&self, port: &Port) -> Vec<NodeId> {
-        self.opened.iter().filter(|one| one.1.has_number_of(port)).map(|one| one.0).collect()
+        self.opened
+            .iter()
+            .filter(|(_, own)| own.has_number_of(port))
+            .map(|(owner, _)| *owner)
+            .collect()
     }
 
     pub fn are_linked(&self, one: NodeId, other: NodeId) -> bool {

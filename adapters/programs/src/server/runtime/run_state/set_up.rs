@@ -85,11 +85,13 @@ impl RunState {
             self.set_up.has_terms = true;
         }
 
+        // A check of progress may need to know whether the work goes on without faults.
         if facts.progress.endurance == Endurance::Wanted {
             let goes_on = self.rehearsal.ask(Question::goes_on(deadlines.half_time));
             facts.progress.endurance = if goes_on { Endurance::GoesOn } else { Endurance::Stops };
         }
 
+        // If this run is itself a rehearsal, it ends as soon as it has its answer.
         let is_answered = match self.rehearsal.subject {
             Some(Question::GoesOn(after)) => {
                 facts.decisions.last_progress.max(facts.transactions.last_commit) > after
@@ -123,8 +125,13 @@ impl RunState {
         }
 
         if let Some(Question::Baseline(_)) = self.rehearsal.subject {
-            let matched =
-                self.evidence.statements.matched.iter().map(|it| it.key().into()).collect();
+            let matched = self
+                .evidence
+                .statements
+                .matched
+                .iter()
+                .map(|statement| statement.key().into())
+                .collect();
             let baseline = Baseline { matched, have_nodes_met, ..self.run.facts.baseline(end) };
             self.rehearsal.end = Some(Break::Shows(baseline.into()));
             return;
@@ -138,6 +145,7 @@ impl RunState {
         }
     }
 
+    /// Gives the checks of facts their terms: what the scenario, the baseline and the model of the algorithm demand.
     fn set_terms(&self, mut baseline: Baseline, facts: &mut Facts) {
         let settings = &self.settings;
         let terms = &mut facts.terms;
@@ -155,14 +163,16 @@ impl RunState {
             facts.decisions.proposals.add(&command, &command);
         }
 
+        // With an algorithm, its model supplies the promises, and how many nodes of each role may be down.
         let mut electors =
-            Vec::from_iter(self.all_nodes().filter(|it| baseline.electors.contains(it)));
+            Vec::from_iter(self.all_nodes().filter(|node| baseline.electors.contains(node)));
         if let Some(model) = &settings.model {
             electors = self.with_twins(&electors);
             let mut members = self.with_twins(&[&electors[..], &baseline.deciders].concat());
             if members.len() < 2 || model.tolerated.iter().all(|down| *down == 0) {
                 members = settings.roles.asked.clone();
             }
+
             terms.algorithm = Some(model.algorithm);
             terms.promises = model.promises.clone();
             if terms.model_promises(HIGHEST_LEADS) {
@@ -198,7 +208,8 @@ impl RunState {
 
     fn has_drivers(&self) -> bool {
         self.settings.roles.test.as_ref().is_some_and(|tests| {
-            tests.template.is_some() || tests.commands.iter().any(|it| it.stage == Stage::Drivers)
+            tests.template.is_some()
+                || tests.commands.iter().any(|command| command.stage == Stage::Drivers)
         })
     }
 
@@ -228,7 +239,8 @@ impl RunState {
     pub(super) fn with_twins(&self, nodes: &[NodeId]) -> Vec<NodeId> {
         let shape =
             |node| self.command_of(node).replace(|letter: char| letter.is_ascii_digit(), "");
-        let shapes = Vec::from_iter(self.all_nodes().filter(|it| nodes.contains(it)).map(shape));
+        let shapes =
+            Vec::from_iter(self.all_nodes().filter(|node| nodes.contains(node)).map(shape));
         self.all_nodes().filter(|node| shapes.contains(&shape(*node))).collect()
     }
 
@@ -257,6 +269,7 @@ impl RunState {
         let is_node = |machine: &NodeId| (machine.0 as usize) < self.nodes.len();
         let have_any_met = self.ports.links.iter().any(|link| link.iter().all(is_node));
 
+        // A port that a node has sought at localhost shows the most common mistakes in addresses.
         for (node, port) in &self.ports.sought {
             match self.ports.owners(port)[..] {
                 _ if !is_node(node) || port.address.port() == NAME_SERVER => {}

@@ -83,6 +83,7 @@ impl Settings {
         End { node, service: self.service_of(node), is_under_test }
     }
 
+    /// Resolves the options of a job. An error says what is wrong in the scenario.
     pub fn new(job: &Job<'_>, machines: Machines) -> Result<Settings, String> {
         let written = base_options(job.options);
         let nodes = job.settings.nodes;
@@ -91,6 +92,8 @@ impl Settings {
         if clients > 0 && written.client.is_none() && written.put.is_none() {
             return Err("`client` is missing; name its program, or write clients.count = 0".into());
         }
+
+        // Add the services of the compose file, and work out what each machine starts.
         let options = &*compose::expand(written)?;
         let mut roles = Roles::new(options, nodes, clients)?;
         roles.complete(&installed.containers, options, written);
@@ -102,6 +105,7 @@ impl Settings {
 
         let has_safe_start = options.has_safe_start(job.seed);
         Ok(Settings {
+            // These say what is checked, and how clients and logs are read.
             has_terminals: services.has_terminals,
             needs_baseline: patterns::need_baseline(written),
             model: options.algorithm().map(|algorithm| Model::new(algorithm, job)).transpose()?,
@@ -112,7 +116,13 @@ impl Settings {
             has_http_client: written.put.is_some(),
             log_ending: options.log.clone(),
             ids: options.ids.clone(),
-            needs_port: written.put.iter().chain(&written.get).any(|it| it.contains("{port}")),
+            needs_port: written
+                .put
+                .iter()
+                .chain(&written.get)
+                .any(|request| request.contains("{port}")),
+
+            // These describe the machines and their programs.
             cpu_limit: options.cpu_limit.unwrap_or(native::CPU_LIMIT)
                 * if crate::session::worker().replays_violation.get() { 10 } else { 1 },
             awaited: awaited_lines(&job.plan.strikes, &roles)?,
@@ -123,6 +133,8 @@ impl Settings {
             groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
             group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),
             is_attempt: !job.digest,
+
+            // These describe the disks and the first start.
             disk_rules: if machines == Machines::Kind {
                 DiskRules::Ext4
             } else {
@@ -137,7 +149,14 @@ impl Settings {
             is_application: services.is_application() || services.has_terminals,
             must_all_serve: options.all_serve,
             tester: services.tester(nodes),
-            faults: job.plan.strikes.iter().map(|it| (it.id, it.fault.clone())).collect(),
+
+            // These describe the faults and the end of the run.
+            faults: job
+                .plan
+                .strikes
+                .iter()
+                .map(|planned| (planned.id, planned.fault.clone()))
+                .collect(),
             deadlines: Deadlines::new(job.plan.heal, job.settle.unwrap_or(run::RECOVERY)),
             first_random: added_options(job.options)
                 .find()
@@ -156,8 +175,9 @@ fn awaited_lines(plan: &[PlannedFault], roles: &Roles) -> Result<VecMap<u32, Vec
             let wrong =
                 |why| format!("in fault {}, {text:?} is no regular expression: {why}", fault.id);
             let patterns = roles.nodes.iter().flat_map(|role| &role.patterns);
-            let of_fact = patterns.filter(|one| text == format!("{{{}}}", one.statement.key()));
-            let mut lines = Vec::from_iter(of_fact.map(|one| one.regex.clone()));
+            let of_fact =
+                patterns.filter(|pattern| text == format!("{{{}}}", pattern.statement.key()));
+            let mut lines = Vec::from_iter(of_fact.map(|pattern| pattern.regex.clone()));
             if lines.is_empty() {
                 lines.push(Regex::new(text).map_err(wrong)?);
             }

@@ -65,6 +65,7 @@ impl Signs {
             }
         };
 
+        // The sign of a service is its last stack trace, or else its last line if that is an error.
         for (node, Life { stacks, last_line }) in &self.lives {
             let service = settings.service_of(*node);
             let line = logs::message(last_line);
@@ -80,9 +81,14 @@ impl Signs {
             }
         }
 
-        for silence in silences.iter().filter(|it| it.awaits == Awaits::Answer && it.until >= end) {
+        // Another sign is a caller that still waits on a connection that its peer has lost.
+        for silence in silences
+            .iter()
+            .filter(|silence| silence.awaits == Awaits::Answer && silence.until >= end)
+        {
             if silence.lost_in.is_some_and(|(_, at)| at < end) {
-                let [node, peer] = [silence.node, silence.peer].map(|it| settings.service_of(it));
+                let [node, peer] =
+                    [silence.node, silence.peer].map(|end_node| settings.service_of(end_node));
                 let text = format!("{node} keeps a connection that {peer} has lost");
                 add(text.clone(), text);
             }

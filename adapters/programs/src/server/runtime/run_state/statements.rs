@@ -114,7 +114,7 @@ impl Statements {
         if all.is_empty() {
             self.list()
         } else {
-            all.iter().take(SIMILAR).map(|one| format!("similar: {}", one.1)).collect()
+            all.iter().take(SIMILAR).map(|(_, line)| format!("similar: {line}")).collect()
         }
     }
 }

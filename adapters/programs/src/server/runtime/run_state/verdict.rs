@@ -12,6 +12,7 @@ use sim_core::fault::FaultKind;
 use sim_core::judge::{Claim, Excuse, Source};
 use sim_core::outcome::{Finding, NoEffect, Outcome, Verdict};
 use sim_core::reason::Reason;
+use sim_core::trace::Trace;
 use sim_core::{Highlight, NodeId};
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
@@ -46,27 +47,54 @@ pub struct Suspect {
 }
 
 impl RunState {
+    /// Completes the outcome and the trace of a run that has ended.
     pub fn conclude(mut self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
         outcome.nodes -= u32::from(self.settings.tester.is_some());
-        (outcome.started_at, outcome.has_unfit_test) =
-            (self.started_at, self.evidence.has_unfit_test);
+        outcome.started_at = self.started_at;
+        outcome.has_unfit_test = self.evidence.has_unfit_test;
         self.evidence.coverage.report(self.settings.deadlines.healed, outcome);
+
+        // The properties of a load say nothing about an application without clients.
         if self.settings.is_application && self.settings.roles.clients.is_empty() {
-            outcome.findings.retain(|one| {
-                ["no-panic", NODES_RECOVER.name].contains(&&*one.property)
-                    || facts::decide(&one.property)
+            outcome.findings.retain(|finding| {
+                ["no-panic", NODES_RECOVER.name].contains(&&*finding.property)
+                    || facts::decide(&finding.property)
             });
         }
-        self.settings
-            .installed
-            .containers
-            .notes
-            .iter()
-            .for_each(|note| outcome.notes.add(note, None));
+
+        // Collect what each part of the run has to report.
+        for note in &self.settings.installed.containers.notes {
+            outcome.notes.add(note, None);
+        }
         self.note_weak_readiness(outcome);
         self.report_requests(outcome);
         std::mem::take(&mut self.crash_points).report(outcome);
         outcome.rehearsals = std::mem::take(&mut self.rehearsal.used);
+        self.report_faults_without_effect(outcome);
+        std::mem::take(&mut self.evidence.rules).report(outcome, trace.as_mut());
+
+        // Add the details that explain a violation.
+        if let Some(trace) = trace {
+            self.complete_trace(trace, outcome);
+        }
+        outcome.add_to_violations(&|property, reason| self.add_details(property, reason));
+        self.report_observations(outcome, trace.as_mut());
+
+        // Take back each verdict for which this run is no evidence.
+        self.excuse_fatal_damage(outcome);
+        self.doubt_early_faults(outcome);
+        self.doubt_recovery(outcome);
+        self.doubt_exits(outcome);
+        self.add_open_claims(outcome);
+        self.doubt_departures(outcome);
+        match self.complaint(outcome) {
+            Some(complaint) => self.leave_undecided(complaint, outcome),
+            None => self.notes().into_iter().for_each(|note| outcome.notes.add(note, None)),
+        }
+    }
+
+    /// Lists the faults of disks and connections that no call and no message has met.
+    fn report_faults_without_effect(&self, outcome: &mut Outcome) {
         let of_disks = self.evidence.unfelt.iter().map(|(id, kind, _)| (*id, *kind));
         for (id, kind) in of_disks.chain(self.connections.unfelt.iter().copied()) {
             let why = match kind {
@@ -78,47 +106,61 @@ impl RunState {
             outcome.no_effect.push(NoEffect { id, kind, why: why.into() });
         }
         self.connections.count_only_effects(outcome);
-        std::mem::take(&mut self.evidence.rules).report(outcome, trace.as_mut());
-        if let Some(trace) = trace {
-            (trace.is_of_servers, trace.details.tester) = (true, self.settings.tester);
-            let starts = (0..).map(NodeId).zip(&self.nodes);
-            trace
-                .details
-                .started
-                .extend(starts.filter_map(|(node, past)| Some((node, past.first_start?))));
-            let is_stuck =
-                outcome.finding(NODES_RECOVER.name).is_some_and(|it| it.verdict == Verdict::Broken);
-            for (node, past) in (0..).map(NodeId).zip(&self.nodes).filter(|_| is_stuck) {
-                if past.was_ready
-                    && !past.is_ready()
-                    && !past.has_ended()
-                    && past.last_ready <= self.settings.deadlines.healed
-                {
-                    let text = format!("{node} is ready for the last time");
-                    self.evidence.highlights.push(Highlight {
-                        at: past.last_ready,
-                        text,
-                        kind: "last readiness",
-                    });
-                }
-            }
-            for one in &self.evidence.highlights {
-                trace
-                    .highlights
-                    .insert(trace.highlights.partition_point(|it| it.at <= one.at), one.clone());
+    }
+
+    /// Adds the first start of each node and the highlights of the machines to the trace.
+    fn complete_trace(&mut self, trace: &mut Trace, outcome: &Outcome) {
+        (trace.is_of_servers, trace.details.tester) = (true, self.settings.tester);
+        let starts = (0..).map(NodeId).zip(&self.nodes);
+        trace
+            .details
+            .started
+            .extend(starts.filter_map(|(node, past)| Some((node, past.first_start?))));
+
+        // If the nodes have not recovered, show when each stuck one was last ready.
+        let is_stuck = outcome
+            .finding(NODES_RECOVER.name)
+            .is_some_and(|finding| finding.verdict == Verdict::Broken);
+        for (node, past) in (0..).map(NodeId).zip(&self.nodes).filter(|_| is_stuck) {
+            if past.was_ready
+                && !past.is_ready()
+                && !past.has_ended()
+                && past.last_ready <= self.settings.deadlines.healed
+            {
+                let text = format!("{node} is ready for the last time");
+                self.evidence.highlights.push(Highlight {
+                    at: past.last_ready,
+                    text,
+                    kind: "last readiness",
+                });
             }
         }
-        outcome.add_to_violations(&|property, reason| self.add_details(property, reason));
-        self.report_observations(outcome, trace.as_mut());
+
+        // Keep the highlights in the order of their times.
+        for highlight in &self.evidence.highlights {
+            let place = trace.highlights.partition_point(|earlier| earlier.at <= highlight.at);
+            trace.highlights.insert(place, highlight.clone());
+        }
+    }
+
+    /// No server promises to keep running on a disk that has lost synced data.
+    fn excuse_fatal_damage(&self, outcome: &mut Outcome) {
         if let Some(kind) = self.evidence.fatal_damage {
-            for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {
+            for finding in
+                outcome.findings.iter_mut().filter(|finding| finding.property == "no-panic")
+            {
                 (finding.promised, finding.beyond) = (false, vec![kind]);
                 outcome.excuses.push((finding.property.clone(), Excuse::UncoveredFault));
             }
         }
+    }
+
+    /// If all faults were over before an operation succeeded, the properties that hold were never tested.
+    fn doubt_early_faults(&self, outcome: &mut Outcome) {
         if self.has_faults && !self.evidence.is_tested && self.has_served {
-            let is_vacuous =
-                |one: &&mut Finding| one.verdict == Verdict::Holds && one.property != "no-panic";
+            let is_vacuous = |finding: &&mut Finding| {
+                finding.verdict == Verdict::Holds && finding.property != "no-panic"
+            };
             for finding in outcome.findings.iter_mut().filter(is_vacuous) {
                 (finding.verdict, finding.why) = (
                     Verdict::NotJudged,
@@ -126,21 +168,25 @@ impl RunState {
                 );
             }
         }
-        self.doubt_recovery(outcome);
-        self.doubt_exits(outcome);
-        self.add_open_claims(outcome);
-        self.doubt_departures(outcome);
-        let has_started = self.has_served
-            || self.settings.roles.clients.is_empty()
-                && self.nodes.iter().all(|it| it.was_ready || it.starts > 1);
-        // The exit of a server has ended the run before the tests.
+    }
+
+    /// Why the run did not follow its scenario. None if it did.
+    fn complaint(&self, outcome: &Outcome) -> Option<Complaint> {
+        // If the exit of a server has ended the run before the tests, the tests owe nothing.
         let has_crashed =
-            outcome.finding("no-panic").is_some_and(|one| one.verdict == Verdict::Broken);
+            outcome.finding("no-panic").is_some_and(|finding| finding.verdict == Verdict::Broken);
         let owed =
             self.evidence.owed.clone().filter(|_| !(has_crashed && self.settings.is_application));
-        let Some(Complaint { why, hung }) = self.evidence.given_up.clone().or(owed) else {
-            return self.notes().into_iter().for_each(|note| outcome.notes.add(note, None));
-        };
+        self.evidence.given_up.clone().or(owed)
+    }
+
+    /// Makes a run undecided that did not follow its scenario.
+    fn leave_undecided(&self, Complaint { why, hung }: Complaint, outcome: &mut Outcome) {
+        let has_started = self.has_served
+            || self.settings.roles.clients.is_empty()
+                && self.nodes.iter().all(|past| past.was_ready || past.starts > 1);
+
+        // A violation stands, unless it only follows from the complaint. Nothing else is judged.
         for finding in &mut outcome.findings {
             let is_consequence = if finding.property == "no-panic" {
                 self.evidence.given_up.is_some()
@@ -153,13 +199,13 @@ impl RunState {
                 (finding.at, finding.step) = (None, None);
             }
         }
+
+        // The complaint itself becomes a finding.
         let mut reason = Reason::from(why);
         reason.threads = [self.threads_of(hung), self.threads_of_services(STARTED)].concat();
-        let property = STARTED.into();
-        let verdict = Verdict::Unknown;
         outcome.findings.push(Finding {
-            property,
-            verdict,
+            property: STARTED.into(),
+            verdict: Verdict::Unknown,
             promised: true,
             why: reason.to_string(),
             at: None,
@@ -180,7 +226,9 @@ impl RunState {
     fn doubt_departures(&self, outcome: &mut Outcome) {
         for (node, past) in (0..).map(NodeId).zip(&self.nodes) {
             let Membership::Leaving(action) = &past.membership else { continue };
-            for finding in outcome.findings.iter_mut().filter(|it| it.verdict == Verdict::Holds) {
+            for finding in
+                outcome.findings.iter_mut().filter(|finding| finding.verdict == Verdict::Holds)
+            {
                 finding.verdict = Verdict::NotJudged;
                 finding.why = format!("the action {action} of {node} did not succeed in time");
             }
@@ -189,15 +237,17 @@ impl RunState {
 
     /// A server that the scenario allows to exit has not shown that it stays up.
     fn doubt_exits(&self, outcome: &mut Outcome) {
-        let holds = |one: &&mut Finding| {
-            one.property == NODES_RECOVER.name && one.verdict == Verdict::Holds
+        let holds = |finding: &&mut Finding| {
+            finding.property == NODES_RECOVER.name && finding.verdict == Verdict::Holds
         };
         let Some(finding) = outcome.findings.iter_mut().find(holds) else { return };
+
         let servers = || (0..).map(NodeId).zip(self.settings.roles.nodes.iter().zip(&self.nodes));
         let failing = servers().find(|(_, (_, past))| past.keeps_failing);
         let down = servers().find(|(_, (role, past))| {
             past.has_ended() && past.is_member() && role.policy.after_failure == Then::StayDown
         });
+
         finding.why = match (failing, down) {
             (Some((node, _)), _) => {
                 format!("{node} failed again long after the faults; raise `settle`")
@@ -233,10 +283,13 @@ impl RunState {
             if !policy.is_container || policy.readiness != Readiness::Port || past.has_ended() {
                 continue;
             }
-            let what = if past.first_port.is_some() { "open a port" } else { "keep running" };
+
+            let demand = if past.first_port.is_some() { "open a port" } else { "keep running" };
             outcome
                 .notes
-                .add(&format!("had no health check, and only had to {what}"), [node.to_string()]);
+                .add(&format!("had no health check, and only had to {demand}"), [node.to_string()]);
+
+            // If its port came late or never, the run has not shown that it recovers.
             let doubt = match past.first_port {
                 None if policy.publishes => "never opened a published port",
                 Some(at) if at > self.settings.deadlines.healed && self.has_faults => {
@@ -259,16 +312,21 @@ impl RunState {
 
     /// Whether the verdict can need the threads of this node. To read their stacks takes time.
     pub fn may_hang(&self, node: NodeId) -> bool {
+        let evidence = &self.evidence;
         let complaints =
-            self.evidence.given_up.iter().chain(&self.evidence.owed).map(|one| one.hung);
-        complaints
-            .chain(self.evidence.suspects.iter().map(|one| one.hung))
-            .any(|hung| hung == Some(node))
-            || self.settings.tester != Some(node)
-                && self.evidence.rules.has_failed_test_after(self.settings.deadlines.healed)
-            || self.evidence.unanswered.as_ref().is_some_and(|(_, all)| {
-                !all.contains_key(&node) && self.settings.tester != Some(node)
-            })
+            evidence.given_up.iter().chain(&evidence.owed).map(|complaint| complaint.hung);
+        let suspects = evidence.suspects.iter().map(|suspect| suspect.hung);
+        if complaints.chain(suspects).any(|hung| hung == Some(node)) {
+            return true;
+        }
+
+        // Any service may be the reason why a test has failed, or has got no answer.
+        self.settings.tester != Some(node)
+            && (evidence.rules.has_failed_test_after(self.settings.deadlines.healed)
+                || evidence
+                    .unanswered
+                    .as_ref()
+                    .is_some_and(|(_, threads)| !threads.contains_key(&node)))
     }
 
     pub fn see_threads(&mut self, node: NodeId, threads: Vec<String>) {
@@ -279,7 +337,8 @@ impl RunState {
     }
 
     fn threads_of_services(&self, property: &str) -> Vec<String> {
-        let Some((_, all)) = self.evidence.unanswered.as_ref().filter(|one| one.0 == property)
+        let Some((_, all)) =
+            self.evidence.unanswered.as_ref().filter(|(name, _)| *name == property)
         else {
             return Vec::new();
         };
@@ -294,7 +353,8 @@ impl RunState {
         let threads = self.threads_of_services(property);
         reason.are_threads_later = !threads.is_empty();
         reason.threads.extend(threads);
-        let Some(suspect) = self.evidence.suspects.iter().find(|one| one.property == property)
+        let Some(suspect) =
+            self.evidence.suspects.iter().find(|suspect| suspect.property == property)
         else {
             return;
         };

@@ -65,7 +65,7 @@ impl Supervisor {
         Ok(())
     }
 
-    /// Returns what happens to the node now.
+    /// Handles the exit of an action. Returns how the node leaves its cluster, if it does.
     pub(super) fn action_ended(
         &mut self,
         job: Job,
@@ -80,17 +80,18 @@ impl Supervisor {
         let is_in_time = ctx.true_now() <= ctx.shared.settings.deadlines.half_time;
         let then = self.role.actions[&name].then.filter(|_| is_in_time);
 
-        let what = format!("the action {name} {}", describe(end));
+        let message = format!("the action {name} {}", describe(end));
         match Status::of(end) {
             Status::Success => {
                 ctx.shared.evidence.rules.meet(&property(&name));
                 return Ok(then);
             }
-            Status::NotExecuted => return Err(format!("{what}{}", log.last_output()).into()),
-            _ => ctx.run.notes.add(&what, None),
+            Status::NotExecuted => return Err(format!("{message}{}", log.last_output()).into()),
+            _ => ctx.run.notes.add(&message, None),
         }
 
-        highlight("failed commands", format!("on {}, {what}", self.id), ctx);
+        // An action that takes the node out of its cluster is tried again.
+        highlight("failed commands", format!("on {}, {message}", self.id), ctx);
         if then.is_some() {
             self.actions.next_attempt = ctx.now() + RETRY;
             computer.wake_at(self.actions.next_attempt, ctx);

@@ -44,6 +44,7 @@ impl Supervisor {
             && (!past.is_ready() || ctx.now() < self.service.start + START && !was_asked)
     }
 
+    /// Collects the circumstances of an exit of the server, from which the life cycle decides what follows.
     fn exit(&self, status: Status, ctx: &mut Ctx<'_>) -> Exit {
         let past = self.past(ctx.shared);
         let disk = match past.damage {
@@ -51,6 +52,8 @@ impl Supervisor {
             Some(_) => Disk::Damaged,
             None => Disk::Failing,
         };
+
+        // A service that succeeds may be a job. After a fault, only a rehearsal shows whether it ends by itself.
         let may_be_job = self.role.policy.kind == Kind::ServerOrJob
             && status == Status::Success
             && (past.listened_in.is_none() || self.role.policy.is_terminal)
@@ -58,6 +61,7 @@ impl Supervisor {
             && past.state() != State::Stopping;
         let ends_by_itself = may_be_job
             && (!ctx.shared.has_faults || ctx.shared.rehearsal.ask(Question::Completes(self.id)));
+
         // A buggy election may end only in some runs, and not in the rehearsal.
         let is_unexpected = may_be_job && !ends_by_itself && self.role.policy.is_terminal;
         // A client may give up when it loses its connection.
@@ -65,6 +69,7 @@ impl Supervisor {
             ctx.shared.evidence.statements.unexpected_end = Some(self.id);
         }
         let ends_by_itself = ends_by_itself || is_unexpected;
+
         let (restarts, last_pause) = self.restarts;
         let life = ctx.now().since(self.service.start);
         Exit {
@@ -79,6 +84,7 @@ impl Supervisor {
         }
     }
 
+    /// Handles the exit of the server: it starts again, stays down, or ends the run.
     pub(super) fn server_ended(&mut self, end: &End, status: Status, ctx: &mut Ctx<'_>) -> Step {
         let id = self.id;
         let exit = self.exit(status, ctx);
@@ -88,6 +94,8 @@ impl Supervisor {
             Some((last, count)) if last == *end => Some((last, count + 1)),
             _ => Some((end.clone(), 1)),
         };
+
+        // Carry out the action. Unless it returns, it gives the rest of a note and the pause before the next start.
         let (then, pause) = match action {
             Action::Restart(_) if status != Status::Success && self.cannot_start(ctx) => {
                 return Err(self.stop(end, true));
@@ -97,14 +105,11 @@ impl Supervisor {
                     self.show_first_exit(end, ctx);
                 }
                 self.restarts = (exit.restarts + 1, pause);
-                let longest = ctx
-                    .shared
-                    .settings
-                    .deadlines
-                    .latest_restart(ctx.true_now())
-                    .since(ctx.true_now());
+                let now = ctx.true_now();
+                let longest = ctx.shared.settings.deadlines.latest_restart(now).since(now);
                 (", and started again", pause.min(longest.max(RETRY)))
             }
+
             Action::Skip => {
                 self.past_mut(ctx.shared).was_ready = true;
                 (", and the others went on, because of `required: false`", RETRY)
@@ -113,6 +118,8 @@ impl Supervisor {
             Action::Excuse if exit.is_leaving => (" while leaving", RETRY),
             Action::Excuse => (" after a fault of the disk, and started again", RETRY),
             Action::StayDown => (", and stayed down", RETRY),
+
+            // These exits are expected, so they need no note.
             Action::Rest => {
                 self.rest(end, ctx);
                 return Ok(());
@@ -121,6 +128,8 @@ impl Supervisor {
                 self.complete(ctx);
                 return Ok(());
             }
+
+            // Any other exit ends the run.
             _ => {
                 ctx.shared.evidence.fatal_damage = self.past(ctx.shared).damage;
                 return Err(self.stop(end, action == Action::GiveUp));
@@ -133,6 +142,7 @@ impl Supervisor {
         }
         ctx.run.notes.add(&note, [id.to_string()]);
         highlight("exits of servers", format!("the server of {id} has {}", describe(end)), ctx);
+
         (self.service.start, self.excused_until) = (ctx.now() + pause, None);
         self.see_exit(exit.life, status, ctx);
         self.lose_role(ctx);
@@ -154,13 +164,16 @@ impl Supervisor {
         let now = ctx.true_now();
         let is_alone = !ctx.shared.ports.senders.contains(&self.id)
             && container_of(self.id, ctx.shared)
-                .is_none_or(|own| own.mounts.iter().all(|it| it.shared.is_none()));
+                .is_none_or(|own| own.mounts.iter().all(|mount| mount.shared.is_none()));
+
         let mut others = ctx.shared.settings.roles.nodes.iter().zip(&ctx.shared.nodes);
         let has_waited = others.all(|(role, other)| {
-            let last_command = role.commands.iter().filter_map(|it| it.0).max().unwrap_or_default();
+            let last_command =
+                role.commands.iter().filter_map(|command| command.0).max().unwrap_or_default();
             let start = other.first_start.unwrap_or(role.at).max(Time::ZERO + last_command);
             now >= start + PATIENCE
         });
+
         self.equal_exits.as_ref().is_some_and(|(_, count)| *count >= VAIN_STARTS)
             && !past.was_ready
             && !ctx.shared.has_faults
@@ -205,6 +218,7 @@ impl Supervisor {
         }
     }
 
+    /// Why the run ends after this exit. A failure at the start is a mistake of the scenario, and no violation.
     pub(super) fn stop(&self, end: &End, is_at_start: bool) -> Stop {
         let mut reason = self.service.reason(format!("{} {}", self.id, describe(end)));
         if *end == End::NeverWaits {
@@ -219,8 +233,11 @@ impl Supervisor {
             };
             reason.what += &format!(". {hint}");
             return Stop::GivenUp(Complaint { why: reason.to_string(), hung: Some(self.id) });
-        } else if is_at_start {
+        }
+
+        if is_at_start {
             reason.what += " at its start";
+            // Some programs complain that they have no terminal.
             let mut lines = reason.output.iter().flat_map(|output| &output.0);
             let is_plain = self.role.server.container.is_none() && !self.role.policy.is_terminal;
             if is_plain
@@ -230,7 +247,9 @@ impl Supervisor {
                 reason.remarks.push(hint.into());
             }
             return reason.to_string().into();
-        } else if *end == End::Exited(0) && self.role.policy.is_container {
+        }
+
+        if *end == End::Exited(0) && self.role.policy.is_container {
             reason.remarks.push("If it is a job, write on-exit = \"done\" in its group".into());
         }
         Stop::Crashed(reason.into())

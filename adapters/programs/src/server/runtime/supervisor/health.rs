@@ -11,6 +11,7 @@ use crate::server::runtime::process::{Ctx, Step, Stop};
 use crate::server::runtime::rehearsal::Question;
 use crate::server::runtime::run_state::{RunState, Suspect};
 use crate::server::runtime::shared_start::Phase;
+use crate::server::spec::containers::HealthCheck;
 use crate::server::spec::policy::Readiness;
 use crate::workload::NODES_RECOVER;
 use native::{End, Signal};
@@ -57,7 +58,7 @@ impl Supervisor {
         }
     }
 
-    /// Decides whether it is ready, and starts a check if one is due. Returns when it needs the next step.
+    /// Decides whether the server is ready, and starts a check if one is due. Returns when it needs the next step.
     pub(super) fn watch_health(
         &mut self,
         computer: &mut Computer,
@@ -69,6 +70,8 @@ impl Supervisor {
         if !matches!(state, State::Starting | State::Ready) {
             return Ok(Time::NEVER);
         }
+
+        // A server that has outlived its last life by far is no longer in a crash loop.
         let stable = self.service.start + self.health.life * 2 + START;
         if now >= stable {
             (self.health.failures, self.health.streak) = (0, 0);
@@ -77,6 +80,7 @@ impl Supervisor {
         if !role.policy.has_health() {
             return Ok(if self.health.streak > 0 { stable } else { Time::NEVER });
         }
+
         self.health.seen = ctx.true_now();
         // A shared start must not depend on the duration.
         let later = match ctx.shared.start.phase {
@@ -86,11 +90,25 @@ impl Supervisor {
             }
             _ => now + POLL,
         };
-        let patience = role.policy.port_time();
-        let Some(check) = &role.health else {
-            return Ok(self.wait_for_port(ctx).unwrap_or(later));
-        };
+        match &role.health {
+            Some(check) => self.run_check(check, later, computer, ctx),
+            None => Ok(self.wait_for_port(ctx).unwrap_or(later)),
+        }
+    }
+
+    /// Starts the health check if it is due, and kills one that takes too long. Returns when it needs the next step,
+    /// which is `later` if nothing is due.
+    fn run_check(
+        &mut self,
+        check: &HealthCheck,
+        later: Time,
+        computer: &mut Computer,
+        ctx: &mut Ctx<'_>,
+    ) -> Result<Time, Stop> {
+        let now = ctx.now();
         let proof = self.proof_time(ctx.shared);
+
+        // Only one check runs at a time.
         if let Some(job) = self.health.check.job {
             // A check that hangs since the faults cannot show a recovery, and must not keep the next one waiting.
             let is_outdated = self.health.begun < proof && proof <= ctx.true_now();
@@ -102,20 +120,24 @@ impl Supervisor {
             }
             return Ok(end.clamp(now, later));
         }
+
+        // A ready server needs no further check, except one that proves its recovery.
         let last_look = ctx.shared.settings.deadlines.last_look;
         let proof = if ctx.shared.settings.runs_to_the_end && last_look <= ctx.true_now() {
             last_look
         } else {
             proof
         };
-        if state == State::Ready && (ctx.true_now() < proof || self.health.passed >= Some(proof)) {
+        let is_ready = self.past(ctx.shared).state() == State::Ready;
+        if is_ready && (ctx.true_now() < proof || self.health.passed >= Some(proof)) {
             return Ok(later);
         }
+
         // Entry scripts run a server without a port for a moment, which an early check would take for the real one.
         let first = if self.past(ctx.shared).listens() {
             Time::ZERO
         } else {
-            self.service.start + check.interval.min(patience)
+            self.service.start + check.interval.min(self.role.policy.port_time())
         };
         let due = first.max(self.health.check.start);
         if due <= now {
@@ -156,12 +178,14 @@ impl Supervisor {
     pub(super) fn see_exit(&mut self, life: Span, status: Status, ctx: &mut Ctx<'_>) {
         let Deadlines { healed, half_time, share, end, .. } = ctx.shared.settings.deadlines;
         let now = ctx.true_now();
+
         // A server that goes to the background ends its container at once, with the code 0.
         let is_brief = self.past(ctx.shared).listens() && now < self.health.port_opened + START;
         let has_failed = status != Status::Success || is_brief;
         self.health.is_recycling = !has_failed && now + share > end && self.health.passed.is_some();
         self.health.failures += u32::from(now > healed && has_failed);
         self.health.streak += u32::from(has_failed);
+
         self.past_mut(ctx.shared).keeps_failing =
             now > half_time && has_failed && self.health.streak > 1 && !self.role.policy.is_job();
         if !self.role.policy.is_job()
@@ -176,12 +200,16 @@ impl Supervisor {
         self.has_recovered &= now > half_time;
     }
 
+    /// Handles the exit of a health check.
     pub(super) fn check_ended(&mut self, end: &End, ctx: &mut Ctx<'_>) -> Step {
+        // A check that began before the last start of the server says nothing about it.
         let is_current = self.health.check.start >= self.service.start;
         let has_passed = self.health.check.finish(end, ctx) && is_current;
         let event =
             if has_passed { Event::Sign(Readiness::HealthCheck) } else { Event::CheckFailed };
         ctx.shared.apply(self.id, event);
+
+        // Keep the result for the verdict.
         let past = self.past(ctx.shared);
         if past.is_ready() {
             (self.health.passed, self.health.is_recycling) = (Some(self.health.begun), false);
@@ -191,11 +219,13 @@ impl Supervisor {
         if let Some(timeout) = self.health.killed_after.filter(|_| !past.is_ready()) {
             self.health.check.failure = Some(Failure::Timeout(timeout));
         }
+
+        // After the start period, a check that cannot even run is a mistake of the scenario.
         let is_early = self
             .role
             .health
             .as_ref()
-            .is_some_and(|it| ctx.now() < self.service.start + it.start_period);
+            .is_some_and(|check| ctx.now() < self.service.start + check.start_period);
         if Status::of(end) == Status::NotExecuted && !past.was_ready && !is_early {
             return Err(format!(
                 "{} cannot run its health check. {}",
@@ -205,6 +235,7 @@ impl Supervisor {
             .into());
         }
 
+        // Show the user why the first start takes so long.
         let is_slow = !is_early && ctx.now() > self.service.start + SLOW_START;
         if is_slow && !past.was_ready && !past.is_ready() && !ctx.shared.has_faults {
             first_exits::show(ctx.shared.settings.service_of(self.id), &|| {
@@ -227,6 +258,7 @@ impl Supervisor {
             };
             return (how.after(start), &self.service);
         }
+
         let has_exited = self.service.job.is_none()
             || self.service.failure.is_some() && !self.past(shared).listens();
         let Some(check) = self.role.health.as_ref().filter(|_| has_run && !has_exited) else {

@@ -57,6 +57,7 @@ fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
     if !shared.settings.ids.is_empty() {
         return only(&|node| shared.settings.ids[node.index()] == name);
     }
+
     let port = name.rsplit(':').next().and_then(|port| port.parse().ok());
     // The arguments can also list the peers, so a name counts only if one node has it.
     let by_argument = || {
@@ -65,7 +66,7 @@ fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
                 .server
                 .args
                 .iter()
-                .flat_map(|it| it.split([' ', '=']))
+                .flat_map(|arg| arg.split([' ', '=']))
                 .any(|word| word == name)
         })
     };
@@ -76,11 +77,13 @@ fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
 }
 
 impl Supervisor {
+    /// Matches a log line against the patterns of the node, and reports what each match states.
     pub(super) fn read_facts(&mut self, line: &str, ctx: &mut Ctx<'_>) {
         let role = self.role.clone();
         if role.policy.is_terminal || !role.patterns.is_empty() {
             ctx.shared.evidence.statements.see_line(self.id, line);
         }
+
         let mut has_led = false;
         let mut has_matched = false;
         for pattern in &role.patterns {
@@ -92,6 +95,7 @@ impl Supervisor {
             };
             let captured = &|name: &str| Some(group(name)?.as_str());
 
+            // Record that the pattern has matched, which proves the set-up.
             has_matched = true;
             ctx.run.facts.lives.see_fact(self.id);
             let stated = &mut ctx.shared.evidence.statements;
@@ -99,6 +103,7 @@ impl Supervisor {
             if !stated.matched.contains(&pattern.statement) {
                 stated.matched.push(pattern.statement);
             }
+
             let shard = captured("shard").unwrap_or(&role.shard);
             match pattern.statement {
                 Statement::Leads => {
@@ -110,8 +115,11 @@ impl Supervisor {
                     }
                     self.leads(shard, captured, ctx);
                 }
+
+                // A line that has matched `leads` does not also count as `follows`.
                 Statement::Follows if has_led => {}
                 Statement::Follows => self.follows(shard, captured, ctx),
+
                 Statement::Decides | Statement::Applies => {
                     let Some(value) = group("value") else { continue };
                     let facts = &mut ctx.run.facts;
@@ -136,6 +144,7 @@ impl Supervisor {
             }
         }
 
+        // A line that matches nothing may show that a pattern is mistyped.
         if !has_matched && !role.patterns.is_empty() {
             let now = ctx.true_now();
             ctx.shared.evidence.statements.other_lines.insert(self.id.index(), now);
@@ -148,14 +157,16 @@ impl Supervisor {
             ctx.run.facts.leaders.identify(name, self.id);
             ctx.shared.evidence.statements.unknown_leader.take_if(|unknown| unknown == name);
         }
+
         let named = captured("epoch");
         let violation =
             ctx.run.facts.leaders.leads(self.id, shard, named.unwrap_or_default(), Source::Pattern);
         ctx.run.facts.report(violation);
+
         let highest = ctx.shared.epoch;
         let own = self.epoch.filter(|_| self.epoch == highest);
         let epoch = named
-            .and_then(|it| it.parse().ok())
+            .and_then(|epoch| epoch.parse().ok())
             .or(own)
             .unwrap_or(highest.unwrap_or(0).saturating_add(1));
         if self.epoch.replace(epoch) != Some(epoch) {
@@ -179,7 +190,9 @@ impl Supervisor {
         self.step_down(ctx);
     }
 
+    /// Reports a line about a transaction or a saga to the checks.
     fn see_transaction(&mut self, statement: Statement, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
+        // A line that names no transaction belongs to the last one that this node has named.
         self.transaction = captured("transaction").map(String::from).or(self.transaction.take());
         let only = ctx.run.facts.terms.has_one_transaction.then_some("1");
         let Some(name) = self.transaction.as_deref().or(only) else {
@@ -187,6 +200,7 @@ impl Supervisor {
             return ctx.run.notes.add(note, [self.id.to_string()]);
         };
 
+        // A statement may yield a fact for the trace, and may violate a promise.
         let facts = &mut ctx.run.facts;
         let is_saga = facts.terms.algorithm == Some(Algorithm::Saga);
         let mut fact = None;

@@ -35,6 +35,7 @@ impl Supervisor {
         Ok(())
     }
 
+    /// Sends SIGTERM to a server that is ordered to stop, and SIGKILL when its time to exit is over.
     fn terminate(
         &mut self,
         job: Job,
@@ -48,6 +49,8 @@ impl Supervisor {
             // A slow exit must leave time for the recovery.
             let Deadlines { healed, share, .. } = ctx.shared.settings.deadlines;
             let left = healed.since(ctx.true_now()) + share;
+
+            // The order may set the time to exit. Otherwise the policy of the service does, or else the default.
             let own = self.role.policy.grace.filter(|_| grace.is_none());
             let grace = own.unwrap_or_else(|| grace.unwrap_or(GRACE).draw(ctx.rng()));
             self.orders.kill_at = ctx.now() + grace.min(left);
@@ -64,6 +67,7 @@ impl Supervisor {
             );
             computer.machine.signal(job, Signal::Kill);
         }
+
         if self.past(ctx.shared).state() == State::Stopping {
             computer.wake_at(self.orders.kill_at, ctx);
         }
@@ -80,6 +84,8 @@ impl Supervisor {
         if ctx.shared.operator.awaits_upgrade(id) {
             computer.wake_at(now + POLL, ctx);
         }
+
+        // The nodes are upgraded one by one, and only the first in the list acts. One that has left is skipped.
         let past = &mut ctx.shared.nodes[id.index()];
         let Some(upgrade) =
             ctx.shared.operator.upgrade(id).filter(|upgrade| upgrade.nodes[0] == id)
@@ -91,6 +97,8 @@ impl Supervisor {
             upgrade.nodes.pop_front();
             return Ok(None);
         }
+
+        // If its turn has begun, the turn ends when a new server has been up for a while, or has ended.
         if let Some(before) = upgrade.starts {
             let is_back = past.is_ready() && now >= self.service.start + START;
             if before < past.starts && (is_back || past.has_ended()) {
@@ -99,10 +107,13 @@ impl Supervisor {
             }
             return Ok(None);
         }
+
+        // Otherwise its turn begins now.
         upgrade.starts = Some(past.starts);
         past.version = upgrade.to.clone().or(past.version.take());
         let grace = upgrade.grace;
         ctx.shared.apply(id, Event::UpgradeBegins);
+
         // The final reads of a load would come before the restart, and miss what it loses.
         if ctx.true_now() > ctx.shared.settings.deadlines.healed
             && !ctx.shared.settings.roles.clients.is_empty()
@@ -111,6 +122,7 @@ impl Supervisor {
                 "the upgrade reached {id} only after `duration`; start it earlier"
             ));
         }
+
         highlight("upgrades", format!("the upgrade of {id} begins"), ctx);
         Ok(Some(grace))
     }

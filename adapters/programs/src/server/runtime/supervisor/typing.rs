@@ -22,15 +22,17 @@ impl Supervisor {
         }
     }
 
-    /// Returns when it needs the next step.
+    /// Types the lines that are due. Returns when it needs the next step.
     pub(super) fn type_lines(&mut self, computer: &Computer, ctx: &mut Ctx<'_>) -> Time {
         let now = ctx.true_now();
         let mut next = Time::NEVER;
         if !self.past(ctx.shared).state().runs() {
             return next;
         }
-        for (place, one) in self.role.typed.iter().enumerate() {
-            let due = match (&one.when, self.past(ctx.shared).typed.get(&place)) {
+
+        // Queue the lines whose time has come. Periodic ones wait until the cluster is open.
+        for (place, typed) in self.role.typed.iter().enumerate() {
+            let due = match (&typed.when, self.past(ctx.shared).typed.get(&place)) {
                 (When::Every(..), _) if ctx.shared.has_typing_ended => continue,
                 (When::Every(..), _) if !ctx.shared.is_open() => now + POLL,
                 (When::Once(at) | When::Every(_, at), None) => *at,
@@ -42,6 +44,8 @@ impl Supervisor {
             }
             next = next.min(ctx.now() + due.since(now).max(Span::micros(1)));
         }
+
+        // Type the queued lines. The checks learn each as a value that the nodes may decide.
         for place in std::mem::take(&mut self.to_type) {
             ctx.shared.typed += 1;
             let line = self.role.typed[place].line.replace("{n}", &ctx.shared.typed.to_string());

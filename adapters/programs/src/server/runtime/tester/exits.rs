@@ -25,15 +25,19 @@ fn suspect_hang(property: &'static str, ctx: &mut Ctx<'_>) {
 }
 
 impl Tester {
+    /// Judges a command that has exited: it has passed, must run again, or fails its stage.
     pub(super) fn ended(&mut self, running: &Running, end: &End, ctx: &mut Ctx<'_>) -> Step {
         let Running { command, start, .. } = *running;
         let stage = self.steps.commands[command].stage;
         let now = ctx.true_now();
+
+        // Free its slot. During the faults, drivers pause between their runs.
         let is_drawn = stage == Stage::Drivers && now < self.deadlines.healed;
         self.free.push(if is_drawn { now + self.steps.pause.draw(ctx.rng()) } else { now });
         self.pending.remove(&command);
         let since = self.attempts.take().map_or(start, |(since, _)| since);
 
+        // Classify the exit, and describe it in case it is a failure.
         let name = self.name(command);
         let tolerance = self.tolerance(running, end);
         let ending = transitions::ending(stage, end, tolerance, ctx.shared.has_faults);
@@ -41,6 +45,7 @@ impl Tester {
             Reason::with_output(format!(" {}", describe(end)), running.log.output_of_test());
         reason.values = running.log.values();
         reason.failed_cases = running.log.failed_cases();
+
         // A service that is not ready refuses at once, and has let no driver pass.
         let may_hang = (tolerance == Tolerance::AfterFault || running.seems_unanswered())
             && (!self.lengths.is_empty() || now - start >= CALM);
@@ -51,19 +56,22 @@ impl Tester {
                 self.check_fitness(command, &format!("It{reason}"), may_hang, ctx)?;
             }
         }
+
         match ending {
             Ending::Passed => self.passed(running, is_drawn, ctx),
+
+            // These two are mistakes of the scenario, and end the run.
             Ending::MissingProgram => {
                 reason.what += ", so a program in it is missing or not executable";
                 return Err(format!("{name}{reason}").into());
             }
             Ending::FailedPreparation => return Err(format!("in `first`, {name}{reason}").into()),
+
+            // The failure is allowed, but the command must still pass later.
             Ending::Repeat => {
                 if tolerance == Tolerance::AfterFault {
-                    ctx.run.notes.add(
-                        &format!("{name} sometimes failed in a way that the scenario allows"),
-                        None,
-                    );
+                    let note = format!("{name} sometimes failed in a way that the scenario allows");
+                    ctx.run.notes.add(&note, None);
                 }
                 self.pending.insert(command);
                 if !is_drawn {
@@ -71,6 +79,7 @@ impl Tester {
                     self.attempts = Some((since, reason.after("Its last attempt")));
                 }
             }
+
             Ending::Violation => {
                 if stage == Stage::Drivers
                     && may_hang
@@ -147,10 +156,12 @@ impl Tester {
         {
             return Ok(());
         }
+
         ctx.shared.rehearsal.answer(&self.question(command), true);
         if !ctx.shared.rehearsal.ask(self.question(command)) {
             return Ok(());
         }
+
         ctx.shared.evidence.has_unfit_test = true;
         if may_hang {
             suspect_hang(STARTED, ctx);
@@ -185,7 +196,11 @@ impl Tester {
         let Some(stage) = self.stage.filter(|stage| *stage != Stage::First) else { return Ok(()) };
         let now = ctx.true_now();
         let is_late = |since| now.since(since) >= self.deadlines.share;
-        for Running { command, log, .. } in self.running.values().filter(|it| is_late(it.start)) {
+
+        // A driver that hangs or fails even without faults is a mistake of the scenario.
+        for Running { command, log, .. } in
+            self.running.values().filter(|running| is_late(running.start))
+        {
             self.check_fitness(
                 *command,
                 &format!("It did not end{}", log.output_of_test()),
@@ -197,8 +212,10 @@ impl Tester {
         if let Some(((_, last), command)) = repeated {
             self.check_fitness(*command, last, true, ctx)?;
         }
+
+        // Otherwise a command that still runs, or still fails, is a violation.
         let within = format!("within {} after all faults had healed", self.deadlines.settle);
-        let hung = self.running.values().next().filter(|it| is_late(it.start));
+        let hung = self.running.values().next().filter(|running| is_late(running.start));
         let reason = match (hung, repeated) {
             (Some(Running { command, log, .. }), _) => {
                 let what = format!("{} did not end {within}", self.name(*command));
@@ -211,6 +228,7 @@ impl Tester {
             }
             _ => return Ok(()),
         };
+
         if stage == Stage::Drivers || hung.is_some() {
             suspect_hang(stage.name(), ctx);
         }

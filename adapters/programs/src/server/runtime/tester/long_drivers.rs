@@ -15,12 +15,14 @@ impl Tester {
         }
     }
 
-    /// A driver that is short without faults is left alone: it hangs.
+    /// Kills the drivers of a template that take too long even without faults. One that is short without faults is left
+    /// alone, because it hangs.
     pub(super) fn kill_long_drivers(&mut self, computer: &mut Computer, ctx: &mut Ctx<'_>) -> Step {
         let share = self.deadlines.share;
         if self.stage != Some(Stage::Drivers) || ctx.true_now() < self.deadlines.half_time {
             return Ok(());
         }
+
         // A driver that has never been drawn would only start now.
         let running = self.running.values().map(|running| running.command);
         for command in Vec::from_iter(running.chain(self.pending.iter().copied())) {
@@ -31,6 +33,8 @@ impl Tester {
             {
                 continue;
             }
+
+            // Kill each of its jobs, and do not run it again.
             let jobs = self.running.iter().filter(|(_, running)| running.command == command);
             for job in Vec::from_iter(jobs.map(|(job, _)| *job)) {
                 computer.machine.signal(job, Signal::Kill);
@@ -40,6 +44,8 @@ impl Tester {
             computer.wake_at(ctx.now(), ctx);
             self.pending.remove(&command);
             self.has_killed = true;
+
+            // Report it. If nothing else checks the application, the run is no evidence.
             let mut note = format!(
                 "{} takes more than {share}, so it was stopped after the faults",
                 self.name(command)

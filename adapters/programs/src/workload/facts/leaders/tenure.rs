@@ -64,7 +64,8 @@ impl Tenure {
     fn see_change(&mut self, now: Time, terms: &Terms) {
         self.disturbed = now;
         if now > terms.healed {
-            let third = [33, 66].into_iter().filter(|it| now > terms.recovery_at(*it)).count();
+            let third =
+                [33, 66].into_iter().filter(|percent| now > terms.recovery_at(*percent)).count();
             self.has_changed[third] = true;
         }
     }
@@ -119,7 +120,8 @@ impl Leaders {
             elector.changes += u32::from(is_late);
             tenure.see_change(now, terms);
 
-            let higher = above(node, terms).iter().rfind(|it| tenure.of(**it).is_established(now));
+            let higher =
+                above(node, terms).iter().rfind(|other| tenure.of(**other).is_established(now));
             let should_know = node == leader && elector.is_established(now);
             elector.ignores = higher.copied().filter(|_| should_know);
         }

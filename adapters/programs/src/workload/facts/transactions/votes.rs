@@ -28,6 +28,7 @@ impl Transactions {
         let Baseline { voters, coordinators, .. } = &terms.baseline;
         let is_voter = |node: &NodeId| voters.contains(node) || self.voters.contains(node);
 
+        // Find the voters that have concluded this transaction without a yes.
         let mut suspects = transaction.concluded.clone();
         suspects.retain(|node| is_voter(node) && !transaction.yes.contains(node));
 
@@ -38,6 +39,8 @@ impl Transactions {
             if !self.unvoted.contains(&(node, number)) {
                 self.unvoted.push((node, number));
             }
+
+            // Each stop of a node excuses one missing line.
             let lines = self.unvoted.iter().filter(|(other, _)| *other == node).count();
             let is_another_excused =
                 suspects.iter().any(|other| *other != node && lives.stops(*other) > 0);
@@ -52,7 +55,7 @@ impl Transactions {
 
     /// A commit from the time of the faults in which one of these nodes has not taken part.
     pub fn absence(&self, nodes: &[NodeId], terms: &Terms, lives: &Lives) -> Option<String> {
-        let what = match terms.algorithm {
+        let omission = match terms.algorithm {
             Some(Algorithm::Saga) => "did no step of it",
             _ => "never voted yes",
         };
@@ -67,7 +70,7 @@ impl Transactions {
                 if lines > lives.stops(node) {
                     let name = quoted(self.numbers.name(number));
                     return Some(format!(
-                        "{committer} committed transaction {name}, but {node} {what}"
+                        "{committer} committed transaction {name}, but {node} {omission}"
                     ));
                 }
             }
@@ -101,10 +104,12 @@ impl Transactions {
         baseline.voters = self.voters.clone();
         baseline.do_all_vote = self.commits > 0;
 
-        for transaction in self.all.iter().filter(|it| it.committed_by.is_some()) {
+        for transaction in self.all.iter().filter(|transaction| transaction.committed_by.is_some())
+        {
             let have_all_voted = self.voters.iter().all(|node| transaction.yes.contains(node));
             baseline.do_all_vote &= have_all_voted || transaction.ended > settled;
-            for node in transaction.concluded.iter().filter(|it| !transaction.yes.contains(it)) {
+            for node in transaction.concluded.iter().filter(|node| !transaction.yes.contains(node))
+            {
                 include(&mut baseline.coordinators, *node);
             }
         }
