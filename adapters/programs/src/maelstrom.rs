@@ -40,6 +40,7 @@ impl Protocol for Node {
         "your own program, which speaks the protocol of Maelstrom; see `splitbrain test --help`"
     }
 
+    /// States what splitbrain demands of a program under which faults, and how it runs one.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         // A program gets only the faults that its user names, so each of them counts.
         let kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(|kind| !kind.is_lie()));

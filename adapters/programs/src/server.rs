@@ -55,6 +55,7 @@ impl Protocol for Server {
         "a real server, unchanged, with a client that uses its library; see docs/guides/servers.md"
     }
 
+    /// States what splitbrain demands of servers under which faults, and how it runs them.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         // No server can keep what its disk has lost after a sync.
         let counts = |kind: &FaultKind| !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData;
@@ -87,7 +88,7 @@ impl Protocol for Server {
                 adapter.usual_causes = USUAL_CAUSES;
                 adapter.starts_slowly = true;
 
-                // Each of these hooks answers a question about the section `[server]`.
+                // These hooks read or change the section `[server]`.
                 adapter.choices =
                     |options, seed| kernel_choices::names(base_options(options), seed);
                 adapter.under_swarm =

@@ -40,7 +40,7 @@ impl Cores {
         }
     }
 
-    /// It replaces an earlier file of its kind and its node.
+    /// Writes the core file of an incident. It replaces an earlier file of its kind and its node.
     pub fn see_incident(
         &self,
         machine: Inside<'_>,

@@ -122,7 +122,7 @@ pub fn write_calls(name: &dyn Display, machine: &mut native::Machine) {
     write_lines(name, "calls", || machine.take_call_log());
 }
 
-/// It checks nothing, but only an observer sees the disks of nodes that are down.
+/// An observer that checks nothing. Only an observer sees the disks of nodes that are down.
 pub struct Dump(Option<Rc<dyn Watcher>>);
 
 impl Default for Dump {

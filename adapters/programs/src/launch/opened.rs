@@ -27,7 +27,7 @@ pub fn see(turn: &Turn) {
     }
 }
 
-/// Those since the last call, by their paths from the current directory, with their hashes.
+/// The files that were opened since the last call, by their paths from the current directory, with their hashes.
 pub fn take() -> Vec<(String, String)> {
     let mut known = lock(&SESSION.hashes);
     let mut all = Vec::new();

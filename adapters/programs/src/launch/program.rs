@@ -188,24 +188,34 @@ fn choose(
     Ok((other, why.map(|why| format!("the program ran {instead}, because {why}"))))
 }
 
+/// Fails if the program cannot run on this operating system, or is not allowed to. `needs_unix` says that its engine
+/// starts a process of the host.
+fn check_may_run(options: &Options, kind: &Kind, needs_unix: bool) -> Result<(), String> {
+    // No permission would help, so the user is not asked for one.
+    if cfg!(not(unix)) && needs_unix {
+        let bin = &options.bin;
+        return Err(format!(
+            "cannot run {bin}: on this operating system, only Go packages and WASI modules can run. Use Linux on \
+             x86-64 for other programs"
+        ));
+    }
+    if *kind != Kind::Wasi {
+        permission::check(options)?;
+    }
+    Ok(())
+}
+
 impl Program {
     /// Checks that the program may run, builds it if necessary, and prepares it for its engine.
     fn new(options: &Options, wanted: Engine) -> Result<Program, String> {
         let bin = &options.bin;
         let kind = Kind::of(Path::new(bin))?;
         let chosen = choose(&kind, options, wanted);
-
-        // No permission would help, so the user is not asked for one.
-        if cfg!(not(unix)) && chosen.as_ref().is_ok_and(|(engine, _)| *engine != Some(Engine::Wasi))
-        {
-            return Err(format!(
-                "cannot run {bin}: on this operating system, only Go packages and WASI modules can run. Use Linux on \
-                 x86-64 for other programs"
-            ));
-        }
-        if kind != Kind::Wasi {
-            permission::check(options)?;
-        }
+        check_may_run(
+            options,
+            &kind,
+            chosen.as_ref().is_ok_and(|(engine, _)| *engine != Some(Engine::Wasi)),
+        )?;
         let (engine, fallback) = chosen?;
 
         // A package is built into an executable first.

@@ -308,6 +308,7 @@ impl Process for Node {
     const REPORTING: Reporting<Self> = Reporting::DEFAULT.revision(|_| Some(0));
     const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
 
+    /// Starts the program of a node, for the first time or after a crash.
     fn boot(options: &Options, _: &[()], ctx: &mut World) -> Self {
         let node = Node(Shared::new(Running {
             id: ctx.id(),

@@ -275,6 +275,7 @@ impl Caller {
         })
     }
 
+    /// Starts an operation, and sends its first request.
     fn call(&mut self, op: Op, ctx: &mut Ctx<'_>) {
         if self.phase != Phase::Recovery || ctx.run.cluster().must_recover() {
             self.called += 1;
@@ -282,6 +283,7 @@ impl Caller {
         self.last_call = ctx.now();
         let id = RequestId { client: ctx.id(), number: self.number + 1 };
 
+        // Record what the run must still wait for.
         if self.tasks != Tasks::Done {
             ctx.run.recovery.see_call(&op);
         }
@@ -295,6 +297,8 @@ impl Caller {
         ctx.invoke(id, op.clone());
         let node = self.node(ctx);
         ctx.run.cluster().see_call(id, node);
+
+        // An operation that needs no request succeeds at once.
         let request = wire::request(&op, self.settings.load.workload, &self.offsets);
         self.open = Some(Open { id, op, polled: None });
         match request {

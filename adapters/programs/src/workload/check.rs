@@ -187,6 +187,7 @@ impl Check {
         (failure, blame)
     }
 
+    /// Counts the end of an operation and of its last request, and checks the offsets that it shows.
     fn see_end(&mut self, ending: &Ending<Json>, act: &ClientAct<'_, Requests>, run: &mut Run) {
         let is_ok = matches!(ending, Ending::Ok(_));
         // A dequeue can succeed although its `ack` has failed.
@@ -199,6 +200,7 @@ impl Check {
             _ => false,
         };
 
+        // Count the operation. Only those that started before the faults had healed count for the availability.
         let end = self.see_request_end(is_served, act, run);
         let Some(Open { id, op, called, .. }) = self.open.remove(&act.client) else { return };
         self.hardness.end();

@@ -13,7 +13,7 @@ use sim_core::trace::TraceBlame;
 use sim_core::{Ending, Time};
 use std::cell::Cell;
 
-/// The verdict, and figures such as the stable latencies.
+/// Judges the operations of a run. Returns the verdict, and figures such as the stable latencies.
 pub fn judge(
     load: &Load,
     operations: &[Operation<Requests>],
@@ -26,17 +26,9 @@ pub fn judge(
     }
 
     // A workload without a model, such as a lock, has its own checker.
-    let Some((property, model, level)) = load.demand() else {
-        return (
-            HistoryVerdict { operations: operations.len() as u64, ..Default::default() },
-            Vec::new(),
-        );
-    };
-    let mut verdict = HistoryVerdict {
-        property: Some(property),
-        operations: operations.len() as u64,
-        ..Default::default()
-    };
+    let mut verdict = HistoryVerdict { operations: operations.len() as u64, ..Default::default() };
+    let Some((property, model, level)) = load.demand() else { return (verdict, Vec::new()) };
+    verdict.property = Some(property);
     if operations.is_empty() {
         return (verdict, Vec::new());
     }
@@ -62,6 +54,7 @@ pub fn judge(
         }
     };
 
+    // Take over their verdict, with the ids of our requests in its text.
     (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
     verdict.why = stored_text::with_requests(
         &checked.why,
@@ -69,6 +62,7 @@ pub fn judge(
         &Vec::from_iter(operations.iter().map(|operation| operation.id)),
     );
 
+    // Refine the verdict with what only the clients know.
     if load.workload == Workload::Queue {
         let was_stopped = asked.get() > most + 1 || !go_on();
         if checked.verdict == Verdict::Unknown && !was_stopped {

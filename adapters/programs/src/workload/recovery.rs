@@ -333,7 +333,9 @@ impl Recovery {
 
         // Try the task again after a pause. A `cas` that has only found another value needs just a short one.
         let is_declined = task.goal == Goal::Write && has_found_other(ending);
-        self.declined += if is_declined { 1 } else { 0 };
+        if is_declined {
+            self.declined += 1;
+        }
         let again = if is_declined { Some(Span::millis(20)) } else { again };
         let is_stuck = self.scope == Scope::Keys && task.failures >= PATIENCE;
         let due = at + again.unwrap_or(if is_ok || is_stuck { REPEAT } else { RETRY });

@@ -78,6 +78,7 @@ impl Module {
         })
     }
 
+    /// Reads an ELF file. None if it cannot be read, or has another format.
     fn read(path: &str) -> Option<Module> {
         let bytes = std::fs::read(path).ok()?;
         let file = object::read::elf::ElfFile64::<object::LittleEndian>::parse(&*bytes).ok()?;
@@ -87,6 +88,7 @@ impl Module {
         };
         let range = |(start, length): (u64, u64)| start..start.saturating_add(length);
 
+        // Only the symbols of functions are needed, from both tables.
         let mut symbols = Vec::new();
         for symbol in file.symbols().chain(file.dynamic_symbols()) {
             if symbol.kind() == object::SymbolKind::Text

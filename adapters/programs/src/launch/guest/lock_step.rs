@@ -74,6 +74,7 @@ impl Interpreter {
         let output = Command::new(name).arg(launcher).arg("--check").stdin(Stdio::null()).output();
         let output = output.map_err(|why| format!("cannot start {shown}: {why}. {help}"))?;
 
+        // On success, the launcher prints the version and then the real path of the interpreter.
         let text = String::from_utf8_lossy(&output.stdout);
         let Some((version, path)) =
             text.trim().split_once('\n').filter(|_| output.status.success())
@@ -85,6 +86,7 @@ impl Interpreter {
             ));
         };
 
+        // If `setarch -R` works here, it gives each run the same addresses.
         let setarch = Command::new("setarch").args(["-R", "true"]).stdin(Stdio::null()).output();
         Ok(Interpreter {
             language,

@@ -24,7 +24,7 @@ pub fn run(
     run_beside(command, directory.path(), missing, failed)
 }
 
-/// The same with a directory that is removed if splitbrain is killed meanwhile.
+/// Like [`run`], with a directory that is removed if splitbrain is killed meanwhile.
 pub fn run_beside(
     command: &mut Command,
     temporary: &std::path::Path,

@@ -35,7 +35,7 @@ pub fn of_sources(path: &Path, language: Language) -> String {
     of_tree(path, endings)
 }
 
-/// The same for what a container mounts. Reports and archives in a folder do not count.
+/// The hash of what a container mounts. Reports and archives in a folder do not count.
 pub fn of_mount(path: &Path) -> String {
     const ENDINGS: [&str; 13] =
         ["cjs", "cnf", "conf", "jar", "js", "mjs", "php", "py", "rb", "sh", "sql", "ts", "yaml"];

@@ -21,6 +21,7 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
     let sent = Vec::from_iter(journal.sent.iter().filter(has_value));
     let to_node = sent.iter().filter(|entry| entry.message.dest == Address::Id(node));
 
+    // These two describe a message that arrives, and one that is sent together with what has dropped it.
     let receives = |Entry { at, node, message }: &Entry| {
         (*at, format!("{node} receives {value} from {}, in `{}`", message.src, message.kind))
     };
@@ -35,11 +36,13 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
     // The story starts where a node first received the value.
     let mut clues = Vec::from_iter(received.first().map(|entry| receives(entry)));
     let mut ending = String::new();
-    if let Some(last) = received.iter().rfind(|one| one.node == node) {
+    if let Some(last) = received.iter().rfind(|entry| entry.node == node) {
         // The node has had the value, so a crash may have taken it.
         clues.push(receives(last));
         let crash = first_crash(last, end, trace);
-        ending = if crash.is_none() { ", although it has received it".into() } else { ending };
+        if crash.is_none() {
+            ending = ", although it has received it".into();
+        }
         clues.extend(crash);
     } else if let Some(last) = to_node.clone().next_back() {
         // The value was sent to the node, but never arrived.
@@ -50,11 +53,9 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
         clues.extend(sends(last, &how_often));
     } else {
         // No message to the node has the value, so show where it was seen last.
-        clues.extend(
-            sent.last()
-                .into_iter()
-                .flat_map(|last| sends(last, "It is the last message with this value")),
-        );
+        if let Some(last) = sent.last() {
+            clues.extend(sends(last, "It is the last message with this value"));
+        }
         // A program may encode its values.
         ending = format!("; no message to {node} shows this value");
         let holder = received.first().filter(|_| sent.is_empty());

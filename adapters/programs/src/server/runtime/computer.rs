@@ -196,11 +196,13 @@ impl Computer {
             Ok(machine)
         })?;
 
-        // Linux's choices apply only after the shared start. One of them is a short uptime.
+        // Apply the choices of Linux, unless the start is still shared.
         let choices = choices_of(id, shared);
         if phase == Phase::Own {
             machine.choose(&choices);
         }
+
+        // Give the machine its uptime. A short one is also a choice.
         shared.choices.lives.begin(id, &machine, world.now(), || {
             if !choices.contains(&Choice::ShortUptime) {
                 return UPTIME;

@@ -81,7 +81,7 @@ impl Log {
         self.quote(|line| logs::weight(line) == Weight::Error, ERRORS)
     }
 
-    /// The same for a test. The lines of a known framework say more than other errors.
+    /// The lines that a report quotes for a test. Those of a known framework say more than other errors.
     pub fn output_of_test(&self) -> Output {
         let is_result =
             |line: &str| RESULTS.iter().any(|start| line.trim_start().starts_with(start));

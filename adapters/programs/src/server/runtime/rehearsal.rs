@@ -169,6 +169,7 @@ impl Question {
     /// The job of its rehearsal. It has nothing of the seed and the plan, which a shrunk failure may change.
     pub fn job<'a>(&self, usual: &Job<'a>) -> Job<'a> {
         let mut job = usual.clone();
+        // Each question needs its own length of run.
         let heal = match self {
             Question::OpensPort(_) | Question::Completes(_) => Time::ZERO + FOR_SERVICE,
             Question::NeverPasses(_) => Time::ZERO + FOR_ALL,
@@ -178,11 +179,13 @@ impl Question {
             Question::GoesOn(after) => *after + ROUND,
         };
 
+        // A baseline must not lose messages.
         if matches!(self, Question::Baseline(_) | Question::GoesOn(_)) {
             job.settings.network.loss = Chance::NEVER;
             job.settings.network.corrupt = Chance::NEVER;
         }
 
+        // The rehearsal has no faults, and the same seed and limits for all runs.
         job.plan = Plan { strikes: Vec::new(), messages: Vec::new(), heal };
         job.seed = 0;
         job.settle = Some(Span::secs(1));
@@ -191,6 +194,7 @@ impl Question {
         job.digest = true;
         job.brief = false;
 
+        // A question about one service needs no clients.
         match (self, &mut job.clients) {
             (Question::OpensPort(_) | Question::Completes(_), _) | (_, None) => {
                 (job.clients, job.settings.clients) = (None, 0)

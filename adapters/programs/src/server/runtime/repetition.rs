@@ -27,7 +27,7 @@ pub struct Proofs {
 }
 
 impl Proofs {
-    /// Those of all runs with these options.
+    /// The proofs of all runs with these options.
     pub fn of(options: &Options) -> Arc<Proofs> {
         let mut all = lock(&SESSION.servers.proofs);
         if let Some((_, proofs)) = all.iter().find(|(known, _)| known == options) {

@@ -158,11 +158,12 @@ impl Supervisor {
             return self.leave(then, computer, ctx);
         }
 
+        // Check the health of the server, and report the crash point at which its turn has ended.
         let next_check = self.watch_health(computer, ctx)?;
         self.note_readiness(ctx);
         self.reach(turn.point.filter(|_| runs), ctx);
 
-        // Start what is due, and wake up when the next thing is.
+        // Start what is due. Each of these returns when it needs the next step.
         let next = self
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)

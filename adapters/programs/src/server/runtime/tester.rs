@@ -84,32 +84,22 @@ impl Tester {
             shared.evidence.coverage.drivers_passed = Some(0);
         }
 
-        // Each command of a template must be reached in some run.
+        // Each command that is drawn from a template must be reached in some run.
         for command in template.iter().filter(|command| command.is_drawn()) {
-            shared
-                .evidence
-                .rules
-                .declare(&command.rule(), Rule::new(RuleKind::Reachable, String::new(), None));
+            let rule = Rule::new(RuleKind::Reachable, String::new(), None);
+            shared.evidence.rules.declare(&command.rule(), rule);
         }
 
-        for note in steps
-            .commands
-            .iter()
-            .filter_map(|command| command.hidden_failure())
-            .chain(unused.clone())
-        {
+        // Warn about commands that cannot fail, and about files of the template that never run.
+        let hidden_failures = steps.commands.iter().filter_map(|command| command.hidden_failure());
+        for note in hidden_failures.chain(unused.clone()) {
             run.notes.add(&note, None);
         }
 
         // Each stage that has commands becomes a finding of its own.
         for stage in [Stage::Drivers, Stage::Eventually, Stage::Finally] {
-            let texts = Vec::from_iter(
-                steps
-                    .commands
-                    .iter()
-                    .filter(|command| command.stage == stage)
-                    .map(|command| &*command.text),
-            );
+            let commands = steps.commands.iter().filter(|command| command.stage == stage);
+            let texts = Vec::from_iter(commands.map(|command| &*command.text));
             if !texts.is_empty() {
                 let source = printable(steps.template.as_ref().unwrap_or(&texts.join("; ")), 120);
                 let rule = Rule::new(RuleKind::Test, source, None);

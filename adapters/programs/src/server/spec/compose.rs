@@ -40,7 +40,7 @@ pub fn services(project: &Project) -> impl Iterator<Item = (String, &Service)> {
         .map(|service| (groups::name_for(&service.name), service))
 }
 
-/// The same options with a group for each service, and a client for `put`. What the scenario says stays.
+/// Returns the options with a group for each service, and a client for `put`. What the scenario says stays.
 pub fn expand(options: &Options) -> Result<Cow<'_, Options>, String> {
     if options.put.is_some() || options.get.is_some() {
         return Ok(Cow::Owned(expand(&super::http_store::with_client(options)?)?.into_owned()));

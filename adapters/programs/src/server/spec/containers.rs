@@ -255,18 +255,7 @@ impl Containers {
         let mut config = Config::default();
         let root = if let Some(tag) = &group.image {
             let image = images::find(tag, options)?;
-            if let Some((name, digest)) = tag.split_once('@')
-                && let Some((name, _)) =
-                    name.rsplit_once(':').filter(|(_, after)| !after.contains('/'))
-                && images::find(&format!("{name}@{digest}"), options).is_err()
-            {
-                self.notes.push(format!(
-                    "no archive has the digest of {tag}, so the image with its tag ran"
-                ));
-            }
-
-            let version = (format!("the digest of {tag}"), image.0.digest.clone());
-            self.versions.extend((!self.versions.contains(&version)).then_some(version));
+            self.note_image(tag, &image.0.digest, options);
             config = image.0.config.clone();
             Content::Image(image)
         } else {
@@ -295,6 +284,22 @@ impl Containers {
 
         let is_like_docker = group.image.is_some() || service.is_some();
         Ok(Contained { mounts, config, service: service.cloned(), is_like_docker })
+    }
+
+    /// Records the digest of the image that runs for a tag. If the tag names a digest that no archive has, it adds a note.
+    fn note_image(&mut self, tag: &str, real_digest: &str, options: &Options) {
+        if let Some((name, digest)) = tag.split_once('@')
+            && let Some((name, _)) = name.rsplit_once(':').filter(|(_, after)| !after.contains('/'))
+            && images::find(&format!("{name}@{digest}"), options).is_err()
+        {
+            self.notes
+                .push(format!("no archive has the digest of {tag}, so the image with its tag ran"));
+        }
+
+        let version = (format!("the digest of {tag}"), real_digest.to_owned());
+        if !self.versions.contains(&version) {
+            self.versions.push(version);
+        }
     }
 }
 

@@ -10,7 +10,7 @@ use native::ImageFile;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-/// It gets what is unpacked, the bytes that are done, and all bytes.
+/// A watcher gets the name of what is unpacked, the bytes that are done, and all bytes.
 pub type Watcher = Box<dyn Fn(&str, u64, u64) + Send + Sync>;
 
 /// Sets what shows the progress of unpacking.

@@ -253,7 +253,7 @@ impl Installed {
         }
     }
 
-    /// Those of a program outside of a container.
+    /// The environment variables of a program outside of a container.
     pub fn variables(&self, start: &Start) -> Vec<std::ffi::OsString> {
         let mut env = self.env.clone();
         env.extend(start.env.clone());

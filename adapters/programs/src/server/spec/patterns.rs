@@ -168,11 +168,16 @@ pub fn check(options: &Options) -> Result<(), String> {
     let has = |text: &String, name| {
         text.contains(&format!("{{{name}}}")) || text.contains(&format!("<{name}>"))
     };
+    let lacks_value = |text: &Option<String>| text.as_ref().is_some_and(|text| !has(text, "value"));
     let has_transactions = [begins, votes, refuses, does].iter().any(|text| text.is_some());
+    let has_one_step =
+        does.iter().zip(undoes).any(|(does, undoes)| has(does, "step") != has(undoes, "step"));
+    let is_no_ending = |ending: &String| ending.is_empty() || ending.contains(['*', '{']);
 
-    let why = if decides.as_ref().is_some_and(|text| !has(text, "value")) {
+    // Report the first mistake: in the patterns of decisions, in those of transactions and sagas, or in `log`.
+    let why = if lacks_value(decides) {
         "`decides` lacks {value}; write a pattern such as \"chosen: {slot} {value}\""
-    } else if applies.as_ref().is_some_and(|text| !has(text, "value")) {
+    } else if lacks_value(applies) {
         "`applies` lacks {value}; write a pattern such as \"executed {value}\""
     } else if applies.is_some() && decides.is_some() {
         "`decides` and `applies` both show the decisions; keep one"
@@ -180,18 +185,13 @@ pub fn check(options: &Options) -> Result<(), String> {
         "no pattern shows the end of a transaction; add `commits`, `aborts` or both"
     } else if does.is_some() != undoes.is_some() {
         "the steps of a saga need both `does` and `undoes`"
-    } else if does.iter().zip(undoes).any(|(does, undoes)| has(does, "step") != has(undoes, "step"))
-    {
+    } else if has_one_step {
         "only one of `does` and `undoes` has {step}; write it in both, or in neither"
     } else if does.is_some() && options.algorithm() != Some(Algorithm::Saga) {
         "`does` and `undoes` are for sagas; add algorithm = \"saga\""
     } else if options.participants.is_some() && votes.is_none() && does.is_none() {
         "no pattern shows what the `participants` do; add `votes` or `does`"
-    } else if options
-        .log
-        .as_ref()
-        .is_some_and(|ending| ending.is_empty() || ending.contains(['*', '{']))
-    {
+    } else if options.log.as_ref().is_some_and(is_no_ending) {
         "`log` is the end of a path, without `*` or placeholders; write one such as \".log\""
     } else {
         return Ok(());

@@ -49,8 +49,11 @@ pub fn split(command: &str) -> (&str, Vec<&str>) {
     (program, args.to_vec())
 }
 
+/// Checks the keys `terminals` and `typing`.
 pub fn check(options: &Options) -> Result<(), String> {
     let Options { terminals, typing, groups, .. } = options;
+
+    // Terminals exclude all other ways to name a program.
     let has_programs = options.bin.is_some()
         || !options.args.is_empty()
         || options.root.is_some()
@@ -74,6 +77,7 @@ pub fn check(options: &Options) -> Result<(), String> {
         return Err(format!("`terminals` needs 1 to {MOST_NODES} commands, and none may be empty"));
     }
 
+    // `split` replaces a plain `go run` or `cargo run` with its package. Any other form would run the compiler.
     for command in terminals {
         if matches!(split(command).0, "go" | "cargo") || command.contains("&& go run ") {
             return Err(format!(

@@ -37,7 +37,7 @@ impl Algorithm {
         Err(format!("the algorithm {name:?} is unknown; write one of {names}"))
     }
 
-    /// That of its model.
+    /// The name of its model.
     pub fn name(self) -> &'static str {
         NAMES[self as usize].1
     }

@@ -183,6 +183,7 @@ impl Facts {
     fn standstill(&mut self, what: &str, is_due: bool, nodes: &Survivors) -> Option<Standing> {
         let may_be_enough = self.may_be_enough(nodes);
         let Facts { terms, lives, progress, .. } = self;
+
         // Unless the work is due, only a run without faults shows whether it would go on.
         match progress.endurance {
             _ if is_due => {}
@@ -219,7 +220,7 @@ impl Facts {
         let is_failover =
             may_be_enough && nodes.ended.is_empty() && nodes.crashed.iter().all(is_replica);
 
-        // Only then is the standstill a violation, or if the nodes need no work and all are up.
+        // The standstill is a violation only if a live node has kept getting work, or if all are up and need none.
         Some(match (worker, leader) {
             (None, _) if !is_whole && is_failover => Standing::Unclear(format!(
                 "no live node got work while {} stayed down; give it to all nodes, or write nemesis.forever = false",

@@ -91,7 +91,7 @@ impl Op {
         }
     }
 
-    /// Those that it reads or changes.
+    /// The keys that it reads or changes.
     pub fn keys(&self) -> Vec<i64> {
         match self {
             Op::Get { key } => vec![*key],

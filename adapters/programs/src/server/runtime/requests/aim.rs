@@ -226,7 +226,7 @@ impl Aim {
         }
     }
 
-    /// The same for a change of a file, which is this write of a periodic job. `name` is its hash.
+    /// Like [`Aim::takes`], for a change of a file that is this write of a periodic job. `name` is its hash.
     pub fn takes_change(
         &mut self,
         (id, place): (FaultId, usize),

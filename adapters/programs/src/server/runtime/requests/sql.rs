@@ -55,6 +55,7 @@ fn words(text: &[u8], dialect: Dialect) -> Vec<String> {
             || letter == '"' && dialect != Dialect::MySql
     };
 
+    // Each round skips a string, a comment or a sign, or takes one word.
     while let Some(first) = rest.chars().next() {
         let skipped = [("--", "\n"), ("/*", "*/"), ("'", "'")];
         if let Some(after) = after_string(rest, dialect) {
@@ -79,10 +80,12 @@ fn words(text: &[u8], dialect: Dialect) -> Vec<String> {
     words
 }
 
-/// Such as `UPDATE orders`. Of several statements, the first write counts.
+/// Names a statement by its verb and its table, such as `UPDATE orders`. Of several statements, the first write counts.
 fn statement(text: &[u8], dialect: Dialect) -> String {
     let words = words(text, dialect);
     let is_one_of = |place: usize, these: &[&str]| these.contains(&&*words[place]);
+
+    // Find the verb. A clause such as `FOR UPDATE` is no write.
     let is_write = |place: &usize| {
         is_one_of(*place, &VERBS[1..])
             && (*place == 0 || !is_one_of(place - 1, &["FOR", "KEY", "ON", "OR"]))
@@ -92,6 +95,7 @@ fn statement(text: &[u8], dialect: Dialect) -> String {
         return words.first().map_or("empty query".into(), |word| without_id(word));
     };
 
+    // The table follows one of these words, unless the word belongs to a function, as in `EXTRACT(YEAR FROM …)`.
     let is_table = |place: &usize| {
         is_one_of(place - 1, &["FROM", "INTO", "UPDATE"])
             && !is_one_of(*place, &VERBS)

@@ -233,6 +233,8 @@ impl ConnectionLog {
         };
         connection.is_open[end] = false;
 
+        // The wait is in vain if the peer has crashed, has not accepted, or has not answered at a port that usually
+        // does.
         let Connection { ends, port, since, lost_in, .. } = *connection;
         let awaits = if end == CALLER { connection.awaits } else { Awaits::Anything };
         let is_in_vain = lost_in.is_some()

@@ -157,7 +157,43 @@ fn with_request(point: &native::Point, transfer: &native::Transfer, name: &str) 
     format!("{side} {what} [{name}] {preposition} port {}", transfer.port)
 }
 
+/// The end of the name of a point, such as ` in db while it starts`.
+fn describe_place(service: Option<&str>, state: State) -> String {
+    let place = service.map_or(String::new(), |service| format!(" in {service}"));
+    place
+        + match state {
+            State::Stopping => " while it stops",
+            State::Ready => "",
+            _ => " while it starts",
+        }
+}
+
+impl Point {
+    /// A point that is reached at this time, before that pass is counted.
+    fn new(
+        shown: String,
+        call: (Side, Call),
+        is_at_start: bool,
+        service: Option<usize>,
+        at: Time,
+    ) -> Point {
+        let pause = Span::ZERO;
+        Point {
+            shown,
+            call,
+            is_at_start,
+            service,
+            passes: 0,
+            first: at,
+            last: at,
+            pause,
+            tried: Vec::new(),
+        }
+    }
+}
+
 impl CrashPoints {
+    /// Collects the faults of the plan that wait for a crash point.
     pub fn new(job: &Job<'_>, traffic: Traffic) -> CrashPoints {
         let mut all =
             CrashPoints { seed: job.seed, until: job.plan.heal, traffic, ..CrashPoints::default() };
@@ -167,6 +203,7 @@ impl CrashPoints {
             let id = planned.id;
             let kind = planned.fault.kind();
 
+            // A fault waits for a stage of a request, for a point with a name, or for any point.
             let aimed = requests::read(&on.event);
             if let Some((_, requests::Pick::Late { .. })) = aimed {
                 all.kinds.late.from.get_or_insert(planned.at);
@@ -220,12 +257,7 @@ impl CrashPoints {
         }
 
         // The same call is another point in another service, and in the code that starts or stops.
-        let mut place = service.map_or(String::new(), |_| format!(" in {}", ends[0].service));
-        place += match state {
-            State::Stopping => " while it stops",
-            State::Ready => "",
-            _ => " while it starts",
-        };
+        let place = describe_place(service.map(|_| ends[0].service), state);
         let mut short_name = format!("{reached}{place}");
         let mut name = short_name.clone();
 
@@ -241,9 +273,8 @@ impl CrashPoints {
             subject = Some(own.name.shown);
         }
 
-        // Beyond the limit, new points share the first two words of their names.
+        // Beyond the limit, new points share the first two words of their names. Requests have their own limit.
         let mut is_at_start = !matches!(state, State::Stopping | State::Ready);
-        // The names of requests have their own limit.
         if request.is_none()
             && self.short_names.len() >= MOST_POINTS
             && !self.points.contains_key(&name)
@@ -256,24 +287,11 @@ impl CrashPoints {
         let call = (reached.side, reached.call);
         let shown = shown.unwrap_or_else(|| name.clone());
         let previous = self.last_passes.insert(shown.clone(), at).or(self.since).unwrap_or(at);
-        let new = Point {
-            shown: shown.clone(),
-            call,
-            is_at_start,
-            service,
-            passes: 0,
-            first: at,
-            last: at,
-            pause: Span::ZERO,
-            tried: Vec::new(),
-        };
-        let point = self.points.entry(name.clone()).or_insert(new);
-        point.passes += 1;
-        (point.last, point.pause) = (at, at.since(point.last));
-        let first = point.first;
-        if point.passes == 1 {
-            self.count_new_point(&short_name, service);
-        }
+        let first = self.count_pass(
+            &name,
+            &short_name,
+            Point::new(shown.clone(), call, is_at_start, service, at),
+        );
 
         // A change of a file may be a write of a periodic job.
         let is_change = call.0 == Side::After && ![Call::Sync, Call::Transfer].contains(&call.1);
@@ -293,11 +311,19 @@ impl CrashPoints {
         self.current = Some(Pass { is_open: self.is_open(&pass), ..pass });
     }
 
-    /// Counts a point for its short name. A new short name also counts for its service.
-    fn count_new_point(&mut self, short_name: &str, service: Option<usize>) {
-        let names = self.short_names.entry(short_name.to_owned()).or_default();
-        *self.sizes.entry(service).or_default() += u64::from(*names == 0);
-        *names += 1;
+    /// Counts a pass of the point with this name, and returns the time of its first pass. `new` is the point as it is
+    /// added if this pass is the first.
+    fn count_pass(&mut self, name: &str, short_name: &str, new: Point) -> Time {
+        let Point { service, last: at, .. } = new;
+        let point = self.points.entry(name.to_owned()).or_insert(new);
+        if point.passes == 0 {
+            let names = self.short_names.entry(short_name.to_owned()).or_default();
+            *self.sizes.entry(service).or_default() += u64::from(*names == 0);
+            *names += 1;
+        }
+        point.passes += 1;
+        (point.last, point.pause) = (at, at.since(point.last));
+        point.first
     }
 
     /// Whether the fault at this place of the plan takes the current point.

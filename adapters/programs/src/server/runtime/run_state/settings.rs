@@ -104,6 +104,8 @@ impl Settings {
         }
 
         let has_safe_start = options.has_safe_start(job.seed);
+        let mut http_requests = written.put.iter().chain(&written.get);
+        let faults = job.plan.strikes.iter().map(|planned| (planned.id, planned.fault.clone()));
         Ok(Settings {
             // These say what is checked, and how clients and logs are read.
             has_terminals: services.has_terminals,
@@ -116,11 +118,7 @@ impl Settings {
             has_http_client: written.put.is_some(),
             log_ending: options.log.clone(),
             ids: options.ids.clone(),
-            needs_port: written
-                .put
-                .iter()
-                .chain(&written.get)
-                .any(|request| request.contains("{port}")),
+            needs_port: http_requests.any(|request| request.contains("{port}")),
 
             // These describe the machines and their programs.
             cpu_limit: options.cpu_limit.unwrap_or(native::CPU_LIMIT)
@@ -151,12 +149,7 @@ impl Settings {
             tester: services.tester(nodes),
 
             // These describe the faults and the end of the run.
-            faults: job
-                .plan
-                .strikes
-                .iter()
-                .map(|planned| (planned.id, planned.fault.clone()))
-                .collect(),
+            faults: faults.collect(),
             deadlines: Deadlines::new(job.plan.heal, job.settle.unwrap_or(run::RECOVERY)),
             first_random: added_options(job.options)
                 .find()

@@ -88,7 +88,7 @@ impl Signs {
         {
             if silence.lost_in.is_some_and(|(_, at)| at < end) {
                 let [node, peer] =
-                    [silence.node, silence.peer].map(|end_node| settings.service_of(end_node));
+                    [silence.node, silence.peer].map(|id| settings.service_of(id));
                 let text = format!("{node} keeps a connection that {peer} has lost");
                 add(text.clone(), text);
             }

@@ -95,7 +95,7 @@ impl Supervisor {
             _ => Some((end.clone(), 1)),
         };
 
-        // Carry out the action. Unless it returns, it gives the rest of a note and the pause before the next start.
+        // Carry out the action. It yields the end of the note about this exit, and the pause before the next start.
         let (then, pause) = match action {
             Action::Restart(_) if status != Status::Success && self.cannot_start(ctx) => {
                 return Err(self.stop(end, true));
@@ -136,6 +136,7 @@ impl Supervisor {
             }
         };
 
+        // Report the exit, and plan the next start.
         let mut note = describe(end) + then;
         if action == Action::Excuse {
             note += &self.service.last_words();

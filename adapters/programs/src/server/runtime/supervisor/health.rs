@@ -44,7 +44,7 @@ pub struct Health {
     /// How often its server has failed since the faults without a long life in between, and its last lifetime.
     failures: u32,
     life: Span,
-    /// The same number, with the failures during the faults.
+    /// The number of these failures together with those during the faults.
     streak: u32,
 }
 

@@ -14,6 +14,8 @@ const NO_LEADER: [&str; 6] = ["none", "null", "nil", "undefined", "unknown", "-1
 /// How often the checks of facts get a step during the recovery.
 const LOOK: Span = Span::millis(500);
 
+const UNCAPTURED_EPOCH: &str = "the line of `leads` seems to name a term; capture it with {epoch}";
+
 /// The part of a line that a placeholder has captured.
 type Captured<'a> = &'a dyn Fn(&str) -> Option<&'a str>;
 
@@ -109,9 +111,7 @@ impl Supervisor {
                 Statement::Leads => {
                     has_led = true;
                     if !pattern.captures("epoch") && names_epoch(line) {
-                        let note =
-                            "the line of `leads` seems to name a term; capture it with {epoch}";
-                        ctx.run.notes.add(note, None);
+                        ctx.run.notes.add(UNCAPTURED_EPOCH, None);
                     }
                     self.leads(shard, captured, ctx);
                 }
@@ -122,23 +122,16 @@ impl Supervisor {
 
                 Statement::Decides | Statement::Applies => {
                     let Some(value) = group("value") else { continue };
-                    let facts = &mut ctx.run.facts;
 
                     // At the end of a pattern, the one word of {value} may only be the start of the value.
                     let is_last = found.get(0).is_some_and(|all| all.end() == value.end());
                     let is_open = is_last && pattern.text.contains("{value}");
                     let text = if is_open { &line[value.start()..] } else { value.as_str() };
-                    let length = facts.decisions.proposals.typed_length(text).max(value.len());
+                    let length =
+                        ctx.run.facts.decisions.proposals.typed_length(text).max(value.len());
                     let decided =
                         Decided { value: &text[..length], rest: text[length..].trim_end() };
-
-                    if pattern.statement == Statement::Applies {
-                        facts.applies(self.id, decided);
-                    } else {
-                        let slot = captured("slot").unwrap_or("1");
-                        stated.slots.see(slot, decided.value);
-                        facts.decides(self.id, shard, slot, decided);
-                    }
+                    self.see_decision(pattern.statement, shard, decided, captured, ctx);
                 }
                 other => self.see_transaction(other, captured, ctx),
             }
@@ -148,6 +141,24 @@ impl Supervisor {
         if !has_matched && !role.patterns.is_empty() {
             let now = ctx.true_now();
             ctx.shared.evidence.statements.other_lines.insert(self.id.index(), now);
+        }
+    }
+
+    /// Reports the value of a line that has matched `decides` or `applies` to the checks.
+    fn see_decision(
+        &self,
+        statement: Statement,
+        shard: &str,
+        decided: Decided<'_>,
+        captured: Captured<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if statement == Statement::Applies {
+            ctx.run.facts.applies(self.id, decided);
+        } else {
+            let slot = captured("slot").unwrap_or("1");
+            ctx.shared.evidence.statements.slots.see(slot, decided.value);
+            ctx.run.facts.decides(self.id, shard, slot, decided);
         }
     }
 

@@ -9,7 +9,7 @@ use crate::workload::NODES_RECOVER;
 use crate::workload::run::Run;
 
 impl Supervisor {
-    /// That it was ready once, and is not now.
+    /// Describes a node that was ready once, and is not now.
     pub fn unready(&self, shared: &RunState, run: &Run) -> Option<(String, Suspect)> {
         let id = self.id;
         let past = self.past(shared);

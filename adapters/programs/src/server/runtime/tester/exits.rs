@@ -49,6 +49,8 @@ impl Tester {
         // A service that is not ready refuses at once, and has let no driver pass.
         let may_hang = (tolerance == Tolerance::AfterFault || running.seems_unanswered())
             && (!self.lengths.is_empty() || now - start >= CALM);
+
+        // A driver that keeps failing may be one that never passes, even without faults.
         if stage == Stage::Drivers && Status::of(end) == Status::Failure {
             let failures = self.failures.entry(command).or_default();
             *failures += 1;
