@@ -41,7 +41,7 @@ pub fn dump_files(folder: &Path, step: u64, run: impl FnOnce()) -> io::Result<()
     dump_files_when(folder, When::Step(step), run)
 }
 
-/// The same after all steps up to this time, or else at the end of the run.
+/// Like [`dump_files`], but after all steps up to this time, or else at the end of the run.
 ///
 /// # Errors
 ///

@@ -169,9 +169,9 @@ impl Caller {
         }
     }
 
-    /// The pause before a read after the faults, if this client sends one. Such a read shows how soon the cluster answers
-    /// again, so that the quiet time does not count as an outage. The first client sends one, and so does each client
-    /// whose last operation has failed.
+    /// The pause before a read after the faults, if this client sends one. Such a read shows how soon the cluster
+    /// answers again, so that the quiet time does not count as an outage. The first client sends one, and so does each
+    /// client whose last operation has failed.
     fn until_late_read(&self, ctx: &Ctx<'_>) -> Option<Span> {
         let is_first = self.index == 0 && self.last_call <= self.healed();
         let at = (self.healed() + Span::millis(1)).max(self.last_call + RETRY);
@@ -543,8 +543,8 @@ impl Client for Caller {
     }
     fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Self {
         let written = settings.written.iter().flatten();
-        let updates = written
-            .filter(|written_op| Requests::read_op(&written_op.op).is_some_and(|op| !op.is_read()));
+        let updates =
+            written.filter(|call| Requests::read_op(&call.op).is_some_and(|op| !op.is_read()));
         Caller {
             settings: settings.alone(),
             index,

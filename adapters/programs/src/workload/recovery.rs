@@ -356,7 +356,9 @@ impl Recovery {
     fn see_end_of_load(&mut self, op: &Op, ending: &Ending<Json>, at: Time) {
         let is_ok = matches!(ending, Ending::Ok(_));
         self.used.extend(op.keys());
-        self.reads_empty_keys |= matches!(ending, Ending::Ok(result) if result.0.contains("null") || result.0.contains("[]"));
+        if let Ending::Ok(result) = ending {
+            self.reads_empty_keys |= result.0.contains("null") || result.0.contains("[]");
+        }
 
         for key in op.written_keys() {
             if is_ok && self.keys.insert(key) {

@@ -54,8 +54,8 @@ impl Frames {
         written.map(|()| Some(frame)).map_err(io::Error::other)
     }
 
-    /// The TCP header of a segment. None for a late segment of a connection whose ports a newer one has: Wireshark would
-    /// mix the two.
+    /// The TCP header of a segment. None for a late segment of a connection whose ports a newer one has: Wireshark
+    /// would mix the two.
     fn header(&mut self, from: Socket, to: Socket, segment: &Segment) -> Option<TcpHeader> {
         // Only the first segment of a connection has the port of its client, so remember that port.
         let (client, server) = if segment.is_reply { (to, from) } else { (from, to) };

@@ -12,7 +12,7 @@ use wasi_host::{Clocks, Input, Turn};
 
 /// A trial start ends after this many turns, even if the program has not waited for input.
 const TRIAL_TURNS: usize = 1_000;
-/// It also ends if the program sleeps for longer than this, in nanoseconds.
+/// A trial start also ends if the program sleeps for longer than this, in nanoseconds.
 const TRIAL_SLEEP: u64 = 5_000_000;
 
 /// One start in this many has thread switches.

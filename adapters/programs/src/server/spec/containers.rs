@@ -286,7 +286,7 @@ impl Containers {
         Ok(Contained { mounts, config, service: service.cloned(), is_like_docker })
     }
 
-    /// Records the digest of the image that runs for a tag. If the tag names a digest that no archive has, it adds a note.
+    /// Records the digest of the image that runs for a tag. If the tag names a digest that no archive has, adds a note.
     fn note_image(&mut self, tag: &str, real_digest: &str, options: &Options) {
         if let Some((name, digest)) = tag.split_once('@')
             && let Some((name, _)) = name.rsplit_once(':').filter(|(_, after)| !after.contains('/'))
@@ -376,7 +376,7 @@ impl Contained {
         [exec.user, exec.directory, exec.stop_signal] =
             [&config.user, &config.directory, &config.stop_signal]
                 .map(|text| text.clone().unwrap_or_default());
-        service.has_init =
+        exec.has_init =
             self.service.as_ref().map_or(!self.is_like_docker, |service| service.has_init);
         exec.keeps_input_open =
             is_service && self.service.as_ref().is_some_and(|service| service.keeps_input_open);

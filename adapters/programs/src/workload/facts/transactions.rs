@@ -145,7 +145,7 @@ impl Transactions {
         self.doubts.retain(|doubt| *doubt != (node, transaction));
         self.forgotten.retain(|forgotten| forgotten.vote != (node, transaction));
 
-        // Check that the outcomes agree, and that a commit has each yes. Show the number, because diagrams have only that.
+        // Check that the outcomes agree, and that a commit has each yes. Diagrams have only the number.
         let shown = quoted(&format!("{name} (number {transaction})"));
         let conflicts =
             self.checker.violations_named(node, (transaction, &shown), commits).into_iter();

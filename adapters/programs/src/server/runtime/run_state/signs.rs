@@ -87,8 +87,7 @@ impl Signs {
             .filter(|silence| silence.awaits == Awaits::Answer && silence.until >= end)
         {
             if silence.lost_in.is_some_and(|(_, at)| at < end) {
-                let [node, peer] =
-                    [silence.node, silence.peer].map(|id| settings.service_of(id));
+                let [node, peer] = [silence.node, silence.peer].map(|id| settings.service_of(id));
                 let text = format!("{node} keeps a connection that {peer} has lost");
                 add(text.clone(), text);
             }
