@@ -90,7 +90,6 @@ impl Drawn {
                 Op::Txn((0..length).map(|_| self.step(load, rng)).collect())
             }
 
-            // For a queue, a read is a dequeue.
             // The queue grows, so that it has jobs to lose when a fault occurs.
             Workload::Queue if reads && rng.below(4) > 0 => Op::Dequeue,
             // A client could mistake the job 0 for none.
@@ -130,7 +129,8 @@ impl Drawn {
         self.next_key += 1;
         // Each read of a list returns all of it.
         let long = if load.workload.has_transactions() { 64 } else { 256 };
-        let writes_left = load.max_writes_per_key.unwrap_or(if turn % 7 == 0 { long } else { 16 });
+        let writes_left =
+            load.max_writes_per_key.unwrap_or(if turn.is_multiple_of(7) { long } else { 16 });
         // Only a register may get a value twice: the other checkers find a write by its value.
         let values = match (load.workload, turn % 2) {
             (Workload::LinKv, 0) => Values::Few,

@@ -192,7 +192,7 @@ impl Aim {
             }
 
             // A series that has begun to fail a kind several times finishes that first.
-            (Pick::InTurn { times, .. }, _) if tries % times > 0 => true,
+            (Pick::InTurn { times, .. }, _) if !tries.is_multiple_of(times) => true,
             // Many mistakes show only if the retry succeeds.
             _ if tries > 0 && kind.is_retry(request.stage) => false,
             _ if series.skips(kind) && kinds.all.values().any(is_worth_waiting_for) => false,
