@@ -1,5 +1,18 @@
 //! Runs one seed and decides which properties hold.
 //!
+//! A *run* is one simulation of one cluster. A [`Job`] fixes everything about it: the seed, the options, the clients
+//! and the plan of faults. So the same job always gives the same [`RunOutput`].
+//!
+//! A run has three phases. First the world runs while the faults occur, and observers check the *safety* properties at
+//! every step. Then the faults have healed, and the cluster gets a recovery time in which it must work again: these are
+//! the *liveness* properties. Last, the history of the clients is checked, and a client may ask some final questions.
+//!
+//! Each property gets a verdict. A protocol guarantees a property only under the faults that its *promise* names, so
+//! each verdict also says whether the faults that occurred were among them.
+//!
+//! Start with `simulate` in this file, which calls each phase. Then read `ending`, `observers`, `findings` and
+//! `liveness`. The other modules can be read when one of these calls them.
+//!
 //! | module | contents |
 //! |---|---|
 //! | `clients` | the clients, and what they ask |
@@ -10,6 +23,8 @@
 //! | `liveness` | the checks of the time after the faults |
 //! | `final_check` | what a client asks after the run |
 //! | `findings` | which properties hold, and which of them are promised under the faults that occurred |
+//! | `output` | the outcome and the trace that a run returns |
+//! | `flood` | stops a run whose messages multiply |
 //! | `causes` | slow disks and links, which can explain why the cluster did not recover |
 //! | `ordered` `goals` | what `explore` needs |
 //! | `quorums` | with which nodes a protocol can go on |
@@ -31,6 +46,7 @@ mod liveness;
 mod observers;
 #[doc(hidden)]
 pub mod ordered;
+mod output;
 mod panics;
 mod quorums;
 mod simulation;
@@ -46,22 +62,22 @@ pub use quorums::are_quorums;
 use crate::catalogue::additions;
 use crate::description::{Configured, Description, fixed};
 use crate::protocol::Protocol;
-use checkers::model::{Judged, Model, ServicePromise};
+use checkers::model::{HistoryVerdict, Judged, Model, ServicePromise};
 use checkers::properties::LINEARIZABLE;
 use ending::{Ended, until_recovered};
 use findings::Findings;
 use goals::Goals;
-use liveness::NO_CLIENTS;
+use panics::Panic;
+use sim_core::drive::order::Order;
 use sim_core::drive::replay::{Breakpoint, Recording};
-use sim_core::fault::{DiskLoss, Disturbance, Fault, Plan};
+use sim_core::fault::{Disturbance, Plan};
 use sim_core::foreign::is_foreign;
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::reach::Reach;
 use sim_core::settings::Costs;
 use sim_core::trace::Trace;
 use sim_core::{Added, ClientSettings, Property, Safety, ScriptedOperation, Settings, Span, Time};
-use simulation::{Follow, Simulation, Typed};
+use simulation::{Follow, Rules, Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -274,7 +290,7 @@ pub fn run_into<P: Protocol>(
     execute::<P>(job, trace, go_on)
 }
 
-/// The same without the second run that confirms a failure of foreign code.
+/// Like [`run_into`], but without the second run that confirms a failure of foreign code.
 #[doc(hidden)]
 pub fn execute<P: Protocol>(
     job: &Job<'_>,
@@ -295,6 +311,7 @@ fn run_once<P: Protocol>(
     run_with::<P>(job, trace, go_on, None)
 }
 
+/// Builds the world and its observers with the protocol's own types, and simulates it.
 #[inline(never)]
 fn run_with<P: Protocol>(
     job: &Job<'_>,
@@ -307,6 +324,7 @@ fn run_with<P: Protocol>(
     let mut own = config.clone();
     let mut limits = Vec::new();
     let clients = clients::settings::<P>(job, (&mut own, &mut added), &mut limits);
+
     // The description comes after the clients, because the servers may have limited their added options.
     let description = P::describe(Configured::new(config, &added));
     let mut typed = Typed::new((job, trace), (description, &added), own, clients, limits);
@@ -321,161 +339,132 @@ pub fn handling_time(costs: &Costs) -> Span {
     Span(costs.message.0.saturating_sub(Costs::default().message.0)) * 4
 }
 
+/// Runs the world, judges it, and collects the results.
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
+    // Some jobs only ask the protocol for its quorums.
     if let Some(output) = quorums::answer(sim, job) {
         return output;
     }
+
+    // Run the world. A warning depends on whether a node reads its wall clock, so clear the flag of an earlier run.
     let rules = &sim.rules();
     sim_core::context::take_wall_was_read();
-    let mut settle = job.settle.unwrap_or_else(|| {
-        sim.recovery_time() + clients::search(job, rules.fixed.nodes_to_tolerate)
-    });
-    let mut ended = Ended::default();
     let order = ordered::order_of(job.options);
-    let mut is_complete = true;
-    let mut within_duration = Vec::new();
-    let mut goals = Goals::default();
-    let panicked = panics::catch(&mut || match &order {
-        Some(order) => {
-            is_complete = sim.follow(order);
-            if is_complete && order.continuation().is_some() {
-                goals = Goals::pursue(sim, rules, order, settle);
-            }
-        }
-        None => {
-            sim.start();
-            ended = until_recovered(sim, (job, rules), go_on, (&mut settle, &mut within_duration));
-        }
-    });
-    ended.panicked = panicked.is_some();
-    let is_ordered = order.is_some();
+    let course = run_world(sim, (job, rules), order.as_ref(), go_on);
+
+    // If only reads or only writes succeeded, `conclude` denies the recovery. Keep the measures from before that,
+    // because the final check may find that contention was the only cause.
+    let ended = &course.ended;
     let was_stopped = ended.panicked || ended.at_limit;
     let starved = ended
         .lacking
         .map(|kind| final_check::Starved { kind, measures: sim.observers().measures.clone() });
     sim.conclude(ended.lacking.is_some());
-    let mut findings = Findings::new(job, rules, sim);
-    findings.safety();
-    findings.panic(panicked);
-    if ended.at_limit && flood::is_flooded(sim, job, rules) {
-        findings.flood();
+
+    // Judge each property. A run that took its full time must also have sent every written operation.
+    let (mut outcome, judged) = judge(sim, (job, rules), course, go_on);
+    if order.is_none() && !was_stopped {
+        outcome.open_claims = clients::unsent(sim, job, rules);
     }
-    // A caller that wants the trace of a stopped run also wants the verdict on it.
-    let judged = sim.judge_history(job.budget, &|| job.trace || go_on(sim.environment().now()));
-    if let Some(property) = judged.property.filter(|_| rules.can_have_clients) {
-        let (verdict, why) = match judged.verdict {
-            Verdict::Holds if !job.has_clients() => (Verdict::NotJudged, NO_CLIENTS.to_owned()),
-            Verdict::Holds if judged.operations == 0 => {
-                (Verdict::NotJudged, "clients sent nothing that this check covers".to_owned())
-            }
-            Verdict::Holds if !judged.has_replies && property == "serializable" => {
-                (Verdict::NotJudged, "no operation succeeded that this check covers".to_owned())
-            }
-            Verdict::Holds if !judged.has_replies => {
-                (Verdict::NotJudged, "no operation succeeded".to_owned())
-            }
-            verdict => (verdict, judged.why),
-        };
-        findings.add(property, verdict, why, judged.at, None);
+
+    let mut output = output::collect(sim, (job, rules), order.as_ref(), outcome);
+    if let Some(trace) = &mut output.trace {
+        output::add_history(trace, sim, job, judged.blame);
     }
-    match order {
-        None => findings.liveness(ended, settle),
-        Some(_) if is_complete => {
-            let limit = std::mem::replace(&mut settle, goals.took);
-            findings.goals(goals, limit);
-        }
-        Some(_) => {
-            let why = "an event of the recorded order cannot happen".to_owned();
-            findings.add(DETERMINISTIC, Verdict::Unknown, why, None, None);
-        }
-    }
-    findings.unchecked();
-    let env = sim.environment();
-    let no_effect = env.without_effect();
-    let mut outcome = Outcome {
-        seed: job.seed,
-        nodes: job.settings.nodes,
-        clients: job.settings.clients,
-        steps: env.steps(),
-        lasted: env.now() - Time::ZERO,
-        findings: findings.list,
-        evidence: findings.evidence,
-        excuses: findings.excuses,
-        reasons: findings.reasons,
-        open_claims: if is_ordered || was_stopped {
-            Vec::new()
-        } else {
-            clients::unsent(sim, job, rules)
-        },
-        warnings: warnings::with_common(sim.warnings(), job, env, rules),
-        fired: env.fired().clone(),
-        idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
-        no_effect,
-        operations: judged.operations,
-        keys: judged.keys,
-        settle,
-        within_duration,
-        own_measures: rules.measures.clone(),
-        ..Outcome::default()
-    };
-    if let Some(note) = causes::early_retries(sim, job) {
-        outcome.notes.add(&note, []);
-    }
-    liveness::note_nodes_left_behind(sim, job, &mut outcome);
-    let written = job.write_out.then(|| WrittenOut {
-        messages: env.disturbances().to_vec(),
-        operations: sim.invoked().to_vec(),
-    });
-    let highlights = sim.observers().is_tracing().then(|| highlights::all(sim, job));
-    let has_log = outcome.finding("catch-up").is_some()
-        && !rules.liveness.contains(&"catch-up")
-        && rules.promises.iter().any(|one| one.property == "catch-up");
-    let (mut trace, recording, reach) = sim.finish(&mut outcome).records.take().unwrap_or_default();
-    outcome.requests.routes = sim.routes();
-    outcome.requests.overloaded = highlights::long_backlog(sim).map(|backlog| backlog.node);
-    // While there is no leader, the wait for its first commit goes on too, even if nothing was ever decided.
-    let vacant = outcome.open_waits.get("election-time").and_then(|waits| waits.0.first().copied());
-    if let Some(waited) = vacant.filter(|_| has_log && !outcome.open_waits.contains_key("failover"))
-    {
-        outcome.add_open_wait("failover", Span(waited));
-    }
-    outcome.reached = reach.as_ref().map(Reach::reached);
-    if let Some(trace) = &mut trace {
-        add_sites(trace, &job.settings);
-        trace.highlights = highlights.unwrap_or_default();
-        trace.details.ordered_until =
-            order.map(|it| it.continuation().map_or(Time::NEVER, |_| job.plan.heal));
-        for planned in &job.plan.strikes {
-            if let Fault::Crash { disk: DiskLoss::Kept, .. } = planned.fault {
-                trace.details.kills.insert(planned.id.to_string());
-            }
-        }
-    }
-    let needs_history =
-        |trace: &&mut Trace| job.show || judged.blame.is_some() && !trace.is_outline();
-    if let Some(trace) = trace.as_mut().filter(needs_history) {
-        trace.operations = sim.show_history();
-        trace.blame = judged.blame;
-    }
-    if !is_ordered
+
+    // The final check comes last, because it lets the world go on.
+    if order.is_none()
         && let Some(blame) =
-            final_check::add(sim, (job, rules), (was_stopped, starved), &mut outcome)
-        && let Some(trace) = trace.as_mut().filter(|trace| !trace.is_outline())
+            final_check::add(sim, (job, rules), (was_stopped, starved), &mut output.outcome)
+        && let Some(trace) = &mut output.trace
     {
-        trace.operations = sim.show_history();
-        trace.operations.truncate(trace.operations.partition_point(|one| one.invoked <= blame.at));
-        trace.blame = Some(blame);
+        output::add_final_blame(trace, sim, blame);
     }
-    RunOutput { outcome, trace, recording, written }
+    output
 }
 
-/// Pages draw the sites of small clusters.
-fn add_sites(trace: &mut Trace, Settings { nodes, clients, network, .. }: &Settings) {
-    let Some(sites) = sim_core::sites::Sites::of(network).filter(|_| nodes + clients <= 1_000)
-    else {
-        return;
-    };
-    for name in &sites.names {
-        trace.details.sites.push((name.clone(), sites.at(name, *nodes, *clients)));
+/// How a run went, before it is judged.
+#[derive(Default)]
+struct Course {
+    ended: Ended,
+    panic: Option<Panic>,
+    /// The recovery time, including any time to catch up.
+    settle: Span,
+    /// The totals of the measures at the end of the faults.
+    within_duration: Vec<(&'static str, u64)>,
+    /// Whether the run has followed an exact order of events, as `explore` asks for.
+    is_ordered: bool,
+    /// Whether an event of that order could not happen.
+    has_left_order: bool,
+    /// What the cluster has reached after that order.
+    goals: Goals,
+}
+
+/// Runs the world to its end: through its faults and its recovery, or through an exact order of events.
+fn run_world(
+    sim: &mut dyn Simulation,
+    (job, rules): (&Job<'_>, &Rules),
+    order: Option<&Order>,
+    go_on: &dyn Fn(Time) -> bool,
+) -> Course {
+    // By default, the recovery time allows the cluster to recover and a client to find a live node.
+    let settle = job.settle.unwrap_or_else(|| {
+        sim.recovery_time() + clients::search(job, rules.fixed.nodes_to_tolerate)
+    });
+    let mut course = Course { settle, is_ordered: order.is_some(), ..Course::default() };
+
+    // A panic ends the run, and becomes a violation of `no-panic`.
+    course.panic = panics::catch(&mut || match order {
+        Some(order) => {
+            course.has_left_order = !sim.follow(order);
+            if !course.has_left_order && order.continuation().is_some() {
+                course.goals = Goals::pursue(sim, rules, order, course.settle);
+            }
+        }
+        None => {
+            sim.start();
+            let Course { settle, within_duration, ended, .. } = &mut course;
+            *ended = until_recovered(sim, (job, rules), go_on, (settle, within_duration));
+        }
+    });
+    course.ended.panicked = course.panic.is_some();
+    course
+}
+
+/// Gives each property its verdict. Returns the outcome, and the result of the check of the clients' history.
+fn judge(
+    sim: &dyn Simulation,
+    (job, rules): (&Job<'_>, &Rules),
+    course: Course,
+    go_on: &dyn Fn(Time) -> bool,
+) -> (Outcome, HistoryVerdict) {
+    // The observers have already checked safety at every step.
+    let mut findings = Findings::new(job, rules, sim);
+    findings.safety();
+    findings.panic(course.panic);
+    if course.ended.at_limit && flood::is_flooded(sim, job, rules) {
+        findings.flood();
     }
+
+    // Check the history. A caller that wants the trace of a stopped run also wants the verdict on it.
+    let mut judged = sim.judge_history(job.budget, &|| job.trace || go_on(sim.environment().now()));
+    findings.history(&mut judged);
+
+    // Check liveness. After an exact order, the goals replace the recovery, and the outcome reports how long they took.
+    let mut settle = course.settle;
+    if !course.is_ordered {
+        findings.liveness(course.ended, settle);
+    } else if course.has_left_order {
+        let why = "an event of the recorded order cannot happen".to_owned();
+        findings.add(DETERMINISTIC, Verdict::Unknown, why, None, None);
+    } else {
+        settle = course.goals.took;
+        findings.goals(course.goals, course.settle);
+    }
+    findings.unchecked();
+
+    let mut outcome = output::outcome(findings, &judged);
+    outcome.settle = settle;
+    outcome.within_duration = course.within_duration;
+    (outcome, judged)
 }

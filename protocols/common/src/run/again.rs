@@ -20,27 +20,32 @@ pub(crate) fn confirmed(
     first: &dyn Fn(&Outcome),
     Adapter { runs_twice, must_repeat, usual_causes: causes, .. }: &Adapter,
 ) -> RunOutput {
-    let always = runs_twice(job);
+    let is_always_repeated = runs_twice(job);
+
+    // Remember whether the caller has stopped a run. A stopped run differs from any other, which proves nothing.
     let was_stopped = Cell::new(false);
     let go_on = |at| {
         was_stopped.set(was_stopped.get() || !go_on(at));
         !was_stopped.get()
     };
+
     let mut output = simulate(job, trace, &go_on);
-    // Brief runs are the attempts of shrinking, which are not reported.
-    if !job.digest
-        || job.brief
-        || output.outcome.is_real_time
-        || was_stopped.get()
-        || Recorded::of(job.options).is_some_and(|it| it.digest == output.outcome.digest)
-        || !(must_repeat(job, &output.outcome) || always)
-    {
+
+    // Most runs need no second one. Brief runs are the attempts of shrinking, which are not reported.
+    let is_comparable =
+        job.digest && !job.brief && !output.outcome.is_real_time && !was_stopped.get();
+    let repeats_recorded =
+        || Recorded::of(job.options).is_some_and(|run| run.digest == output.outcome.digest);
+    let is_due = || must_repeat(job, &output.outcome) || is_always_repeated;
+    if !is_comparable || repeats_recorded() || !is_due() {
         return output;
     }
+
     first(&output.outcome);
     if !go_on(Time::ZERO) {
         return output;
     }
+
     // The story of the failure comes from a run with a trace, so that is the run which must agree.
     let recorded = Job { record: true, ..job.clone() };
     let again = || simulate(&recorded, Some(Trace::default()), &go_on);
@@ -48,6 +53,8 @@ pub(crate) fn confirmed(
     if second.outcome.digest == output.outcome.digest || was_stopped.get() {
         return output;
     }
+
+    // The runs differ. A third one helps to find the first step at which they do.
     let (place, at, step) = difference(&output.outcome, &second, &again());
     let finding = Finding {
         property: DETERMINISTIC.to_owned(),
@@ -75,6 +82,8 @@ fn difference(
         let of = step.node.map_or(String::new(), |node| format!(", a step of {node}"));
         return (format!("in step {}{of}", step.number), Some(step.at), step.number);
     }
+
+    // If those two agree, the first run's waypoints give a range of steps.
     let Outcome { waypoints, steps, .. } = &second.outcome;
     let last = first.waypoints.last().map_or(0, |(step, _)| *step);
     let (after, by) = departure(&first.waypoints, waypoints, *steps)

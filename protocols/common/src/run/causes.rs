@@ -89,15 +89,14 @@ pub(super) fn early_retries(sim: &dyn Simulation, job: &Job<'_>) -> Option<Strin
 
 /// Why the cluster may not have recovered after all faults had healed.
 pub(super) fn of_standstill(sim: &dyn Simulation, job: &Job<'_>) -> Vec<String> {
-    let mut all: Vec<String> = holdups(sim, job, true).into_iter().map(|one| one.text).collect();
+    let mut all: Vec<String> =
+        holdups(sim, job, true).into_iter().map(|holdup| holdup.text).collect();
     if let Some(timeout) = Timeout::shortest(sim, job).filter(|_| keeps_timing_out(sim)) {
-        let takes = timeout.compare(
-            match &job.settings.network {
-                network if network.topology.is_some() => network.longest_delay() * 2,
-                _ => round_trip(job),
-            },
-            false,
-        );
+        let trip = match &job.settings.network {
+            network if network.topology.is_some() => network.longest_delay() * 2,
+            _ => round_trip(job),
+        };
+        let takes = timeout.compare(trip, false);
         all.extend(
             takes.map(|takes| format!("the network is slow: a round trip takes about {takes}")),
         );

@@ -20,14 +20,18 @@ pub(super) fn settings<P: Protocol>(
     type ClientOf<P> = <<P as sim_core::Process>::Service as Service>::Client;
     type Load<P> = <ClientOf<P> as Client>::Load;
     let settings = job.clients.as_ref()?;
+
+    // The planted bugs and the limits of the servers change the load.
     let mut load = additions::base::<Load<P>>(&settings.load).clone();
-    let (bugs, stores_any_key) =
-        with_default::<P, _>(|it| (it.planting.of_service(config), it.fixed.stores_any_key));
+    let (bugs, stores_any_key) = with_default::<P, _>(|description| {
+        (description.planting.of_service(config), description.fixed.stores_any_key)
+    });
     add_cluster(added, job, stores_any_key);
     if let Some(bugs) = bugs {
         <ClientOf<P> as Client>::plant(&mut load, bugs);
     }
     *warnings = <ClientOf<P> as Client>::limit(&mut load, added);
+
     Some(ClientSettings {
         think: settings.think,
         interval: settings.interval,
@@ -67,20 +71,22 @@ pub(super) fn all<S: Service>(job: &Job<'_>, settings: Option<&ClientsOf<S>>) ->
 /// The number of clients that ask only what is written, and change nothing before.
 pub(super) fn guests(job: &Job<'_>) -> u32 {
     let written = job.clients.as_ref().and_then(|clients| clients.written.as_deref());
-    written.unwrap_or_default().iter().filter(|one| one.is_guest()).count() as u32
+    written.unwrap_or_default().iter().filter(|operation| operation.is_guest()).count() as u32
 }
 
 /// The number of operations that are written for the clients of the run. None if the clients draw their operations.
 pub(super) fn asked(job: &Job<'_>, is_op: fn(&str) -> bool) -> Option<u64> {
     let written = job.clients.as_ref()?.written.as_ref()?;
-    let own = written.iter().filter(|one| one.client < job.settings.clients && is_op(&one.op));
+    let own = written
+        .iter()
+        .filter(|operation| operation.client < job.settings.clients && is_op(&operation.op));
     Some(own.count() as u64)
 }
 
 /// The time of the last written operation that is due before `end`.
 pub(super) fn last_due(job: &Job<'_>, end: Time) -> Option<Time> {
     let written = job.clients.as_ref()?.written.as_ref()?;
-    written.iter().map(|one| Time(one.at.0)).filter(|at| *at < end).max()
+    written.iter().map(|operation| Time(operation.at.0)).filter(|at| *at < end).max()
 }
 
 /// How long a client may need to find a live node if the maximum number of tolerated nodes is down forever. The
@@ -98,13 +104,15 @@ pub(super) fn search(job: &Job<'_>, tolerating: fn(u32) -> u32) -> Span {
 pub(super) fn unsent(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> Vec<Claim> {
     let written = job.clients.as_ref().and_then(|clients| clients.written.as_deref());
     let mut all = Vec::from_iter(written.unwrap_or_default());
-    all.retain(|one| one.client < job.settings.clients && (rules.is_op)(&one.op));
-    all.compact_sort_by_key(|one| (one.client, one.at));
+    all.retain(|operation| operation.client < job.settings.clients && (rules.is_op)(&operation.op));
+    all.compact_sort_by_key(|operation| (operation.client, operation.at));
+
     let end = sim.environment().now();
     let mut open = Vec::new();
-    for own in all.chunk_by(|one, next| one.client == next.client) {
+    for own in all.chunk_by(|operation, next| operation.client == next.client) {
         // Some clients also call operations that are not written, such as the renewals of a lease.
-        let sent = sim.calls_of(own[0].client).min(own.partition_point(|one| one.at <= end));
+        let sent =
+            sim.calls_of(own[0].client).min(own.partition_point(|operation| operation.at <= end));
         let Some(first) = own.get(sent) else { continue };
         let why = match first.at > job.plan.heal {
             true => "the run ended before it; raise `duration`",

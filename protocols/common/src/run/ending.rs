@@ -43,111 +43,39 @@ pub(super) fn until_recovered(
     go_on: &dyn Fn(Time) -> bool,
     (settle, totals): (&mut Span, &mut Vec<(&'static str, u64)>),
 ) -> Ended {
-    let advance = |sim: &mut dyn Simulation, until: Time| {
-        let mut left = job.limit.saturating_sub(sim.environment().steps());
-        while left > 0 && go_on(sim.environment().now()) {
-            let events = left.min(POLL_EVENTS);
-            if sim.advance(until, events) != Stopped::AtLimit {
-                return true;
-            }
-            left = if flood::is_flooded(sim, job, rules) { 0 } else { left - events };
-        }
-        false
-    };
-    let asked = clients::asked(job, rules.is_op).filter(|_| job.brief);
-    let mut at = Time::ZERO;
-    loop {
-        at = (at + POLL_INTERVAL).min(job.plan.heal);
-        if !advance(sim, at) {
-            return Ended { at_limit: true, ..Ended::default() };
-        }
-        if at == job.plan.heal {
-            break;
-        }
+    let mut driver = Driver { sim, job, rules, go_on, at: Time::ZERO, goes_on: true };
+
+    // Run while the faults occur.
+    driver.run_until_healed();
+    if !driver.goes_on {
+        return Ended { at_limit: true, ..Ended::default() };
     }
-    *totals = totals_at(at, sim, rules);
+    *totals = totals_at(driver.at, driver.sim, rules);
+
+    // The recovery time starts here.
     if job.settle.is_none() {
+        let sim = &*driver.sim;
         let slots = sim.observers().catch_up.backlog_among(&sim.live(false).members());
         *settle += sim.catch_up_time(slots);
     }
-    let end = at + *settle;
-    // New membership changes may start all the time, but each of them must end.
-    let mut open_change = sim.open_change();
-    let mut at_half_time = None;
-    let every = rules.check_every.unwrap_or(POLL_INTERVAL).clamp(Span::millis(1), POLL_INTERVAL);
-    let mut recovered = false;
-    let mut goes_on = true;
-    while at < end {
-        at = (at + every).min(end);
-        if !advance(sim, at) {
-            return Ended { at_limit: true, open_change, ..Ended::default() };
-        }
-        let General { measures, catch_up, all_end, .. } = sim.observers();
-        let over = asked.is_some_and(|asked| measures.all_over(asked));
-        let served = !job.has_clients() || measures.recovered() || over;
-        let caught_up =
-            || !catch_up.has_goal() || catch_up.lagging_among(&sim.live(false).members()).is_none();
-        open_change = open_change.and_then(|_| sim.open_change());
-        // With many clients, one change can follow the other without a gap.
-        if open_change.is_some() && (end - at) * 2 <= *settle {
-            let done = measures.claimed("reconfigures");
-            let (old, before) = at_half_time.get_or_insert((open_change.clone(), done));
-            if *old != open_change && *before < done {
-                open_change = None;
-            }
-        }
-        let lingers = || !sim.unfinished(job.plan.heal).is_empty();
-        let all_ended = || all_end.as_ref().is_none_or(|end| end.open().is_none());
-        if served && caught_up() && open_change.is_none() && all_ended() && !lingers() {
-            // The nodes may not have noticed a permanent fault yet, and would have more to finish then.
-            let apart = [FaultKind::Cut, FaultKind::OneWayCut, FaultKind::Pause];
-            let stays = !rules.liveness.is_empty() && stays_apart(sim, job, &apart);
-            at = if stays { end } else { (at + rules.time_after_recovery).min(end) };
-            (recovered, goes_on) = (true, advance(sim, at));
-            break;
-        }
+    let end = driver.at + *settle;
+
+    // Wait for the recovery. New membership changes may start all the time, but each of them must end.
+    let mut open_change = driver.sim.open_change();
+    let recovered = driver.await_recovery(end, *settle, &mut open_change);
+    if !recovered && !driver.goes_on {
+        return Ended { at_limit: true, open_change, ..Ended::default() };
     }
-    // An early recovery must not cut off a written operation.
-    if let Some(last) = clients::last_due(job, end).filter(|last| *last >= at) {
-        while goes_on && at < end && (at <= last || !sim.observers().measures.all_over(0)) {
-            at = (at + every).min(end);
-            goes_on = advance(sim, at);
-        }
-    }
-    // A deadline can become unmet again after the recovery. It has failed only when its time is over.
-    while goes_on && at < end && !sim.unfinished(job.plan.heal).is_empty() {
-        at = (at + every).min(end);
-        goes_on = advance(sim, at);
-    }
-    // The applications get their additional time only if it cannot hide that the cluster was late.
-    let General { measures, catch_up, .. } = sim.observers();
-    let is_idle = measures.wanting(at) == Span::ZERO
-        && catch_up.lagging_among(&sim.live(false).members()).is_none();
-    let deadline = end;
-    let end = end + rules.extra_time;
-    let mut owed = sim.unfinished_by_clients(job.plan.heal);
-    let unfinished = sim.unfinished(job.plan.heal);
-    let is_due = (recovered || is_idle) && !owed.is_empty() && sim.live(false).can_make_progress;
-    while is_due && goes_on && !owed.is_empty() && at < end {
-        at = (at + every).min(end);
-        goes_on = advance(sim, at);
-        let mut still = sim.unfinished_by_clients(job.plan.heal);
-        still.retain(|(property, _)| owed.iter().any(|(before, _)| before == property));
-        owed = still;
-    }
-    let owed = (at >= end || owed.is_empty()).then_some(owed);
-    // An answered read does not show that writes work, nor the other way round.
-    let lacking = |sim: &dyn Simulation, at: Time, waited: Span| {
-        let measures = &sim.observers().measures;
-        measures.lacking(at, waited).filter(|_| measures.recovered())
-    };
-    while goes_on && at < deadline && lacking(sim, at, Span::ZERO).is_some() {
-        at = (at + every).min(deadline);
-        goes_on = advance(sim, at);
-    }
+
+    // Work that is still open gets the rest of its time before it is judged.
+    driver.await_written_operations(end);
+    let unfinished = driver.await_deadlines(end);
+    let owed = driver.await_clients(end + rules.extra_time, recovered);
+    driver.await_reads_and_writes(end);
+
     Ended {
-        lacking: lacking(sim, at, Span(settle.0 / 2)),
-        at_limit: !goes_on,
+        lacking: driver.lacking(Span(settle.0 / 2)),
+        at_limit: !driver.goes_on,
         recovered,
         open_change,
         panicked: false,
@@ -156,10 +84,182 @@ pub(super) fn until_recovered(
     }
 }
 
+/// Advances a world in short stretches of time, and looks at it between them.
+struct Driver<'a> {
+    sim: &'a mut dyn Simulation,
+    job: &'a Job<'a>,
+    rules: &'a Rules,
+    go_on: &'a dyn Fn(Time) -> bool,
+    /// The end of the last stretch.
+    at: Time,
+    /// False once the run has reached its limit of steps, is flooded, or was stopped by its caller.
+    goes_on: bool,
+}
+
+impl Driver<'_> {
+    /// Runs the world until this time, unless the run must stop before.
+    fn advance(&mut self, until: Time) {
+        self.at = until;
+        let mut left = self.job.limit.saturating_sub(self.sim.environment().steps());
+        while left > 0 && (self.go_on)(self.sim.environment().now()) {
+            let events = left.min(POLL_EVENTS);
+            if self.sim.advance(until, events) != Stopped::AtLimit {
+                return;
+            }
+            left =
+                if flood::is_flooded(self.sim, self.job, self.rules) { 0 } else { left - events };
+        }
+        self.goes_on = false;
+    }
+
+    /// Runs the world until the next check is due, at most until `end`.
+    fn advance_to_next_check(&mut self, end: Time) {
+        let every =
+            self.rules.check_every.unwrap_or(POLL_INTERVAL).clamp(Span::millis(1), POLL_INTERVAL);
+        self.advance((self.at + every).min(end));
+    }
+
+    /// Whether the run goes on, and has not reached `end` yet.
+    fn has_time(&self, end: Time) -> bool {
+        self.goes_on && self.at < end
+    }
+
+    fn run_until_healed(&mut self) {
+        let heal = self.job.plan.heal;
+        loop {
+            self.advance((self.at + POLL_INTERVAL).min(heal));
+            if !self.goes_on || self.at == heal {
+                return;
+            }
+        }
+    }
+
+    /// Runs until the cluster has recovered, at most until `end`, and returns whether it has. `open_change` is cleared
+    /// once the membership change that it describes has ended.
+    fn await_recovery(
+        &mut self,
+        end: Time,
+        settle: Span,
+        open_change: &mut Option<String>,
+    ) -> bool {
+        let asked = clients::asked(self.job, self.rules.is_op).filter(|_| self.job.brief);
+        let mut at_half_time = None;
+        while self.at < end {
+            self.advance_to_next_check(end);
+            if !self.goes_on {
+                return false;
+            }
+
+            if open_change.is_some() {
+                *open_change = self.sim.open_change();
+            }
+
+            // With many clients, one change can follow the other without a gap. So in the second half of the time, it
+            // is enough that a change was committed and another one is open.
+            if open_change.is_some() && (end - self.at) * 2 <= settle {
+                let committed = self.sim.observers().measures.claimed("reconfigures");
+                let (old, before) = at_half_time.get_or_insert((open_change.clone(), committed));
+                if *old != *open_change && *before < committed {
+                    *open_change = None;
+                }
+            }
+
+            if open_change.is_none() && self.has_recovered(asked) {
+                self.run_after_recovery(end);
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Whether clients are served, the nodes have caught up, and no transaction or deadline is open. A brief run
+    /// counts its clients as served once the `asked` operations are over.
+    fn has_recovered(&self, asked: Option<u64>) -> bool {
+        let sim = &*self.sim;
+        let General { measures, catch_up, all_end, .. } = sim.observers();
+        let is_over = asked.is_some_and(|asked| measures.all_over(asked));
+        let served = !self.job.has_clients() || measures.recovered() || is_over;
+        let caught_up =
+            || !catch_up.has_goal() || catch_up.lagging_among(&sim.live(false).members()).is_none();
+        let all_ended = || all_end.as_ref().is_none_or(|end| end.open().is_none());
+        served && caught_up() && all_ended() && sim.unfinished(self.job.plan.heal).is_empty()
+    }
+
+    /// Watches the recovered cluster for as long as the protocol asks, at most until `end`.
+    fn run_after_recovery(&mut self, end: Time) {
+        // The nodes may not have noticed a permanent fault yet, and would have more to finish then.
+        let apart = [FaultKind::Cut, FaultKind::OneWayCut, FaultKind::Pause];
+        let stays = !self.rules.liveness.is_empty() && stays_apart(self.sim, self.job, &apart);
+        self.advance(if stays { end } else { (self.at + self.rules.time_after_recovery).min(end) });
+    }
+
+    /// An early recovery must not cut off a written operation.
+    fn await_written_operations(&mut self, end: Time) {
+        let Some(last) = clients::last_due(self.job, end).filter(|last| *last >= self.at) else {
+            return;
+        };
+        while self.has_time(end) && (self.at <= last || !self.sim.observers().measures.all_over(0))
+        {
+            self.advance_to_next_check(end);
+        }
+    }
+
+    /// A deadline can become unmet again after the recovery. It has failed only when its time is over. Returns the
+    /// deadlines that are still unmet.
+    fn await_deadlines(&mut self, end: Time) -> Vec<(&'static str, String)> {
+        let heal = self.job.plan.heal;
+        while self.has_time(end) && !self.sim.unfinished(heal).is_empty() {
+            self.advance_to_next_check(end);
+        }
+        self.sim.unfinished(heal)
+    }
+
+    /// Runs until the clients have finished what they owe, at most until `end`. Returns what they owed at every check,
+    /// or none if the run ends before their time is over.
+    fn await_clients(&mut self, end: Time, recovered: bool) -> Option<Vec<(&'static str, String)>> {
+        // The applications get their additional time only if it cannot hide that the cluster was late.
+        let heal = self.job.plan.heal;
+        let General { measures, catch_up, .. } = self.sim.observers();
+        let is_idle = measures.wanting(self.at) == Span::ZERO
+            && catch_up.lagging_among(&self.sim.live(false).members()).is_none();
+        let mut owed = self.sim.unfinished_by_clients(heal);
+        let is_due =
+            (recovered || is_idle) && !owed.is_empty() && self.sim.live(false).can_make_progress;
+
+        // A property that was met at one check stays met.
+        while is_due && !owed.is_empty() && self.has_time(end) {
+            self.advance_to_next_check(end);
+            let mut still = self.sim.unfinished_by_clients(heal);
+            still.retain(|(property, _)| owed.iter().any(|(before, _)| before == property));
+            owed = still;
+        }
+        (self.at >= end || owed.is_empty()).then_some(owed)
+    }
+
+    /// An answered read does not show that writes work, nor the other way round.
+    fn await_reads_and_writes(&mut self, end: Time) {
+        while self.has_time(end) && self.lacking(Span::ZERO).is_some() {
+            self.advance_to_next_check(end);
+        }
+    }
+
+    /// `read` or `write`, if clients have `waited` in vain for this kind of operation while the other was answered.
+    fn lacking(&self, waited: Span) -> Option<&'static str> {
+        let measures = &self.sim.observers().measures;
+        measures.lacking(self.at, waited).filter(|_| measures.recovered())
+    }
+}
+
 /// The measures that depend on the length of a run.
 fn totals_at(now: Time, sim: &dyn Simulation, rules: &Rules) -> Vec<(&'static str, u64)> {
     let mut all = sim.observers().measures.totals(now);
-    let own = || rules.measures.iter().filter(|one| one.is_total).map(|one| one.measure.name);
+    let own = || {
+        rules
+            .measures
+            .iter()
+            .filter(|declared| declared.is_total)
+            .map(|declared| declared.measure.name)
+    };
     if own().next().is_some() {
         let mut so_far = Outcome::default();
         sim.add_own_measures(&mut so_far);

@@ -1,9 +1,11 @@
 //! Which properties hold, and which of them are promised under the faults that occurred.
 
 use super::Job;
+use super::liveness::NO_CLIENTS;
 use super::panics::Panic;
 use super::simulation::{Rules, Simulation};
-use checkers::model::TimedViolation;
+use crate::promise::Promise;
+use checkers::model::{HistoryVerdict, TimedViolation};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::judge::Excuse;
@@ -18,6 +20,17 @@ pub(super) struct Findings<'a> {
     pub evidence: Vec<(String, Evidence)>,
     pub reasons: Vec<(String, sim_core::reason::Reason)>,
     pub excuses: Vec<(String, Excuse)>,
+}
+
+/// The limits of a promise that a run has exceeded.
+#[derive(Clone, Copy)]
+struct Exceeded {
+    /// There were more Byzantine nodes than the protocol tolerates.
+    liars: bool,
+    /// The clocks drifted more than the property allows.
+    drift: bool,
+    /// The network was slower than the protocol assumes.
+    delay: bool,
 }
 
 impl<'a> Findings<'a> {
@@ -36,13 +49,14 @@ impl<'a> Findings<'a> {
     /// Records why a promise does not count. A control run will test this.
     pub fn excuse(&mut self, property: &str, excuse: Excuse) {
         let is_promise = property == "no-panic"
-            || self.rules.promises.iter().any(|one| one.property == property);
+            || self.rules.promises.iter().any(|promise| promise.property == property);
         let new = (property.to_owned(), excuse);
         if is_promise && !self.excuses.contains(&new) {
             self.excuses.push(new);
         }
     }
 
+    /// Records the verdict on a property, and whether it is promised under the faults that occurred until `at`.
     pub fn add(
         &mut self,
         property: &str,
@@ -51,90 +65,139 @@ impl<'a> Findings<'a> {
         at: Option<Time>,
         step: Option<u64>,
     ) {
+        // A property that does not apply to this run is listed only if it is violated.
         if verdict != Verdict::Broken && !self.sim.applies(property) {
             return;
         }
+
+        // A property does not hold if the adapter or its check doubts that a violation would have been seen.
         if verdict == Verdict::Holds
             && let Some(doubt) = (self.rules.fixed.adapter.doubts)(property)
         {
             (verdict, why) = (Verdict::NotJudged, doubt);
         }
-        let mut is_suspect =
-            verdict == Verdict::Broken || self.excuses.iter().any(|one| one.0 == property);
+        let mut is_suspect = verdict == Verdict::Broken
+            || self.excuses.iter().any(|(excused, _)| excused == property);
         if let Some(doubt) = self.sim.doubt(property).filter(|_| verdict == Verdict::Holds) {
             (verdict, why) = (Verdict::NotJudged, doubt.to_owned());
             is_suspect = true;
         }
+
+        // It also needs evidence: the run must contain events that test it.
         if let Some(evidence) = self.evidence_of(property) {
             if evidence.count == 0 && verdict == Verdict::Holds {
                 (verdict, why) = (Verdict::NotJudged, format!("there were no {}", evidence.of));
             }
             self.evidence.push((property.to_owned(), evidence));
         }
-        let env = self.sim.environment();
+
+        let (promised, beyond) =
+            self.apply_promise(property, at.unwrap_or(Time::NEVER), is_suspect);
+        let property = property.to_owned();
+        self.list.push(Finding { property, verdict, promised, why, at, step, beyond });
+    }
+
+    /// Returns whether a property is promised under the faults until `by`, and the faults that its promise does not
+    /// cover. If the property may have failed (`is_suspect`), these faults are recorded as its excuses.
+    fn apply_promise(
+        &mut self,
+        property: &str,
+        by: Time,
+        is_suspect: bool,
+    ) -> (bool, Vec<FaultKind>) {
         let rules = self.rules;
-        let by = at.unwrap_or(Time::NEVER);
         let promise = rules.promises.iter().find(|promise| promise.property == property);
-        let liars = env.became_liars(by).count() > rules.liars as usize;
-        // With more Byzantine nodes than the protocol tolerates, their messages may cause a panic.
-        let always = property == "no-panic" && !liars;
+        let exceeded = self.exceeded(property, promise, by);
+
+        // No fault excuses a panic. But if there are too many Byzantine nodes, their messages may cause one.
+        let always = property == "no-panic" && !exceeded.liars;
+        let is_covered = |kind: FaultKind| {
+            // Only protocols that tolerate it take the fault `timeout`.
+            always
+                || kind == FaultKind::Timeout
+                || promise.is_some_and(|promise| promise.under.contains(&kind))
+                    && !(exceeded.drift && kind == FaultKind::ClockDrift)
+                    && !(exceeded.liars && (rules.makes_liars)(kind))
+        };
+        let fired = self.sim.environment().fired().by(by);
+        let uncovered = fired.filter(|kind| !is_covered(*kind)).collect();
+        let beyond = self.faults_beyond(property, uncovered, exceeded, by);
+
+        // The checks ignore Byzantine nodes, so too many of them can also hide a violation.
+        if is_suspect || exceeded.liars {
+            for kind in &beyond {
+                let excuse = match kind {
+                    FaultKind::ClockDrift if exceeded.drift => Excuse::TooMuchDrift,
+                    FaultKind::Delay if exceeded.delay => Excuse::SlowNetwork,
+                    _ if exceeded.liars && (rules.makes_liars)(*kind) => Excuse::TooManyByzantine,
+                    _ => Excuse::UncoveredFault,
+                };
+                self.excuse(property, excuse);
+            }
+        }
+
+        ((always || promise.is_some()) && beyond.is_empty(), beyond)
+    }
+
+    /// The limits of a property's promise that the run has exceeded until `by`.
+    fn exceeded(&self, property: &str, promise: Option<&Promise>, by: Time) -> Exceeded {
+        let env = self.sim.environment();
+        let liars = env.became_liars(by).count() > self.rules.liars as usize;
+
         let bound = self.sim.drift_bound(property).map(u64::from);
-        let drifts = bound.is_some_and(|bound| env.worst_drift_by(by) > bound);
+        let drift = bound.is_some_and(|bound| env.worst_drift_by(by) > bound);
+
+        // A protocol may assume a maximum delay for all promises, or only for those that do not cover delays.
         let network = &self.job.settings.network;
-        let minds_delays = promise.is_some_and(|one| !one.under.contains(&FaultKind::Delay));
-        let is_slow = match rules.delay_bound {
+        let minds_delays =
+            promise.is_some_and(|promise| !promise.under.contains(&FaultKind::Delay));
+        let delay = match self.rules.delay_bound {
             Some((bound, _)) => {
                 network.longest_delay() + super::handling_time(&self.job.settings.costs) > bound
             }
             None => {
-                minds_delays && rules.timely.is_some_and(|bound| network.longest_delay() > bound)
+                minds_delays
+                    && self.rules.timely.is_some_and(|bound| network.longest_delay() > bound)
             }
         };
-        let under = |kind: &FaultKind| {
-            // Only protocols that tolerate it take the fault `timeout`.
-            always
-                || *kind == FaultKind::Timeout
-                || promise.is_some_and(|promise| promise.under.contains(kind))
-                    && !(drifts && *kind == FaultKind::ClockDrift)
-                    && !(liars && (rules.makes_liars)(*kind))
-        };
-        let mut beyond: Vec<FaultKind> = env.fired().by(by).filter(|kind| !under(kind)).collect();
+
+        Exceeded { liars, drift, delay }
+    }
+
+    /// The kinds of faults that can excuse a violation: the `uncovered` ones that had an effect, and those that stand
+    /// for an exceeded limit.
+    fn faults_beyond(
+        &self,
+        property: &str,
+        uncovered: Vec<FaultKind>,
+        exceeded: Exceeded,
+        by: Time,
+    ) -> Vec<FaultKind> {
+        let env = self.sim.environment();
+        let mut beyond = uncovered;
         beyond.retain(|kind| env.fired().of(*kind) > self.sim.observers().measures.unfelt(*kind));
+
         // The checks ignore a node from the moment when it becomes Byzantine, even before it sends a wrong message.
-        for kind in env.became_liars(by).filter(|_| liars) {
+        for kind in env.became_liars(by).filter(|_| exceeded.liars) {
             if !beyond.contains(&kind) {
                 beyond.push(kind);
             }
         }
-        if drifts && !beyond.contains(&FaultKind::ClockDrift) {
-            // The clocks already had this drift at the start.
+
+        // The clocks or the network may have been beyond their limits from the start, without any fault.
+        if exceeded.drift && !beyond.contains(&FaultKind::ClockDrift) {
             beyond.push(FaultKind::ClockDrift);
         }
-        if is_slow && !beyond.contains(&FaultKind::Delay) {
+        if exceeded.delay && !beyond.contains(&FaultKind::Delay) {
             beyond.push(FaultKind::Delay);
         }
+
+        // The check of the property may know that a kind of fault does not explain what it has seen.
         beyond.retain(|kind| self.sim.excuses(property, *kind));
-        // The checks ignore Byzantine nodes, so too many of them can also hide a violation.
-        for kind in beyond.iter().filter(|_| is_suspect || liars) {
-            let excuse = match kind {
-                FaultKind::ClockDrift if drifts => Excuse::TooMuchDrift,
-                FaultKind::Delay if is_slow => Excuse::SlowNetwork,
-                _ if liars && (rules.makes_liars)(*kind) => Excuse::TooManyByzantine,
-                _ => Excuse::UncoveredFault,
-            };
-            self.excuse(property, excuse);
-        }
-        self.list.push(Finding {
-            property: property.to_owned(),
-            verdict,
-            promised: (always || promise.is_some()) && beyond.is_empty(),
-            why,
-            at,
-            step,
-            beyond,
-        });
+        beyond
     }
 
+    /// How many events have tested a property, as its check counts them or as the nodes have reported them.
     fn evidence_of(&self, property: &str) -> Option<Evidence> {
         self.sim.evidence(property).or_else(|| {
             let fact = self.rules.fixed.evidence_of(property)?;
@@ -147,17 +210,18 @@ impl<'a> Findings<'a> {
                 "begins" => "transactions",
                 "concludes" => "outcomes of transactions",
                 "does" => "executed steps",
-                other => other,
+                fact => fact,
             };
             Some(Evidence::new(self.sim.observers().measures.claimed(fact)?, of))
         })
     }
 
+    /// Adds the safety properties, each with its first violation.
     pub fn safety(&mut self) {
         let sim = self.sim;
         let by_clients = self.sim.client_violations();
         let Rules { safety, client_endings, .. } = self.rules;
-        for property in safety.iter().copied().filter(|one| !client_endings.contains(one)) {
+        for property in safety.iter().copied().filter(|name| !client_endings.contains(name)) {
             let mut found = sim.observers().violations.iter().chain(&by_clients);
             match found.find(|found| found.violation.property == property) {
                 None => self.add(property, Verdict::Holds, String::new(), None, None),
@@ -169,10 +233,34 @@ impl<'a> Findings<'a> {
         }
     }
 
+    /// Adds the verdict on the clients' history. An empty history passes every check, so it is not judged.
+    pub fn history(&mut self, judged: &mut HistoryVerdict) {
+        let Some(property) = judged.property.filter(|_| self.rules.can_have_clients) else {
+            return;
+        };
+        let (verdict, why) = match judged.verdict {
+            Verdict::Holds if !self.job.has_clients() => {
+                (Verdict::NotJudged, NO_CLIENTS.to_owned())
+            }
+            Verdict::Holds if judged.operations == 0 => {
+                (Verdict::NotJudged, "clients sent nothing that this check covers".to_owned())
+            }
+            Verdict::Holds if !judged.has_replies && property == "serializable" => {
+                (Verdict::NotJudged, "no operation succeeded that this check covers".to_owned())
+            }
+            Verdict::Holds if !judged.has_replies => {
+                (Verdict::NotJudged, "no operation succeeded".to_owned())
+            }
+            verdict => (verdict, std::mem::take(&mut judged.why)),
+        };
+        self.add(property, verdict, why, judged.at, None);
+    }
+
     /// Violations of properties that their invariant does not list, and promises that no check knows. Without this, a
     /// forgotten name or invariant would go unnoticed.
     pub fn unchecked(&mut self) {
-        let is_listed = |list: &[Finding], name: &str| list.iter().any(|one| one.property == name);
+        let is_listed =
+            |list: &[Finding], name: &str| list.iter().any(|finding| finding.property == name);
         for TimedViolation { violation, at, step } in &self.sim.observers().violations {
             if !is_listed(&self.list, violation.property) {
                 let why = violation.why.clone();
@@ -187,6 +275,7 @@ impl<'a> Findings<'a> {
         }
     }
 
+    /// Adds the verdict on `no-panic`.
     pub fn panic(&mut self, panicked: Option<Panic>) {
         let Some(panic) = panicked else {
             return self.add("no-panic", Verdict::Holds, String::new(), None, None);

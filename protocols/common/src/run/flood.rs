@@ -45,16 +45,19 @@ fn is_congested_by_faults(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) ->
         && kinds.iter().any(|kind| sim.environment().fired().of(*kind) > 0)
 }
 
+/// Whether the run must stop, because messages or retries pile up in the network or at a node.
 pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> bool {
     let nodes = job.settings.nodes;
     let env = sim.environment();
     let measures = &sim.observers().measures;
     let sources = u64::from(nodes) + measures.calls() + measures.retries();
     let most = BACKLOG + PER_SOURCE * sources + env.now().0 / PERIOD.0;
+
     // If timeouts expire before any answer can arrive, the messages pile up in the network instead.
     let is_too_slow =
         || rules.delay_bound.is_some_and(|(bound, _)| job.settings.network.longest_delay() > bound);
     let is_congested = sim.count_pending() as u64 > most / 4 + PER_SOURCE * u64::from(nodes).pow(2);
+
     is_congested && is_too_slow()
         || is_congested_by_faults(sim, job, rules)
         || is_storm(sim, job)
@@ -73,7 +76,7 @@ impl Findings<'_> {
             "the run was stopped at {}, because its messages multiply",
             Span(self.sim.environment().now().0).short()
         )];
-        why.extend(highlights::overload(self.sim).map(|one| one.text));
+        why.extend(highlights::overload(self.sim).map(|overload| overload.text));
         let delay = self.job.settings.network.longest_delay();
         match self.rules.delay_bound {
             Some((bound, option)) if delay > bound && !option.is_empty() => why.push(format!(
@@ -82,10 +85,11 @@ impl Findings<'_> {
             )),
             _ => why.extend(causes::of_standstill(self.sim, self.job)),
         }
+
         let held = self
             .list
             .iter_mut()
-            .find(|it| it.property == "no-panic" && it.verdict == Verdict::Holds);
+            .find(|finding| finding.property == "no-panic" && finding.verdict == Verdict::Holds);
         if let Some(finding) = held {
             (finding.verdict, finding.promised, finding.why) =
                 (Verdict::Unknown, true, why.join("; "));

@@ -35,11 +35,13 @@ impl Goals {
             sim.advance(start + time, left) == Stopped::AtLimit
         };
         for round in 0.. {
+            // Repeat the clients' requests, and look at what is still open.
             let waiting = sim.ask_again(order, Some(round));
             goals.all = open(sim, rules, start);
             let unanswered =
                 waiting.map(|client| format!("{}#1 got no answer", NodeId::client(client)));
             goals.all.extend((!order.requests.is_empty()).then_some((LIVE_AGAIN.name, unanswered)));
+
             if goals.at_limit
                 || goals.took >= settle
                 || goals.all.iter().all(|(_, open)| open.is_none())
@@ -49,6 +51,7 @@ impl Goals {
             goals.took += ROUND;
             goals.at_limit = exceeds(sim, goals.took);
         }
+
         // This invariant waits for the end of an election itself.
         if rules.safety.contains(&LEADERS_AGREE.name) {
             goals.at_limit |= exceeds(sim, goals.took.max(rules.time_after_recovery));
@@ -58,6 +61,7 @@ impl Goals {
     }
 }
 
+/// Each goal that applies, with a sentence about it if it is still open.
 fn open(sim: &dyn Simulation, rules: &Rules, start: Time) -> Vec<(&'static str, Option<String>)> {
     let observers = sim.observers();
     let live = sim.live(false);
@@ -67,10 +71,8 @@ fn open(sim: &dyn Simulation, rules: &Rules, start: Time) -> Vec<(&'static str, 
         all.push((ALL_END, end.open_at(&|node| live.all.contains(&node))));
     }
     for property in &rules.liveness {
-        all.push((
-            property,
-            unfinished.iter().find(|one| one.0 == *property).map(|one| one.1.clone()),
-        ));
+        let unmet = unfinished.iter().find(|(name, _)| name == property);
+        all.push((property, unmet.map(|(_, why)| why.clone())));
     }
     if observers.catch_up.has_goal() {
         all.push((CATCH_UP.name, observers.catch_up.lagging_among(&live.members())));
@@ -80,6 +82,7 @@ fn open(sim: &dyn Simulation, rules: &Rules, start: Time) -> Vec<(&'static str, 
 }
 
 impl Findings<'_> {
+    /// Adds a verdict for each goal. None is promised if too few nodes are up.
     pub(super) fn goals(&mut self, goals: Goals, settle: Span) {
         let now = self.sim.environment().now();
         let first = self.list.len();
@@ -91,14 +94,15 @@ impl Findings<'_> {
                     format!("a run towards {property} was stopped after {MOST_EVENTS} events"),
                     None,
                 ),
-                Some(what) => (
+                Some(unmet) => (
                     Verdict::Broken,
-                    format!("{what} within {} after the last event", settle.short()),
+                    format!("{unmet} within {} after the last event", settle.short()),
                     Some(now),
                 ),
             };
             self.add(property, verdict, why, at, None);
         }
+
         if !self.sim.live(false).can_make_progress {
             for finding in &mut self.list[first..] {
                 (finding.promised, finding.beyond) = (false, vec![FaultKind::Crash]);

@@ -31,6 +31,8 @@ pub(super) fn all(sim: &dyn Simulation, job: &Job<'_>) -> Vec<Highlight> {
     all.extend(overload(sim));
     all.extend(causes::holdups(sim, job, false));
     all.extend(sim.observers().measures.highlights(sim.environment().now()));
+
+    // Describe each change of the members by the nodes that it adds and removes.
     let names =
         |nodes: NodeSet| join(&nodes.iter().map(|node| node.to_string()).collect::<Vec<_>>());
     for pair in sim.observers().voters.since.windows(2) {
@@ -44,7 +46,8 @@ pub(super) fn all(sim: &dyn Simulation, job: &Job<'_>) -> Vec<Highlight> {
             format!("the cluster {}; its members are now {}", changes.join(", and "), names(new));
         all.push(Highlight { at, text, kind: "changes of the members" });
     }
-    all.compact_sort_by_key(|one| one.at);
+
+    all.compact_sort_by_key(|highlight| highlight.at);
     all
 }
 

@@ -18,6 +18,7 @@ pub(super) fn judge<S: Model>(
     budget: u64,
     go_on: &dyn Fn() -> bool,
 ) -> HistoryVerdict {
+    // The service chooses the checker. The `const` conditions keep unused checkers out of its code.
     let judged = S::judged();
     let verdicts = match judged {
         _ if !go_on() => HistoryVerdict {
@@ -37,13 +38,19 @@ pub(super) fn judge<S: Model>(
         }
         Judged::Beliefs | Judged::ByLoad(_) => HistoryVerdict::default(),
     };
-    let has_replies = history.operations.iter().any(|one| match (&one.returned, &judged) {
-        // A transfer shows nothing about the transactions on lists.
-        (Some((_, Ending::Ok(reply))), Judged::Transactions(micros)) if verdicts.operations > 0 => {
-            !micros(&one.op, Some(reply)).is_empty()
-        }
-        (returned, _) => matches!(returned, Some((_, Ending::Ok(_)))),
-    });
+
+    // Note whether any checked operation has succeeded, because otherwise the check proves nothing.
+    let has_replies =
+        history.operations.iter().any(|operation| match (&operation.returned, &judged) {
+            // A transfer shows nothing about the transactions on lists.
+            (Some((_, Ending::Ok(reply))), Judged::Transactions(micros))
+                if verdicts.operations > 0 =>
+            {
+                !micros(&operation.op, Some(reply)).is_empty()
+            }
+            (returned, _) => matches!(returned, Some((_, Ending::Ok(_)))),
+        });
+
     HistoryVerdict { property: judged.property().or(verdicts.property), has_replies, ..verdicts }
 }
 
@@ -84,13 +91,18 @@ fn as_operations(judgement: checkers::Judgement) -> HistoryVerdict {
 }
 
 fn as_transactions(mut transactions: Vec<Transaction>) -> HistoryVerdict {
-    transactions.retain(|one| !one.micros.is_empty());
+    transactions.retain(|transaction| !transaction.micros.is_empty());
     let judgement = serializable::judge(&transactions, Level::StrictSerializable);
     let seen = |worst: &serializable::Anomaly| {
-        worst.transactions.iter().filter_map(|one| transactions[*one].returned).max()
+        worst.transactions.iter().filter_map(|index| transactions[*index].returned).max()
     };
     let mut keys = BTreeSet::new();
-    keys.extend(transactions.iter().flat_map(|one| &one.micros).map(serializable::Micro::key));
+    keys.extend(
+        transactions
+            .iter()
+            .flat_map(|transaction| &transaction.micros)
+            .map(serializable::Micro::key),
+    );
     HistoryVerdict {
         verdict: judgement.verdict,
         why: judgement.why(),
@@ -109,22 +121,23 @@ pub(super) fn shown<S: Model>(history: &History<S>) -> Vec<TraceOperation> {
         true if const { self::is_ordered::<S>() } => points(&history.operations),
         _ => vec![None; history.operations.len()],
     };
+
     let operations = history.operations.iter().zip(points);
-    let shown = |(one, point): (&Operation<S>, Option<Time>)| {
-        let returned = one.returned.as_ref();
+    let shown = |(operation, point): (&Operation<S>, Option<Time>)| {
+        let returned = operation.returned.as_ref();
         let (reply, done) = match returned.map(|(_, ending)| ending) {
             Some(Ending::Ok(reply)) => (S::show_reply(reply), Some(true)),
             Some(Ending::Fail) => (String::new(), Some(false)),
             Some(Ending::Unknown) | None => (String::new(), None),
         };
         TraceOperation {
-            id: one.id,
-            op: S::show_op(&one.op),
+            id: operation.id,
+            op: S::show_op(&operation.op),
             reply,
-            invoked: one.invoked,
+            invoked: operation.invoked,
             returned: returned.map(|(at, _)| *at),
             done,
-            key: if is_ordered { S::key(&one.op) } else { 0 },
+            key: if is_ordered { S::key(&operation.op) } else { 0 },
             point,
         }
     };

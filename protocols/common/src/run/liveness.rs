@@ -28,6 +28,7 @@ enum Due {
 }
 
 impl Due {
+    /// Finds the nodes that must recover, given the faults that never heal.
     fn of(Findings { job, rules, sim, .. }: &Findings<'_>) -> Due {
         let live = sim.live(false);
         if !live.can_make_progress {
@@ -35,6 +36,8 @@ impl Due {
             let nodes = job.settings.nodes;
             return Due::None(format!("only {live} of {nodes} honest nodes were up at the end"));
         }
+
+        // The whole cluster must recover, unless a fault that never heals gets in its way.
         let tolerates_liars =
             sim.environment().became_liars(Time::NEVER).count() <= rules.liars as usize;
         let lasting = |kind: FaultKind| {
@@ -45,6 +48,8 @@ impl Due {
         let Some(planned) = endless(*sim, job).find(|planned| lasting(planned.fault.kind())) else {
             return Due::All;
         };
+
+        // Then the unaffected nodes must recover, if they are enough.
         let well = sim.live(true);
         let kind = planned.fault.kind();
         if well.can_make_progress && !kind.is_lie() {
@@ -62,10 +67,10 @@ pub(super) fn endless<'a>(
     sim: &'a dyn Simulation,
     job: &'a Job<'_>,
 ) -> impl Iterator<Item = &'a PlannedFault> {
-    job.plan.strikes.iter().filter(move |one| {
-        one.lasts == Lasts::Forever
-            && one.fault.kind() != FaultKind::Duplicate
-            && !sim.environment().has_missed(one.id)
+    job.plan.strikes.iter().filter(move |planned| {
+        planned.lasts == Lasts::Forever
+            && planned.fault.kind() != FaultKind::Duplicate
+            && !sim.environment().has_missed(planned.id)
     })
 }
 
@@ -76,12 +81,12 @@ pub(super) fn hindrance(sim: &dyn Simulation) -> Excuse {
 
 /// Whether a fault of these kinds never heals, and keeps a node that is up from the others.
 pub(super) fn stays_apart(sim: &dyn Simulation, job: &Job<'_>, kinds: &[FaultKind]) -> bool {
-    let mut forever = job.plan.strikes.iter().filter(|one| one.lasts == Lasts::Forever);
+    let mut forever = job.plan.strikes.iter().filter(|planned| planned.lasts == Lasts::Forever);
     let kind = |fault: &Fault| match fault {
         Fault::Loss { rate: Chance::ALWAYS, .. } | Fault::Hold { .. } => FaultKind::Cut,
-        other => other.kind(),
+        fault => fault.kind(),
     };
-    forever.any(|one| kinds.contains(&kind(&one.fault)))
+    forever.any(|planned| kinds.contains(&kind(&planned.fault)))
         && sim.live(true).all != sim.live(false).all
 }
 
@@ -112,127 +117,185 @@ enum Recovery {
     Open(String),
 }
 
+impl Recovery {
+    /// The check has held, unless this sentence says what is late.
+    fn unless(late: Option<String>) -> Recovery {
+        late.map_or(Recovery::Held, Recovery::Late)
+    }
+}
+
+/// A property, with the result of its check.
+type Check = (&'static str, Recovery);
+
 impl Findings<'_> {
-    /// The properties about the time after all faults have healed.
-    pub(super) fn liveness(&mut self, ended: Ended, settle: Span) {
+    /// Adds the verdicts on the properties about the time after all faults have healed.
+    pub(super) fn liveness(&mut self, mut ended: Ended, settle: Span) {
         let sim = self.sim;
         let due = &Due::of(self);
-        let heal = self.job.plan.heal;
-        let mut checks = vec![
-            ("live-again", served(sim.observers(), self.job.has_clients(), settle, ended.lacking)),
-            ("catch-up", caught_up(sim, due, ended.recovered)),
-        ];
-        let is_idle = sim.observers().measures.wanting(sim.environment().now()) * 2 < settle;
-        if matches!(checks[1].1, Recovery::Late(_)) && is_idle && sim.awaits_requests() {
-            checks[1].1 = Recovery::Open("a node needs a further request to catch up".to_owned());
-            self.excuse("catch-up", Excuse::NoRequests);
-        }
-        checks.retain(|(property, _)| *property != "live-again" || self.rules.can_have_clients);
-        // Programs claim no slots, so their adapter has a deadline of this name.
-        if self.rules.liveness.contains(&"catch-up") && !sim.observers().catch_up.has_goal() {
-            checks.pop();
-        }
-        let is_dead = sim.live(false).all.is_empty();
-        let ends = |late: Option<String>| late.map_or(Recovery::Held, Recovery::Late);
-        if self.rules.promises.iter().any(|promise| promise.property == CHANGE_OVER) {
-            checks.push((CHANGE_OVER, ends(ended.open_change)));
-        }
-        if let Some(end) = &sim.observers().all_end {
-            checks.push((ALL_END, ends(end.open())));
-        }
-        let unfinished = ended.unfinished.unwrap_or_else(|| sim.unfinished(heal));
-        // Nodes can seem to agree across a partition: each side may have overwritten what it lacks.
-        let is_split = !self.rules.liveness.is_empty()
-            && stays_apart(sim, self.job, &[FaultKind::Cut, FaultKind::OneWayCut]);
-        for property in &self.rules.liveness {
-            checks.push((
-                property,
-                match unfinished.iter().find(|(broken, _)| broken == property) {
-                    None if is_split => Recovery::Open(AFFECTED.to_owned()),
-                    found => ends(found.map(|(_, what)| what.clone())),
-                },
-            ));
-        }
-        let is_early = ended.owed.is_none() && !ended.at_limit && !matches!(due, Due::None(_));
-        let owed = ended.owed.unwrap_or_else(|| sim.unfinished_by_clients(heal));
-        for property in self.rules.client_endings {
-            checks.push((
-                property,
-                match owed.iter().find(|(broken, _)| broken == property) {
-                    Some(_) if is_early => Recovery::Open("the cluster did not recover".to_owned()),
-                    found => ends(found.map(|(_, what)| what.clone())),
-                },
-            ));
-        }
+        let mut checks = self.general_checks(&mut ended, due, settle);
+        self.add_own_checks(&mut checks, &mut ended, due);
+
         for (property, found) in checks.into_iter().filter(|(property, _)| sim.applies(property)) {
+            // The clients have more time than the cluster, and a paused client does not excuse the others.
             let is_of_clients = self.rules.client_endings.contains(&property);
             let settle = if is_of_clients { settle + self.rules.extra_time } else { settle };
             let due =
                 if is_of_clients && self.only_clients_stay_paused(due) { &Due::All } else { due };
+
+            // A late recovery that is not judged needs an excuse.
             let is_late = matches!(found, Recovery::Late(_)) && !ended.panicked;
-            let (verdict, mut why) = match (found, due) {
-                _ if ended.panicked => (Verdict::NotJudged, "a panic ended the run".to_owned()),
-                (Recovery::Held, Due::None(why)) if is_dead => (Verdict::NotJudged, why.clone()),
-                (Recovery::Held, _) => (Verdict::Holds, String::new()),
-                (Recovery::Open(why), _) => (Verdict::NotJudged, why),
-                (Recovery::Late(_), Due::None(why)) => (Verdict::NotJudged, why.clone()),
-                (Recovery::Late(_), _) if ended.at_limit => {
-                    let steps = sim.environment().steps();
-                    let pending = sim.count_pending();
-                    let why = format!(
-                        "the run was stopped after {steps} steps, with {pending} events pending"
-                    );
-                    (Verdict::Unknown, why)
-                }
-                (Recovery::Late(what), Due::All) => {
-                    (Verdict::Broken, format!("{what} within {settle} after all faults had healed"))
-                }
-                (Recovery::Late(what), Due::Some(well))
-                    if ["live-again", "catch-up"].contains(&property) =>
-                {
-                    let names = well.all.iter().map(NodeId::to_string);
-                    let names = join(&names.collect::<Vec<_>>());
-                    let why = format!(
-                        "{what} within {settle} after all other faults had healed, although \
-                         {names} were well and connected"
-                    );
-                    (Verdict::Broken, why)
-                }
-                (Recovery::Late(_), Due::Some(_)) => (Verdict::NotJudged, AFFECTED.to_owned()),
-            };
-            let at = (verdict == Verdict::Broken).then(|| heal + settle);
-            if at.is_some()
-                && let Some(overload) = highlights::overload(sim).filter(|one| one.at > heal)
-            {
-                why = format!("{why}; {}", overload.text);
-            }
-            // The timeouts of real servers are unknown.
-            let has_timeouts = self.rules.fixed.adapter.services.is_none();
-            let causes = match at {
-                Some(_) if has_timeouts => causes::of_standstill(sim, self.job),
-                _ => Vec::new(),
-            };
-            if !causes.is_empty() {
-                let mut reason = sim_core::reason::Reason::from(why);
-                reason.likely_causes = causes;
-                why = reason.to_string();
-                self.reasons.push((property.to_owned(), reason));
-            }
+            let (verdict, why) = self.verdict(property, found, due, &ended, settle);
             if is_late && verdict == Verdict::NotJudged {
                 self.excuse(property, hindrance(sim));
             }
-            self.add(property, verdict, why, at, None);
+
             if verdict == Verdict::Broken {
+                let why = self.with_causes(property, why);
+                self.add(property, verdict, why, Some(self.job.plan.heal + settle), None);
                 self.allow_for_heavy_loss(property);
+            } else {
+                self.add(property, verdict, why, None, None);
             }
         }
     }
 
-    /// For the last finding, which is a failure.
+    /// Checks that clients were served, nodes caught up, and membership changes and transactions ended.
+    fn general_checks(&mut self, ended: &mut Ended, due: &Due, settle: Span) -> Vec<Check> {
+        let sim = self.sim;
+        let mut checks = Vec::new();
+        if self.rules.can_have_clients {
+            let served = served(sim.observers(), self.job.has_clients(), settle, ended.lacking);
+            checks.push(("live-again", served));
+        }
+
+        // In some protocols, a node notices that it is behind only at the next request.
+        let mut catch_up = caught_up(sim, due, ended.recovered);
+        let is_idle = sim.observers().measures.wanting(sim.environment().now()) * 2 < settle;
+        if matches!(catch_up, Recovery::Late(_)) && is_idle && sim.awaits_requests() {
+            catch_up = Recovery::Open("a node needs a further request to catch up".to_owned());
+            self.excuse("catch-up", Excuse::NoRequests);
+        }
+
+        // Programs claim no slots, so their adapter has a deadline of this name.
+        if !self.rules.liveness.contains(&"catch-up") || sim.observers().catch_up.has_goal() {
+            checks.push(("catch-up", catch_up));
+        }
+
+        if self.rules.promises.iter().any(|promise| promise.property == CHANGE_OVER) {
+            checks.push((CHANGE_OVER, Recovery::unless(ended.open_change.take())));
+        }
+        if let Some(end) = &sim.observers().all_end {
+            checks.push((ALL_END, Recovery::unless(end.open())));
+        }
+        checks
+    }
+
+    /// Checks the deadlines that the protocol declares, and the work that the service's clients must finish.
+    fn add_own_checks(&self, checks: &mut Vec<Check>, ended: &mut Ended, due: &Due) {
+        let sim = self.sim;
+        let heal = self.job.plan.heal;
+
+        // Nodes can seem to agree across a partition: each side may have overwritten what it lacks.
+        let unfinished = ended.unfinished.take().unwrap_or_else(|| sim.unfinished(heal));
+        let is_split = !self.rules.liveness.is_empty()
+            && stays_apart(sim, self.job, &[FaultKind::Cut, FaultKind::OneWayCut]);
+        for property in &self.rules.liveness {
+            let recovery = match unfinished.iter().find(|(unmet, _)| unmet == property) {
+                None if is_split => Recovery::Open(AFFECTED.to_owned()),
+                found => Recovery::unless(found.map(|(_, why)| why.clone())),
+            };
+            checks.push((property, recovery));
+        }
+
+        // The clients are not late if they never got their time, because the cluster did not recover.
+        let is_early = ended.owed.is_none() && !ended.at_limit && !matches!(due, Due::None(_));
+        let owed = ended.owed.take().unwrap_or_else(|| sim.unfinished_by_clients(heal));
+        for property in self.rules.client_endings {
+            let recovery = match owed.iter().find(|(unmet, _)| unmet == property) {
+                Some(_) if is_early => Recovery::Open("the cluster did not recover".to_owned()),
+                found => Recovery::unless(found.map(|(_, why)| why.clone())),
+            };
+            checks.push((property, recovery));
+        }
+    }
+
+    /// The verdict on one check, with its reason. It depends on which nodes were `due` to recover.
+    fn verdict(
+        &self,
+        property: &str,
+        found: Recovery,
+        due: &Due,
+        ended: &Ended,
+        settle: Span,
+    ) -> (Verdict, String) {
+        let sim = self.sim;
+        match (found, due) {
+            _ if ended.panicked => (Verdict::NotJudged, "a panic ended the run".to_owned()),
+
+            // A check of no nodes at all always passes, which proves nothing.
+            (Recovery::Held, Due::None(why)) if sim.live(false).all.is_empty() => {
+                (Verdict::NotJudged, why.clone())
+            }
+            (Recovery::Held, _) => (Verdict::Holds, String::new()),
+            (Recovery::Open(why), _) => (Verdict::NotJudged, why),
+
+            // A cluster is not late if it need not recover, or if the run was stopped.
+            (Recovery::Late(_), Due::None(why)) => (Verdict::NotJudged, why.clone()),
+            (Recovery::Late(_), _) if ended.at_limit => {
+                let steps = sim.environment().steps();
+                let pending = sim.count_pending();
+                let why = format!(
+                    "the run was stopped after {steps} steps, with {pending} events pending"
+                );
+                (Verdict::Unknown, why)
+            }
+            (Recovery::Late(unmet), Due::All) => {
+                (Verdict::Broken, format!("{unmet} within {settle} after all faults had healed"))
+            }
+
+            // Under a fault that never heals, the unaffected nodes must only serve clients and catch up.
+            (Recovery::Late(unmet), Due::Some(well))
+                if ["live-again", "catch-up"].contains(&property) =>
+            {
+                let names = well.all.iter().map(NodeId::to_string);
+                let names = join(&names.collect::<Vec<_>>());
+                let why = format!(
+                    "{unmet} within {settle} after all other faults had healed, although \
+                     {names} were well and connected"
+                );
+                (Verdict::Broken, why)
+            }
+            (Recovery::Late(_), Due::Some(_)) => (Verdict::NotJudged, AFFECTED.to_owned()),
+        }
+    }
+
+    /// Adds the likely causes to the reason of a violation: an overload, or something too slow for the timeouts.
+    fn with_causes(&mut self, property: &str, mut why: String) -> String {
+        if let Some(overload) = highlights::overload(self.sim)
+            && overload.at > self.job.plan.heal
+        {
+            why = format!("{why}; {}", overload.text);
+        }
+
+        // The timeouts of real servers are unknown.
+        if self.rules.fixed.adapter.services.is_some() {
+            return why;
+        }
+        let causes = causes::of_standstill(self.sim, self.job);
+        if !causes.is_empty() {
+            let mut reason = sim_core::reason::Reason::from(why);
+            reason.likely_causes = causes;
+            why = reason.to_string();
+            self.reasons.push((property.to_owned(), reason));
+        }
+        why
+    }
+
+    /// Marks the last finding, which is a failure, as not promised if the network always loses too many messages.
     fn allow_for_heavy_loss(&mut self, property: &str) {
         let network = &self.job.settings.network;
         if u64::from(network.loss.0) + u64::from(network.corrupt.0) >= HEAVY_LOSS
-            && let Some(finding) = self.list.last_mut().filter(|one| one.promised)
+            && let Some(finding) = self.list.last_mut().filter(|finding| finding.promised)
         {
             finding.promised = false;
             finding.beyond.push(if network.loss.0 > 0 {
@@ -246,10 +309,12 @@ impl Findings<'_> {
 
     /// Whether the faults that never heal leave the nodes and the network alone.
     fn only_clients_stay_paused(&self, due: &Due) -> bool {
-        let mut forever = self.job.plan.strikes.iter().filter(|one| one.lasts == Lasts::Forever);
+        let mut forever =
+            self.job.plan.strikes.iter().filter(|planned| planned.lasts == Lasts::Forever);
         matches!(due, Due::Some(well) if well.all == self.sim.live(false).all)
-            && forever
-                .all(|one| one.fault.kind() == FaultKind::Pause || one.fault.kind().is_crash())
+            && forever.all(|planned| {
+                planned.fault.kind() == FaultKind::Pause || planned.fault.kind().is_crash()
+            })
     }
 }
 
@@ -264,6 +329,7 @@ fn served(observers: &General, has_clients: bool, settle: Span, lacking: Option<
     if observers.measures.recovered() {
         return Recovery::Held;
     }
+
     let waited = observers.measures.wanting(observers.catch_up.healed() + settle);
     match waited {
         Span::ZERO => {
@@ -292,5 +358,5 @@ fn caught_up(sim: &dyn Simulation, due: &Due, recovered: bool) -> Recovery {
         _ => &sim.live(false),
     };
     let lagging = catch_up.lagging_among(&nodes.members()).filter(|_| !recovered);
-    lagging.map_or(Recovery::Held, Recovery::Late)
+    Recovery::unless(lagging)
 }

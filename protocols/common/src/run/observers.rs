@@ -109,19 +109,26 @@ impl<P: Protocol> Observers<P> {
 
 /// Each observer gets only the steps that concern it.
 impl<P: Protocol> Observer<P> for Observers<P> {
+    /// Shows a step of a node to the observers.
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        // The digest, the measures and the history see every step.
         let general = &mut *self.general;
         general.digest.observe(nodes, step);
         general.measures.observe(nodes, step);
         self.history.observe(nodes, step);
+
         // No promise covers what a Byzantine node believes or claims.
         if !nodes.is_liar(step.machine) {
-            self.safety.check(nodes, step, &mut |one| general.report(one, step.at, step.number));
+            self.safety.check(nodes, step, &mut |violation| {
+                general.report(violation, step.at, step.number)
+            });
             for (property, check) in &mut self.checks {
                 if let Some(why) = check.step(nodes, step) {
                     general.report(Violation { property, why }, step.at, step.number);
                 }
             }
+
+            // Only a reported fact or a restart changes what a node has decided and executed.
             if step.kinds.any_of(Kinds::CLAIMS) || matches!(step.cause, Cause::Boot) {
                 general.catch_up.observe(nodes, step);
                 general.all_end.observe(nodes, step);
@@ -142,6 +149,8 @@ impl<P: Protocol> Observer<P> for Observers<P> {
                 general.order.end_step();
             }
         }
+
+        // The trace also shows the steps of Byzantine nodes.
         general.records.observe(nodes, step);
         if const { describes_later::<P>() } && self.general.is_tracing() {
             self.undescribed.keep(step);

@@ -134,7 +134,7 @@ pub(super) struct Typed<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Typed<'a, P> {
-    /// `own` are the options of the nodes.
+    /// Builds the world of a job, with its clients and observers. `own` are the options of the nodes.
     pub fn new(
         (job, trace): (&Job<'a>, Option<Trace>),
         (description, added): (Description<'a, P>, &Added),
@@ -145,6 +145,8 @@ impl<'a, P: Protocol> Typed<'a, P> {
         let config = additions::base::<P::Config>(job.options);
         let mut observers = Observers::<P>::new(job, trace, &description);
         observers.checks = description.checks(&own, added);
+
+        // Clients must know how many equal replies they need, and their check must know their settings.
         if let Some(clients) = &mut clients {
             clients.matching = (description.terms.matching)(job.settings.nodes);
             if let Some(check) = &mut observers.client_check {
@@ -152,14 +154,18 @@ impl<'a, P: Protocol> Typed<'a, P> {
                 check.start(clients, &job.settings);
             }
         }
+
         let all = clients::all::<P::Service>(job, clients.as_ref());
         let (settings, plan) = job.settings_and_plan();
         let mut world = World::new(settings, own, all, plan, job.seed)
             .with_guests(clients::guests(job))
             .with_added(added);
+
+        // An exercise may start with data on the disks.
         if let Some(start) = description.start {
             start(&mut world, &mut observers.history);
         }
+
         if job.write_out {
             world.write_out();
         }
@@ -186,21 +192,29 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     fn rules(&self) -> Rules {
         let terms = &self.description.terms;
         let settings = self.world.settings();
+
+        // The description can add safety checks to the protocol's invariants.
         let mut safety = super::safety::<P>();
         for (name, _) in &self.observers.checks {
             safety.push(name);
         }
+
         Rules {
+            // These are the assumptions of the promises, and the pace of the checks.
             liars: (terms.byzantine_nodes)(settings.nodes),
             delay_bound: terms.max_delay,
             timely: self.added().find::<crate::front::Timely>().map(|timely| timely.0),
             check_every: terms.check_every,
             time_after_recovery: (terms.time_after_recovery)(settings),
+
+            // These are the properties and the measures.
             promises: promise::all::<P::Service>(terms, self.added()),
             safety,
             liveness: self.description.fixed.liveness.clone(),
             unchecked: super::unchecked(&self.description),
             measures: super::measures::<P>(),
+
+            // These depend on the types of the protocol and its service.
             fixed: fixed::<P>(),
             is_foreign: is_foreign::<P>(),
             can_have_clients: !<P::Service as Service>::Client::loads().is_empty(),
@@ -215,47 +229,61 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             is_op: |text| ScriptedOperation::read::<P::Service>(text).is_some(),
         }
     }
+
     fn options(&self) -> Section {
         additions::table(serde_json::to_value(self.config))
     }
+
     fn recovery_time(&self) -> Span {
         self.description.recovery_time_with(self.world.settings())
     }
+
     fn catch_up_time(&self, slots: u64) -> Span {
         (self.description.terms.catch_up_time)(self.world.settings(), slots)
     }
+
     fn drift_bound(&self, property: &str) -> Option<u32> {
         promise::drift_bound(&self.description.terms, P::Service::promises(), property)
     }
+
     fn start(&mut self) {
         self.world.start(&mut self.observers);
         let voters = (self.observers.voters)(self.world.nodes());
         self.observers.general.voters.see(Time::ZERO, voters);
     }
+
     fn follow(&mut self, order: &Order) -> bool {
         self.follow.is_some_and(|(follow, _)| follow(&mut self.world, order, &mut self.observers))
     }
+
     fn ask_again(&mut self, order: &Order, round: Option<u32>) -> Option<u32> {
         self.follow?.1(&mut self.world, order, round, &mut self.observers)
     }
+
     fn advance(&mut self, until: Time, limit: u64) -> Stopped {
         timed::run(&mut self.world, until, limit, &mut self.observers)
     }
+
     fn environment(&self) -> &Environment {
         self.world.environment()
     }
+
     fn observers(&self) -> &General {
         &self.observers.general
     }
+
     fn count_pending(&self) -> usize {
         self.world.count_pending()
     }
+
     fn routes(&self) -> [Option<Route>; 2] {
         self.world.routes()
     }
+
     fn invoked(&self) -> &[ScriptedOperation] {
         self.world.invoked()
     }
+
     fn live(&self, only_well: bool) -> LiveNodes {
         let nodes = if only_well { &self.world.healthy_nodes() } else { self.world.nodes() };
         LiveNodes {
@@ -264,24 +292,30 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             all: live(nodes, None),
         }
     }
+
     fn is_quorum(&self, group: &[NodeId]) -> bool {
         let nodes = &self.world.only_nodes(group);
         self.description
             .quorum
             .map_or_else(|| self.description.makes_progress(nodes), |is| is(nodes))
     }
+
     fn open_change(&self) -> Option<String> {
         self.description.open_change?(self.world.nodes())
     }
+
     fn unfinished(&self, before: Time) -> Vec<(&'static str, String)> {
         self.description.unmet(&self.observers.safety, self.world.nodes(), before)
     }
+
     fn client_violations(&self) -> Vec<TimedViolation> {
         self.observers.client_check.as_ref().map_or(Vec::new(), |check| check.found())
     }
+
     fn unfinished_by_clients(&self, healed: Time) -> Vec<(&'static str, String)> {
         self.observers.client_check.as_ref().map_or(Vec::new(), |check| check.unfinished(healed))
     }
+
     fn conclude(&mut self, is_half_served: bool) {
         let live = self.live(false);
         let Observers { general, history, client_check, .. } = &mut self.observers;
@@ -296,11 +330,15 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             check.see_order(&judged::in_order(history, &general.order.requests));
         }
     }
+
     fn applies(&self, property: &str) -> bool {
-        let is_of_other_load = P::Service::promises().iter().any(|one| one.property == property)
+        let is_of_other_load = P::Service::promises()
+            .iter()
+            .any(|promise| promise.property == property)
             && self.observers.client_check.as_ref().is_some_and(|check| !check.concerns(property));
         !is_of_other_load && self.description.applies(&self.setup(), property)
     }
+
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let Observers { safety, client_check, checks, .. } = &self.observers;
         if let Some((_, check)) = checks.iter().find(|(name, _)| *name == property) {
@@ -308,21 +346,26 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         }
         safety.evidence(property).or_else(|| client_check.as_ref()?.evidence(property))
     }
+
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
         let Observers { safety, client_check, .. } = &self.observers;
         safety.excuses(property, kind)
             && client_check.as_ref().is_none_or(|check| check.excuses(property, kind))
     }
+
     fn doubt(&self, property: &str) -> Option<&'static str> {
         self.observers.safety.doubt(property)
     }
+
     fn awaits_requests(&self) -> bool {
         self.description.awaits_requests.is_some_and(|awaits| awaits(self.world.nodes()))
     }
+
     fn calls_of(&self, client: u32) -> usize {
         let all = self.observers.history.operations.iter();
-        all.filter(|one| one.id.client == NodeId::client(client)).count()
+        all.filter(|operation| operation.id.client == NodeId::client(client)).count()
     }
+
     fn highlights(&self) -> Vec<Highlight> {
         let mut all = self.observers.safety.highlights();
         if let Some(check) = &self.observers.client_check {
@@ -330,6 +373,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         }
         all
     }
+
     fn warnings(&self) -> Vec<SettingWarning> {
         let own = self.description.warnings.map_or(Vec::new(), |own| own(&self.setup()));
         let mut all = [own, self.limits.clone()].concat();
@@ -339,6 +383,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         }
         all
     }
+
     fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> HistoryVerdict {
         judged::judge(
             &self.observers.history,
@@ -348,9 +393,11 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             go_on,
         )
     }
+
     fn show_history(&self) -> Vec<TraceOperation> {
         judged::shown(&self.observers.history)
     }
+
     fn add_own_measures(&self, outcome: &mut Outcome) {
         if let Some(check) = &self.observers.client_check {
             add_named(check.samples(), check.counts(), outcome);
@@ -358,6 +405,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         }
         self.observers.safety.add_measures(self.world.nodes(), self.world.now(), outcome);
     }
+
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General {
         let Observers { general, undescribed, .. } = &mut self.observers;
         if const { describes_later::<P>() }
@@ -369,6 +417,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         self.add_own_measures(outcome);
         &mut self.observers.general
     }
+
     fn succeeds_alone(&mut self, exam: &mut Exam, reads: bool) -> bool {
         if const { P::Service::FINAL_CHECK.is_some() && !is_foreign::<P>() } {
             let limit = self.world.environment().steps() + FINAL_STEPS;
@@ -378,6 +427,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         }
         false
     }
+
     fn final_check(&mut self, exam: &mut Exam) {
         if const { P::Service::FINAL_CHECK.is_some() }
             && let Some(check) = P::Service::FINAL_CHECK
@@ -405,9 +455,11 @@ impl<P: Protocol> Cluster<P::Service> for Ended<'_, P> {
     fn history(&self) -> &[Operation<P::Service>] {
         &self.history.operations
     }
+
     fn direct(&mut self, client: u32, next: Option<(<P::Service as Service>::Op, Option<NodeId>)>) {
         self.world.direct(client, next);
     }
+
     fn run_until(&mut self, until: Time) -> bool {
         let left = self.limit.saturating_sub(self.world.environment().steps());
         timed::run(self.world, until, left, self.history) != Stopped::AtLimit

@@ -6,22 +6,24 @@ use sim_core::environment::Environment;
 use sim_core::settings::Transport;
 use sim_core::{ScriptedOperation, SettingWarning};
 
-/// These warnings, after those of the protocol and its service.
+/// Adds a warning for each common setting without an effect to `all`, the warnings of the protocol and its service.
 pub(super) fn with_common(
     mut all: Vec<SettingWarning>,
     job: &Job<'_>,
     env: &Environment,
     rules: &super::simulation::Rules,
 ) -> Vec<SettingWarning> {
+    // A setting replaces another one only if it is not ignored itself.
     let network = &job.settings.network;
     let clients = job.clients.as_ref();
     let has_rate = clients.is_some_and(|clients| clients.interval.is_some())
-        && all.iter().all(|one| one.key != "clients.interval");
+        && all.iter().all(|warning| warning.key != "clients.interval");
     let written = clients.and_then(|clients| clients.written.as_deref());
     let only_written = written
         .is_some_and(|written| !written.iter().any(ScriptedOperation::is_random))
-        && all.iter().all(|one| one.key != ".operations");
+        && all.iter().all(|warning| warning.key != ".operations");
     let only_jitter = job.added().find::<Backoff>().is_some_and(|set| set.backoff.is_none());
+
     all.extend(SettingWarning::all_ignored(&[
         (!job.has_clients(), "clients.*", "there are no clients"),
         (has_rate, "clients.think", "`rate` or `interval` replaces it"),
@@ -35,6 +37,8 @@ pub(super) fn with_common(
             "a stream delivers each message once and in order",
         ),
     ]));
+
+    // Only the run can show that these two settings had no effect.
     if job.settings.clocks.skew.0 > 0
         && !rules.is_foreign
         && !sim_core::context::take_wall_was_read()

@@ -25,12 +25,15 @@ impl<S: Service> MultiPaxos<S> {
         first: Slot,
         ctx: &mut Context<Self>,
     ) {
+        // A refusal names the higher ballot, so that the proposer can choose a number above it.
         if ballot < self.promised {
             return self.refuse(from, ballot, ctx);
         }
         if self.stands_by_another(from, ctx) {
             return;
         }
+
+        // A new promise ends this server's own ballot, and gives the proposer an election timeout to finish.
         if ballot > self.promised {
             self.promise(ballot, ctx);
             if from != self.id {
@@ -38,6 +41,8 @@ impl<S: Service> MultiPaxos<S> {
                 self.await_leader(ctx);
             }
         }
+
+        // Report the votes, so that the proposer can keep every value that may have been chosen.
         let votes = self.log.votes(first).map(|(slot, vote)| (slot, vote.clone())).collect();
         let base = self.log.base();
         let executed = self.executed;
@@ -78,12 +83,16 @@ impl<S: Service> MultiPaxos<S> {
         if ballot < self.bound_at(slot) || self.bugs.demands_more(ballot, self.promised) {
             return self.refuse(from, ballot, ctx);
         }
+
+        // A vote is a promise as well, even if the Prepare message never arrived.
         if ballot > self.promised {
             self.follow_ballot(ballot, ctx);
         }
         if from != self.id {
             self.hear(from, ctx);
         }
+
+        // The vote must be on disk before the answer leaves. A repeated proposal needs no second record.
         let is_news = self.log.vote(slot).is_none_or(|vote| vote.ballot != ballot);
         if is_news && slot > self.log.base() {
             let vote = Vote { ballot, value: value.clone() };
@@ -93,6 +102,7 @@ impl<S: Service> MultiPaxos<S> {
         if !self.bugs.on(Bug::AcceptorForgetsVote) {
             ctx.sync();
         }
+
         // A compacted slot is chosen, and no other value can be proposed for it. The acceptor may therefore
         // acknowledge it once the snapshot is on disk.
         ctx.send(from, Message::Accepted { ballot, slot });
@@ -106,6 +116,7 @@ impl<S: Service> MultiPaxos<S> {
         self.promised
     }
 
+    /// Refuses a ballot, and names the one that this acceptor has promised.
     pub(super) fn refuse(&self, from: NodeId, ballot: Ballot, ctx: &mut Context<Self>) {
         let promised = self.promised;
         ctx.send(from, Message::Nack { ballot, promised });
@@ -117,10 +128,14 @@ impl<S: Service> MultiPaxos<S> {
         if self.config.reads != Reads::Lease || self.bugs.on(Bug::MasterLeaseNoWait) {
             return false;
         }
+
+        // The proposer of the promise waits only for the leases of earlier leaders.
         let recent = |at| ctx.now() - at < self.config.election_timeout.from;
         if from == self.promised.proposer && !self.promised.is_none() {
             return self.heard_earlier_leader.is_some_and(recent);
         }
+
+        // Any other proposer waits for the lease of the current leader.
         self.role == Role::Leader
             || self.heard_leader.is_some_and(recent)
             || from != self.id && recent(self.booted)
@@ -141,9 +156,12 @@ impl<S: Service> MultiPaxos<S> {
         if ballot > self.promised {
             self.follow_ballot(ballot, ctx);
         }
+
         self.hear(from, ctx);
         let voted = self.log.last_voted();
         ctx.send(from, Message::Alive { ballot, round, voted });
+
+        // The heartbeat also tells the learner which slots are chosen.
         self.learn_from_votes(ballot, chosen, ctx);
         self.look_for_gaps(from, chosen, ctx);
     }

@@ -125,6 +125,7 @@ impl Bug {
                     config.acceptors = 2;
                 }
             }
+
             Bug::NoopOverCompacted
             | Bug::OvertakenLeaderGoesOn
             | Bug::InstallDropsVotes
@@ -136,6 +137,7 @@ impl Bug {
                     config.snapshot_chunk = config.snapshot_chunk.max(8);
                 }
             }
+
             Bug::QuorumReadsExecuted => config.reads = Reads::Quorum,
             Bug::ReadWithoutQuorum
             | Bug::MasterLeaseNoWait

@@ -112,27 +112,33 @@ impl<S: Service> MultiPaxos<S> {
     pub(super) fn on_replacement_due(&mut self, ctx: &mut Context<Self>) {
         let Some(period) = self.config.replace_every else { return };
         ctx.set_timer(Timer::Replacement, period);
-        let (from, now) = self.memberships.newest();
+
+        // Only an established leader starts a change, and only after the last one has taken effect.
+        let (from, current) = self.memberships.newest();
         let is_under_way = self.executed + 1 < from || self.is_changing();
         if self.role != Role::Leader || is_under_way || !self.is_established() {
             return;
         }
+
+        // Find the acceptor to remove, and a live spare server to add.
         let me = self.id;
-        let clock = ctx.now();
+        let now = ctx.now();
         let patience = self.config.election_timeout.to;
         let heard = |server: &NodeId| match *server == me {
-            true => clock,
+            true => now,
             false => self.peers[server.index()].heard,
         };
         let servers = (0..self.peers.len() as u32).map(NodeId);
-        let (ins, outs): (Vec<_>, Vec<_>) = servers.partition(|server| now.contains(*server));
-        let spares = outs.into_iter().filter(|server| clock - heard(server) < patience);
+        let (ins, outs): (Vec<_>, Vec<_>) = servers.partition(|server| current.contains(*server));
+        let spares = outs.into_iter().filter(|server| now - heard(server) < patience);
         let (Some(out), Some(new)) = (ins.into_iter().min_by_key(heard), spares.max_by_key(heard))
         else {
             return;
         };
-        let kept = now.iter().filter(|acceptor| *acceptor != out);
-        let acceptors = kept.chain([new]).collect();
+
+        // The change is chosen in a slot, like any other command.
+        let staying = current.iter().filter(|acceptor| *acceptor != out);
+        let acceptors = staying.chain([new]).collect();
         self.queue.push_back(Command::Acceptors(acceptors));
         self.propose(ctx);
     }

@@ -4,12 +4,25 @@
 //! of values. Van Renesse and Altinbuken, "Paxos Made Moderately Complex", Computing Surveys 47 (2015), and Chandra,
 //! Griesemer and Redstone, "Paxos Made Live", PODC 2007, add what a real system needs.
 //!
+//! **The idea.** The log is a sequence of *slots*, and one run of [Paxos](crate::paxos) decides each slot. Read that
+//! protocol first. Its phase 1 does not depend on the value, so a proposer can run it once for all slots. After that,
+//! each command costs one round trip.
+//!
 //! **Roles.** Every server has all three roles. A *proposer* runs a ballot: it asks the acceptors for a promise and
 //! for their earlier votes (phase 1, once for all slots). A majority of promises makes it the *leader* of its ballot.
 //! It then proposes values slot by slot (phase 2). An *acceptor* votes for a proposal unless it has promised a higher
 //! ballot. A value is *chosen* for good when a majority has voted for it in one ballot. A *learner* executes the
 //! chosen values, in order, on its copy of the service. Any server may propose at any time: a single leader is
 //! faster, but safety does not depend on it.
+//!
+//! **A new leader.** The old leader may have left slots in which some acceptors have voted. Such a value may already be
+//! chosen, so the new leader proposes the value of the highest reported vote again. It fills the gaps between these
+//! slots with no-ops, because learners cannot skip a slot. New requests go into the slots after them.
+//!
+//! **Reading order.** Start with [`MultiPaxos`] and `on_message` in this file, and with the messages in `message.rs`.
+//! Then read the three roles: `acceptor.rs`, `proposer.rs`, and the learner in `replica.rs`. Each of `snapshot.rs`,
+//! `members.rs` and `reads.rs` adds one feature. `invariants/` checks the properties. On a first reading, take every
+//! `bugs.on(..)` as false: it is true only if a scenario plants that bug.
 //!
 //! **Promises** are in [`promises`]: safety under every crash, delay, loss and partition, and liveness once a
 //! majority is connected again.
@@ -153,10 +166,10 @@ impl<S: Service> Process for MultiPaxos<S> {
         .voters(Self::electors)
         .label(|server| show::label(server.role, server.ballot, server.promised))
         .purpose(Message::purpose);
-    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|it| {
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT.election_timer(|server| {
         // A lease relies on followers that do not time out early.
-        let may_start = it.role != Role::Leader && it.config.reads != config::Reads::Lease;
-        may_start.then(|| (Timer::Election, it.config.election_timeout.to * 2))
+        let may_start = server.role != Role::Leader && server.config.reads != config::Reads::Lease;
+        may_start.then(|| (Timer::Election, server.config.election_timeout.to * 2))
     });
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
@@ -171,28 +184,37 @@ impl<S: Service> Process for MultiPaxos<S> {
 
     fn on_message(&mut self, from: NodeId, message: &Message<S>, ctx: &mut Context<Self>) {
         match message {
+            // Phase 1 makes a proposer the leader.
             Message::Prepare { ballot, first } => self.on_prepare(from, *ballot, *first, ctx),
             Message::Promise { ballot, votes, base, executed, .. } => {
                 self.on_promise(from, *ballot, votes, (*base, *executed), ctx);
             }
             Message::Nack { ballot, promised } => self.on_nack(from, *ballot, *promised, ctx),
+
+            // Phase 2 chooses the value of one slot.
             Message::Accept { ballot, slot, value, chosen } => {
                 self.on_accept(from, *ballot, *slot, value, ctx);
                 self.learn_from_votes(*ballot, *chosen, ctx);
             }
             Message::Accepted { ballot, slot } => self.on_accepted(from, *ballot, *slot, ctx),
+
+            // Heartbeats keep the leader in place.
             Message::Heartbeat { ballot, round, chosen } => {
                 self.on_heartbeat(from, *ballot, *round, *chosen, ctx);
             }
             Message::Alive { ballot, round, voted } => {
                 self.on_alive(from, *ballot, *round, *voted, ctx);
             }
+
+            // A learner that is behind fetches values, or a snapshot.
             Message::CatchUp { from: first } => self.on_catch_up(from, *first, ctx),
             Message::Learn { first, values } => self.on_learn(from, *first, values, ctx),
             Message::Install { slot, offset, pieces, data, frame } => {
                 self.on_install(from, (*slot, *offset, *pieces), data, frame, ctx);
             }
             Message::Next { slot, offset } => self.on_next(from, *slot, *offset, ctx),
+
+            // A reader asks a majority for their last votes.
             Message::Query { ticket } => self.on_query(from, *ticket, ctx),
             Message::Voted { ticket, slot } => self.on_voted(from, *ticket, *slot, ctx),
         }
@@ -212,12 +234,14 @@ impl<S: Service> Process for MultiPaxos<S> {
         if S::is_read(&request.op) && self.config.reads != config::Reads::Log {
             return self.on_read(request, ctx);
         }
+
         let is_full = self.queue.len() as u64 >= self.config.window;
         match self.role {
             Role::Follower => return ctx.refuse(request.id, self.leader),
             Role::Candidate if is_full => return ctx.refuse(request.id, None),
             Role::Candidate | Role::Leader => {}
         }
+
         if !session::answer_old(&self.sessions, request.id, ctx) && !self.is_under_way(request.id) {
             self.queue.push_back(Command::Request(request.clone()));
             self.propose(ctx);
@@ -248,16 +272,22 @@ impl<S: Service> MultiPaxos<S> {
         commands.any(|command| matches!(command, Command::Request(request) if request.id == id))
     }
 
+    /// Creates a follower without promises or votes, as on the first start.
     fn new(config: &Config, ctx: &mut Context<Self>) -> Self {
         let now = ctx.now();
         let acceptors = (0..config.first_acceptors(ctx.nodes())).map(NodeId).collect();
+
         MultiPaxos {
             id: ctx.id(),
             config: Arc::new(config.clone()),
             bugs: Bugs::of(&config.bugs),
+
+            // `recover` fills in the acceptor's state from the disk.
             promised: Ballot::default(),
             log: Log::default(),
             snapshot: None,
+
+            // The learner has executed nothing.
             executed: 0,
             last_value: 0,
             service: S::default(),
@@ -266,6 +296,8 @@ impl<S: Service> MultiPaxos<S> {
             known_chosen: 0,
             due: 0,
             incoming: None,
+
+            // The proposer runs no ballot, and knows no leader.
             role: Role::Follower,
             leader: None,
             heard_leader: None,
@@ -298,6 +330,8 @@ impl<S: Service> MultiPaxos<S> {
             }
         }
         self.seen = self.promised;
+
+        // Report the state of the snapshot to the checkers.
         if self.executed > 0 {
             let slot = self.executed;
             let epoch = self.promised.epoch();

@@ -3,7 +3,7 @@
 //! A leader executes phase 1 "for infinitely many instances of the consensus algorithm" at once ("Paxos Made Simple",
 //! section 3). After that it needs only phase 2, for one slot after another, and does not wait for earlier slots.
 
-use super::bugs::{Bug, Noted};
+use super::bugs::{Bug, Bugs, Noted};
 use super::log::{Command, Slot, Value, Vote};
 use super::message::{Message, Timer};
 use super::{MultiPaxos, Role};
@@ -34,6 +34,28 @@ impl<S: Service> Promises<S> {
     /// The highest slot up to which another server has executed or compacted the chosen values.
     pub(super) fn known_chosen(&self) -> Slot {
         self.ahead.map_or(0, |(_, slot)| slot).max(self.base)
+    }
+
+    /// Adds an acceptor's promise. Of all reported votes for a slot, the highest is kept (P2c).
+    #[inline]
+    fn add(&mut self, from: NodeId, votes: &[(Slot, Vote<S>)], base: Slot, bugs: Bugs) {
+        self.from.insert(from);
+        self.base = self.base.max(base);
+        if base > 0 {
+            self.bases.insert(from, base);
+        }
+
+        for (slot, vote) in votes {
+            self.last = self.last.max(*slot);
+            bugs.note_vote(&mut self.noted, *slot, from, vote);
+            match self.reports.get_mut(slot) {
+                Some(known) if !bugs.replaces(known, vote) => {}
+                Some(known) => *known = vote.clone(),
+                None => {
+                    self.reports.insert(*slot, vote.clone());
+                }
+            }
+        }
     }
 }
 
@@ -77,12 +99,15 @@ impl<S: Service> MultiPaxos<S> {
         self.role = Role::Candidate;
         self.await_leader(ctx);
         self.leader = None;
+
+        // The own acceptor may hold back its promise, because of a lease. The timer then tries again.
         let ballot = self.ballot;
         let first = self.executed + 1;
         self.on_prepare(self.id, ballot, first, ctx);
         if self.promised != ballot {
             return;
         }
+
         ctx.claim(Fact::Campaigns { epoch: ballot.epoch() });
         ctx.broadcast(Message::Prepare { ballot, first });
     }
@@ -97,30 +122,20 @@ impl<S: Service> MultiPaxos<S> {
         (base, executed): (Slot, Slot),
         ctx: &mut Context<Self>,
     ) {
+        // A promise for an earlier ballot says nothing about this one.
         if self.role == Role::Follower || ballot != self.ballot {
             return;
         }
         let promises = &mut self.promises;
-        promises.from.insert(from);
-        promises.base = promises.base.max(base);
-        if base > 0 {
-            promises.bases.insert(from, base);
-        }
-        for (slot, vote) in votes.iter() {
-            promises.last = promises.last.max(*slot);
-            self.bugs.note_vote(&mut promises.noted, *slot, from, vote);
-            match promises.reports.get_mut(slot) {
-                Some(known) if !self.bugs.replaces(known, vote) => {}
-                Some(known) => *known = vote.clone(),
-                None => {
-                    promises.reports.insert(*slot, vote.clone());
-                }
-            }
-        }
+        promises.add(from, votes, base, self.bugs);
+
+        // Remember the server that has executed most, because it can supply chosen values.
         let is_ahead = from != self.id && promises.ahead.is_none_or(|(_, slot)| executed > slot);
         if is_ahead {
             promises.ahead = Some((from, executed));
         }
+
+        // A majority ends phase 1. A later promise may let the leader propose in slots that had to wait.
         match self.role {
             Role::Candidate if self.is_promised(self.executed + 1) => self.lead(ctx),
             Role::Leader => {
@@ -165,14 +180,18 @@ impl<S: Service> MultiPaxos<S> {
         self.leader = Some(self.id);
         self.next_slot = self.executed + 1;
         self.peers.iter_mut().for_each(|peer| peer.heard = ctx.now());
+
         ctx.cancel_timer(Timer::Election);
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         ctx.claim(Fact::Leads { epoch: self.ballot.epoch() });
+
+        // Fetch the values that another server already knows to be chosen.
         if let Some((server, slot)) = self.promises.ahead
             && slot > self.executed
         {
             ctx.send(server, Message::CatchUp { from: self.executed + 1 });
         }
+
         self.begin_round(ctx);
         self.propose(ctx);
     }
@@ -190,13 +209,17 @@ impl<S: Service> MultiPaxos<S> {
         if self.role != Role::Leader {
             return;
         }
+
         self.next_slot = self.next_slot.max(self.executed + 1);
         while self.role == Role::Leader && self.next_slot <= self.executed + self.config.window {
             let slot = self.next_slot;
             if self.log.chosen(slot).is_none() {
+                // Without the votes of a majority, the leader cannot know which value is safe.
                 if !self.is_reported(slot) && !self.bugs.on(Bug::NewcomersUnprepared) {
                     return;
                 }
+
+                // Stop when neither an old vote nor a request is left.
                 let value = self.value_for(slot);
                 if value.is_none() && slot > self.promises.last {
                     return;
@@ -211,15 +234,19 @@ impl<S: Service> MultiPaxos<S> {
     /// P2c: "the value of the highest-numbered proposal among the responses, or any value if the
     /// responses reported no proposals" (section 2.2).
     fn value_for(&mut self, slot: Slot) -> Option<Value<S>> {
+        // No earlier ballot can have chosen a value after the last reported vote, so a new request may go there.
         if slot > self.promises.last || self.prefers_own_value() {
             return self.queue.pop_front().map(Value::new);
         }
+
+        // Before it, the leader keeps the reported value, or fills the gap with a no-op.
         match self.promises.reports.get(&slot).filter(|_| self.heeds_report(slot)) {
             Some(vote) => Some(vote.value.clone()),
             None => (!self.bugs.on(Bug::NoNoopFill)).then(|| Value::new(Command::Noop)),
         }
     }
 
+    /// Proposes a value for one slot, and votes for it if this server is an acceptor there.
     fn propose_at(&mut self, slot: Slot, value: Value<S>, ctx: &mut Context<Self>) {
         let accepted = self.promises.noted.voters(slot, &value);
         self.open.insert(slot, Open { value: value.clone(), accepted, idle: 0 });
@@ -253,10 +280,13 @@ impl<S: Service> MultiPaxos<S> {
         slot: Slot,
         ctx: &mut Context<Self>,
     ) {
+        // Votes of different ballots must not be added up.
         let is_stale = ballot != self.ballot && !self.bugs.on(Bug::StaleAcceptedCounted);
         if self.role != Role::Leader || is_stale {
             return;
         }
+
+        // Count the vote. Only the acceptors of this slot form its majority.
         let Some(open) = self.open.get_mut(&slot) else { return };
         open.accepted.insert(self.bugs.voter(from, &open.accepted));
         let acceptors = self.acceptors_of(slot);
@@ -265,6 +295,8 @@ impl<S: Service> MultiPaxos<S> {
         if !self.open.get(&slot).is_some_and(is_chosen) {
             return;
         }
+
+        // The value is chosen. It is executed once all earlier slots are, which makes room in the window.
         if let Some(open) = self.open.remove(&slot) {
             if slot > self.executed + 1 {
                 ctx.claim(Fact::Overtakes { slot });
@@ -288,10 +320,13 @@ impl<S: Service> MultiPaxos<S> {
         if self.bugs.on(Bug::NackCountsAsPromise) && self.role == Role::Candidate {
             return self.on_promise(from, ballot, &Arc::default(), (0, 0), ctx);
         }
+
+        // The next ballot must be above the one named here, even if this refusal is for an old ballot.
         self.seen = self.seen.max(promised);
         if self.role == Role::Follower || ballot != self.ballot || promised <= ballot {
             return;
         }
+
         self.yield_to(None, ctx);
         let widest = self.config.back_off * (1 << self.duels.min(16));
         let widest = widest.min(self.config.election_timeout.to);
@@ -307,6 +342,8 @@ impl<S: Service> MultiPaxos<S> {
         if was == Role::Follower {
             return;
         }
+
+        // Drop the work of the ballot. Clients whose requests were not proposed yet may ask another server.
         ctx.claim(Fact::Follows { epoch: self.seen.epoch() });
         self.promises = Promises::default();
         self.open.clear();
@@ -315,6 +352,7 @@ impl<S: Service> MultiPaxos<S> {
                 ctx.refuse(request.id, leader);
             }
         }
+
         if was == Role::Leader {
             ctx.cancel_timer(Timer::Heartbeat);
             self.give_up_lease();
@@ -349,17 +387,34 @@ impl<S: Service> MultiPaxos<S> {
 
     /// Sends heartbeats, repeats messages that seem lost, and ends the ballot if no majority answers.
     pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context<Self>) {
+        // A leader that is cut off steps down, so that its clients try another server.
         let patience = self.config.election_timeout.to;
         let heard = |server: &NodeId| {
             *server == self.id || ctx.now() - self.peers[server.index()].heard <= patience
         };
         let acceptors = self.acceptors_of(self.executed + 1);
-        let answer: NodeSet = acceptors.iter().filter(heard).collect();
-        if !acceptors.has_majority_in(answer) {
+        let answering: NodeSet = acceptors.iter().filter(heard).collect();
+        if !acceptors.has_majority_in(answering) {
             return self.yield_to(None, ctx);
         }
+
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         self.begin_round(ctx);
+
+        // Repeat whatever still lacks an answer: proposals, requests for chosen values, and requests for promises.
+        self.repeat_late_proposals(ctx);
+        if self.promises.known_chosen() > self.executed {
+            self.ask_for_values(ctx);
+        }
+        if self.needs_promises() {
+            self.prepare_newcomers(ctx);
+        }
+
+        self.propose(ctx);
+    }
+
+    /// Counts a heartbeat for each open proposal, and sends those again that have waited too long.
+    fn repeat_late_proposals(&mut self, ctx: &mut Context<Self>) {
         let mut late = Vec::new();
         for (slot, open) in &mut self.open {
             open.idle += 1;
@@ -371,12 +426,5 @@ impl<S: Service> MultiPaxos<S> {
         for (slot, value) in late {
             self.send_accept(slot, &value, ctx);
         }
-        if self.promises.known_chosen() > self.executed {
-            self.ask_for_values(ctx);
-        }
-        if self.needs_promises() {
-            self.prepare_newcomers(ctx);
-        }
-        self.propose(ctx);
     }
 }

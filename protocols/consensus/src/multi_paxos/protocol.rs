@@ -35,41 +35,52 @@ impl<S: Model> Protocol for MultiPaxos<S> {
         "replicated log: a stable leader gets a majority to choose each slot (Lamport, 1998 and 2001)"
     }
 
+    /// Declares what Multi-Paxos promises with these options, and what a run needs to check it.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let has_leases = config.reads == Reads::Lease;
         let needs_no_clock = !matches!(config.reads, Reads::Lease | Reads::Local);
         let drift = has_leases.then_some(config.lease_drift);
+
         Description::<Self>::new()
             .stores_any_key()
+            // Most promises hold with any options. The last two depend on the kind of reads.
             .promise(CRASH_RECOVERY, &[VALIDITY, AGREEMENT, LEARNER_CONSISTENCY, BALLOT_UNIQUENESS])
             .promise(CRASH_RECOVERY, &[PROPOSAL_RULE, PROMISE_INTEGRITY, PREFIX_EXECUTION])
             .promise(CRASH_RECOVERY, &[STATE_EQUALITY, EXACTLY_ONCE, RECONFIGURATION_WINDOW])
             .promise(CRASH_RECOVERY, &[LIVE_AGAIN, CATCH_UP])
             .promise_if(has_leases, CRASH_RECOVERY, &[LINEARIZABLE_WITH_LEASES, LEASE_DISJOINTNESS])
             .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
+            // These checks look at one server: what it must do in a step, and what it must remember after a crash.
             .duties::<super::invariants::duties::Duties>()
             .durable("its promise", |a, b| a.promised == b.promised)
             .durable("its votes", |a, b| {
                 a.log.votes(b.executed + 1).eq(b.log.votes(b.executed + 1))
             })
             .durable("its snapshot", |a, b| {
-                a.snapshot.as_ref().is_none_or(|it| {
-                    (it.slot, &it.state, &it.sessions, &it.frame.memberships)
-                        == (b.executed, &b.service, &b.sessions, &b.memberships)
+                a.snapshot.as_ref().is_none_or(|snapshot| {
+                    (
+                        snapshot.slot,
+                        &snapshot.state,
+                        &snapshot.sessions,
+                        &snapshot.frame.memberships,
+                    ) == (b.executed, &b.service, &b.sessions, &b.memberships)
                 })
             })
             .durable("an unused number for its next read", |a, b| {
                 !(1..1 << 24).contains(&a.reads.ticket.wrapping_sub(b.reads.ticket))
             })
+            // Some properties apply only to certain clocks, options or workloads.
             .max_drift(drift, &[LINEARIZABLE, LEASE_DISJOINTNESS])
             .only_if(has_leases, &[LEASE_DISJOINTNESS])
             .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
+            // A property is judged only if the run contains the events that test it.
             .evidence_from("campaigns", &[BALLOT_UNIQUENESS, PROMISE_INTEGRITY])
             .evidence_from("commits", &[AGREEMENT, VALIDITY, LEARNER_CONSISTENCY, PROPOSAL_RULE])
             .evidence_from("commits", &[PREFIX_EXECUTION, STATE_EQUALITY, RECONFIGURATION_WINDOW])
             .evidence_from("executes", &[EXACTLY_ONCE])
             .evidence_from("leases", &[LEASE_DISJOINTNESS])
+            // A property rests on others, so its violation may only be a consequence of theirs.
             .implied_by(AGREEMENT, &[PROPOSAL_RULE, PROMISE_INTEGRITY, BALLOT_UNIQUENESS])
             .implied_by(LEARNER_CONSISTENCY, &[AGREEMENT, BALLOT_UNIQUENESS])
             .implied_by(STATE_EQUALITY, &[AGREEMENT, LEARNER_CONSISTENCY])
@@ -78,12 +89,14 @@ impl<S: Model> Protocol for MultiPaxos<S> {
                 LINEARIZABLE,
                 &[AGREEMENT, LEARNER_CONSISTENCY, STATE_EQUALITY, EXACTLY_ONCE, LEASE_DISJOINTNESS],
             )
+            // These describe the cluster: its costs, its size and its acceptors.
             .closed_forms(CLOSED_FORMS)
             .nodes(1..=101)
             .voters(|nodes| {
                 let newest = nodes.live().map(|(_, server)| server.memberships.newest());
                 newest.max_by_key(|(slot, _)| *slot).map(|(_, acceptors)| *acceptors)
             })
+            // The liveness checks need to know when progress is possible, and how long it may take.
             .can_make_progress(can_make_progress)
             .recovery_time(|settings| {
                 settle(config, longest_trip(settings), settings.costs.sync.to).in_tenths()
@@ -93,6 +106,7 @@ impl<S: Model> Protocol for MultiPaxos<S> {
             })
             .timeouts(&[("election-timeout", config.election_timeout.from)])
             .shortest_timer(config.heartbeat.min(config.election_timeout.from))
+            // These check the options, and connect them to the planted bugs.
             .validate(|options| options.complaint())
             .warnings(|setup| setup.config.warnings(setup.settings.nodes))
             .bugs(|config| &mut config.bugs)

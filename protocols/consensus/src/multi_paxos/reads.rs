@@ -88,16 +88,20 @@ impl<S: Service> MultiPaxos<S> {
         ctx.reply(request.id, reply);
     }
 
+    /// Starts a quorum read: it asks the acceptors of the next slot for their last votes.
     fn ask_quorum(&mut self, request: Request<S>, ctx: &mut Context<Self>) {
         let now = ctx.now();
         let patience = self.config.election_timeout.to;
         self.reads.asked.retain(|read| now - read.at <= patience && read.request.id != request.id);
+
         let ticket = self.reads.ticket;
         self.reads.ticket = ticket.wrapping_add(1);
         let acceptors = *self.memberships.of(self.executed + 1);
         for acceptor in acceptors.iter().filter(|acceptor| *acceptor != self.id) {
             ctx.send(acceptor, Message::Query { ticket });
         }
+
+        // The reader answers its own question at once.
         let answers = NodeSet::default();
         self.reads.asked.push(Asked { ticket, at: now, request, acceptors, answers, slot: 0 });
         let slot = self.voted_to();
@@ -154,6 +158,7 @@ impl<S: Service> MultiPaxos<S> {
             self.reads.begun.pop_front();
         }
         self.reads.begun.push_back((self.reads.round, ctx.now()));
+
         let round = self.reads.round;
         self.peers[self.id.index()].round = round;
         let ballot = self.ballot;
@@ -175,12 +180,15 @@ impl<S: Service> MultiPaxos<S> {
         if self.role != Role::Leader || ballot != self.ballot {
             return;
         }
+
+        // Record the answer, and decide the slots up to the server's last vote.
         let peer = &mut self.peers[from.index()];
         peer.heard = ctx.now();
         if voted >= self.next_slot {
             self.promises.last = self.promises.last.max(voted);
             self.propose(ctx);
         }
+
         let peer = &mut self.peers[from.index()];
         if round > peer.round {
             peer.round = round;
@@ -198,6 +206,8 @@ impl<S: Service> MultiPaxos<S> {
         }
         self.reads.confirmed = confirmed;
         self.duels = 0;
+
+        // The newest of the confirmed rounds gives the longest lease.
         let mut began = None;
         while let Some((round, at)) = self.reads.begun.front().copied()
             && round <= confirmed
@@ -205,7 +215,15 @@ impl<S: Service> MultiPaxos<S> {
             began = Some(at);
             self.reads.begun.pop_front();
         }
-        let Some(began) = began.filter(|_| self.config.reads == Reads::Lease) else { return };
+        if let Some(began) = began
+            && self.config.reads == Reads::Lease
+        {
+            self.extend_lease(began, acceptors, ctx);
+        }
+    }
+
+    /// Extends the lease. It counts from the start of the round, because an acceptor may have answered long ago.
+    fn extend_lease(&mut self, began: Time, acceptors: NodeSet, ctx: &mut Context<Self>) {
         let from = if self.bugs.on(Bug::LeaseFromAnswers) { ctx.now() } else { began };
         let until = match self.bugs.on(Bug::LeaseWithoutDrift) {
             true => from + self.config.election_timeout.from,

@@ -22,10 +22,13 @@ impl<S: Service> MultiPaxos<S> {
         if self.executed >= to {
             return;
         }
+
+        // A ballot has one value per slot, so a vote in the leader's ballot is a vote for the chosen value.
         for slot in self.executed + 1..=to {
             let Some(vote) = self.log.vote(slot) else { continue };
-            let is_its = vote.ballot == ballot || self.bugs.on(Bug::CommitIndexImpliesOwnValue);
-            if is_its && self.log.chosen(slot).is_none() {
+            let is_of_ballot =
+                vote.ballot == ballot || self.bugs.on(Bug::CommitIndexImpliesOwnValue);
+            if is_of_ballot && self.log.chosen(slot).is_none() {
                 let value = vote.value.clone();
                 self.log.choose(slot, value);
             }
@@ -62,6 +65,7 @@ impl<S: Service> MultiPaxos<S> {
         values: &Arc<[Value<S>]>,
         ctx: &mut Context<Self>,
     ) {
+        // Record the values, and compare them with this server's own proposals.
         let before = self.executed;
         let mut is_overtaken = false;
         for (slot, value) in (first..).zip(values.iter()) {
@@ -74,7 +78,10 @@ impl<S: Service> MultiPaxos<S> {
         if is_overtaken && !self.bugs.on(Bug::OvertakenLeaderGoesOn) {
             self.yield_to(None, ctx);
         }
+
         self.execute(ctx);
+
+        // Ask for the next batch, as long as the answers bring progress.
         let is_behind = self.executed < self.known_chosen.max(self.promises.known_chosen());
         if self.executed > before && is_behind {
             ctx.send(from, Message::CatchUp { from: self.executed + 1 });
@@ -90,16 +97,19 @@ impl<S: Service> MultiPaxos<S> {
                 Command::Noop => {}
                 Command::Request(request) => {
                     let leads = self.role == Role::Leader;
-                    let most = self.config.sessions;
+                    let max_sessions = self.config.sessions;
                     let service = &mut self.service;
                     let sessions = &mut self.sessions;
-                    session::execute(service, sessions, request, slot, most, leads, ctx);
+                    session::execute(service, sessions, request, slot, max_sessions, leads, ctx);
                 }
                 Command::Acceptors(acceptors) => {
                     self.change_acceptors(slot, *acceptors, ctx);
                 }
             }
-            (self.executed, self.last_value) = (slot, value.checksum);
+            self.executed = slot;
+            self.last_value = value.checksum;
+
+            // Report the slot to the checkers. Hashing the state is slow, so it is done only where a snapshot is due.
             let state = if self.snapshot_is_due() { self.digest() } else { 0 };
             let epoch = self.promised.epoch();
             ctx.claim(Fact::Decides { slot, epoch, value: value.checksum, state });
@@ -107,6 +117,8 @@ impl<S: Service> MultiPaxos<S> {
                 self.take_snapshot(ctx);
             }
         }
+
+        // New acceptors must promise before they vote, and reads may have waited for these slots.
         if self.must_prepare {
             self.prepare_newcomers(ctx);
         }

@@ -55,7 +55,9 @@ impl<T: Debug> Debug for At<T> {
 impl<S: Service> Debug for Message<S> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "{}: ", Self::KINDS[self.kind()])?;
+
         match self {
+            // Phase 1 shows the ballot, and the votes that an acceptor reports.
             Message::Prepare { ballot, first } => write!(f, "{ballot} from {first}"),
             Message::Promise { ballot, first, votes, base, executed } => {
                 write!(f, "{ballot} from {first} ")?;
@@ -65,6 +67,8 @@ impl<S: Service> Debug for Message<S> {
                 write!(f, "{compacted}, executed ..{executed}")
             }
             Message::Nack { ballot, promised } => write!(f, "{ballot}, promised {promised}"),
+
+            // The leader's messages also show what is chosen.
             Message::Accept { ballot, slot, value, chosen } => {
                 write!(f, "{slot}@{ballot}{value:?}, chosen ..{chosen}")
             }
@@ -75,6 +79,8 @@ impl<S: Service> Debug for Message<S> {
             Message::Alive { ballot, round, voted } => {
                 write!(f, "{ballot}, round {round}, voted ..{voted}")
             }
+
+            // These messages bring a learner up to date.
             Message::CatchUp { from } => write!(f, "from {from}"),
             Message::Learn { first, values } => {
                 let values = (*first..).zip(values.iter()).map(|(slot, value)| At(slot, value));
@@ -85,6 +91,7 @@ impl<S: Service> Debug for Message<S> {
                 write!(f, "snapshot ..{slot}, piece {offset}{last} {data:?}")
             }
             Message::Next { slot, offset } => write!(f, "snapshot ..{slot}, piece {offset}"),
+
             // A ticket is a random number and means nothing to a reader.
             Message::Query { .. } => f.write_str("last voted slot?"),
             Message::Voted { slot, .. } => write!(f, "..{slot}"),
@@ -122,10 +129,12 @@ pub(super) fn state_summary<S: Service>(server: &MultiPaxos<S>) -> String {
         Role::Candidate => format!("prepares {ballot}"),
         Role::Leader => format!("leads {ballot}"),
     };
+
     let base = if log.base() > 0 { format!("..{} ", log.base()) } else { String::new() };
     let votes = newest(log.last_slot() - log.base(), |skipped| {
         log.votes(log.base() + skipped + 1).map(|(slot, vote)| At(slot, vote))
     });
+
     let ahead: Vec<Slot> =
         (executed + 1..=log.last_slot()).filter(|slot| log.chosen(*slot).is_some()).collect();
     let ahead = if ahead.is_empty() { String::new() } else { format!(", chosen beyond {ahead:?}") };
@@ -133,6 +142,7 @@ pub(super) fn state_summary<S: Service>(server: &MultiPaxos<S>) -> String {
         all if all.len() == server.peers.len() => String::new(),
         some => format!(", acceptors {:?}", some.iter().collect::<Vec<_>>()),
     };
+
     format!(
         "{role}, promised {promised}, votes {base}{votes}, executed {executed}{ahead}{acceptors}, \
          {}",

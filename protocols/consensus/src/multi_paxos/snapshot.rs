@@ -62,6 +62,8 @@ impl<S: Service> MultiPaxos<S> {
         let frame = Frame { memberships: self.memberships.clone(), last_value: self.last_value };
         let state = self.service.clone();
         self.snapshot = Some(Arc::new(Snapshot { slot, state, sessions, frame }));
+
+        // Shorten the log in memory, then on disk.
         self.log.compact_to(slot.saturating_sub(self.config.snapshot_after / 4));
         self.rewrite_journal(ctx);
         ctx.claim(Fact::Compacts { slot });
@@ -127,9 +129,11 @@ impl<S: Service> MultiPaxos<S> {
         if slot <= self.executed {
             return;
         }
+
         let is_same = |incoming: &Incoming<S>| {
             (incoming.slot, incoming.count) == (slot, count) || self.bugs.on(Bug::SnapshotChunkMix)
         };
+
         // A leader asks several servers. If their snapshots replaced each other, none would become complete.
         let is_under_way = |incoming: &Incoming<S>| {
             let (sender, at) = incoming.last;
@@ -137,9 +141,15 @@ impl<S: Service> MultiPaxos<S> {
                 && incoming.slot > self.executed
                 && ctx.now() - at < self.config.election_timeout.from
         };
-        if self.incoming.as_ref().is_some_and(|other| !is_same(other) && is_under_way(other)) {
+        if self
+            .incoming
+            .as_ref()
+            .is_some_and(|incoming| !is_same(incoming) && is_under_way(incoming))
+        {
             return;
         }
+
+        // A piece of another snapshot starts a new collection. Only the next piece in order is taken.
         let last = (from, ctx.now());
         let incoming = self.incoming.take().filter(is_same);
         let mut incoming = incoming.unwrap_or(Incoming { slot, count, last, pieces: Vec::new() });
@@ -147,6 +157,8 @@ impl<S: Service> MultiPaxos<S> {
             incoming.pieces.push(data.clone());
             incoming.last = last;
         }
+
+        // Install the snapshot if it is complete. Otherwise ask for the next piece.
         let wanted = incoming.pieces.len() as u32;
         if wanted == count {
             return self.install(slot, &incoming.pieces, frame.clone(), from, ctx);
@@ -155,6 +167,7 @@ impl<S: Service> MultiPaxos<S> {
         ctx.send(from, Message::Next { slot, offset: wanted });
     }
 
+    /// Installs a complete snapshot, and continues with the slots after it.
     fn install(
         &mut self,
         slot: Slot,
@@ -171,10 +184,13 @@ impl<S: Service> MultiPaxos<S> {
                 false => self.yield_to(None, ctx),
             }
         }
+
+        // The acceptor drops its votes for these slots, so the snapshot must be on disk before it answers for them.
         self.restore(Arc::new(Snapshot { slot, state, sessions, frame }));
         self.rewrite_journal(ctx);
         ctx.sync();
         ctx.claim(Fact::Installs { slot, state: self.digest() });
+
         self.execute(ctx);
         if self.executed < self.known_chosen.max(self.promises.base) {
             ctx.send(from, Message::CatchUp { from: self.executed + 1 });

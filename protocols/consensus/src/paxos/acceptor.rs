@@ -23,11 +23,14 @@ impl Paxos {
         value: Value,
         ctx: &mut Context<Self>,
     ) {
+        // Keep the promise. The refusal names it, so that the proposer can choose a higher ballot.
         let acceptor = *self.node.acceptor(key);
         let promised = acceptor.promised;
         if ballot < self.bugs.bound(acceptor) || self.bugs.demands_more(ballot, promised) {
             return ctx.send(from, Message::Nack { key, ballot, promised });
         }
+
+        // Vote. The vote is a promise as well, and must be on disk before the answer leaves.
         let vote = Vote { ballot, value };
         self.node.vote(key, vote, ctx);
         if self.bugs.on(Bug::VoteKeepsOldPromise) {
@@ -36,6 +39,8 @@ impl Paxos {
         if !self.bugs.on(Bug::AcceptorForgetsVote) {
             ctx.sync();
         }
+
+        // Report the vote to the proposer, or to every learner (section 2.3).
         let accepted = Message::Accepted { key, ballot, value };
         match self.config.learning {
             Learning::Distinguished => ctx.send(ballot.proposer, accepted),
@@ -44,6 +49,8 @@ impl Paxos {
                 ctx.broadcast(accepted);
             }
         }
+
+        // If this node runs a lower ballot itself, that ballot is overtaken.
         if from != self.node.id {
             self.overtaken(key, ballot, ctx);
         }

@@ -3,7 +3,8 @@
 use super::config::Learning;
 use super::message::{Message, Record, Timer, Vote};
 use super::{Key, Paxos};
-use crate::single_decree::node::Phase;
+use crate::single_decree::node::{Phase, Proposal};
+use common::ballot::Ballot;
 use common::conduct::{self, Due, must};
 use sim_core::{Cause, NodeId};
 
@@ -13,12 +14,15 @@ type Turn<'a> = conduct::Turn<'a, Paxos>;
 pub struct Duties;
 
 impl conduct::Duties<Paxos> for Duties {
+    /// Checks one step of a node.
     fn check(&mut self, turn: &Turn<'_>) -> Due {
-        let learner = &turn.node.node.learner;
+        // Promises and votes must be on disk first. A decision need not be, because the node can learn it again.
         must(
             "sync before it answered",
             turn.forces(&|record| !matches!(record, Record::Decided(..))),
         )?;
+
+        let learner = &turn.node.node.learner;
         match *turn.cause {
             Cause::Message { from, message } => receive(from, message, turn),
             Cause::Request(request) => {
@@ -28,19 +32,17 @@ impl conduct::Duties<Paxos> for Duties {
                 )?;
                 pursue(request.op.key(), turn)
             }
+
+            // Messages may be lost, so a proposer repeats its phase, and a learner keeps asking for decisions.
             Cause::Timer(Timer::Retry(key)) => {
-                must(
-                    "try again",
-                    turn.broadcasts(&|it| {
-                        matches!(it, Message::Prepare { .. } | Message::Accept { .. })
-                    }),
-                )?;
+                let is_request =
+                    |sent: &_| matches!(sent, Message::Prepare { .. } | Message::Accept { .. });
+                must("try again", turn.broadcasts(&is_request))?;
                 pursue(key, turn)
             }
             Cause::Timer(Timer::CatchUp) => {
-                let asks = turn
-                    .peers()
-                    .any(|peer| turn.sends(peer, &|it| matches!(it, Message::Lacks { .. })));
+                let is_question = |sent: &_| matches!(sent, Message::Lacks { .. });
+                let asks = turn.peers().any(|peer| turn.sends(peer, &is_question));
                 must(
                     "look for missing decisions",
                     (asks || turn.nodes.len() == 1) && turn.awaits(Timer::CatchUp),
@@ -51,85 +53,109 @@ impl conduct::Duties<Paxos> for Duties {
     }
 }
 
+/// Checks the reaction to a message.
 fn receive(from: NodeId, message: &Message, turn: &Turn<'_>) -> Due {
-    let node = &turn.node.node;
-    let config = &turn.node.config;
-    let acceptor = |key: Key| node.acceptors.get(&key).copied().unwrap_or_default();
-    let running = |key: Key| node.proposals.get(&key).filter(|it| it.phase != Phase::Waiting);
+    let learner = &turn.node.node.learner;
     match *message {
+        // The acceptor answers a proposer.
         Message::Prepare { key, ballot } | Message::Accept { key, ballot, .. } => {
-            let is_answer = |it: &Message| match (message, it) {
-                (_, Message::Nack { promised, .. }) => {
-                    *promised > ballot && *promised == acceptor(key).promised
-                }
-                (Message::Prepare { .. }, Message::Promise { vote, .. }) => {
-                    *vote == acceptor(key).vote
-                }
-                (&Message::Accept { value, .. }, Message::Accepted { .. }) => {
-                    acceptor(key).vote == Some(Vote { ballot, value })
-                        && (config.learning == Learning::Distinguished
-                            || turn.broadcasts(&|other| other == it)
-                                && turn.sends(turn.me, &|other| other == it))
-                }
-                _ => false,
-            };
-            must(
-                "accept the ballot, or name a higher one",
-                acceptor(key).promised >= ballot && turn.sends(from, &is_answer),
-            )?;
-            must("end its lower ballot", running(key).is_none_or(|it| it.duel.ballot >= ballot))?;
+            answer_proposer(from, message, key, ballot, turn)?;
             pursue(key, turn)
         }
+
+        // The proposer stays in phase 1 only while it lacks a majority and is not refused.
         Message::Promise { key, ballot, .. } => {
-            let open =
-                running(key).filter(|it| (it.phase, it.duel.ballot) == (Phase::Preparing, ballot));
-            let waits_rightly = open.is_none_or(|it| {
-                it.promises.contains_key(&from) && it.promises.len() * 2 <= turn.nodes.len()
+            let preparing = running(key, turn)
+                .filter(|own| (own.phase, own.duel.ballot) == (Phase::Preparing, ballot));
+            let waits_rightly = preparing.is_none_or(|own| {
+                own.promises.contains_key(&from) && own.promises.len() * 2 <= turn.nodes.len()
             });
             must("count the promise, and propose at a majority", waits_rightly)?;
             pursue(key, turn)
         }
         Message::Nack { key, ballot, .. } => {
-            must(
-                "end the ballot that was refused",
-                running(key).is_none_or(|it| it.duel.ballot != ballot),
-            )?;
+            let has_ended = running(key, turn).is_none_or(|own| own.duel.ballot != ballot);
+            must("end the ballot that was refused", has_ended)?;
             pursue(key, turn)
         }
+
+        // The learner counts votes, and exchanges decisions with other learners.
         Message::Accepted { key, ballot, .. } => {
-            let mut tallies = node.learner.tallies(key).iter();
-            let waits_rightly = tallies.any(|it| {
-                it.ballot == ballot
-                    && it.voters.contains(from)
-                    && it.voters.len() * 2 <= turn.nodes.len()
-            });
-            must(
-                "count the vote, and decide at a majority",
-                waits_rightly || node.learner.decided(key).is_some(),
-            )?;
-            let is_news =
-                config.learning == Learning::Distinguished && turn.records().next().is_some();
-            must(
-                "announce the decision",
-                !is_news || turn.broadcasts(&|it| matches!(it, Message::Learn { .. })),
-            )?;
+            count_vote(from, key, ballot, turn)?;
             pursue(key, turn)
         }
         Message::Learn { ref decided } => must(
             "learn the decisions",
-            decided.iter().all(|(key, _)| node.learner.decided(*key).is_some()),
+            decided.iter().all(|(key, _)| learner.decided(*key).is_some()),
         ),
         Message::Lacks { beyond, ref missing } => {
-            let knows = node.learner.highest() > beyond
-                || missing.iter().any(|key| node.learner.decided(*key).is_some());
+            let knows_more = learner.highest() > beyond
+                || missing.iter().any(|key| learner.decided(*key).is_some());
             must(
                 "send the missing decisions",
-                !knows || turn.sends(from, &|it| matches!(it, Message::Learn { .. })),
+                !knows_more || turn.sends(from, &|sent| matches!(sent, Message::Learn { .. })),
             )
         }
     }
 }
 
+/// The node's own proposal for a decision, if it currently runs a ballot.
+fn running<'a>(key: Key, turn: &Turn<'a>) -> Option<&'a Proposal<Ballot>> {
+    turn.node.node.proposals.get(&key).filter(|own| own.phase != Phase::Waiting)
+}
+
+/// An acceptor answers each Prepare and Accept, and the answer agrees with its state.
+fn answer_proposer(
+    from: NodeId,
+    request: &Message,
+    key: Key,
+    ballot: Ballot,
+    turn: &Turn<'_>,
+) -> Due {
+    let acceptor = turn.node.node.acceptors.get(&key).copied().unwrap_or_default();
+    let is_answer = |answer: &Message| match (request, answer) {
+        (_, Message::Nack { promised, .. }) => *promised > ballot && *promised == acceptor.promised,
+        (Message::Prepare { .. }, Message::Promise { vote, .. }) => *vote == acceptor.vote,
+        // Without a distinguished learner, every node must get the vote.
+        (&Message::Accept { value, .. }, Message::Accepted { .. }) => {
+            acceptor.vote == Some(Vote { ballot, value })
+                && (turn.node.config.learning == Learning::Distinguished
+                    || turn.broadcasts(&|sent| sent == answer)
+                        && turn.sends(turn.me, &|sent| sent == answer))
+        }
+        _ => false,
+    };
+    must(
+        "accept the ballot, or name a higher one",
+        acceptor.promised >= ballot && turn.sends(from, &is_answer),
+    )?;
+
+    must("end its lower ballot", running(key, turn).is_none_or(|own| own.duel.ballot >= ballot))
+}
+
+/// A learner counts each vote, and decides when a majority has voted in one ballot.
+fn count_vote(voter: NodeId, key: Key, ballot: Ballot, turn: &Turn<'_>) -> Due {
+    let learner = &turn.node.node.learner;
+    let waits_rightly = learner.tallies(key).iter().any(|tally| {
+        tally.ballot == ballot
+            && tally.voters.contains(voter)
+            && tally.voters.len() * 2 <= turn.nodes.len()
+    });
+    must(
+        "count the vote, and decide at a majority",
+        waits_rightly || learner.decided(key).is_some(),
+    )?;
+
+    // Only the distinguished learner gets the votes, so it must inform the others. A record shows a new decision.
+    let is_news =
+        turn.node.config.learning == Learning::Distinguished && turn.records().next().is_some();
+    must(
+        "announce the decision",
+        !is_news || turn.broadcasts(&|sent| matches!(sent, Message::Learn { .. })),
+    )
+}
+
+/// A node works on a decision while a client waits for it, and stops when it knows the decision.
 fn pursue(key: Key, turn: &Turn<'_>) -> Due {
     let node = &turn.node.node;
     match node.proposals.contains_key(&key) {

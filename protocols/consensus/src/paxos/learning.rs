@@ -20,11 +20,15 @@ impl Paxos {
         if self.node.learner.decided(key).is_some() {
             return;
         }
+
+        // Votes are counted for each ballot separately. `bugs.counts` changes nothing unless a bug is planted.
         let quorum = self.majority();
         let bugs = self.bugs;
         let (counted, value, voter) =
             bugs.counts(self.node.learner.tallies(key), (ballot, value, from));
         let votes = self.node.learner.count(key, counted, value, voter).len();
+
+        // The value is chosen. A distinguished learner alone gets the votes, so it informs the others.
         if votes >= quorum {
             self.node.decide(key, value, ctx);
             if self.config.learning == Learning::Distinguished {

@@ -9,9 +9,18 @@
 //! propose at any time, and competing proposers can prevent a decision: "to guarantee progress, a distinguished
 //! proposer must be selected". Here a random back-off separates them instead.
 //!
+//! **Why it is safe.** Any two majorities have an acceptor in common. So if a value was chosen, phase 1 of each higher
+//! ballot hears of a vote for it, and proposes the same value again. The promises cover the other case: after phase 1,
+//! a lower ballot can no longer find a majority for a value that was not reported.
+//!
 //! The service offers one decision per key, and the decisions are independent. A client may ask a node for a decision
 //! that it does not know. The node then runs a ballot without a value of its own: if a value was chosen before, a
 //! majority reports it.
+//!
+//! **Reading order.** Start with `on_message` in this file, and with the messages in `message.rs`. Then follow one
+//! ballot: phase 1 in `single_decree/synod.rs`, which Fast Paxos shares, the choice of the value in `proposer.rs`, the
+//! vote in `acceptor.rs`, and the decision in `learning.rs`. `single_decree/rules.rs` checks the properties. On a first
+//! reading, take every `bugs.on(..)` as false: it is true only if a scenario plants that bug.
 //!
 //! **Promises** are in [`promises`]: safety under every crash, delay, loss and partition, and decisions once a
 //! majority is connected again.
@@ -84,7 +93,7 @@ impl Process for Paxos {
         .label(|paxos| show::label(&paxos.node))
         .reason(|paxos, _, message, sends| {
             let Message::Promise { key, .. } = message else { return None };
-            let proposes = sends(&|it| matches!(it, Message::Accept { .. }));
+            let proposes = sends(&|sent| matches!(sent, Message::Accept { .. }));
             show::proposal(paxos.node.proposals.get(key).filter(|_| proposes)?)
         });
 
@@ -98,6 +107,7 @@ impl Process for Paxos {
 
     fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
         match message {
+            // Phase 1 finds out which value is safe.
             Message::Prepare { key, ballot } => self.on_prepare(from, *key, *ballot, ctx),
             Message::Promise { key, ballot, vote } => {
                 let current = || Some(self.node.proposals.get(key)?.duel.ballot);
@@ -106,12 +116,16 @@ impl Process for Paxos {
             Message::Nack { key, ballot, promised } => {
                 self.on_nack(from, *key, *ballot, *promised, ctx);
             }
+
+            // Phase 2 chooses it.
             Message::Accept { key, ballot, value } => {
                 self.on_accept(from, *key, *ballot, *value, ctx);
             }
             Message::Accepted { key, ballot, value } => {
                 self.on_accepted(from, *key, *ballot, *value, ctx);
             }
+
+            // Learners pass decisions on to nodes that missed the votes.
             Message::Learn { decided } => {
                 decided.iter().for_each(|(key, value)| self.node.decide(*key, *value, ctx));
             }

@@ -56,6 +56,8 @@ impl Synod<Ballot> for Paxos {
             true => proposal.own.or(reported),
             false => reported.or(proposal.own),
         };
+
+        // A ballot that only serves a reader has no value if no vote was reported.
         match value {
             None => self.find_nothing(key, ctx),
             Some(value) => {
@@ -66,7 +68,7 @@ impl Synod<Ballot> for Paxos {
         }
     }
 
-    /// Phase 2a.
+    /// Phase 2a: asks every acceptor, including this node's own, to vote for the value.
     fn propose(&mut self, key: Key, ballot: Ballot, value: Value, ctx: &mut Context<Self>) {
         ctx.set_timer(Timer::Retry(key), self.config.retry);
         ctx.broadcast(Message::Accept { key, ballot, value });

@@ -24,11 +24,11 @@ impl Protocol for Paxos {
         promises::describe::<Self>(options.pace(), options.back_off == BackOff::Random)
             .duties::<super::duties::Duties>()
             .durable("its promises and votes", |a, b| a.node.has_acceptors_of(&b.node))
-            .shown_as(|it| it.node.show_acceptors().join("; "))
+            .shown_as(|paxos| paxos.node.show_acceptors().join("; "))
             .durable("its decisions", |a, b| {
                 a.node.learner.decisions() == b.node.learner.decisions()
             })
-            .shown_as(|it| format!("{:?}", it.node.learner.decisions()))
+            .shown_as(|paxos| format!("{:?}", paxos.node.learner.decisions()))
             .starts_from(
                 options.added.get::<super::start::Start>().start.len(),
                 super::start::fill_disks,

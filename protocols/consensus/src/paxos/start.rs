@@ -38,23 +38,29 @@ pub struct GivenAcceptor {
 }
 
 impl Start {
+    /// The promise and the last vote of each given acceptor, or why no run leads to them.
     pub(super) fn acceptors(&self) -> Result<Given<Ballot>, String> {
         let given = in_order(&self.start)?;
-        let mut all = Vec::new();
+
+        // The ballots belong to a proposer outside the cluster. Round 0 means no ballot.
         let proposer = NodeId(given.len() as u32);
         let ballot =
             |round| if round == 0 { Ballot::default() } else { Ballot { round, proposer } };
-        let highest = given.iter().map(|one| one.accepted).max().unwrap_or(0);
-        let promised = |one: &GivenAcceptor| one.promised.unwrap_or(highest);
-        for (node, one) in (0..).map(NodeId).zip(&given) {
-            let accepted = one.accepted;
-            if one.value.is_some() != (accepted > 0) || promised(one) > HIGHEST {
+        let highest = given.iter().map(|acceptor| acceptor.accepted).max().unwrap_or(0);
+        let promised = |acceptor: &GivenAcceptor| acceptor.promised.unwrap_or(highest);
+
+        let mut all = Vec::new();
+        for (node, acceptor) in (0..).map(NodeId).zip(&given) {
+            let accepted = acceptor.accepted;
+            if acceptor.value.is_some() != (accepted > 0) || promised(acceptor) > HIGHEST {
                 return Err(format!(
                     "`start` is incomplete for {node}; write `accepted` and `value` together, and ballots \
                         from 1 to {HIGHEST}"
                 ));
             }
-            if promised(one) < accepted {
+
+            // A vote is a promise as well, and needs a proposal, which a majority of promises must precede.
+            if promised(acceptor) < accepted {
                 let why = format!(
                     "{node} has accepted ballot {accepted}, which is also a promise; raise its `promised`"
                 );
@@ -66,9 +72,10 @@ impl Start {
                 );
                 return Err(refusal(PROPOSAL_RULE.name, &why));
             }
+
             all.push((
-                ballot(promised(one)),
-                one.value.map(|value| Vote { ballot: ballot(accepted), value }),
+                ballot(promised(acceptor)),
+                acceptor.value.map(|value| Vote { ballot: ballot(accepted), value }),
             ));
         }
         Ok(all)

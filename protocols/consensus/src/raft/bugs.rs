@@ -230,6 +230,7 @@ impl Bug {
     /// Changes options that would hide the bug, such as another safeguard.
     pub fn config(self, config: &mut Config) {
         match self {
+            // Pre-Vote and CheckQuorum prevent the elections in which these bugs do harm.
             Bug::VoteClearedSameTerm
             | Bug::SeenVoteCountsAsGranted
             | Bug::VoteIgnoresLog
@@ -245,7 +246,11 @@ impl Bug {
                 config.pre_vote = false;
                 config.snapshot_after = config.snapshot_after.clamp(1, 8);
             }
+
+            // An old entry must reach a majority without the leader's own entry, so each message carries only one.
             Bug::CommitOldTermEntries => (config.batch, config.window) = (1, 1),
+
+            // A bug in reads needs the kind of reads that it affects.
             Bug::ReadindexReusesOldAcks | Bug::ReadindexBeforeTermCommit => {
                 config.reads = Reads::ReadIndex;
                 config.check_quorum = false;
@@ -254,13 +259,19 @@ impl Bug {
             Bug::RefusalConfirmsRound | Bug::LeaseWithoutDrift | Bug::LeaseDriftOfOneClock => {
                 config.reads = Reads::Lease;
             }
+
+            // These bugs are in Pre-Vote and CheckQuorum themselves.
             Bug::PrevoteIgnoresLeader
             | Bug::PrevoteGivenUp
             | Bug::LeaderObeysCandidates
             | Bug::CheckQuorumNeedsAll => (config.pre_vote, config.check_quorum) = (true, true),
+
+            // Only the lease may keep voters from electing another leader.
             Bug::LeaseFromAckArrival | Bug::LeaseVotersDoNotWait | Bug::LeaseWallClock => {
                 (config.reads, config.check_quorum, config.pre_vote) = (Reads::Lease, false, false);
             }
+
+            // Bugs in snapshots need frequent snapshots.
             Bug::SnapshotWrongTerm
             | Bug::InstallKeepsConflictingTail
             | Bug::SnapshotOmitsSessions
@@ -276,12 +287,16 @@ impl Bug {
                 config.snapshot_after = config.snapshot_after.clamp(1, 8);
                 config.snapshot_chunk = 1;
             }
+
+            // Bugs in leadership transfer need transfers.
             Bug::TransferNeverAborts | Bug::TimeoutnowStaleTerm | Bug::TransferKeepsLease => {
                 config.transfer_every.get_or_insert(Span::millis(700));
                 if self != Bug::TransferNeverAborts {
                     config.reads = Reads::Lease;
                 }
             }
+
+            // Bugs in membership changes need snapshots, or a certain kind of change.
             Bug::SnapshotLatestConfig | Bug::InstallKeepsConfig => {
                 config.snapshot_after = config.snapshot_after.clamp(1, 8);
             }
@@ -293,6 +308,8 @@ impl Bug {
             }
             Bug::LearnerCounted => config.learners = Learners::Always,
             Bug::LearnerRefusesVote => config.learners = Learners::No,
+
+            // Sessions must expire, so there is room for only a few.
             Bug::SessionAutoRecreate => config.sessions = config.sessions.min(2),
             _ => {}
         }

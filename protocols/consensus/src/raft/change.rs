@@ -102,23 +102,29 @@ impl<S: Service> Raft<S> {
         if self.role != Role::Leader || self.change.is_none() {
             return;
         }
+
+        // Each configuration must be committed before the next step.
         let (index, newest) = self.members.newest();
         let leaves_early = newest.is_joint() && self.bugs.on(Bug::JointLeaveEarly);
         if index > self.commit_index && !leaves_early {
             return;
         }
+
         if newest.is_joint() {
             // "Once C_old,new has been committed [...] it is now safe for the leader to create a
             // log entry describing C_new."
             let request = self.request_of(index);
             return self.append_members(Membership::of(newest.voters), request, ctx);
         }
+
         self.renew_peers(ctx);
         if !newest.voters.contains(self.id) {
             // "The leader steps down (returns to follower state) once it has committed the C_new
             // log entry."
             return self.follow(None, ctx);
         }
+
+        // Go on if the request has not reached the log yet. Otherwise the change is finished.
         match &self.change {
             Some(change) if change.request.is_some() => self.prepare_change(newest.voters, ctx),
             _ => self.change = None,
@@ -128,17 +134,21 @@ impl<S: Service> Raft<S> {
     /// Starts a change once the learners have caught up and the leader has committed an entry of its own term. Without
     /// such an entry, it cannot know whether an earlier change is finished (Ongaro, raft-dev, July 2015).
     fn prepare_change(&mut self, voters: NodeSet, ctx: &mut Context<Self>) {
-        let knows = self.log.term_at(self.commit_index) == Some(self.term)
+        let has_committed_in_term = self.log.term_at(self.commit_index) == Some(self.term)
             || self.bugs.on(Bug::SingleServerNoTermCommit);
         let Some(change) = &self.change else { return };
-        if !knows {
+        if !has_committed_in_term {
             return;
         }
+
+        // If the voters are already the requested ones, an ordinary entry answers the client.
         let newcomers = change.wanted.without(voters);
         if change.wanted == voters {
             let request = self.change.take().and_then(|change| change.request);
             return self.propose(request.into(), ctx);
         }
+
+        // A new voter with an empty log could stall commits, so it first catches up as a learner.
         if self.config.learners == Learners::No || newcomers.is_empty() || self.has_caught_up(ctx) {
             self.begin_change(voters, ctx);
         }
@@ -153,6 +163,8 @@ impl<S: Service> Raft<S> {
         let last = self.log.last_index();
         let voters = self.membership().voters;
         let Some(change) = &mut self.change else { return false };
+
+        // The first round starts when the new servers become learners.
         if change.round == 0 {
             change.learners = change.wanted.without(voters);
             (change.round, change.goal, change.began) = (1, last, now);
@@ -160,13 +172,17 @@ impl<S: Service> Raft<S> {
             self.replicate(ctx);
             return false;
         }
-        let has_come = |learner: NodeId| {
+
+        // A round lasts until every learner has reached its goal.
+        let has_reached_goal = |learner: NodeId| {
             let progress = &self.progress[learner.index()];
             learner == self.id || progress.match_index >= change.goal
         };
-        if change.is_ready || !change.learners.iter().all(has_come) {
+        if change.is_ready || !change.learners.iter().all(has_reached_goal) {
             return change.is_ready;
         }
+
+        // After a short round, the learners are close enough. After too many long ones, they are too slow.
         let was_short = now - change.began < self.config.election_timeout.from;
         (change.goal, change.began) = (last, now);
         change.round += 1;
@@ -238,17 +254,19 @@ impl<S: Service> Raft<S> {
     pub(super) fn renew_peers(&mut self, ctx: &mut Context<Self>) {
         let me = self.id;
         let before = self.peers;
-        let now = self.all_peers();
-        if before == now {
+        let after = self.all_peers();
+        if before == after {
             return;
         }
-        for left in before.without(now).iter().filter(|left| *left != me) {
-            self.send_heartbeat(left, ctx);
+
+        for removed in before.without(after).iter().filter(|removed| *removed != me) {
+            self.send_heartbeat(removed, ctx);
         }
-        self.peers = now;
+        self.peers = after;
+
         let next = self.log.last_index().max(1);
-        for joins in now.without(before).iter().filter(|joins| *joins != me) {
-            self.progress[joins.index()] = Progress::new(next, ctx.now());
+        for added in after.without(before).iter().filter(|added| *added != me) {
+            self.progress[added.index()] = Progress::new(next, ctx.now());
         }
     }
 }

@@ -8,8 +8,8 @@ use super::{Raft, Role};
 use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span};
 
 impl<S: Service> Raft<S> {
-    /// A lease relies on followers that do not time out early. The wait allows for two attempts, because voters can
-    /// ignore the first one.
+    /// The timer that starts an election, and how long to wait for its result. There is none with leases, which rely on
+    /// followers that do not time out early. The wait allows for two attempts, because voters can ignore the first one.
     pub(super) fn election_timer(&self) -> Option<(Timer, Span)> {
         let may_start =
             self.role != Role::Leader && self.config.reads != super::config::Reads::Lease;
@@ -25,21 +25,31 @@ impl<S: Service> Raft<S> {
     /// "If election timeout elapses without receiving AppendEntries RPC from current leader or
     /// granting vote to candidate: convert to candidate" (Fig. 2).
     pub(super) fn on_election_timeout(&mut self, ctx: &mut Context<Self>) {
+        // A server that the cluster no longer needs as a voter keeps waiting.
         if !self.may_campaign() {
             self.follow(None, ctx);
             return self.await_leader(ctx);
         }
-        let has_failed = self.role == Role::PreCandidate;
-        if !self.config.pre_vote || has_failed && self.bugs.on(Bug::PrevoteGivenUp) {
+
+        // Without Pre-Vote, the election starts at once.
+        let skips_pre_vote = !self.config.pre_vote
+            || self.role == Role::PreCandidate && self.bugs.on(Bug::PrevoteGivenUp);
+        if skips_pre_vote {
             return self.campaign(false, ctx);
         }
+
+        // With Pre-Vote, the server first asks whether it could win. It keeps its term, so a server that is cut off
+        // cannot depose the leader when it returns (thesis, section 9.6).
         self.follow(None, ctx);
         self.role = Role::PreCandidate;
         self.votes = NodeSet::of(self.id);
         self.await_leader(ctx);
+
+        // A single voter has no other server to ask.
         if self.is_quorum(self.votes) {
             return self.campaign(false, ctx);
         }
+
         let candidacy = self.candidacy(self.term + 1, false);
         self.ask_voters(Message::PreVote(candidacy), ctx);
     }
@@ -67,14 +77,18 @@ impl<S: Service> Raft<S> {
         self.set_leader(None, ctx);
         self.votes = NodeSet::of(self.id);
         self.await_leader(ctx);
+
+        // The vote must survive a crash, or the server could vote twice in this term.
         self.save_term(ctx);
         ctx.claim(Fact::Campaigns { epoch: self.term });
+
         if self.is_quorum(self.votes) {
             // A single voter leads as soon as its own vote is on disk. The message to itself waits for that.
             let term = self.term;
             let granted = true;
             return ctx.send(self.id, Message::Vote { term, granted });
         }
+
         let candidacy = self.candidacy(self.term, transfer);
         self.ask_voters(Message::RequestVote(candidacy), ctx);
     }
@@ -96,6 +110,7 @@ impl<S: Service> Raft<S> {
         (self.log.last_term(), self.log.last_index())
     }
 
+    /// Whether the candidate's log is at least as up to date as this server's (section 5.4.1).
     fn is_up_to_date(&self, ask: &Candidacy) -> bool {
         (ask.last_term, ask.last_index) >= self.position()
     }
@@ -124,6 +139,7 @@ impl<S: Service> Raft<S> {
         ctx.send(from, Message::PreVoteReply { term, granted });
     }
 
+    /// Counts a pre-vote for the next term. A majority of them starts the election.
     pub(super) fn on_pre_vote_reply(
         &mut self,
         from: NodeId,
@@ -134,6 +150,7 @@ impl<S: Service> Raft<S> {
         if self.role != Role::PreCandidate || !granted || term != self.term + 1 {
             return;
         }
+
         self.votes.insert(from);
         if self.is_quorum(self.votes) {
             self.campaign(false, ctx);
@@ -151,21 +168,28 @@ impl<S: Service> Raft<S> {
         if self.stands_by_a_leader(ask, ctx) {
             return;
         }
-        let is_new = ask.term > self.term;
-        if is_new {
+
+        // A higher term frees the vote. The term is not saved yet, because one write holds the term and the vote.
+        let is_new_term = ask.term > self.term;
+        if is_new_term {
             self.enter_term(ask.term, ctx);
         }
+
+        // Grant one vote per term, and only to a candidate that cannot lack a committed entry (section 5.4.1).
         let granted = ask.term == self.term
             && self.voted_for.is_none_or(|voted| voted == from)
             && self.is_up_to_date(ask);
-        // One write holds the new term and the vote. The planted bug leaves out the vote, so it must be at this write.
+
+        // The vote must be on disk before the answer leaves. The planted bug leaves the vote out of this write.
         let is_saved = granted && !self.bugs.on(Bug::VoteNotPersisted);
         if is_saved {
             self.voted_for = Some(from);
         }
-        if is_new || is_saved {
+        if is_new_term || is_saved {
             self.save_term(ctx);
         }
+
+        // A voter gives its candidate a whole election timeout to win.
         if granted {
             self.voted_for = Some(from);
             self.await_leader(ctx);
@@ -184,6 +208,7 @@ impl<S: Service> Raft<S> {
         if self.role != Role::Candidate || !granted || term != self.term {
             return;
         }
+
         self.votes.insert(from);
         if self.is_quorum(self.votes) {
             self.lead(ctx);
@@ -196,6 +221,7 @@ impl<S: Service> Raft<S> {
         self.save_term(ctx);
     }
 
+    /// Enters a higher term as a follower, in memory only.
     fn enter_term(&mut self, term: Term, ctx: &mut Context<Self>) {
         self.term = term;
         self.voted_for = None;
@@ -204,18 +230,21 @@ impl<S: Service> Raft<S> {
 
     /// Becomes a follower in the current term. `leader` is its leader, if known.
     pub(super) fn follow(&mut self, leader: Option<NodeId>, ctx: &mut Context<Self>) {
-        let was = std::mem::replace(&mut self.role, Role::Follower);
-        if was == Role::Leader {
+        let old_role = std::mem::replace(&mut self.role, Role::Follower);
+
+        // A former leader drops its unfinished work, and needs an election timer again.
+        if old_role == Role::Leader {
             ctx.cancel_timer(Timer::Heartbeat);
             self.give_up_reads(ctx);
             self.end_transfer(ctx);
             self.give_up_change(ctx);
             self.await_leader(ctx);
         }
-        if matches!(was, Role::Candidate | Role::Leader) {
+
+        if matches!(old_role, Role::Candidate | Role::Leader) {
             ctx.claim(Fact::Follows { epoch: self.term });
         }
-        self.forget_when_following(was);
+        self.forget_when_following(old_role);
         self.set_leader(leader, ctx);
     }
 
@@ -228,6 +257,7 @@ impl<S: Service> Raft<S> {
         self.stand_by_leader(ctx);
     }
 
+    /// Records the contact with the leader, and postpones the next election.
     #[inline]
     pub(super) fn stand_by_leader(&mut self, ctx: &mut Context<Self>) {
         self.heard_leader = Some(ctx.now());

@@ -79,6 +79,7 @@ impl Lessor {
         let second = Span::secs(1);
         let only_if = |is_on: bool, span: Span| if is_on { span } else { Span::ZERO };
         let shortest = Span((election.0 / 2 * 3).next_multiple_of(second.0));
+
         SessionRules {
             renewals: self.keep_alives,
             expiry_check: self.lease_check,

@@ -76,6 +76,7 @@ impl<S: Service> Log<S> {
     pub fn last_term(&self) -> Term {
         self.slots.back().map_or(self.base_stamp, |slot| slot.entry.term)
     }
+
     /// The term of the entry at an index. It is 0 for index 0, and still known for the last compacted index.
     #[inline]
     pub fn term_at(&self, index: Index) -> Option<Term> {
@@ -88,15 +89,17 @@ impl<S: Service> Log<S> {
 
     /// Drops the entries from this index on.
     pub(super) fn truncate_from(&mut self, index: Index) {
-        let kept = index.saturating_sub(self.base() + 1) as usize;
-        self.slots.truncate(kept);
+        let length = index.saturating_sub(self.base() + 1) as usize;
+        self.slots.truncate(length);
     }
+
     /// At most `most` entries from this index on, shared by the messages that contain them.
     pub(super) fn batch(&self, from: Index, most: u64) -> Arc<[Entry<S>]> {
         let start = (from - self.base() - 1) as usize;
         let end = self.slots.len().min(start + most as usize);
         self.slots.range(start..end).map(|slot| slot.entry.clone()).collect()
     }
+
     /// The first index of the term at this index, as far as the log goes back.
     pub(super) fn term_begins(&self, mut index: Index) -> Index {
         let term = self.term_at(index);
@@ -105,6 +108,7 @@ impl<S: Service> Log<S> {
         }
         index
     }
+
     /// The last index up to `before` whose entry has this term or an earlier one.
     pub(super) fn last_of_term(&self, term: Term, before: Index) -> Option<Index> {
         let mut index = before.min(self.last_index());

@@ -154,6 +154,8 @@ impl<S: Service> Raft<S> {
         if self.progress.iter().all(|progress| reached(progress) <= known) {
             return None;
         }
+
+        // Find the number that a majority of one group of voters has reached.
         let by = |group: NodeSet| {
             let counted = self.bugs.counted(group, self.peers);
             let value = |(server, progress)| {
@@ -166,6 +168,8 @@ impl<S: Service> Raft<S> {
             };
             agreed_beyond(known, self.progress.iter().enumerate().map(value), self.enough(group))
         };
+
+        // During joint consensus, both groups must agree, so the lower number counts.
         let membership = self.membership();
         if !membership.is_joint() {
             return by(membership.voters);

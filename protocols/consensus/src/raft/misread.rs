@@ -11,6 +11,8 @@ impl<S: Service> Raft<S> {
     /// Handles a message as a server with planted bugs understands it.
     pub(super) fn misread(&mut self, from: NodeId, message: &Message<S>, ctx: &mut Context<Self>) {
         let bugs = self.bugs;
+
+        // Some bugs react to the message before the rules do, or instead of them.
         match message {
             Message::PreVote(ask) if bugs.on(Bug::PrevoteBumpsTerm) && ask.term > self.term => {
                 self.step_down(ask.term, ctx);
@@ -33,9 +35,18 @@ impl<S: Service> Raft<S> {
             }
             _ => {}
         }
-        let mut from = from;
+
+        // Other bugs change the message or its sender, and the correct rules then go wrong.
         let mut message = message.clone();
-        match &mut message {
+        let from = self.distort(from, &mut message);
+        self.handle(from, &message, ctx);
+    }
+
+    /// Changes a received message as the planted bugs do. Returns the server to which it is credited.
+    fn distort(&self, from: NodeId, message: &mut Message<S>) -> NodeId {
+        let bugs = self.bugs;
+        match message {
+            // The voter misjudges the candidate.
             Message::PreVote(ask) => {
                 ask.transfer |= bugs.on(Bug::PrevoteIgnoresLeader);
                 self.misread_candidacy(ask);
@@ -47,7 +58,11 @@ impl<S: Service> Raft<S> {
                 }
                 self.misread_candidacy(ask);
             }
-            Message::PreVoteReply { .. } | Message::Vote { .. } => from = self.voter(from),
+
+            // The candidate may count a vote twice.
+            Message::PreVoteReply { .. } | Message::Vote { .. } => return self.voter(from),
+
+            // A message of an old term passes as a current one.
             Message::Appended { term, .. } if bugs.on(Bug::AckFromOldTermCounted) => {
                 *term = self.term.max(*term);
             }
@@ -56,7 +71,7 @@ impl<S: Service> Raft<S> {
             }
             _ => {}
         }
-        self.handle(from, &message, ctx);
+        from
     }
 
     /// Changes what a candidate says about itself, so that the voter judges it wrongly.

@@ -4,10 +4,28 @@
 //! its Fig. 2 is the protocol. Ongaro's thesis, "Consensus: Bridging Theory and Practice", Stanford 2014, adds what a
 //! real system needs.
 //!
-//! **Roles.** A *follower* answers requests of other servers. A *candidate* asks for votes. Each server votes once per
-//! term, and a majority of the votes makes the candidate the *leader* of its term. Only the leader appends to the log,
-//! and it makes the logs of the others equal to its own. An entry of the leader's term is *committed* when a majority
-//! has stored it durably. Every server applies the committed entries, in order, to its copy of the service.
+//! **The idea.** Every server keeps a log of commands and applies them, in order, to its copy of the service. If the
+//! logs agree, so do the copies. Raft elects one *leader*, which alone appends to the log. The other servers are
+//! *followers*, and the leader makes their logs equal to its own.
+//!
+//! **Election.** Time is divided into numbered *terms*. A follower that hears from no leader for a random time becomes
+//! a *candidate*: it starts the next term and asks for votes. Each server votes once per term, and a majority of the
+//! votes makes the candidate the leader. So a term has at most one leader. Every message carries a term, which shows an
+//! old leader that it was replaced.
+//!
+//! **Replication.** The leader sends new entries together with the index and the term of the entry before them. A
+//! follower accepts them only if it has that entry. Otherwise the leader goes back until the logs match, and the
+//! follower replaces the rest. An entry of the leader's term is *committed* when a majority has stored it durably, and
+//! all earlier entries are committed with it. Servers apply only committed entries.
+//!
+//! **Why it is safe.** A server votes only for a candidate whose log is at least as up to date as its own. The majority
+//! that stored a committed entry and the majority that elects a later leader have a server in common. So every later
+//! leader has the entry.
+//!
+//! **Reading order.** Start with [`Raft`], `handle` and `on_request` in this file, and with the messages in
+//! `message.rs`. Then read `election.rs` and `replication.rs`, which complete Fig. 2. Each of `snapshot.rs`,
+//! `reads.rs`, `members.rs` with `change.rs`, and `transfer.rs` adds one feature. `invariants/` checks the properties.
+//! On a first reading, take every `bugs.on(..)` as false: it is true only if a scenario plants that bug.
 //!
 //! **Promises** are in [`promises`]: safety under every crash, delay, loss and partition, and liveness once a majority
 //! is connected again.
@@ -159,11 +177,14 @@ impl<S: Service> Process for Raft<S> {
         .goes_ahead_of_disk(goes_ahead_of_disk);
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
+        // Only the disk survives a crash. A snapshot on it restores applied state.
         let mut raft = Raft::new(config, ctx);
         raft.recover(disk);
         if raft.last_applied > 0 {
             ctx.claim(Fact::Recovers { slot: raft.last_applied, state: raft.digest() });
         }
+
+        // Every server starts as a follower that waits for a leader.
         raft.await_leader(ctx);
         if let Some(period) = raft.config.transfer_every {
             ctx.set_timer(Timer::Rebalance, period);
@@ -172,6 +193,7 @@ impl<S: Service> Process for Raft<S> {
     }
 
     fn on_message(&mut self, from: NodeId, message: &Message<S>, ctx: &mut Context<Self>) {
+        // Some planted bugs change a message before the rules see it.
         match self.bugs == Bugs::default() {
             true => self.handle(from, message, ctx),
             false => self.misread(from, message, ctx),
@@ -187,12 +209,15 @@ impl<S: Service> Process for Raft<S> {
         }
     }
 
-    /// Writes go through the log. Reads are served as the option `reads` says.
+    /// Handles a client's request. Writes go through the log. Reads are served as the option `reads` says.
     fn on_request(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
+        // Any server says which leader it believes in.
         let leader = self.leader.map(|leader| (leader, self.term));
         if let Some(belief) = S::belief(&request.op, leader) {
             return ctx.reply(request.id, belief);
         }
+
+        // A watch needs no log entry. A server that has long had no leader may refuse it, because no events will come.
         let patience = self.config.election_timeout.from * 3;
         if S::is_watch(&request.op) && self.front.lacks_leader(leader.is_some(), patience, ctx) {
             return ctx.refuse(request.id, None);
@@ -200,6 +225,8 @@ impl<S: Service> Process for Raft<S> {
         if self.front.try_open(request, &self.service, ctx) {
             return;
         }
+
+        // Depending on the options, the renewal of a session and a read bypass the log too.
         if S::session(&request.op).is_some()
             && self.front.answers(request, self.role == Role::Leader)
         {
@@ -209,25 +236,8 @@ impl<S: Service> Process for Raft<S> {
         if S::is_read(&request.op) && self.config.reads != config::Reads::Log {
             return self.on_read(request, ctx);
         }
-        if self.role != Role::Leader {
-            return ctx.refuse(request.id, self.leader);
-        }
-        if let Some(transfer) = &self.transfer {
-            return ctx.refuse(request.id, Some(transfer.target));
-        }
-        if let Some(target) = S::successor(&request.op) {
-            return self.on_hand_over(request, target, ctx);
-        }
-        if session::answer_old(&self.sessions, request.id, ctx) {
-            return;
-        }
-        if self.log.last_index().saturating_sub(self.commit_index) >= self.config.longest_tail() {
-            return ctx.refuse(request.id, None);
-        }
-        match S::members(&request.op) {
-            Some(wanted) => self.on_change(request, wanted, ctx),
-            None => self.propose(Payload::Request(request.clone()), ctx),
-        }
+
+        self.on_write(request, ctx);
     }
 
     fn state_summary(&self) -> String {
@@ -267,27 +277,37 @@ fn goes_ahead_of_disk<S: Service>(raft: &Raft<S>, message: &Message<S>) -> bool 
 }
 
 impl<S: Service> Raft<S> {
+    /// Creates a follower with an empty log, as on the first start.
     fn new(config: &Config, ctx: &mut Context<Self>) -> Self {
         let now = ctx.now();
         Raft {
+            // The identity and the options never change.
             id: ctx.id(),
             config: Arc::new(config.clone()),
             bugs: Bugs::of(&config.bugs),
             shown_whole: start::shown_whole(ctx.added()),
+
+            // `recover` fills in the durable state from the disk.
             term: 0,
             voted_for: None,
             log: Log::default(),
             snapshot: None,
             members: Members::from(0, Membership::of(config.first_voters(ctx.nodes()))),
+
+            // Nothing is known to be committed yet.
             commit_index: 0,
             last_applied: 0,
             service: S::with_bugs(&config.service_bugs),
             sessions: Sessions::default(),
+
+            // The server has not heard from a leader yet.
             role: Role::Follower,
             leader: None,
             heard_leader: None,
             booted: now,
             votes: NodeSet::default(),
+
+            // No replication, change, read or transfer is in progress.
             progress: (0..ctx.nodes()).map(|_| Progress::new(1, now)).collect(),
             peers: NodeSet::default(),
             change: None,
@@ -306,34 +326,77 @@ impl<S: Service> Raft<S> {
                     (self.term, self.voted_for) = (*term, *voted_for);
                 }
                 Record::Snapshot(snapshot) => self.restore(snapshot.clone()),
+                // A later record for an index replaces the earlier entry and all that follow it.
                 Record::Entry { index, entry } if *index <= self.log.last_index() + 1 => {
                     self.truncate_from(*index);
                     self.push(entry.clone());
                 }
+                // An entry after a gap cannot be used.
                 Record::Entry { .. } => {}
             }
         }
+
         if self.bugs.on(Bug::TermResetOnRestart) {
             (self.term, self.voted_for) = (self.log.last_term(), None);
         }
     }
 
+    /// Handles a request that needs the leader: it normally becomes an entry of the log.
+    #[inline]
+    fn on_write(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
+        // Only the leader appends. A refusal names the server that the client should try next.
+        if self.role != Role::Leader {
+            return ctx.refuse(request.id, self.leader);
+        }
+
+        // The log must not grow during a transfer, or the next leader might never catch up (thesis, section 3.10).
+        if let Some(transfer) = &self.transfer {
+            return ctx.refuse(request.id, Some(transfer.target));
+        }
+        if let Some(target) = S::successor(&request.op) {
+            return self.on_hand_over(request, target, ctx);
+        }
+
+        // A client may repeat a request that was already executed (section 8).
+        if session::answer_old(&self.sessions, request.id, ctx) {
+            return;
+        }
+
+        // Limit the uncommitted entries, or retries could grow the log faster than the followers receive it.
+        if self.log.last_index().saturating_sub(self.commit_index) >= self.config.longest_tail() {
+            return ctx.refuse(request.id, None);
+        }
+
+        match S::members(&request.op) {
+            Some(wanted) => self.on_change(request, wanted, ctx),
+            None => self.propose(Payload::Request(request.clone()), ctx),
+        }
+    }
+
     /// Handles a message by the rules of its kind.
     pub(super) fn handle(&mut self, from: NodeId, message: &Message<S>, ctx: &mut Context<Self>) {
+        // A higher term makes any server a follower, before it looks at the rest of the message.
         if self.is_bound_by_term(message) && message.term() > self.term {
             self.step_down(message.term(), ctx);
         }
+
         match message {
+            // These messages elect a leader.
             Message::PreVote(ask) => self.on_pre_vote(from, ask, ctx),
             Message::PreVoteReply { term, granted } => {
                 self.on_pre_vote_reply(from, *term, *granted, ctx);
             }
             Message::RequestVote(ask) => self.on_request_vote(from, ask, ctx),
             Message::Vote { term, granted } => self.on_vote(from, *term, *granted, ctx),
+
+            // These replicate the leader's log.
             Message::AppendEntries(append) => self.on_append_entries(from, append, ctx),
             Message::Appended { term, round, outcome } => {
                 self.on_appended(from, *term, *round, *outcome, ctx);
             }
+            Message::OwnSync { term, index } => self.on_own_sync(*term, *index, ctx),
+
+            // A snapshot replaces entries that the leader has compacted.
             Message::InstallSnapshot { term, round, snapshot, offset, data, done } => {
                 let reply = (*term, *round);
                 self.on_install_snapshot(from, reply, snapshot, *offset, data, *done, ctx);
@@ -341,12 +404,15 @@ impl<S: Service> Raft<S> {
             Message::Installed { term, round, last_index, wanted } => {
                 self.on_installed(from, (*term, *round), *last_index, *wanted, ctx);
             }
+
+            // The leader hands over to this server.
             Message::TimeoutNow { term } => self.on_timeout_now(*term, ctx),
+
+            // A follower needs the leader's commit index to serve a read.
             Message::ReadIndex { term, ticket } => self.on_read_index(from, *term, *ticket, ctx),
             Message::ReadIndexReply { ticket, index, .. } => {
                 self.on_read_index_reply(*ticket, *index, ctx);
             }
-            Message::OwnSync { term, index } => self.on_own_sync(*term, *index, ctx),
         }
     }
 
@@ -399,6 +465,8 @@ impl<S: Service> Raft<S> {
             let Some(entry) = self.log.get(slot) else { break };
             let epoch = entry.term;
             let value = entry.checksum;
+
+            // Find the request that this entry answers. A membership change is not finished while it is joint.
             let request = match &entry.payload {
                 Payload::Nothing => None,
                 Payload::Request(request) => Some(request),
@@ -409,14 +477,18 @@ impl<S: Service> Raft<S> {
                     change.request.as_ref()
                 }
             };
+
+            // The sessions ensure that a request is executed once, even if it is in the log twice.
             if let Some(request) = request {
                 let leads = self.role == Role::Leader;
-                let most = self.config.sessions;
+                let max_sessions = self.config.sessions;
                 self.bugs.reopen_sessions(&mut self.sessions);
                 let service = &mut self.service;
                 let sessions = &mut self.sessions;
-                session::execute(service, sessions, request, slot, most, leads, ctx);
+                session::execute(service, sessions, request, slot, max_sessions, leads, ctx);
             }
+
+            // Report the entry to the checkers. Hashing the state is slow, so it is done only where a snapshot is due.
             self.last_applied = slot;
             let state = if self.snapshot_is_due() { self.digest() } else { 0 };
             ctx.claim(Fact::Decides { slot, epoch, value, state });
@@ -424,6 +496,8 @@ impl<S: Service> Raft<S> {
                 self.take_snapshot(ctx);
             }
         }
+
+        // Reads, watches and timeouts may have waited for these entries.
         self.serve_reads_at_hand(ctx);
         self.front.applied(&self.service, ctx);
         if self.role == Role::Leader {

@@ -50,14 +50,17 @@ impl<S: Model> Protocol for Raft<S> {
         "replicated log with one elected leader at a time (Ongaro and Ousterhout, 2014)"
     }
 
+    /// Declares what Raft promises with these options, and what a run needs to check it.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let keeps_leader = config.pre_vote && config.check_quorum;
         let has_leases = config.reads == Reads::Lease;
         let needs_no_clock = !matches!(config.reads, Reads::Lease | Reads::Local);
         let drift = has_leases.then_some(config.lease_drift);
+
         Description::<Self>::new()
             .stores_any_key()
+            // Most promises hold with any options. The last three depend on Pre-Vote and on the kind of reads.
             .promise(CRASH_RECOVERY, &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LOG_MATCHING])
             .promise(CRASH_RECOVERY, &[LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, MONOTONICITY])
             .promise(CRASH_RECOVERY, &[STALE_REJECTION, EXACTLY_ONCE, PRE_VOTE_FREE])
@@ -66,29 +69,33 @@ impl<S: Model> Protocol for Raft<S> {
             .promise_if(keeps_leader, CRASH_RECOVERY, &[LEADER_STICKINESS])
             .promise_if(has_leases, CRASH_RECOVERY, &[LINEARIZABLE_WITH_LEASES, LEASE_DISJOINTNESS])
             .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
+            // These checks look at one server: what it must do in a step, and what it must remember after a crash.
             .duties::<super::invariants::duties::Duties>()
             .durable("its term and its vote", |a, b| (a.term, a.voted_for) == (b.term, b.voted_for))
-            .shown_as(|it| super::show::term_and_vote(it.term, it.voted_for))
+            .shown_as(|raft| super::show::term_and_vote(raft.term, raft.voted_for))
             .durable("its log", |a, b| {
                 let last = a.log.last_index();
                 a.position() == b.position() && a.log.chain_at(last) == b.log.chain_at(last)
             })
             .durable("its configuration", |a, b| a.membership() == b.membership())
             .durable("its snapshot", |a, b| {
-                let is_restored =
-                    |it: &Snapshot<S>| it.state == b.service && it.sessions == b.sessions;
+                let is_restored = |snapshot: &Snapshot<S>| {
+                    snapshot.state == b.service && snapshot.sessions == b.sessions
+                };
                 [b.snapshot_index(), b.last_applied, b.commit_index] == [a.snapshot_index(); 3]
                     && a.snapshot.as_deref().is_none_or(is_restored)
             })
             .durable("an unused number for its next read", |a, b| {
                 !(1..1 << 24).contains(&a.reads.ticket.wrapping_sub(b.reads.ticket))
             })
-            .shown_as(|it| format!("the number {}", it.reads.ticket))
+            .shown_as(|raft| format!("the number {}", raft.reads.ticket))
+            // Some properties apply only to certain clocks, options or workloads.
             .max_drift(drift, &[LINEARIZABLE, LEASE_DISJOINTNESS])
             .only_if(has_leases, &[LEASE_DISJOINTNESS])
             .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
             .only_when(confirms_reads, &[READ_CONFIRMATION])
             .only_when(changes_members, &[CHANGE_OVER])
+            // A property is judged only if the run contains the events that test it.
             .evidence_from("campaigns", &[MONOTONICITY, STALE_REJECTION, PRE_VOTE_FREE])
             .evidence_from("campaigns", &[BOUNDED_WAIT])
             .evidence_from("leads", &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LEADER_STICKINESS])
@@ -98,6 +105,7 @@ impl<S: Model> Protocol for Raft<S> {
             .evidence_from("reads", &[READ_CONFIRMATION])
             .evidence_from("leases", &[LEASE_DISJOINTNESS])
             .evidence_from("reconfigures", &[CHANGE_OVER])
+            // A property rests on others, so its violation may only be a consequence of theirs.
             .implied_by(
                 LEADER_COMPLETENESS,
                 &[ELECTION_SAFETY, LOG_MATCHING, CONFIGURATION_SAFETY, COMMITMENT],
@@ -117,10 +125,12 @@ impl<S: Model> Protocol for Raft<S> {
                     LEASE_DISJOINTNESS,
                 ],
             )
+            // These describe the cluster: its costs, its size, its start and its members.
             .closed_forms(CLOSED_FORMS)
             .nodes(1..=101)
             .starts_from(options.added.get::<Start>().start.len(), start::fill_disks)
             .members(members)
+            // The liveness checks need to know when progress is possible, and how long it may take.
             .can_make_progress(can_make_progress)
             .open_change(open_change)
             .recovery_time(|settings| {
@@ -132,15 +142,14 @@ impl<S: Model> Protocol for Raft<S> {
             .timeouts(&[("election-timeout", config.election_timeout.from)])
             .timeouts_in_trips(&[("election-timeout", 3..=6), ("heartbeat", 1..=1)])
             .shortest_timer(config.heartbeat.min(config.election_timeout.from))
+            // These check the options, and connect them to the planted bugs.
             .validate(|options| {
                 unknown_bug::<S>(&options.service_bugs)
                     .or_else(|| options.complaint())
                     .or_else(|| {
-                        options
-                            .added
-                            .find::<Start>()
-                            .filter(|_| options.voters > 0)
-                            .map(|_| "with `start`, all servers vote; remove `voters`".into())
+                        let has_both =
+                            options.added.find::<Start>().is_some() && options.voters > 0;
+                        has_both.then(|| "with `start`, all servers vote; remove `voters`".into())
                     })
                     .or_else(|| options.added.find::<Lessor>()?.complaint_about(options.config))
             })
@@ -180,11 +189,13 @@ fn can_make_progress<S: Model>(nodes: &Nodes<Raft<S>>) -> bool {
     let servers = || nodes.live().map(|(machine, raft)| (nodes.identity(machine), raft));
     let up: NodeSet = servers().map(|(server, _)| server).collect();
     let Some(members) = members(nodes) else { return false };
+
     let position = |raft: &&Raft<S>| (raft.log().last_term(), raft.log().last_index());
     let Some(newest) = servers().map(|(_, raft)| raft).max_by_key(position) else {
         return false;
     };
     let newest = newest.members().newest().1;
+
     let disrupts = |(server, raft): (NodeId, &Raft<S>)| {
         let own = raft.members().newest().1;
         !raft.config().pre_vote && own.everybody().contains(server) && own != newest
@@ -192,10 +203,12 @@ fn can_make_progress<S: Model>(nodes: &Nodes<Raft<S>>) -> bool {
     members.has_majority_in(up) && newest.has_quorum(up) && !servers().any(disrupts)
 }
 
+/// Describes a membership change that a member has in its log, but that is not finished.
 fn open_change<S: Model>(nodes: &Nodes<Raft<S>>) -> Option<String> {
     let members = members(nodes)?;
     let servers = nodes.live().map(|(machine, raft)| (nodes.identity(machine), raft));
     let members = servers.filter(|(server, _)| members.contains(*server));
+
     let is_open = |raft: &Raft<S>| {
         let (index, newest) = raft.members().newest();
         newest.is_joint() || index > raft.commit_index()

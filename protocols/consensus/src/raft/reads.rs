@@ -94,10 +94,13 @@ impl<S: Service> Raft<S> {
 
     /// Handles a client's read.
     pub(super) fn on_read(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
+        // A local read asks no other server, so its result may be stale.
         let reads = self.config.reads;
         if reads == config::Reads::Local {
             return self.serve(request, ReadPath::Local, ctx);
         }
+
+        // The leader passes the read to a follower, serves it under its lease, or first confirms that it still leads.
         if self.role == Role::Leader {
             return match (reads, self.best_follower()) {
                 (config::Reads::FollowerReadIndex, Some(follower)) => {
@@ -109,6 +112,8 @@ impl<S: Service> Raft<S> {
                 _ => self.begin_read(Reader::Client(request.clone()), ctx),
             };
         }
+
+        // A follower's commit index may be behind, so it needs the leader's. With leases, only the leader serves reads.
         if self.bugs.on(Bug::FollowerReadOwnCommit) {
             return self.serve(request, ReadPath::Local, ctx);
         }
@@ -130,10 +135,12 @@ impl<S: Service> Raft<S> {
             || self.bugs.on(Bug::ReadindexBeforeTermCommit)
     }
 
+    /// Starts a read at the leader: it notes the commit index, and waits for a round of heartbeats.
     fn begin_read(&mut self, reader: Reader<S>, ctx: &mut Context<Self>) {
         if !self.knows_what_is_committed() {
             return self.reads.early.push(reader);
         }
+
         // The round must start after the read has arrived: older answers do not show that the server still leads.
         let is_new = !self.bugs.on(Bug::ReadindexReusesOldAcks);
         let round = self.reads.round + u64::from(is_new);
@@ -154,12 +161,15 @@ impl<S: Service> Raft<S> {
 
     /// Sends a heartbeat to every follower. The answers show that this server still led after this moment.
     pub(super) fn begin_round(&mut self, ctx: &mut Context<Self>) {
+        // Remember when the round starts, because a lease counts from there.
         self.reads.round += 1;
         if self.reads.begun.len() == ROUNDS {
             self.reads.begun.pop_front();
         }
         let now = self.bugs.lease_clock(ctx);
         self.reads.begun.push_back((self.reads.round, now));
+
+        // The leader counts as having answered its own round.
         let me = self.id.index();
         self.progress[me].round = self.reads.round;
         for server in (0..self.progress.len()).filter(|server| *server != me) {
@@ -168,6 +178,8 @@ impl<S: Service> Raft<S> {
                 self.send_heartbeat(server, ctx);
             }
         }
+
+        // A single voter is a majority already.
         self.confirm_rounds(ctx);
     }
 
@@ -176,6 +188,8 @@ impl<S: Service> Raft<S> {
         let answered = self.agreed_beyond(self.reads.confirmed, |progress| progress.round);
         let Some(confirmed) = answered else { return };
         self.reads.confirmed = confirmed;
+
+        // The newest of the confirmed rounds gives the longest lease.
         let mut began = None;
         while let Some((round, at)) = self.reads.begun.front()
             && *round <= confirmed
@@ -186,9 +200,11 @@ impl<S: Service> Raft<S> {
         if let Some(began) = began {
             self.extend_lease(began, ctx);
         }
+
         self.serve_confirmed(ctx);
     }
 
+    /// Answers the waiting reads whose round a majority has confirmed.
     fn serve_confirmed(&mut self, ctx: &mut Context<Self>) {
         while let Some(read) = self.reads.waiting.front()
             && read.round <= self.reads.confirmed
@@ -250,9 +266,12 @@ impl<S: Service> Raft<S> {
     /// Handles a client's read at a follower: it asks the leader for an index.
     fn ask_leader(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
         let Some(leader) = self.leader else { return ctx.refuse(request.id, None) };
+
+        // Forget reads that have waited too long, and an earlier attempt of this one.
         let now = ctx.now();
         let patience = self.config.election_timeout.to;
         self.reads.asked.retain(|read| now - read.at <= patience && read.request.id != request.id);
+
         let ticket = self.reads.ticket;
         self.reads.ticket = ticket.wrapping_add(1);
         self.reads.asked.push(Asked { ticket, at: now, request: request.clone(), index: None });

@@ -114,15 +114,22 @@ impl<S: Service> Raft<S> {
     pub(super) fn lead(&mut self, ctx: &mut Context<Self>) {
         self.role = Role::Leader;
         self.set_leader(Some(self.id), ctx);
+
+        // The leader knows nothing about the other logs. It guesses that they equal its own, and probes from there.
         let next = self.log.last_index() + 1;
         self.progress.fill(Progress::new(next, ctx.now()));
         self.take_over_change();
         self.peers = self.all_peers();
+
         self.forget_sessions();
         self.front.leads();
+
+        // A leader sends heartbeats instead of waiting for them.
         ctx.cancel_timer(Timer::Election);
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         ctx.claim(Fact::Leads { epoch: self.term });
+
+        // The first heartbeats stop other elections. The empty entry commits the entries of earlier terms.
         self.begin_round(ctx);
         self.propose(Payload::Nothing, ctx);
     }
@@ -131,17 +138,22 @@ impl<S: Service> Raft<S> {
     /// (Fig. 2). The leader writes to its disk while the followers write to theirs (thesis, section 10.2.1). It may
     /// count itself only after its own sync, so it sends itself a message, which waits for the sync like all others.
     pub(super) fn propose(&mut self, payload: Payload<S>, ctx: &mut Context<Self>) {
-        let is_change = matches!(payload, Payload::Members(_));
         if let Payload::Request(request) = &payload
             && self.bugs.on(Bug::AckClientBeforeCommit)
         {
             ctx.reply(request.id, self.service.clone().apply(&request.op));
         }
+
+        // Append the entry. A configuration takes effect at once, so new servers get this entry too.
+        let is_change = matches!(payload, Payload::Members(_));
         self.append(Entry::new(self.term, payload), ctx);
         if is_change {
             self.renew_peers(ctx);
         }
+
+        // Send the entry before the sync, so that the followers need not wait for the leader's disk.
         self.replicate(ctx);
+
         let own = Message::OwnSync { term: self.term, index: self.log.last_index() };
         if !self.bugs.on(Bug::LeaderSelfCountUnsynced) {
             ctx.sync();
@@ -168,7 +180,8 @@ impl<S: Service> Raft<S> {
         }
     }
 
-    /// Followers that need the same entries share one copy of them (`shared`).
+    /// Sends one follower the entries that it needs, in batches, until its window is full. Followers that need the same
+    /// entries share one copy of them (`shared`).
     fn replicate_to(
         &mut self,
         to: NodeId,
@@ -177,19 +190,24 @@ impl<S: Service> Raft<S> {
     ) {
         let last = self.log.last_index();
         loop {
+            // Stop if the follower has been sent everything, or must first answer what is on the way.
             let progress = &mut self.progress[to.index()];
             let next = progress.next_index;
             if next > last || progress.shipment.is_some() || !progress.has_room(self.config.window)
             {
                 return;
             }
+
+            // The log no longer has these entries, so the follower needs the snapshot (section 7).
             if next <= self.log.base() {
-                if !self.bugs.on(Bug::NextIndexUnderflow) {
-                    return self.ship_snapshot(to, ctx);
+                if self.bugs.on(Bug::NextIndexUnderflow) {
+                    progress.probe(self.log.base() + 1);
+                    continue;
                 }
-                progress.probe(self.log.base() + 1);
-                continue;
+                return self.ship_snapshot(to, ctx);
             }
+
+            // Send the next batch without waiting for the answer to the previous one.
             let entries = match shared {
                 Some((from, entries)) if *from == next => entries.clone(),
                 _ => self.log.batch(next, self.config.batch),
@@ -200,6 +218,7 @@ impl<S: Service> Raft<S> {
         }
     }
 
+    /// Sends entries with the index and the term of the entry before them, which the follower must have.
     fn send_append(
         &mut self,
         to: NodeId,
@@ -225,26 +244,48 @@ impl<S: Service> Raft<S> {
 
     /// Sends heartbeats, repeats messages that seem lost, and steps down if no majority answers.
     pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context<Self>) {
+        // A leader that is cut off steps down, so that its clients try another server (thesis, section 6.2).
+        if self.fails_quorum_check(ctx) {
+            return self.follow(None, ctx);
+        }
+
+        // Handle what has timed out: learners that do not catch up, and the timeouts of the service.
+        self.look_after_learners(ctx);
+        for request in self.front.due(&self.service, self.term, ctx) {
+            self.propose(Payload::Request(request), ctx);
+        }
+
+        // Heartbeats keep the followers from starting elections.
+        ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
+        self.begin_round(ctx);
+
+        self.retry_lost_messages(ctx);
+        self.replicate(ctx);
+    }
+
+    /// Whether `check-quorum` is on, and no quorum has answered within the longest election timeout.
+    #[inline]
+    fn fails_quorum_check(&self, ctx: &Context<Self>) -> bool {
         let patience = self.config.election_timeout.to;
         let servers = (0..).map(NodeId).zip(&self.progress);
         let is_heard = |(server, progress): &(NodeId, &Progress<S>)| {
             *server == self.id || ctx.now() - progress.heard <= patience
         };
         let heard: NodeSet = servers.filter(is_heard).map(|(server, _)| server).collect();
+
         let needs_all = self.bugs.on(Bug::CheckQuorumNeedsAll);
-        let is_silent = !self.membership().everybody().without(heard).is_empty();
-        if self.config.check_quorum && (!self.is_quorum(heard) || needs_all && is_silent) {
-            return self.follow(None, ctx);
-        }
-        self.look_after_learners(ctx);
-        for request in self.front.due(&self.service, self.term, ctx) {
-            self.propose(Payload::Request(request), ctx);
-        }
-        ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
-        self.begin_round(ctx);
+        let misses_a_voter = !self.membership().everybody().without(heard).is_empty();
+        self.config.check_quorum && (!self.is_quorum(heard) || needs_all && misses_a_voter)
+    }
+
+    /// Counts a heartbeat for each server. If one has made no progress for too long, its piece of the snapshot is sent
+    /// again, or its entries are marked for `replicate` to send again.
+    #[inline]
+    fn retry_lost_messages(&mut self, ctx: &mut Context<Self>) {
         for server in 0..self.progress.len() {
             let progress = &mut self.progress[server];
             progress.idle += 1;
+
             let is_late = progress.idle >= LOST_AFTER;
             if progress.shipment.is_some() && is_late {
                 progress.idle = 0;
@@ -253,7 +294,6 @@ impl<S: Service> Raft<S> {
                 progress.send_again();
             }
         }
-        self.replicate(ctx);
     }
 
     /// AppendEntries, receiver implementation (Fig. 2).
@@ -265,12 +305,14 @@ impl<S: Service> Raft<S> {
     ) {
         let round = append.round;
         let prev = append.prev_index;
+
         // 1. Reply false if term < currentTerm.
         if append.term < self.term {
             let outcome = AppendResult::OldTerm;
             return ctx.send(from, Message::Appended { term: self.term, round, outcome });
         }
         self.hear(from, ctx);
+
         // 2. Reply false if log doesn't contain an entry at prevLogIndex whose term matches
         //    prevLogTerm.
         let outcome = if self.has_entry(prev, append.prev_term) {
@@ -281,42 +323,52 @@ impl<S: Service> Raft<S> {
         ctx.send(from, Message::Appended { term: self.term, round, outcome });
     }
 
-    /// Committed entries are the same everywhere, so their terms need no comparison.
+    /// Whether the log has this entry. Committed entries are the same everywhere, so their terms need no comparison.
     fn has_entry(&self, index: Index, term: Term) -> bool {
-        let skips = self.bugs.on(Bug::AeSkipPrevCheck) && index <= self.log.last_index();
-        index <= self.commit_index || self.log.term_at(index) == Some(term) || skips
+        if self.bugs.on(Bug::AeSkipPrevCheck) && index <= self.log.last_index() {
+            return true;
+        }
+        index <= self.commit_index || self.log.term_at(index) == Some(term)
     }
 
     /// Steps 3 to 5 of AppendEntries. Returns the index up to which the log now equals the leader's.
     fn take_entries(&mut self, append: &AppendEntries<S>, ctx: &mut Context<Self>) -> Index {
-        let last_new = append.prev_index + append.entries.len() as u64;
         let mut wrote = false;
         for (index, entry) in (append.prev_index + 1..).zip(append.entries.iter()) {
+            // Skip entries that the server already has. A late or repeated message must not shorten the log.
             if index <= self.log.base() || self.log.term_at(index) == Some(entry.term) {
                 continue;
             }
+
             // 3. If an existing entry conflicts with a new one (same index but different terms), delete the
             //    existing entry and all that follow it.
-            let tail = self.bugs.stale_tail(&self.log, index);
+            let stale_tail = self.bugs.stale_tail(&self.log, index);
             if index <= self.log.last_index() {
                 self.truncate_from(index);
                 ctx.claim(Fact::Truncates { slot: index });
             }
+
             // 4. Append any new entries not already in the log.
             self.append(entry.clone(), ctx);
-            tail.into_iter().for_each(|stale| self.append(stale, ctx));
+            stale_tail.into_iter().for_each(|stale| self.append(stale, ctx));
             wrote = true;
         }
+
+        // The leader counts the answer as a durable copy, so the entries must reach the disk first.
         if wrote && !self.bugs.on(Bug::ReplyBeforeFsync) {
             ctx.sync();
         }
+
         // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry).
+        let last_new = append.prev_index + append.entries.len() as u64;
         let known =
             if self.bugs.on(Bug::CommitMinOwnLast) { self.log.last_index() } else { last_new };
         if append.commit.min(known) > self.commit_index {
             self.commit_index = append.commit.min(known);
             self.apply_committed(ctx);
         }
+
+        // Entries after the last new one may be left from another leader, so the answer must not cover them.
         if self.bugs.on(Bug::MatchFromFollowerLast) { self.log.last_index() } else { last_new }
     }
 
@@ -338,6 +390,7 @@ impl<S: Service> Raft<S> {
         outcome: AppendResult,
         ctx: &mut Context<Self>,
     ) {
+        // Only answers to this leader in this term count. `OldTerm` refuses a message of one of its earlier terms.
         let is_refusal =
             outcome == AppendResult::OldTerm && !self.bugs.on(Bug::RefusalConfirmsRound);
         let is_peer = self.peers.contains(from);
@@ -345,9 +398,13 @@ impl<S: Service> Raft<S> {
             return;
         }
         self.on_answer(from, round, ctx);
+
         let progress = &mut self.progress[from.index()];
         match outcome {
             AppendResult::OldTerm => {}
+
+            // The follower has stored the entries. A commit, a transfer or a membership change may have waited for
+            // that.
             AppendResult::Matched(index) => {
                 // Only planted bugs produce a match index beyond the leader's own log.
                 progress.matched(index.min(self.log.last_index()), self.reads.round);
@@ -355,25 +412,42 @@ impl<S: Service> Raft<S> {
                 self.continue_transfer(from, ctx);
                 self.continue_change(ctx);
             }
+
+            // The follower lacks the entry at `prev`, so the leader must go further back.
             AppendResult::Conflict { prev, term, first } => {
-                let is_old = prev <= progress.match_index || prev >= progress.next_index;
+                let is_outdated = prev <= progress.match_index || prev >= progress.next_index;
                 if progress.has_lost(prev, round) {
-                    // Its disk has lost synced entries. It needs them again, and no longer counts for them.
-                    (progress.match_index, progress.shipment) = (0, None);
-                } else if is_old || progress.shipment.is_some() {
+                    // The follower's disk has lost synced entries. It needs them again, and no longer counts for them.
+                    progress.match_index = 0;
+                    progress.shipment = None;
+                } else if is_outdated || progress.shipment.is_some() {
                     return;
                 }
-                // If the leader has entries of the follower's term, the logs may be equal up to the last of them.
-                // Otherwise they may be equal up to the entry before the first one of that term.
-                let shared = if term > 0 { self.log.last_of_term(term, prev) } else { None };
-                let is_known = |index: &Index| self.log.term_at(*index) == Some(term);
-                let next = shared.filter(is_known).map_or(first, |index| index + 1);
-                self.progress[from.index()].probe(next.clamp(1, prev));
+                let next = self.next_after_conflict(prev, term, first);
+                self.progress[from.index()].probe(next);
             }
         }
+
+        // The answer has made room in the window. But a committed change may have removed either server by now.
         if self.role == Role::Leader && self.peers.contains(from) {
             self.replicate_to(from, &mut None, ctx);
         }
+    }
+
+    /// The index from which to send after a conflict at `prev`. The follower has an entry of `term` there, and its
+    /// entries of that term start at `first`. `term` is 0 if its log ends before `prev`.
+    #[inline]
+    fn next_after_conflict(&self, prev: Index, term: Term, first: Index) -> Index {
+        // If the leader has entries of the follower's term, the logs may be equal up to the last of them.
+        if term > 0
+            && let Some(last) = self.log.last_of_term(term, prev)
+            && self.log.term_at(last) == Some(term)
+        {
+            return (last + 1).clamp(1, prev);
+        }
+
+        // Otherwise they may be equal up to the entry before the first one of that term.
+        first.clamp(1, prev)
     }
 
     /// Records an answer in the current term. It shows that the follower still followed this leader after the start
@@ -392,9 +466,11 @@ impl<S: Service> Raft<S> {
     pub(super) fn advance_commit(&mut self, ctx: &mut Context<Self>) {
         let matched = self.agreed_beyond(self.commit_index, |progress| progress.match_index);
         let Some(n) = matched else { return };
-        let is_own =
+
+        // A later leader can still replace an entry of an older term, even if a majority has it (section 5.4.2).
+        let is_of_this_term =
             self.log.term_at(n) == Some(self.term) || self.bugs.on(Bug::CommitOldTermEntries);
-        if is_own {
+        if is_of_this_term {
             self.commit_index = n;
             self.apply_committed(ctx);
             self.begin_early_reads(ctx);

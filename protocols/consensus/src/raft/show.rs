@@ -67,17 +67,22 @@ impl<S: Service> Debug for Message<S> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "{}: ", Self::KINDS[self.kind()])?;
         let vote = |granted: &bool| if *granted { "granted" } else { "refused" };
+
         match self {
+            // Elections show the candidate's log, or the answer.
             Message::PreVote(ask) | Message::RequestVote(ask) => write!(f, "{ask:?}"),
             Message::PreVoteReply { term, granted } | Message::Vote { term, granted } => {
                 write!(f, "term {term}, {}", vote(granted))
             }
+
+            // The messages of replication end with their round of heartbeats.
             Message::AppendEntries(append) => write!(f, "{append:?}"),
             Message::Appended { term, round, outcome } => {
                 write!(f, "term {term}, ")?;
                 show_outcome(*outcome, f)?;
                 write!(f, ", round {round}")
             }
+
             Message::InstallSnapshot { term, round, snapshot, offset, data, done } => {
                 let last = if *done { " (the last)" } else { "" };
                 write!(f, "term {term}, {snapshot:?}, piece {offset}{last} {data:?}, round {round}")
@@ -89,6 +94,7 @@ impl<S: Service> Debug for Message<S> {
                     None => write!(f, " is complete, round {round}"),
                 }
             }
+
             Message::TimeoutNow { term } => write!(f, "term {term}"),
             // A ticket is drawn at random and means nothing to a reader.
             Message::ReadIndex { term, .. } => write!(f, "term {term}"),
@@ -181,9 +187,9 @@ pub(super) fn reason<S: Service>(
         return Some(format!("votes for {from} (its own last entry is {last_index}@{last_term})"));
     }
 
-    let refuses = |it: &_| {
+    let refuses = |sent: &_| {
         matches!(
-            it,
+            sent,
             Message::Vote { granted: false, .. } | Message::PreVoteReply { granted: false, .. }
         )
     };

@@ -91,6 +91,8 @@ impl<S: Service> Raft<S> {
         let (Some(term), Some(chain)) = (self.log.term_at(index), self.log.chain_at(index)) else {
             return;
         };
+
+        // Capture everything that the dropped entries have produced: the sessions, the configuration and the state.
         let term = if self.bugs.on(Bug::SnapshotWrongTerm) { self.term } else { term };
         let forgets = self.bugs.on(Bug::SnapshotOmitsSessions);
         let sessions = if forgets { Sessions::default() } else { self.sessions.clone() };
@@ -101,6 +103,8 @@ impl<S: Service> Raft<S> {
         let members = self.members.at(index);
         let state = self.service.clone();
         self.snapshot = Some(Arc::new(Snapshot { index, term, chain, members, state, sessions }));
+
+        // Shorten the log in memory, then on disk.
         self.log.compact_to(index.saturating_sub(self.config.snapshot_after / 4));
         self.rewrite_journal(ctx);
         ctx.claim(Fact::Compacts { slot: index });
@@ -165,13 +169,17 @@ impl<S: Service> Raft<S> {
             return;
         }
         self.on_answer(from, round, ctx);
+
+        // Ignore an answer about a snapshot that is no longer being sent.
         let count = self.config.snapshot_chunk;
         let progress = &mut self.progress[from.index()];
         let Some(shipment) = &mut progress.shipment else { return };
         if shipment.snapshot.index != last_index {
             return;
         }
+
         match wanted {
+            // The follower has the whole snapshot. Replication continues with the entries after it.
             None => {
                 progress.shipment = None;
                 progress.matched(last_index, self.reads.round);
@@ -179,6 +187,8 @@ impl<S: Service> Raft<S> {
                 self.replicate(ctx);
                 self.continue_change(ctx);
             }
+
+            // The follower needs another piece. A lost piece is sent again at a heartbeat, not here.
             Some(offset) if offset != shipment.offset && offset < count => {
                 shipment.offset = offset;
                 self.ship_piece(from, ctx);
@@ -196,7 +206,7 @@ impl<S: Service> Raft<S> {
         id: &SnapshotId,
         offset: u32,
         data: &Arc<Piece<S>>,
-        done: bool,
+        is_last: bool,
         ctx: &mut Context<Self>,
     ) {
         // 1. Reply immediately if term < currentTerm.
@@ -206,8 +216,10 @@ impl<S: Service> Raft<S> {
             return ctx.send(from, Message::Appended { term, round, outcome });
         }
         self.hear(from, ctx);
+
+        // A snapshot of entries that are committed here brings nothing new, so it counts as installed.
         let is_old = id.index <= self.commit_index && !self.bugs.on(Bug::InstallOlderRegresses);
-        let wanted = if is_old { None } else { self.collect(from, id, offset, data, done, ctx) };
+        let wanted = if is_old { None } else { self.collect(from, id, offset, data, is_last, ctx) };
         let last_index = id.index;
         ctx.send(from, Message::Installed { term: self.term, round, last_index, wanted });
     }
@@ -219,7 +231,7 @@ impl<S: Service> Raft<S> {
         id: &SnapshotId,
         offset: u32,
         data: &Arc<Piece<S>>,
-        done: bool,
+        is_last: bool,
         ctx: &mut Context<Self>,
     ) -> Option<u32> {
         // 2. Create new snapshot file if first chunk. A chunk of another snapshot starts a new file.
@@ -232,21 +244,24 @@ impl<S: Service> Raft<S> {
             .take()
             .filter(|incoming| is_same(incoming) || self.bugs.on(Bug::SnapshotChunkMix))
             .unwrap_or(Incoming { from, term, snapshot: *id, pieces: Vec::new() });
+
         // 3. Write data into snapshot file at given offset.
         if offset as usize == incoming.pieces.len() {
             incoming.pieces.push(data.clone());
             // 5. Save snapshot file.
-            if done {
+            if is_last {
                 self.install(Snapshot::assemble(*id, &incoming.pieces), ctx);
                 return None;
             }
         }
+
         // 4. Reply and wait for more data chunks if done is false.
         let wanted = incoming.pieces.len() as u32;
         self.incoming = Some(incoming);
         Some(wanted)
     }
 
+    /// Installs a complete snapshot: steps 6 to 8 of Fig. 13.
     fn install(&mut self, snapshot: Snapshot<S>, ctx: &mut Context<Self>) {
         let index = snapshot.index;
         let term = snapshot.term;
@@ -257,7 +272,9 @@ impl<S: Service> Raft<S> {
             self.commit_index = index;
             return self.apply_committed(ctx);
         }
+
         // 7. Discard the entire log.
+        // 8. Reset state machine using snapshot contents. `restore` does both; the other lines are for planted bugs.
         let stale = self.members.clone();
         let tail = self.bugs.conflicting_tail(&self.log, index);
         self.restore(Arc::new(snapshot));
@@ -266,10 +283,13 @@ impl<S: Service> Raft<S> {
         }
         tail.into_iter().for_each(|entry| self.push(entry));
         self.bugs.lower_term(&mut self.term, term);
+
+        // The leader counts the answer as a durable copy, so the snapshot must reach the disk first.
         self.rewrite_journal(ctx);
         if !self.bugs.on(Bug::InstallBeforeSync) {
             ctx.sync();
         }
+
         ctx.claim(Fact::Installs { slot: index, state: self.digest() });
         self.serve_reads_at_hand(ctx);
     }

@@ -50,10 +50,12 @@ fn position(log: &[Term]) -> (Term, usize) {
 }
 
 impl Start {
+    /// The given servers with their defaults filled in, or why they are invalid.
     pub(super) fn servers(&self) -> Result<Vec<Server<'_>>, String> {
         let given = in_order(&self.start)?;
         let all = || (0..).map(NodeId).zip(&given);
-        let highest = given.iter().flat_map(|one| &one.log).max().copied().unwrap_or(0);
+        let highest = given.iter().flat_map(|server| &server.log).max().copied().unwrap_or(0);
+
         let mut servers = Vec::new();
         for (id, GivenServer { term, voted_for, log }) in all() {
             let term = term.unwrap_or(highest);
@@ -63,14 +65,17 @@ impl Start {
                         from 1 to {HIGHEST}"
                 ));
             }
+
+            // By default, a server has voted for the one with the longest log that has an entry of the term. A named
+            // candidate must have reached the term.
             let candidate = match voted_for {
                 None => all()
-                    .filter(|(_, one)| one.log.contains(&term))
-                    .max_by_key(|(_, one)| one.log.len()),
+                    .filter(|(_, server)| server.log.contains(&term))
+                    .max_by_key(|(_, server)| server.log.len()),
                 Some(name) => {
-                    let named = all().find(|(node, one)| {
+                    let named = all().find(|(node, server)| {
                         name.eq_ignore_ascii_case(&node.to_string())
-                            && one.term.unwrap_or(highest) >= term
+                            && server.term.unwrap_or(highest) >= term
                     });
                     Some(named.ok_or_else(|| {
                         format!(
@@ -80,23 +85,24 @@ impl Start {
                     })?)
                 }
             };
-            servers.push(Server { id, term, voted_for: candidate.map(|one| one.0), log });
+            let voted_for = candidate.map(|(node, _)| node);
+            servers.push(Server { id, term, voted_for, log });
         }
         Ok(servers)
     }
 
     pub(super) fn highest_term(&self) -> Term {
-        self.servers().iter().flatten().map(|one| one.term).max().unwrap_or(0)
+        self.servers().iter().flatten().map(|server| server.term).max().unwrap_or(0)
     }
 
     /// The last entry that each later leader must have: a majority has it, and so has each log with a higher term.
     pub(super) fn committed(&self) -> Option<(Index, Term)> {
         let all = self.servers().ok()?;
-        let entries = all.iter().flat_map(|one| one.log.iter().copied().enumerate());
+        let entries = all.iter().flat_map(|server| server.log.iter().copied().enumerate());
         let last = entries.filter(|&(place, term)| {
-            let has = |one: &&Server<'_>| one.log.get(place) == Some(&term);
+            let has = |server: &&Server<'_>| server.log.get(place) == Some(&term);
             2 * all.iter().filter(has).count() > all.len()
-                && all.iter().all(|one| has(&one) || position(one.log).0 <= term)
+                && all.iter().all(|server| has(&server) || position(server.log).0 <= term)
         });
         last.max().map(|(place, term)| (place as Index + 1, term))
     }
@@ -104,65 +110,92 @@ impl Start {
 
 impl AddedConfig for Start {
     fn complaint(&self) -> Option<String> {
-        self.servers().map_or_else(Some, |all| all.iter().find_map(|one| violation(one, &all)))
+        self.servers()
+            .map_or_else(Some, |all| all.iter().find_map(|server| violation(server, &all)))
     }
 }
 
 /// Why no run leads to this server beside the others.
-fn violation(
-    &Server { id, term: current, log, .. }: &Server<'_>,
-    all: &[Server<'_>],
-) -> Option<String> {
+fn violation(server: &Server<'_>, all: &[Server<'_>]) -> Option<String> {
+    let &Server { id, term: current, log, .. } = server;
     if !log.is_sorted() || position(log).0 > current {
         let why = format!(
             "the terms of {id} decrease; write its log in ascending order, up to its term {current}"
         );
         return Some(refusal(MONOTONICITY.name, &why));
     }
+
+    // Each entry needs exactly one leader that can have created it.
     for (place, &term) in log.iter().enumerate() {
-        // The log with which the leader of this term was elected.
-        let before = |log: &[Term]| Vec::from_iter(log.iter().copied().take_while(|it| *it < term));
-        let own = before(log);
-        let rivals = Vec::from_iter(
-            all.iter().filter(|other| other.log.contains(&term) && before(other.log) != own),
+        let why =
+            second_leader(server, place, all).or_else(|| impossible_election(server, term, all));
+        if why.is_some() {
+            return why;
+        }
+    }
+    None
+}
+
+/// The log with which the leader of this term was elected, according to a log with an entry of the term.
+fn log_before(log: &[Term], term: Term) -> Vec<Term> {
+    Vec::from_iter(log.iter().copied().take_while(|earlier| *earlier < term))
+}
+
+/// Why the term of the entry at `place` would need two leaders: another log has other entries before that term.
+fn second_leader(server: &Server<'_>, place: usize, all: &[Server<'_>]) -> Option<String> {
+    let &Server { id, log, .. } = server;
+    let term = log[place];
+    let own = log_before(log, term);
+    let rival =
+        all.iter().find(|rival| rival.log.contains(&term) && log_before(rival.log, term) != own)?;
+
+    let shares_entry =
+        (place..log.len()).any(|at| log[at] == term && rival.log.get(at) == Some(&term));
+    let why = format!(
+        "{id} and {} differ before their entries of term {term}; make both logs equal up to there",
+        rival.id
+    );
+    Some(refusal(if shares_entry { LOG_MATCHING } else { ELECTION_SAFETY }.name, &why))
+}
+
+/// Why no leader can have been elected in a term of which this server has an entry.
+fn impossible_election(server: &Server<'_>, term: Term, all: &[Server<'_>]) -> Option<String> {
+    let id = server.id;
+
+    // A majority must have reached the term.
+    let voters = || all.iter().filter(|voter| voter.term >= term);
+    if 2 * voters().count() <= all.len() {
+        let why = format!(
+            "{id} has an entry of term {term}, but no majority has reached this term; raise `term` of its voters"
         );
-        if let Some(other) = rivals.first() {
-            let shared =
-                (place..log.len()).any(|at| log[at] == term && other.log.get(at) == Some(&term));
-            let why = format!(
-                "{id} and {} differ before their entries of term {term}; make both logs equal up to there",
-                other.id
-            );
-            return Some(refusal(if shared { LOG_MATCHING } else { ELECTION_SAFETY }.name, &why));
-        }
-        let voters = || all.iter().filter(|other| other.term >= term);
-        if 2 * voters().count() <= all.len() {
-            let why = format!(
-                "{id} has an entry of term {term}, but no majority has reached this term; raise `term` of its voters"
-            );
-            return Some(refusal(ELECTION_SAFETY.name, &why));
-        }
-        let votes = |it: &Server<'_>| {
-            voters().filter(|one| one.term > term || one.voted_for == Some(it.id)).count()
-        };
-        if all.iter().all(|one| 2 * votes(one) <= all.len()) {
-            let why = format!(
-                "{id} has an entry of term {term}, which no node has won; change `voted-for`"
-            );
-            return Some(refusal(ELECTION_SAFETY.name, &why));
-        }
-        // A voter's log may have changed since, but only through this leader or a later one.
-        let agrees = |one: &&Server<'_>| {
-            one.term > term || one.log.contains(&term) || position(one.log) <= position(&own)
-        };
-        if 2 * voters().filter(agrees).count() <= all.len() {
-            let why = format!(
-                "the leader of term {term} had the log of {id} only up to index {}, \
-                 so no majority can have voted for it; shorten their logs, or give them a later `term`",
-                own.len()
-            );
-            return Some(refusal(LEADER_COMPLETENESS.name, &why));
-        }
+        return Some(refusal(ELECTION_SAFETY.name, &why));
+    }
+
+    // A majority must have voted for the same candidate. A server in a later term may have voted for any.
+    let votes = |candidate: &Server<'_>| {
+        voters().filter(|voter| voter.term > term || voter.voted_for == Some(candidate.id)).count()
+    };
+    if all.iter().all(|candidate| 2 * votes(candidate) <= all.len()) {
+        let why =
+            format!("{id} has an entry of term {term}, which no node has won; change `voted-for`");
+        return Some(refusal(ELECTION_SAFETY.name, &why));
+    }
+
+    // The leader's log must have been up to date for a majority. A voter's log may have changed since, but only through
+    // this leader or a later one.
+    let elected_with = log_before(server.log, term);
+    let agrees = |voter: &&Server<'_>| {
+        voter.term > term
+            || voter.log.contains(&term)
+            || position(voter.log) <= position(&elected_with)
+    };
+    if 2 * voters().filter(agrees).count() <= all.len() {
+        let why = format!(
+            "the leader of term {term} had the log of {id} only up to index {}, \
+             so no majority can have voted for it; shorten their logs, or give them a later `term`",
+            elected_with.len()
+        );
+        return Some(refusal(LEADER_COMPLETENESS.name, &why));
     }
     None
 }

@@ -143,6 +143,8 @@ impl<R: Copy + Ord> Learner<R> {
         if self.missing.len() <= most {
             return self.missing.iter().copied().collect();
         }
+
+        // Continue this round after the last key that was asked for. If too few keys are left, start the next round.
         let after = self.missing.range(self.asked.saturating_add(1)..).copied();
         let mut keys = Vec::from_iter(after.take_while(|key| *key <= self.round_end).take(most));
         if keys.len() < most {
@@ -164,8 +166,8 @@ impl<R: Copy + Ord> Learner<R> {
     /// Counts a vote. Returns all voters for this value so far.
     pub fn count(&mut self, key: Key, ballot: R, value: Value, voter: NodeId) -> &NodeSet {
         let tallies = self.tallies.entry(key).or_default();
-        let is_it = |tally: &Tally<R>| (tally.ballot, tally.value) == (ballot, value);
-        let place = tallies.iter().position(is_it).unwrap_or_else(|| {
+        let is_same = |tally: &Tally<R>| (tally.ballot, tally.value) == (ballot, value);
+        let place = tallies.iter().position(is_same).unwrap_or_else(|| {
             tallies.push(Tally { ballot, value, voters: NodeSet::default() });
             tallies.len() - 1
         });

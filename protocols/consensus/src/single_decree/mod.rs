@@ -3,6 +3,9 @@
 //! Both decide one value for each key, independently of all other keys. They differ in phase 2, which is in their own
 //! folders. This folder contains everything else.
 //!
+//! [`paxos`](crate::paxos) explains the algorithm. Here, read `node.rs` for the state, `synod.rs` for phase 1, then
+//! `duel.rs` and `learner.rs`. `rules.rs` checks the properties.
+//!
 //! | in "Paxos Made Simple" | here |
 //! |---|---|
 //! | the three roles, and what an acceptor must remember (2.5) | `node` |

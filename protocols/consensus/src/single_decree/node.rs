@@ -77,6 +77,8 @@ impl<R: Copy + Ord + Default + Debug> Node<R> {
             proposals: VecMap::new(),
             learner: Learner::default(),
         };
+
+        // Only the acceptor's state and the decisions survive a crash. The proposer starts afresh.
         for record in disk {
             match *record {
                 Record::Promised(key, round) => node.acceptor(key).promised = round,
@@ -84,6 +86,7 @@ impl<R: Copy + Ord + Default + Debug> Node<R> {
                 Record::Decided(key, value) => _ = node.learner.decide(key, value),
             }
         }
+
         node.learner.recovered().for_each(|fact| ctx.claim(fact));
         look_again(pace.catch_up, ctx);
         node
@@ -160,6 +163,7 @@ impl<R: Copy + Ord + Default + Debug> Node<R> {
                 Phase::Proposing(value) => format!("proposes {key}: {value}@{:?}", classic(ballot)),
             });
         }
+
         parts.extend(self.show_acceptors());
         parts.push(match self.learner.decisions() {
             none if none.is_empty() => "decided nothing".to_owned(),

@@ -166,6 +166,7 @@ impl<R: Number> Place<R> {
         }
     }
 
+    /// Checks a message that a node sends. `life` is the number of the node's starts.
     fn hear(&mut self, node: NodeId, life: u32, saying: Saying<R>) -> RuleResult {
         match saying {
             Saying::Begins(ballot) => {
@@ -184,19 +185,22 @@ impl<R: Number> Place<R> {
     }
 
     /// Binds an acceptor to a ballot, even across restarts.
-    fn bind(&mut self, node: NodeId, ballot: R, what: &str) -> RuleResult {
+    fn bind(&mut self, node: NodeId, ballot: R, action: &str) -> RuleResult {
         let said = &mut self.said[node.index()];
         if ballot < said.promised {
             let has_voted = said.vote.is_some_and(|vote| vote.ballot == said.promised);
             let bound = if has_voted { "voted in the higher ballot" } else { "promised" };
-            let why =
-                format!("{node} {what} ballot {ballot}, but had already {bound} {}", said.promised);
+            let why = format!(
+                "{node} {action} ballot {ballot}, but had already {bound} {}",
+                said.promised
+            );
             return Err(PROMISE_INTEGRITY.violation(why));
         }
         said.promised = ballot;
         Ok(())
     }
 
+    /// A promise must not go below an earlier one, and must report the acceptor's last vote.
     fn on_promise(&mut self, node: NodeId, ballot: R, vote: Option<Vote<R>>) -> RuleResult {
         self.bind(node, ballot, "promised")?;
         let last = self.said[node.index()].vote;
@@ -209,6 +213,7 @@ impl<R: Number> Place<R> {
             );
             return Err(PROMISE_INTEGRITY.violation(why));
         }
+
         // The acceptor may not have reported this vote yet, or the report may wait for the disk.
         vote.map_or(Ok(()), |vote| self.count(node, vote))
     }
@@ -223,6 +228,7 @@ impl<R: Number> Place<R> {
 
     /// Records a proposal. It may be a repeated one.
     fn propose(&mut self, node: NodeId, ballot: R, value: Option<Value>) -> RuleResult {
+        // A ballot has one value, unless it is free.
         let poll = self.ballots.entry(ballot).or_default();
         match poll.proposed {
             Some(known) if known == value => return Ok(()),
@@ -233,17 +239,20 @@ impl<R: Number> Place<R> {
             }
             None => poll.proposed = Some(value),
         }
-        let others = self.ballots.iter().filter(|(other, _)| **other != ballot);
-        for (other, poll) in others {
+
+        // P2b: a proposal must agree with whatever a lower ballot can still choose. Messages come in any order, so this
+        // ballot may be the lower or the higher one of a pair.
+        let others = self.ballots.iter().filter(|(known_ballot, _)| **known_ballot != ballot);
+        for (known_ballot, poll) in others {
             let Some(proposed) = poll.proposed else { continue };
-            let (low, low_value, high, high_value) = match *other < ballot {
-                true => (*other, proposed, ballot, value),
-                false => (ballot, value, *other, proposed),
+            let (low, low_value, high, high_value) = match *known_ballot < ballot {
+                true => (*known_ballot, proposed, ballot, value),
+                false => (ballot, value, *known_ballot, proposed),
             };
             if let Some(rival) = self.may_choose_another(low, low_value, high_value) {
-                let what = high_value.map_or("any value".into(), |value| value.to_string());
+                let proposal = high_value.map_or("any value".into(), |value| value.to_string());
                 let why = format!(
-                    "{what} was proposed in ballot {high}, but {rival} can still be chosen in ballot {low}: \
+                    "{proposal} was proposed in ballot {high}, but {rival} can still be chosen in ballot {low}: \
                      enough acceptors have voted for it or may still do so"
                 );
                 return Err(PROPOSAL_RULE.violation(why));
@@ -260,6 +269,8 @@ impl<R: Number> Place<R> {
         high_value: Option<Value>,
     ) -> Option<String> {
         let poll = self.ballots.get(&low)?;
+
+        // An acceptor can still vote in the lower ballot if it has neither voted there nor promised a higher one.
         let acceptors = 0..self.said.len() as u32;
         let is_open =
             |node: &NodeId| self.said[node.index()].promised <= low && !poll.voters.contains(*node);
@@ -268,6 +279,8 @@ impl<R: Number> Place<R> {
             let votes = poll.votes.iter().find(|(voted, _)| *voted == value);
             votes.map_or(0, |(_, voters)| voters.len())
         };
+
+        // A value can be chosen if its votes and the open acceptors make a quorum. A free ballot allows any value.
         let quorum = low.quorum(self.said.len());
         let is_rival = |value: &Value| Some(*value) != high_value;
         let may_be = |value: &Value| votes(*value) + open >= quorum;
@@ -293,15 +306,18 @@ impl<R: Number> Place<R> {
         allowed
     }
 
+    /// Checks that a vote is for a client's value, follows the rules for proposals, and is the only one in its ballot.
     fn check_vote(&mut self, node: NodeId, vote: Vote<R>) -> RuleResult {
         let Vote { ballot, value } = vote;
         if !self.asked.contains(&value) {
             let why = format!("{node} voted for {value}, but no client asked for it");
             return Err(VALIDITY.violation(why));
         }
+
         // The proposer may have crashed after its own vote, before its proposal was sent.
         let proposed = if ballot.is_free() { None } else { Some(value) };
         self.propose(node, ballot, proposed)?;
+
         if let Some(last) = self.said[node.index()].vote
             && last.ballot == ballot
             && last.value != value
@@ -313,10 +329,12 @@ impl<R: Number> Place<R> {
         Ok(())
     }
 
+    /// Adds a vote to its ballot. If it completes a quorum, the value is chosen.
     fn tally(&mut self, node: NodeId, vote: Vote<R>) {
         let Vote { ballot, value } = vote;
         let said = &mut self.said[node.index()];
         said.vote = said.vote.filter(|last| last.ballot > ballot).or(Some(vote));
+
         let acceptors = self.said.len();
         let poll = self.ballots.entry(ballot).or_default();
         poll.voters.insert(node);
@@ -330,27 +348,31 @@ impl<R: Number> Place<R> {
         if !is_news || voters.len() < ballot.quorum(acceptors) {
             return;
         }
+
+        // The value is chosen. It must be the same as the first chosen one (P2).
         if self.chosen.iter().all(|known| known.vote.value != value) {
             self.chosen.push(Choice { at: self.now, vote, voters: *voters });
         }
-        let Vote { ballot: first, value: other } = self.chosen[0].vote;
-        if other != value {
+        let Vote { ballot: first, value: first_value } = self.chosen[0].vote;
+        if first_value != value {
             self.conflict = Some(format!(
-                "{value} was chosen in ballot {ballot} by the vote of {node}, but {other} had been \
+                "{value} was chosen in ballot {ballot} by the vote of {node}, but {first_value} had been \
                  chosen in ballot {first}"
             ));
         }
     }
 
+    /// A node decides only once, and only for the chosen value.
     fn decide(&mut self, node: NodeId, value: Value) -> RuleResult {
         let said = &mut self.said[node.index()];
         match said.decided {
-            Some(other) if other != value => {
-                let why = format!("{node} decided {value}, but had already decided {other}");
+            Some(earlier) if earlier != value => {
+                let why = format!("{node} decided {value}, but had already decided {earlier}");
                 return Err(INTEGRITY.violation(why));
             }
             _ => said.decided = Some(value),
         }
+
         match self.chosen.first().map(|choice| choice.vote) {
             Some(Vote { value: chosen, .. }) if chosen == value => Ok(()),
             Some(Vote { ballot, value: chosen }) => {
@@ -379,6 +401,38 @@ impl<R: Number> Rules<R> {
         votes.into_iter().try_for_each(|((_, node), vote)| place.count(node, vote))
     }
 
+    /// Checks one effect of a step: a message or a decision.
+    #[inline]
+    fn see<P: Decides<Number = R>>(
+        &mut self,
+        effect: &Effect<P>,
+        step: &Step<'_, P>,
+        life: u32,
+        nodes: usize,
+    ) -> RuleResult {
+        match effect {
+            Effect::Send { message, .. } => {
+                let Some((key, saying)) = P::saying(message) else { return Ok(()) };
+                let Some(place) = self.place(key, nodes) else { return Ok(()) };
+                place.now = step.at;
+                let found = place.hear(step.node, life, saying);
+
+                // A vote may also have chosen a second value. `agreement` reports that separately.
+                if let Some(why) = place.conflict.take() {
+                    self.conflict = Some(why);
+                }
+                found
+            }
+            Effect::Claim(claim) => {
+                let Fact::Decides { slot, value, .. } = claim.fact else { return Ok(()) };
+                let Some(place) = self.place(slot as Key, nodes) else { return Ok(()) };
+                place.decide(step.node, value)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Reports a second chosen value, once.
     fn agreement(&mut self) -> RuleResult {
         self.conflict.take().map_or(Ok(()), |why| Err(AGREEMENT.violation(why)))
     }
@@ -407,17 +461,24 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         PROMISE_INTEGRITY.name,
     ];
 
+    /// Checks what a node sends and decides in one step. Returns the first violation.
     #[inline]
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         let count = nodes.len();
+
+        // An exercise may start with promises and votes that are already given.
         if self.lives.is_empty() {
             self.lives.resize(count, 0);
             P::given(nodes.added()).map_or(Ok(()), |(key, given)| self.start_from(key, &given))?;
         }
+
+        // Count the restarts, because a proposer must not use a ballot again after one.
         if matches!(step.cause, Cause::Boot) {
             self.lives[step.node.index()] += 1;
         }
         let life = self.lives[step.node.index()];
+
+        // Only values that a client has asked for may be proposed.
         if let Cause::Request(request) = &step.cause
             && let Some(value) = request.op.value()
             && let Some(place) = self.place(request.op.key(), count)
@@ -425,28 +486,11 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
         {
             place.asked.push(value);
         }
+
+        // Every effect is recorded, even after a violation.
         let mut first = Ok(());
         for effect in step.effects {
-            let found = match effect {
-                Effect::Send { message, .. } => {
-                    P::saying(message).map_or(Ok(()), |(key, saying)| {
-                        let Some(place) = self.place(key, count) else { return Ok(()) };
-                        place.now = step.at;
-                        let found = place.hear(step.node, life, saying);
-                        if let Some(why) = place.conflict.take() {
-                            self.conflict = Some(why);
-                        }
-                        found
-                    })
-                }
-                Effect::Claim(claim) => match claim.fact {
-                    Fact::Decides { slot, value, .. } => self
-                        .place(slot as Key, count)
-                        .map_or(Ok(()), |place| place.decide(step.node, value)),
-                    _ => Ok(()),
-                },
-                _ => Ok(()),
-            };
+            let found = self.see(effect, step, life, count);
             first = first.and(found).and_then(|()| self.agreement());
         }
         first.and_then(|()| self.agreement())
@@ -456,8 +500,10 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
     fn highlights(&self) -> Vec<Highlight> {
         const FEW: usize = 4;
         let mut all = Vec::new();
-        for (key, place) in
-            self.places.iter().filter(|(_, it)| self.places.len() <= FEW || it.chosen.len() > 1)
+        for (key, place) in self
+            .places
+            .iter()
+            .filter(|(_, place)| self.places.len() <= FEW || place.chosen.len() > 1)
         {
             for &Choice { at, vote: Vote { ballot, value }, voters } in &place.chosen {
                 let voters = sim_core::words::join(&Vec::from_iter(

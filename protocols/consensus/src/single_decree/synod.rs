@@ -51,7 +51,7 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
     /// Starts a new ballot.
     fn run_ballot(&mut self, key: Key, ctx: &mut Context<Self>) {
         let promised = self.node().acceptor(key).promised;
-        let Some(duel) = self.node().proposals.get(&key).map(|it| it.duel) else { return };
+        let Some(duel) = self.node().proposals.get(&key).map(|proposal| proposal.duel) else { return };
         let ballot = self.next_ballot(promised, duel);
         let proposal = self.node().proposals.entry(key).or_default();
         proposal.duel.ballot = ballot;
@@ -81,6 +81,8 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
         if round < promised {
             return ctx.send(from, Self::NACK(key, ballot, promised));
         }
+
+        // A new promise must be on disk before the answer leaves. A repeated Prepare gets the same promise again.
         if round > promised {
             self.node().acceptor(key).promised = round;
             ctx.append(Record::Promised(key, round));
@@ -89,6 +91,8 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
             }
         }
         ctx.send(from, Self::PROMISE(key, ballot, vote));
+
+        // If this node runs a lower ballot itself, that ballot is overtaken.
         if from != ctx.id() {
             self.overtaken(key, ballot, ctx);
         }
@@ -108,11 +112,14 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
         if proposal.duel.ballot != ballot || proposal.phase != Phase::Preparing {
             return;
         }
+
+        // Keep the highest reported vote, because phase 2 must propose its value (P2c).
         proposal.promises.insert(from, vote);
         proposal.highest = match (proposal.highest, vote) {
             (Some(known), Some(vote)) if vote.ballot > known.ballot && !keeps_first => Some(vote),
             (known, vote) => known.or(vote),
         };
+
         if proposal.promises.len() >= self.majority() {
             self.begin_phase_two(key, ctx);
         }
@@ -135,9 +142,13 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
         if !proposal.duel.sees_higher(by) || proposal.phase == Phase::Waiting {
             return;
         }
+
+        // If no client waits here, the other proposer can finish the work.
         if !node.learner.is_awaited(key) {
             return node.give_up(key, ctx);
         }
+
+        // Otherwise try again. A random wait keeps two proposers from overtaking each other forever (section 2.4).
         if deviations.retries_at_once {
             return self.run_ballot(key, ctx);
         }
@@ -163,9 +174,9 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
         let deviations = self.deviations();
         let node = self.node();
         look_again(node.pace.catch_up, ctx);
-        if let Some(other) = another_node(ctx) {
+        if let Some(peer) = another_node(ctx) {
             let most = if deviations.ignores_gaps { 0 } else { node.pace.batch };
-            ctx.send(other, Self::LACKS(node.learner.highest(), node.learner.missing(most)));
+            ctx.send(peer, Self::LACKS(node.learner.highest(), node.learner.missing(most)));
         }
         for key in node.learner.overdue(|key| node.proposals.contains_key(key)) {
             self.pursue(key, None, ctx);

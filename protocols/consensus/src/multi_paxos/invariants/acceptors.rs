@@ -12,11 +12,11 @@ use sim_core::{Cause, Effect, Invariant, Service, Violation};
 /// An acceptor is bound by what it has sent, even after a restart. It promises no lower ballot and votes in none.
 /// Each promise reports its highest vote for every slot, except for slots that it reports as compacted.
 #[derive(Clone, Debug, Default)]
-pub struct PromiseIntegrity(Vec<Said>);
+pub struct PromiseIntegrity(Vec<Sent>);
 
 /// What an acceptor has sent so far.
 #[derive(Clone, Debug, Default)]
-struct Said {
+struct Sent {
     promised: Ballot,
     votes: Ring<Ballot, SLOTS>,
 }
@@ -24,9 +24,11 @@ struct Said {
 /// Number of slots that are remembered for each acceptor.
 const SLOTS: usize = 1 << 12;
 
-impl Said {
-    fn say<S: Service>(&mut self, message: &Message<S>) -> Option<String> {
-        let (what, ballot) = match message {
+impl Sent {
+    /// Records a message of the acceptor. Returns how it contradicts an earlier one, if it does.
+    fn record<S: Service>(&mut self, message: &Message<S>) -> Option<String> {
+        // Each of these answers binds the acceptor to a ballot, and it may never go below that again.
+        let (action, ballot) = match message {
             Message::Promise { ballot, .. } => ("promised", *ballot),
             Message::Accepted { ballot, .. } => ("voted in", *ballot),
             Message::Alive { ballot, .. } => ("followed", *ballot),
@@ -38,18 +40,22 @@ impl Said {
         };
         if ballot < self.promised {
             return Some(format!(
-                "{what} ballot {ballot}, but had already promised {}",
+                "{action} ballot {ballot}, but had already promised {}",
                 self.promised
             ));
         }
         self.promised = ballot;
+
         match message {
+            // Remember the vote, because later promises must report it.
             Message::Accepted { slot, .. } => {
                 if let Some(vote) = self.votes.at(*slot) {
                     *vote = ballot;
                 }
                 None
             }
+
+            // A promise must report each vote in a slot that was asked for and is not compacted.
             Message::Promise { first, votes, base, .. } => {
                 let report = |slot: Slot| {
                     let place = votes.binary_search_by_key(&slot, |(slot, _)| *slot).ok()?;
@@ -75,24 +81,28 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PromiseIntegrity {
     #[inline]
     fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
         if self.0.len() < nodes.len() {
-            self.0.resize(nodes.len(), Said::default());
+            self.0.resize(nodes.len(), Sent::default());
         }
-        let said = &mut self.0[step.machine as usize];
+        let sent = &mut self.0[step.machine as usize];
+
+        // The promise must survive a restart.
         let mut wrong = None;
         if let (Cause::Boot, Some(server)) = (&step.cause, nodes.process(step.machine))
-            && server.promised() < said.promised
+            && server.promised() < sent.promised
         {
             let now = server.promised();
-            let then = said.promised;
+            let then = sent.promised;
             wrong =
                 Some(format!("restarted with a promise of {now}, but had already promised {then}"));
         }
+
         for effect in step.effects {
             if let Effect::Send { message, .. } = effect {
-                let found = said.say(message);
+                let found = sent.record(message);
                 wrong = wrong.or(found);
             }
         }
+
         let Some(wrong) = wrong else { return Ok(()) };
         let why = format!("{} {wrong}", step.node);
         Err(PROMISE_INTEGRITY.violation(why))

@@ -83,9 +83,11 @@ impl Place {
     }
 }
 
-type BrokenRule = Option<Violation>;
+/// The violation that a check has found, if any.
+type Found = Option<Violation>;
 
 impl Choices {
+    /// Takes the first acceptors and the window from the options, at the first step.
     fn begin<S: Service>(&mut self, nodes: &Nodes<S>, machine: u32) {
         if let Some(server) = nodes.process(machine).filter(|_| self.acceptors.is_empty()) {
             let first = server.config().first_acceptors(nodes.len() as u32);
@@ -101,8 +103,8 @@ impl Choices {
 
     fn promise(&mut self, node: NodeId, ballot: Ballot) {
         match self.promised.iter_mut().rev().find(|(known, _)| *known == ballot) {
-            Some((_, who)) => {
-                who.insert(node);
+            Some((_, acceptors)) => {
+                acceptors.insert(node);
             }
             None => {
                 if self.promised.len() == BALLOTS
@@ -121,7 +123,7 @@ impl Choices {
         proposer: NodeId,
         (ballot, slot): (Ballot, Slot),
         value: &Value<S>,
-    ) -> (BrokenRule, bool) {
+    ) -> (Found, bool) {
         let Some(place) = self.slots.at(slot) else { return (None, false) };
         let checksum = value.checksum;
         if let Some(known) = place.find(ballot) {
@@ -129,6 +131,7 @@ impl Choices {
                 || format!("{proposer} proposed two values for slot {slot} in ballot {ballot}");
             return ((known.value != checksum).then(|| BALLOT_UNIQUENESS.violation(why())), false);
         }
+
         let change = match &value.command {
             Command::Acceptors(acceptors) => Some(*acceptors),
             _ => None,
@@ -144,11 +147,14 @@ impl Choices {
         node: NodeId,
         (ballot, slot): (Ballot, Slot),
         value: &Value<S>,
-    ) -> BrokenRule {
+    ) -> Found {
+        // A repeated proposal was checked when it was new.
         let (found, is_new) = self.note(node, (ballot, slot), value);
         if !is_new {
             return found;
         }
+
+        // A proposer must not invent a request.
         if let Command::Request(request) = &value.command
             && !self.asked.was(request.id, stable_hash(&request.op))
         {
@@ -156,6 +162,8 @@ impl Choices {
             let why = format!("{node} proposed {id}, but the client did not send this request");
             return Some(VALIDITY.violation(why));
         }
+
+        // The acceptors of a slot are known only within the window after the chosen prefix.
         if slot > self.prefix + self.window {
             let why = format!(
                 "{node} proposed a value for slot {slot}, but slot {} is not chosen yet and the window is {}",
@@ -164,19 +172,24 @@ impl Choices {
             );
             return Some(RECONFIGURATION_WINDOW.violation(why));
         }
+
         self.is_safe(node, (ballot, slot), value.checksum)
     }
 
-    /// Checks P2c.
-    fn is_safe(&self, node: NodeId, (ballot, slot): (Ballot, Slot), value: u64) -> BrokenRule {
+    /// Checks P2c: a majority has promised the ballot, and the value is that of their highest vote, if they have one.
+    fn is_safe(&self, node: NodeId, (ballot, slot): (Ballot, Slot), value: u64) -> Found {
         let acceptors = self.acceptors_of(slot);
         let quorum = majority(acceptors.len());
         let promised = self.promised.iter().rev().find(|(known, _)| *known == ballot);
         if promised.is_none() && ballot <= self.forgotten {
             return None;
         }
+
+        // Phase 1 must be complete among the acceptors of this slot.
         let promised: SmallVec<[NodeId; 8]> = promised
-            .map(|(_, who)| who.iter().filter(|acceptor| acceptors.contains(*acceptor)).collect())
+            .map(|(_, promisers)| {
+                promisers.iter().filter(|acceptor| acceptors.contains(*acceptor)).collect()
+            })
             .unwrap_or_default();
         if promised.len() < quorum {
             let why = format!(
@@ -186,6 +199,8 @@ impl Choices {
             );
             return Some(PROPOSAL_RULE.violation(why));
         }
+
+        // The proposer may have used any majority of the promises, so the highest vote of any such majority is allowed.
         let place = self.slots.get(slot)?;
         let mut votes: SmallVec<[_; 8]> =
             promised.iter().map(|acceptor| place.highest(*acceptor, ballot)).collect();
@@ -196,6 +211,7 @@ impl Choices {
         if votes[quorum - 1..].iter().any(is_allowed) {
             return None;
         }
+
         let why = format!(
             "{node} proposed {value:016x} for slot {slot} in ballot {ballot}, but the highest votes of the \
              acceptors that promised are {votes:x?}"
@@ -204,11 +220,13 @@ impl Choices {
     }
 
     /// Records a vote that an acceptor has reported.
-    fn vote(&mut self, node: NodeId, ballot: Ballot, slot: Slot) -> BrokenRule {
+    fn vote(&mut self, node: NodeId, ballot: Ballot, slot: Slot) -> Found {
         let acceptors = *self.acceptors_of(slot);
         let place = self.slots.at(slot)?;
         let proposal = place.find(ballot)?;
         let is_news = proposal.voters.insert(node);
+
+        // Only the acceptors of a slot may vote, and a majority of them chooses the value.
         if !acceptors.contains(node) {
             let why = format!("{node} voted for slot {slot}, but is not an acceptor of this slot");
             return Some(RECONFIGURATION_WINDOW.violation(why));
@@ -216,15 +234,19 @@ impl Choices {
         if !is_news || !acceptors.has_majority_in(proposal.voters) {
             return None;
         }
+
+        // A later ballot may choose again, but only the same value (P2).
         let value = proposal.value;
         let change = proposal.change;
-        if let Some((first, other)) = place.chosen {
+        if let Some((first, chosen)) = place.chosen {
             let why = format!(
                 "{value:016x} was chosen for slot {slot} in ballot {ballot} by the vote of {node}, but \
-                 {other:016x} had been chosen in ballot {first}"
+                 {chosen:016x} had been chosen in ballot {first}"
             );
-            return (other != value).then_some(AGREEMENT.violation(why));
+            return (chosen != value).then_some(AGREEMENT.violation(why));
         }
+
+        // This is the first choice. It may extend the chosen prefix, and change the acceptors one window later.
         place.chosen = Some((ballot, value));
         while self.slots.get(self.prefix + 1).is_some_and(|place| place.chosen.is_some()) {
             self.prefix += 1;
@@ -236,7 +258,8 @@ impl Choices {
         None
     }
 
-    fn learn(&mut self, node: NodeId, slot: Slot, value: u64) -> BrokenRule {
+    /// Checks that the value which a server executes is the chosen one.
+    fn learn(&mut self, node: NodeId, slot: Slot, value: u64) -> Found {
         match self.slots.at(slot)?.chosen {
             None => {
                 let why = format!("{node} executed slot {slot}, but no value was chosen for it");
@@ -260,12 +283,14 @@ impl Choices {
         me: NodeId,
         before: Option<(Ballot, Slot)>,
         message: &Message<S>,
-    ) -> BrokenRule {
+    ) -> Found {
         let ballot = leader.ballot();
         if leader.role() != Role::Leader || ballot.proposer != me {
             return None;
         }
+
         match message {
+            // The leader may count only votes of its own ballot.
             Message::Accepted { slot, .. } => {
                 let counted = leader.votes_counted(*slot)?;
                 let voters = self.slots.at(*slot)?.find(ballot)?.voters;
@@ -275,6 +300,8 @@ impl Choices {
                 };
                 (!others.is_empty()).then(|| LEARNER_CONSISTENCY.violation(why()))
             }
+
+            // If another value than its own was chosen, a higher ballot exists, and the leader must stop.
             Message::Learn { first, values } => {
                 (*first..).zip(values.iter()).find_map(|(slot, value)| {
                     let own = self.slots.at(slot)?.find(ballot)?.value;
@@ -286,6 +313,8 @@ impl Choices {
                     (own != value.checksum).then_some(LEARNER_CONSISTENCY.violation(why))
                 })
             }
+
+            // A snapshot hides which value was chosen, so the leader must stop if it covers an open proposal.
             Message::Install { .. } => {
                 let slot = before.filter(|(led, _)| *led == ballot)?.1;
                 let why = || {
@@ -315,19 +344,23 @@ impl Choices {
         std::mem::replace(&mut self.open[machine], now)
     }
 
+    /// Checks a message that a server sends, and records its ballot, promise, proposal or vote.
     fn hear<S: Service>(
         &mut self,
         nodes: &Nodes<S>,
         step: &Step<'_, S>,
         message: &Message<S>,
-    ) -> BrokenRule {
+    ) -> Found {
         let node = step.node;
         match message {
+            // Phase 1a: a ballot must not be used again after a restart.
             Message::Prepare { ballot, .. } => {
                 let (life, begun) = &mut self.begun[node.index()];
                 let begins = begun.begins(node, *ballot, *life);
                 begins.err().map(|why| BALLOT_UNIQUENESS.violation(why))
             }
+
+            // Phase 1b: the reported votes count, even if their own messages were never sent.
             Message::Promise { ballot, votes, .. } => {
                 self.promise(node, *ballot);
                 let mut found = None;
@@ -339,6 +372,8 @@ impl Choices {
                 }
                 found
             }
+
+            // Phase 2: a proposal must follow the rules, and a vote may choose it.
             Message::Accept { ballot, slot, value, .. } => {
                 self.propose(node, (*ballot, *slot), value)
             }
@@ -365,8 +400,10 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
         LEARNER_CONSISTENCY.name,
     ];
 
+    /// Checks what a server sends and executes in one step. Returns the first violation.
     #[inline]
     fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
+        // Record the first acceptors, the restarts and the requests of the clients.
         self.begin(nodes, step.machine);
         if matches!(step.cause, Cause::Boot) {
             self.begun.resize(nodes.len(), Default::default());
@@ -375,6 +412,8 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
         if let Cause::Request(request) = &step.cause {
             self.asked.note(request.id, stable_hash(&request.op));
         }
+
+        // Every effect is recorded, even after a violation.
         let mut first = None;
         for effect in step.effects {
             let found = match effect {
@@ -387,23 +426,30 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
             };
             first = first.or(found);
         }
+
+        // A leader must also draw the right conclusion from the message that it has received.
         if let Some(server) = nodes.process(step.machine) {
             let before = self.look(server, step.machine);
             if let Cause::Message { message, .. } = step.cause {
                 first = first.or_else(|| self.misjudge(server, step.node, before, message));
             }
         }
-        first.map_or(Ok(()), |Violation { property, why }| {
-            let why = named(&why, |checksum| {
-                let mut logs = nodes.live().map(|(_, server)| server.log());
-                logs.find_map(|log| {
-                    let mut votes = log.votes(0).map(|(_, vote)| &vote.value);
-                    votes.find(|value| value.checksum == checksum).map(|value| format!("{value:?}"))
-                })
-            });
-            Err(Violation { property, why })
-        })
+
+        let Some(Violation { property, why }) = first else { return Ok(()) };
+        Err(Violation { property, why: with_values(&why, nodes) })
     }
+}
+
+/// Names the checksums in a text by their values, as far as a live server still has them.
+#[cold]
+fn with_values<S: Service>(why: &str, nodes: &Nodes<S>) -> String {
+    named(why, |checksum| {
+        let mut logs = nodes.live().map(|(_, server)| server.log());
+        logs.find_map(|log| {
+            let mut votes = log.votes(0).map(|(_, vote)| &vote.value);
+            votes.find(|value| value.checksum == checksum).map(|value| format!("{value:?}"))
+        })
+    })
 }
 
 /// A hash of each of the newest requests of every client.

@@ -35,20 +35,25 @@ pub struct Duties {
 impl<S: Service> conduct::Duties<MultiPaxos<S>> for Duties {
     fn check(&mut self, turn: &Turn<'_, S>) -> Due {
         let due = self.follow_rules(turn);
+
         let server = turn.node;
-        (self.role, self.promised, self.ballot) =
-            (Some(server.role), server.promised, server.ballot);
-        (self.executed, self.queued) = (server.executed, server.queue.len());
+        self.role = Some(server.role);
+        self.promised = server.promised;
+        self.ballot = server.ballot;
+        self.executed = server.executed;
+        self.queued = server.queue.len();
         due
     }
 }
 
 impl Duties {
+    /// Checks one step of a server, in all three roles.
     fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let server = turn.node;
-        let config = &turn.node.config;
         let led = self.role == Some(Role::Leader);
         let leads = server.role == Role::Leader;
+
+        // Check the reaction to the cause of the step.
         match *turn.cause {
             Cause::Boot => self.started = turn.now(),
             Cause::Message { from, message } => {
@@ -66,20 +71,12 @@ impl Duties {
             Cause::Request(_) if server.queue.len() > self.queued => propose(turn)?,
             _ => {}
         }
+
         if led != leads || turn.touches_timers() {
-            must("time its heartbeats", turn.keeps(Timer::Heartbeat, leads, config.heartbeat))?;
-            must(
-                "run its election timer exactly while it does not lead",
-                turn.awaits(Timer::Election) != leads,
-            )?;
-            let backs_off =
-                matches!(turn.cause, Cause::Message { message: Message::Nack { .. }, .. });
-            let fits = |after| {
-                (backs_off || config.election_timeout.from <= after)
-                    && after <= config.election_timeout.to
-            };
-            must("wait for `election-timeout`", turn.sets(Timer::Election).is_none_or(fits))?;
+            timers(turn)?;
         }
+
+        // These duties hold after every step.
         must("sync before it answered", turn.forces(&|_| true))?;
         must("execute a chosen value", server.log.chosen(server.executed + 1).is_none())?;
         must(
@@ -92,6 +89,7 @@ impl Duties {
         )
     }
 
+    /// Checks the acceptor's answer to a Prepare, an Accept, a heartbeat or a reader's query.
     fn as_acceptor<S: Service>(
         &mut self,
         from: NodeId,
@@ -106,41 +104,34 @@ impl Duties {
             Message::Query { ticket } => {
                 let answer =
                     Message::Voted { ticket, slot: server.log.last_voted().max(server.executed) };
-                return must("report its last vote", turn.sends(from, &|it| *it == answer));
+                return must("report its last vote", turn.sends(from, &|sent| *sent == answer));
             }
             _ => return Ok(()),
         };
+
+        // A ballot below the promise is refused, and must not postpone an election.
         if asked < self.promised {
             let refusal = Message::Nack { ballot: asked, promised: self.promised };
             return must(
                 "only refuse a lower ballot",
-                turn.sends(from, &|it| *it == refusal) && !turn.touches_timers(),
+                turn.sends(from, &|sent| *sent == refusal) && !turn.touches_timers(),
             );
         }
+
+        // An acceptor that may be part of a lease ignores other proposers.
         let is_prepare = matches!(message, Message::Prepare { .. });
         if is_prepare && self.may_hold_lease(from, turn) {
             return must("wait for the end of a lease", !turn.sends(from, &|_| true));
         }
-        let is_answer = |it: &Message<S>| match (message, it) {
-            (Message::Prepare { .. }, Message::Promise { ballot, base, executed, .. }) => {
-                (*ballot, *base, *executed) == (asked, server.log.base(), server.executed)
-            }
-            (Message::Accept { slot, value, .. }, Message::Accepted { ballot, slot: voted }) => {
-                let has_vote = server
-                    .log
-                    .vote(*slot)
-                    .is_some_and(|it| (it.ballot, it.value.checksum) == (asked, value.checksum));
-                (*ballot, voted) == (asked, slot) && (has_vote || *slot <= server.log.base())
-            }
-            (Message::Heartbeat { round, .. }, Message::Alive { round: answered, .. }) => {
-                round == answered
-            }
-            _ => false,
-        };
+
+        // Otherwise it adopts the ballot and answers.
+        let is_answer = |sent: &Message<S>| answers(sent, message, asked, server);
         must(
             "accept the ballot and answer",
             server.promised == asked && turn.sends(from, &is_answer),
         )?;
+
+        // Only a leader sends an Accept or a heartbeat. Remember the contact, because a lease may count from it.
         if !is_prepare {
             if asked.proposer != self.promised.proposer {
                 self.heard_other = self.heard_leader.or(Some(self.started));
@@ -148,6 +139,8 @@ impl Duties {
             self.heard_leader = Some(turn.now());
             must("note the leader", server.leader == Some(from))?;
         }
+
+        // The server's own proposer gives way, unless the message only repeats a Prepare.
         let yields = server.role == Role::Follower && turn.sets(Timer::Election).is_some();
         must(
             "follow, and restart its election timer",
@@ -155,7 +148,7 @@ impl Duties {
         )
     }
 
-    /// "Paxos Made Live", section 5.2.
+    /// Whether a lease that the acceptor has granted may keep it from answering a proposer ("Paxos Made Live", 5.2).
     fn may_hold_lease<S: Service>(&self, proposer: NodeId, turn: &Turn<'_, S>) -> bool {
         let config = &turn.node.config;
         let last = self.heard_leader.unwrap_or(self.started);
@@ -168,6 +161,7 @@ impl Duties {
             }
     }
 
+    /// After its election timeout, a server starts phase 1 with a ballot that can win.
     fn run_ballot<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let ballot = turn.node.ballot;
         let first = turn.node.executed + 1;
@@ -175,10 +169,11 @@ impl Duties {
             self.promises = NodeSet::default();
         }
         must("choose a ballot above all that it knows", ballot >= self.rival.max(self.promised))?;
-        let asks = turn.broadcasts(&|it| *it == Message::Prepare { ballot, first });
+        let asks = turn.broadcasts(&|sent| *sent == Message::Prepare { ballot, first });
         must("ask all for a promise", asks || self.may_hold_lease(turn.me, turn))
     }
 
+    /// Checks what the proposer does with the answer of an acceptor.
     fn as_proposer<S: Service>(
         &mut self,
         from: NodeId,
@@ -188,14 +183,19 @@ impl Duties {
         let server = turn.node;
         let is_own = |ballot: Ballot| ballot == self.ballot && self.role != Some(Role::Follower);
         match *message {
+            // A refusal ends the current ballot, but no later one.
             Message::Nack { ballot, promised } => {
                 let role = if is_own(ballot) { Some(Role::Follower) } else { self.role };
                 self.rival = self.rival.max(promised);
                 must("end exactly the ballot that was refused", Some(server.role) == role)
             }
+
+            // Promises for the current ballot make a candidate the leader, and may let a leader propose in more slots.
             Message::Promise { ballot, .. } => {
                 let counts = is_own(ballot);
-                self.promises = self.promises.or(counts.then_some(from).into_iter().collect());
+                if counts {
+                    self.promises.insert(from);
+                }
                 must(
                     "count exactly the promises for its ballot",
                     server.role == Role::Follower || server.promises.from == self.promises,
@@ -205,6 +205,8 @@ impl Duties {
                 }
                 if counts { propose(turn) } else { Ok(()) }
             }
+
+            // A proposal stays open only while it lacks a majority. An executed slot makes room in the window.
             Message::Accepted { ballot, slot } if is_own(ballot) => {
                 match server.votes_counted(slot) {
                     Some(votes) => must(
@@ -215,6 +217,8 @@ impl Duties {
                     None => Ok(()),
                 }
             }
+
+            // A reader may wait for a slot with an old vote, so the leader must decide that slot.
             Message::Alive { ballot, voted, .. } if is_own(ballot) => {
                 self.answered.insert(from, turn.now());
                 must(
@@ -226,6 +230,7 @@ impl Duties {
         }
     }
 
+    /// A candidate leads once a majority has promised. It then catches up and announces itself.
     fn lead<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let server = turn.node;
         let leads = server.memberships.of(server.executed + 1).has_majority_in(self.promises);
@@ -233,19 +238,24 @@ impl Duties {
         if !leads {
             return Ok(());
         }
-        (self.answered, self.unrepeated) =
-            (turn.peers().map(|peer| (peer, turn.now())).collect(), Vec::new());
+
+        self.answered = turn.peers().map(|peer| (peer, turn.now())).collect();
+        self.unrepeated = Vec::new();
+
         let ahead = server.promises.ahead.filter(|(_, slot)| *slot > server.executed);
         must(
             "ask for the values that it lacks",
-            ahead.is_none_or(|(other, _)| catches_up(other, turn)),
+            ahead.is_none_or(|(peer, _)| catches_up(peer, turn)),
         )?;
-        must("send heartbeats", turn.broadcasts(&|it| matches!(it, Message::Heartbeat { .. })))
+        must("send heartbeats", turn.broadcasts(&|sent| matches!(sent, Message::Heartbeat { .. })))
     }
 
+    /// Checks a leader when its heartbeat is due.
     fn heartbeat<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         let server = turn.node;
         let now = turn.now();
+
+        // The leader stays only if a majority of the acceptors has answered within an election timeout.
         let recent =
             self.answered.iter().filter(|(_, at)| now <= **at + server.config.election_timeout.to);
         let heard: NodeSet = recent.map(|(peer, _)| *peer).chain([turn.me]).collect();
@@ -254,24 +264,30 @@ impl Duties {
             "step down exactly when no majority has answered in time",
             stays == (server.role == Role::Leader),
         )?;
-        let is_it =
-            |it: &_| matches!(it, Message::Heartbeat { chosen, .. } if *chosen == server.executed);
-        must("send heartbeats", !stays || turn.broadcasts(&is_it))?;
+
+        let is_heartbeat = |sent: &_| matches!(sent, Message::Heartbeat { chosen, .. } if *chosen == server.executed);
+        must("send heartbeats", !stays || turn.broadcasts(&is_heartbeat))?;
+
+        // An open proposal must be sent again at one of two heartbeats in a row. The oldest and the newest proposal
+        // stand for all.
         let is_repeated = |open: Slot| {
-            let is_it = |it: &_| matches!(it, Message::Accept { slot, .. } if *slot == open);
-            server.memberships.of(open).iter().all(|to| to == turn.me || turn.sends(to, &is_it))
+            let is_accept =
+                |sent: &_| matches!(sent, Message::Accept { slot, .. } if *slot == open);
+            server.memberships.of(open).iter().all(|to| to == turn.me || turn.sends(to, &is_accept))
         };
-        // The oldest and the newest proposal stand for all.
         let ends = [server.open.keys().next(), server.open.keys().next_back()];
-        let now = ends.into_iter().flatten().copied().filter(|slot| !is_repeated(*slot)).collect();
-        let before = std::mem::replace(&mut self.unrepeated, now);
+        let unrepeated =
+            ends.into_iter().flatten().copied().filter(|slot| !is_repeated(*slot)).collect();
+        let before = std::mem::replace(&mut self.unrepeated, unrepeated);
         must(
             "send a lost proposal again",
             !before.iter().any(|slot| self.unrepeated.contains(slot)),
         )?;
+
         propose(turn)
     }
 
+    /// Checks how a server learns chosen values, and helps other servers to learn them.
     fn as_learner<S: Service>(
         &mut self,
         from: NodeId,
@@ -281,6 +297,8 @@ impl Duties {
         let server = turn.node;
         let executed = turn.node.executed;
         match *message {
+            // The leader reports what is chosen. The server knows a value from its own vote in that ballot, and asks
+            // for the values that it still lacks one heartbeat later.
             Message::Accept { ballot, chosen, .. } | Message::Heartbeat { ballot, chosen, .. }
                 if ballot >= self.promised =>
             {
@@ -291,30 +309,36 @@ impl Duties {
                     && executed < std::mem::replace(&mut self.chosen, chosen);
                 must("ask for the values that it lacks", !is_late || catches_up(from, turn))
             }
+
+            // A server that has the values sends them, or its snapshot if it has compacted them.
             Message::CatchUp { from: first } if first <= executed => {
                 let count = (executed - first + 1).min(server.config.batch) as usize;
                 must(
                     "send the chosen values",
-                    turn.sends(from, &|it| match it {
+                    turn.sends(from, &|sent| match sent {
                         Message::Learn { values, .. } => values.len() >= count,
-                        other => {
-                            matches!(other, Message::Install { .. }) && first <= server.log.base()
-                        }
+                        Message::Install { .. } => first <= server.log.base(),
+                        _ => false,
                     }),
                 )
             }
+
+            // A snapshot travels piece by piece, and the receiver asks for each one.
             Message::Next { .. } if server.snapshot.is_some() => must(
                 "send the next piece",
-                turn.sends(from, &|it| matches!(it, Message::Install { .. })),
+                turn.sends(from, &|sent| matches!(sent, Message::Install { .. })),
             ),
             Message::Install { slot, .. }
-                if slot > executed && server.incoming.as_ref().is_none_or(|it| it.slot == slot) =>
+                if slot > executed
+                    && server.incoming.as_ref().is_none_or(|incoming| incoming.slot == slot) =>
             {
                 must(
                     "ask for the next piece",
-                    turn.sends(from, &|it| matches!(it, Message::Next { .. })),
+                    turn.sends(from, &|sent| matches!(sent, Message::Next { .. })),
                 )
             }
+
+            // Received values are executed at once. A server that is still behind asks for more.
             Message::Learn { first, ref values }
                 if (first..first + values.len() as u64).contains(&(executed + 1)) =>
             {
@@ -332,10 +356,57 @@ impl Duties {
     }
 }
 
-fn catches_up<S: Service>(with: NodeId, turn: &Turn<'_, S>) -> bool {
-    turn.sends(with, &|it| *it == Message::CatchUp { from: turn.node.executed + 1 })
+/// A leader runs the heartbeat timer, and every other server the election timer.
+#[inline]
+fn timers<S: Service>(turn: &Turn<'_, S>) -> Due {
+    let config = &turn.node.config;
+    let leads = turn.node.role == Role::Leader;
+    must("time its heartbeats", turn.keeps(Timer::Heartbeat, leads, config.heartbeat))?;
+    must(
+        "run its election timer exactly while it does not lead",
+        turn.awaits(Timer::Election) != leads,
+    )?;
+
+    // Only the back-off after a refusal may be shorter than the election timeout.
+    let backs_off = matches!(turn.cause, Cause::Message { message: Message::Nack { .. }, .. });
+    let fits = |after| {
+        (backs_off || config.election_timeout.from <= after) && after <= config.election_timeout.to
+    };
+    must("wait for `election-timeout`", turn.sets(Timer::Election).is_none_or(fits))
 }
 
+/// Whether `sent` is the right answer of an acceptor that has accepted a `request` of the ballot `asked`.
+#[inline]
+fn answers<S: Service>(
+    sent: &Message<S>,
+    request: &Message<S>,
+    asked: Ballot,
+    server: &MultiPaxos<S>,
+) -> bool {
+    match (request, sent) {
+        (Message::Prepare { .. }, Message::Promise { ballot, base, executed, .. }) => {
+            (*ballot, *base, *executed) == (asked, server.log.base(), server.executed)
+        }
+        (Message::Accept { slot, value, .. }, Message::Accepted { ballot, slot: voted }) => {
+            let has_vote = server
+                .log
+                .vote(*slot)
+                .is_some_and(|vote| (vote.ballot, vote.value.checksum) == (asked, value.checksum));
+            (*ballot, voted) == (asked, slot) && (has_vote || *slot <= server.log.base())
+        }
+        (Message::Heartbeat { round, .. }, Message::Alive { round: answered, .. }) => {
+            round == answered
+        }
+        _ => false,
+    }
+}
+
+/// Whether the server asks this peer for the values after its last executed slot.
+fn catches_up<S: Service>(with: NodeId, turn: &Turn<'_, S>) -> bool {
+    turn.sends(with, &|sent| *sent == Message::CatchUp { from: turn.node.executed + 1 })
+}
+
+/// A leader leaves no slot free for which it has a value, room in the window and a majority of promises.
 fn propose<S: Service>(turn: &Turn<'_, S>) -> Due {
     let server = turn.node;
     let promises = &turn.node.promises;

@@ -20,11 +20,14 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
         if self.0.len() < nodes.len() {
             self.0.resize(nodes.len(), 0);
         }
+
         let last = &mut self.0[step.machine as usize];
         if let (Cause::Boot, Some(server)) = (&step.cause, nodes.process(step.machine)) {
             // A restarted server reports the last slot of its snapshot at once.
             *last = server.executed().saturating_sub(1);
         }
+
+        // Each executed slot follows the previous one, or the end of an installed snapshot.
         let mut wrong = Ok(());
         for fact in step.facts() {
             match fact {

@@ -104,6 +104,7 @@ fn keeps_given<S: Service>(
 const COMMIT_TERMS: usize = 64;
 
 impl Commits {
+    /// Records that the log up to `index`, with the hash `chain`, was committed in this term.
     fn commit(&mut self, term: Term, index: Index, chain: u64) {
         let place = self.committed.partition_point(|(of, ..)| *of < term);
         match self.committed.get_mut(place) {
@@ -114,6 +115,8 @@ impl Commits {
             }
             _ => self.committed.insert(place, (term, index, chain)),
         }
+
+        // Bound the memory: merge the oldest term into the next one.
         if self.committed.len() > COMMIT_TERMS {
             let (_, index, chain) = self.committed.remove(0);
             let (term, newer, _) = self.committed[0];
@@ -140,10 +143,12 @@ impl Commits {
         if !self.acknowledged.note(me, (term, index)) || self.is_committed(term, index) {
             return;
         }
+
         // A server in a later term may have another entry there by now.
         if raft.term() != term || raft.log().term_at(index) != Some(term) {
             return;
         }
+
         // The configuration that is active there. If a snapshot covers this entry, a later one serves as well.
         let is_enough = raft.members().at(index).has_quorum(self.acknowledged.holders(term, index));
         if let Some(chain) = raft.log().chain_at(index).filter(|_| is_enough) {
@@ -162,6 +167,7 @@ impl Commits {
         if *index < log.base() || log.chain_at(*index) == Some(*chain) {
             return Ok(());
         }
+
         let why = format!(
             "{} became leader of term {}, but its log {}; term {term} had committed up to entry {index}",
             step.node,
@@ -187,6 +193,8 @@ impl Commits {
         let Some(term) = raft.log().term_at(slot).filter(|_| raft.role() == Role::Leader) else {
             return Ok(());
         };
+
+        // A leader must not count the replicas of an entry from an earlier term (section 5.4.2).
         if term < raft.term() {
             let why = format!(
                 "{me} committed entry {slot} of term {term} by counting replicas, but it leads term {}",
@@ -194,14 +202,18 @@ impl Commits {
             );
             return Err(COMMITMENT.violation(why));
         }
+
         if raft.term() < self.acknowledged.term {
             return Ok(());
         }
+
+        // A quorum of any configuration that the leader can have counted by is enough.
         let holders = self.acknowledged.holders(raft.term(), slot);
         let mut counted = raft.members().since(slot).filter(|(from, _)| *from <= newest.max(slot));
         if counted.any(|(_, members)| members.has_quorum(holders)) {
             return Ok(());
         }
+
         let why = format!(
             "{me} committed entry {slot}, which only {holders} have acknowledged; the voters are {}",
             raft.members().at(slot)
@@ -215,20 +227,25 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
     // Any write can activate a configuration.
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS.and(Kinds::CLAIMS).and(Kinds::WRITES));
 
+    /// Follows the acknowledgements, elections and commits of one step.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
         let newest = raft.members().newest().0;
         let newest = std::mem::replace(self.newest.of(nodes, step.machine), newest);
+
         let mut decided = None;
         // The first index that the server wrote in this step without asking for a sync.
         let mut unsynced = Index::MAX;
         for effect in step.effects {
             match effect {
+                // Track which entries are not on the disk yet.
                 Effect::Append { record: Record::Entry { index, .. }, .. } => {
                     unsynced = unsynced.min(*index);
                 }
                 Effect::Sync => unsynced = Index::MAX,
+
+                // A server may acknowledge only entries that are on its disk.
                 Effect::Send { message, .. } => {
                     let Some((term, index)) = acknowledged(message) else { continue };
                     if unsynced <= index {
@@ -240,6 +257,8 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
                     }
                     self.acknowledge(raft, step.node, (term, index));
                 }
+
+                // A new leader must have every committed entry.
                 Effect::Claim(claim) => match claim.fact {
                     Fact::Decides { slot, .. } => decided = Some(slot),
                     Fact::Leads { epoch }
@@ -253,6 +272,8 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
                 _ => {}
             }
         }
+
+        // The last entry that the server applied covers all earlier ones. Remember it, and check that it had a quorum.
         let Some(slot) = decided else { return Ok(()) };
         if !self.is_committed(raft.term(), slot)
             && let Some(chain) = raft.log().chain_at(slot)

@@ -59,6 +59,9 @@ impl<S: Service> Invariant<Raft<S>> for ElectionSafety {
         if let Err(why) = self.leaders.see(step) {
             return violation(why);
         }
+
+        // Count the votes as they are sent. A new leader needs a quorum of the configuration that it had before this
+        // step.
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
         let newest = raft.members().newest().0;
         let newest = std::mem::replace(self.newest.of(nodes, step.machine), newest);

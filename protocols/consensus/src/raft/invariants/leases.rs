@@ -30,7 +30,7 @@ struct Voter {
 }
 
 impl Leases {
-    /// Why a vote came too early.
+    /// Records the state of a voter after its step. Returns why its vote came too early, if it did.
     fn too_early<S: Service>(
         &mut self,
         raft: &Raft<S>,
@@ -43,7 +43,9 @@ impl Leases {
         let before = std::mem::replace(&mut known.vote, vote);
         let led = std::mem::replace(&mut known.leads, raft.role() == Role::Leader);
         let heard = known.heard;
+
         match &step.cause {
+            // A restarted server may have heard from a leader just before its crash.
             Cause::Boot => known.heard = now,
             Cause::Message { from, message } => match message {
                 Message::AppendEntries(_) | Message::InstallSnapshot { .. }
@@ -51,6 +53,8 @@ impl Leases {
                 {
                     known.heard = now;
                 }
+
+                // The server has just voted for the sender. Only a transfer allows that while a lease may be valid.
                 Message::RequestVote(ask)
                     if !ask.transfer && vote != before && vote == (ask.term, Some(*from)) =>
                 {
@@ -81,6 +85,8 @@ impl<S: Service> Invariant<Raft<S>> for Leases {
         if raft.config().reads != Reads::Lease {
             return Ok(());
         }
+
+        // Check the voter by its own clock, then by the clock of the leader that relies on it.
         let voted = self.voters.of(nodes, step.machine).vote;
         let why = self.too_early(raft, nodes, step).map(|why| format!("{} {why}", step.node));
         let supported = raft.voted_for().filter(|_| voted != (raft.term(), raft.voted_for()));
@@ -89,6 +95,7 @@ impl<S: Service> Invariant<Raft<S>> for Leases {
         if let Some(why) = why.or_else(let_down) {
             return Err(LEASE_DISJOINTNESS.violation(why));
         }
+
         self.disjoint.check(nodes, step)
     }
 }

@@ -34,6 +34,8 @@ impl<S: Service> Invariant<Raft<S>> for LeaderAppendOnly {
             *known = None;
             return Ok(());
         }
+
+        // The hash up to the previous end of the log must not have changed, unless a snapshot has replaced that part.
         let term = raft.term();
         let log = raft.log();
         if let Some(before) = *known
@@ -47,6 +49,7 @@ impl<S: Service> Invariant<Raft<S>> for LeaderAppendOnly {
             );
             return Err(LEADER_APPEND_ONLY.violation(why));
         }
+
         let last = log.last_index();
         *known = log.chain_at(last).map(|chain| Led { term, last, chain });
         Ok(())
@@ -82,6 +85,8 @@ impl LogMatching {
         if self.written.is_empty() {
             self.base = index;
         }
+
+        // Move the window of remembered indices forward until it covers this one.
         while index >= self.base + self.written.len() as u64 {
             if self.written.len() == INDICES {
                 self.written.pop_front();
@@ -89,6 +94,8 @@ impl LogMatching {
             }
             self.written.push_back(SmallVec::new());
         }
+
+        // At one index, equal terms must have equal hashes, and different terms different ones.
         let place = index.checked_sub(self.base)?;
         let known = &mut self.written[place as usize];
         match known.iter().find(|old| old.term == new.term || old.chain == new.chain) {
@@ -161,6 +168,7 @@ impl<S: Service> Invariant<Raft<S>> for LogMatching {
         if self.written.is_empty() {
             self.see_given(nodes);
         }
+
         for effect in step.effects {
             match effect {
                 Effect::Append { record: Record::Entry { index, .. }, .. } => {
@@ -169,6 +177,7 @@ impl<S: Service> Invariant<Raft<S>> for LogMatching {
                 }
                 Effect::Rewrite { records, .. } => {
                     let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
+                    // A new journal starts with the term and the vote. The snapshot follows.
                     if let Some(Record::Snapshot(snapshot)) = records.get(1) {
                         let end = (snapshot.index, snapshot.term, snapshot.chain);
                         self.see_at(end, step)?;

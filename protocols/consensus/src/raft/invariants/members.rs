@@ -81,6 +81,8 @@ impl ConfigurationSafety {
         if raft.role() != Role::Leader || !is_own || before.is_none_or(|(old, _)| index <= old) {
             return None;
         }
+
+        // Only one configuration may be uncommitted at a time.
         let committed = raft.commit_index();
         let open = raft.members().before_newest().map(|(open, _)| open);
         if let Some(open) = open.filter(|open| *open > committed) {
@@ -88,9 +90,11 @@ impl ConfigurationSafety {
                 "appended the voters {members} as entry {index}, but the change in entry {open} was not committed yet"
             ));
         }
-        let knows = raft.config().changes == Changes::Joint
+
+        // A single-server change also needs a committed entry of the leader's term.
+        let may_change = raft.config().changes == Changes::Joint
             || raft.log().term_at(committed).is_none_or(|term| term == raft.term());
-        (!knows).then(|| {
+        (!may_change).then(|| {
             format!(
                 "appended the voters {members} as entry {index}, but had not committed an entry of its term {} yet",
                 raft.term()
@@ -103,6 +107,7 @@ impl<S: Service> Invariant<Raft<S>> for ConfigurationSafety {
     const PROPERTIES: &'static [&'static str] = &[CONFIGURATION_SAFETY.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES.and(Kinds::CLAIMS));
 
+    /// Checks the configuration of the server that took the step, alone and against those of the others.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
@@ -113,9 +118,12 @@ impl<S: Service> Invariant<Raft<S>> for ConfigurationSafety {
             let why = format!("{} {why}", step.node);
             Err(CONFIGURATION_SAFETY.violation(why))
         };
+
         if let Some(why) = Self::unlogged(raft) {
             return violation(why);
         }
+
+        // The other rules need a check only after a new configuration or an election.
         let leads = || step.facts().any(|fact| matches!(fact, Fact::Leads { .. }));
         if before.unwrap_or((0, now.1)) == now && !leads() {
             return Ok(());
@@ -123,17 +131,19 @@ impl<S: Service> Invariant<Raft<S>> for ConfigurationSafety {
         if let Some(why) = Self::too_early(raft, before) {
             return violation(why);
         }
+
+        // No other server may be able to decide with a quorum that is disjoint from this server's.
         let Some(could) = Could::decide(raft, nodes) else { return Ok(()) };
         let others = nodes.live().filter(|(machine, _)| *machine != step.machine);
-        for (machine, other) in others {
-            if let Some(there) = Could::decide(other, nodes)
-                && could.apart_from(&there)
+        for (machine, rival) in others {
+            if let Some(rival_could) = Could::decide(rival, nodes)
+                && could.apart_from(&rival_could)
             {
                 return violation(format!(
                     "could decide with the voters {}, and {} with the voters {}, without a common server",
                     could.members,
                     nodes.identity(machine),
-                    there.members
+                    rival_could.members
                 ));
             }
         }

@@ -83,6 +83,7 @@ impl Leading {
         if std::mem::replace(&mut self.confirmed, round) == round {
             return None;
         }
+
         let servers = (0..).map(NodeId).zip(&self.answered);
         let answered = servers.filter(|(_, last)| **last >= round).map(|(server, _)| server);
         let answered = answered.collect::<NodeSet>().or(NodeSet::of(me));
@@ -99,7 +100,7 @@ impl Leading {
 
     /// Removes a read that was refused or answered in another way.
     fn forget(&mut self, reader: Reader) {
-        if let Some(place) = self.waiting.iter().rposition(|(other, _)| *other == reader) {
+        if let Some(place) = self.waiting.iter().rposition(|(waiting, _)| *waiting == reader) {
             self.waiting.remove(place);
         }
     }
@@ -107,7 +108,7 @@ impl Leading {
     /// Why a read was served too early.
     fn serve(&mut self, reader: Reader, me: NodeId) -> Option<String> {
         // A repeated request is served once per arrival, the oldest arrival first.
-        let place = self.waiting.iter().position(|(other, _)| *other == reader)?;
+        let place = self.waiting.iter().position(|(waiting, _)| *waiting == reader)?;
         let (_, begun) = self.waiting.remove(place);
         (self.confirmed <= begun).then(|| {
             format!(
@@ -121,10 +122,13 @@ impl Leading {
 impl<S: Service> Invariant<Raft<S>> for ReadConfirmation {
     const PROPERTIES: &'static [&'static str] = &[READ_CONFIRMATION.name];
 
+    /// Follows the rounds and the reads of a leader through one step.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
         let leading = self.0.of(nodes, step.machine);
+
+        // Only a leader is checked, and answers count only within its term.
         if raft.role() != Role::Leader {
             (leading.term, leading.confirmed) = (0, raft.confirmed_round());
             return Ok(());
@@ -135,8 +139,12 @@ impl<S: Service> Invariant<Raft<S>> for ReadConfirmation {
             let newest = leading.newest;
             *leading = Leading { term, confirmed, newest, ..Leading::default() };
         }
+
+        // Record the answer or the read that has arrived, and check the round that the leader counts as confirmed.
         leading.hear(&step.cause);
         let mut wrong = leading.unconfirmed(raft, step.node);
+
+        // Each read that is served needs a confirmed round that started after its arrival.
         let mut rests_on_a_round = false;
         for effect in step.effects {
             let served = match effect {
@@ -148,6 +156,7 @@ impl<S: Service> Invariant<Raft<S>> for ReadConfirmation {
                     Message::ReadIndexReply { ticket, .. } => Reader::Follower(*to, *ticket),
                     _ => continue,
                 },
+                // A claim before a reply says how the read was served. Other replies need no round.
                 Effect::Claim(claim) => {
                     rests_on_a_round = claim.fact == (Fact::Reads { by: ReadPath::ReadIndex });
                     continue;
@@ -164,6 +173,7 @@ impl<S: Service> Invariant<Raft<S>> for ReadConfirmation {
             };
             wrong = wrong.or(leading.serve(served, step.node));
         }
+
         wrong.map_or(Ok(()), |why| Err(READ_CONFIRMATION.violation(why)))
     }
 }

@@ -139,7 +139,7 @@ fn hears_leader_of<S: Service>(term: Term, cause: &Cause<'_, Raft<S>>) -> bool {
 }
 
 impl LeaderStickiness {
-    /// Which rule the server violated in this step.
+    /// Records the state of a server after its step. Returns which rule it violated, if any.
     #[inline]
     fn disturbs<S: Service>(
         &mut self,
@@ -149,31 +149,31 @@ impl LeaderStickiness {
     ) -> Option<String> {
         let known = self.servers.of(nodes, step.machine);
         let now = nodes.clock(step.machine, step.at);
-        let is_asked = matches!(
-            step.cause,
-            Cause::Message { message: Message::PreVote(_) | Message::RequestVote(_), .. }
-        );
         let term = raft.term();
         let leads = raft.role() == Role::Leader;
+
+        // A restarted server remembers only its term and its vote.
         if matches!(step.cause, Cause::Boot) {
             self.begun = self.begun.max(nodes.added().find().map_or(0, Start::highest_term));
             *known = Known { term, voted_for: raft.voted_for(), ..Known::default() };
             return None;
         }
+
         if let Cause::Message { from, message: Message::PreVoteReply { term, granted: true } } =
             &step.cause
         {
-            if *term > known.granted.0 {
-                known.granted = (*term, NodeSet::default());
-            }
-            if *term == known.granted.0 {
-                known.granted.1.insert(*from);
-            }
+            known.count_pre_vote(*from, *term);
         }
         let starts = raft.role() == Role::Candidate && term > known.term;
         if starts {
             self.begun = self.begun.max(term);
         }
+
+        // At most one rule applies, depending on what the server did or received.
+        let is_asked = matches!(
+            step.cause,
+            Cause::Message { message: Message::PreVote(_) | Message::RequestVote(_), .. }
+        );
         let why = if starts {
             known.starts_early(raft, step)
         } else if term > self.begun {
@@ -187,6 +187,8 @@ impl LeaderStickiness {
         } else {
             None
         };
+
+        // Remember the state for the next step. A new leader counts every server as having just answered.
         if leads && !known.leads {
             known.answers.clear();
             known.answers.resize(nodes.len(), now);
@@ -200,6 +202,17 @@ impl LeaderStickiness {
 }
 
 impl Known {
+    /// Counts a granted pre-vote. Only those for the highest term are kept.
+    #[inline]
+    fn count_pre_vote(&mut self, voter: NodeId, term: Term) {
+        if term > self.granted.0 {
+            self.granted = (term, NodeSet::default());
+        }
+        if term == self.granted.0 {
+            self.granted.1.insert(voter);
+        }
+    }
+
     /// Remembers that the server has heard from a leader or a follower.
     #[inline]
     fn note<S: Service>(&mut self, from: NodeId, message: &Message<S>, now: Time) {

@@ -25,6 +25,8 @@ impl<S: Service> Invariant<Raft<S>> for Succession {
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
+
+        // A transfer must get its time limit in the step that starts it.
         let successor = raft.successor();
         let before = std::mem::replace(self.successors.of(nodes, step.machine), successor);
         if let (None, Some(successor)) = (before, successor)
@@ -36,6 +38,7 @@ impl<S: Service> Invariant<Raft<S>> for Succession {
             );
             return Err(BOUNDED_WAIT.violation(why));
         }
+
         let wrong = match step.cause {
             Cause::Timer(Timer::Election) => wrong_candidacy(raft, step.node),
             _ => None,

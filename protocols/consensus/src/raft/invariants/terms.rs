@@ -38,12 +38,15 @@ struct Known {
 }
 
 impl Known {
+    /// Remembers the state of the server after its step.
     fn look<S: Service>(&mut self, raft: &Raft<S>) {
         self.term = raft.term();
         self.voted_for = raft.voted_for();
         self.commit = raft.commit_index();
         self.applied = raft.last_applied();
         self.snapshot = raft.snapshot_index();
+
+        // A server that leaves the peers starts from 0 if it returns.
         if self.peers != raft.peers() {
             for left in self.peers.without(raft.peers()).iter() {
                 if let Some(matched) = self.matched.get_mut(left.index()) {
@@ -58,16 +61,16 @@ impl Known {
     #[cold]
     fn across_restarts<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
         let term = raft.term();
-        let said = self.said_term;
-        if term < said {
+        let sent_term = self.said_term;
+        if term < sent_term {
             return Some(format!(
-                "restarted in term {term}, but had already sent messages in term {said}"
+                "restarted in term {term}, but had already sent messages in term {sent_term}"
             ));
         }
         if self.has_lost_entries(raft) {
             return Some(format!("restarted and {}", self.lost_entries(raft)));
         }
-        let vote = (term == said).then_some(self.said_vote).flatten()?;
+        let vote = (term == sent_term).then_some(self.said_vote).flatten()?;
         (raft.voted_for() != Some(vote))
             .then(|| format!("restarted and lost its vote for {vote} in term {term}"))
     }
@@ -107,8 +110,8 @@ impl Known {
 
     #[cold]
     fn decreased<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
-        let went_back = |what: &str, before: u64, now: u64| {
-            (now < before).then(|| format!("went back from {what} {before} to {now}"))
+        let went_back = |counter: &str, before: u64, now: u64| {
+            (now < before).then(|| format!("went back from {counter} {before} to {now}"))
         };
         let lost_vote = || {
             let vote = self.voted_for.filter(|vote| raft.voted_for() != Some(*vote))?;
@@ -146,7 +149,7 @@ impl Known {
         Some((before, now))
     }
 
-    /// What the server wrongly did with a message of an old term.
+    /// What the server wrongly did with a message of an old term. `follower` is the sender's match index before and after.
     #[cold]
     fn of_old_term<S: Service>(
         &self,
@@ -158,12 +161,15 @@ impl Known {
         if !is_of_its_term(message) {
             return None;
         }
+
         if follower.is_some_and(|(before, now)| before != now) {
             return Some("counted it");
         }
+
+        // The only allowed effect is an answer to the sender of a request.
         let to_sender = |effect: &Effect<_>| matches!(effect, Effect::Send { to, .. } if *to == Target::One(*from));
-        let more = |effect: &&Effect<_>| is_answer(message) || !to_sender(effect);
-        match step.effects.iter().find(more) {
+        let is_forbidden = |effect: &&Effect<_>| is_answer(message) || !to_sender(effect);
+        match step.effects.iter().find(is_forbidden) {
             Some(Effect::Append { .. } | Effect::Rewrite { .. } | Effect::Sync) => {
                 Some("wrote to disk")
             }
@@ -175,6 +181,7 @@ impl Known {
                 | Effect::Propose { .. }
                 | Effect::Foreign(_),
             ) => Some("acted on it"),
+
             // An answer may wait for the disk.
             None if step.effects.is_empty()
                 && is_to_be_answered(message)
@@ -186,6 +193,7 @@ impl Known {
         }
     }
 
+    /// Records what a sent message commits the server to: its stored entries, its term and its vote.
     fn say<S: Service>(&mut self, message: &Message<S>, to: Option<NodeId>, me: NodeId) {
         let stored = match message {
             Message::Appended { outcome: AppendResult::Matched(index), .. } => Some(*index),
@@ -193,6 +201,8 @@ impl Known {
             _ => None,
         };
         self.acknowledged = self.acknowledged.max((message.term(), stored.unwrap_or(0)));
+
+        // A Pre-Vote mentions a term that the server has not entered.
         let vote = match message {
             Message::PreVote(_) | Message::PreVoteReply { .. } => return,
             Message::Vote { granted: true, .. } => to,
@@ -236,10 +246,14 @@ fn is_to_be_answered<S: Service>(message: &Message<S>) -> bool {
 impl<S: Service> Invariant<Raft<S>> for Monotonicity {
     const PROPERTIES: &'static [&'static str] = &[MONOTONICITY.name, STALE_REJECTION.name];
 
+    /// Compares a server with its state before the step, and with the messages that it has sent.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
         let known = self.0.of(nodes, step.machine);
+
+        // After a restart, only what the server has sent binds it. Otherwise nothing may decrease, and a message of an
+        // old term may change nothing.
         let mut stale = None;
         let wrong = match &step.cause {
             Cause::Boot => {
@@ -249,7 +263,9 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
             Cause::Message { from, message } => {
                 let follower = known.of_follower(raft, *from, nodes.len());
                 if message.term() < known.term {
-                    stale = known.of_old_term(nodes, step, follower).map(|what| (message, what));
+                    stale = known
+                        .of_old_term(nodes, step, follower)
+                        .map(|reaction| (message, reaction));
                 }
                 let goes_back = |(before, now)| {
                     format!("went back from match index {before} to {now} for {from}")
@@ -259,6 +275,8 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
             }
             _ => known.in_one_life(raft),
         };
+
+        // Remember the new state and the sent messages, even if the step is a violation.
         let term = known.term;
         known.look(raft);
         let effects = if step.kinds.any_of(Kinds::SENDS) { step.effects } else { &[] };
@@ -271,15 +289,20 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
                 known.say(message, to, step.node);
             }
         }
+
+        // Report a decrease first, then a reaction to an old message.
         if let Some(wrong) = wrong {
             let why = format!("{} {wrong}", step.node);
             return Err(MONOTONICITY.violation(why));
         }
-        let Some((message, what)) = stale else { return Ok(()) };
+
+        let Some((message, reaction)) = stale else { return Ok(()) };
         let kind = Message::<S>::KINDS[message.kind()];
         let old = message.term();
-        let why =
-            format!("{} received {kind} of old term {old} in term {term}, and {what}", step.node);
+        let why = format!(
+            "{} received {kind} of old term {old} in term {term}, and {reaction}",
+            step.node
+        );
         Err(STALE_REJECTION.violation(why))
     }
 }
@@ -297,23 +320,28 @@ impl<S: Service> Invariant<Raft<S>> for PreVoteFree {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };
         let now = (raft.term(), raft.voted_for());
         let before = std::mem::replace(self.0.of(nodes, step.machine), now);
-        let what = match &step.cause {
+
+        // Only the two messages of a Pre-Vote are checked.
+        let event = match &step.cause {
             Cause::Message { message: Message::PreVote(_), .. } => "received a pre-vote request",
             Cause::Message { message: Message::PreVoteReply { granted: true, .. }, .. } => {
                 "received a granted pre-vote"
             }
             _ => return Ok(()),
         };
+
+        // The pre-vote that completes a majority starts an election.
         let campaigns = raft.role() == Role::Candidate
             && now == (before.0 + 1, Some(step.node))
-            && what == "received a granted pre-vote";
+            && event == "received a granted pre-vote";
         if now == before || campaigns {
             return Ok(());
         }
+
         let show =
             |vote: Option<NodeId>| vote.map_or("no server".to_string(), |vote| vote.to_string());
         let why = format!(
-            "{} {what} and changed from term {} with a vote for {} to term {} with a vote for {}",
+            "{} {event} and changed from term {} with a vote for {} to term {} with a vote for {}",
             step.node,
             before.0,
             show(before.1),

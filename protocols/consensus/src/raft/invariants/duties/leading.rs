@@ -32,8 +32,11 @@ struct Follower {
 }
 
 impl Leading {
+    /// Checks one step of a leader. `is_new` says whether it was elected in this step.
     pub fn check<S: Service>(&mut self, turn: &Turn<'_, S>, is_new: bool) -> Due {
         let raft = turn.node;
+
+        // A new leader starts its term with an entry, and knows nothing about its followers.
         if is_new {
             let followers = vec![Follower::default(); turn.nodes.len()];
             *self = Leading { first: raft.log.last_index(), followers, ..Leading::default() };
@@ -42,13 +45,10 @@ impl Leading {
             must("append an entry of its term", raft.log.last_term() == raft.term)?;
         }
         if self.peers != raft.peers {
-            for new in raft.peers.without(self.peers).iter().filter(|new| *new != turn.me) {
-                self.followers[new.index()] =
-                    Follower { answered: turn.now(), ..Follower::default() };
-                must("start with no match index for a follower", raft.match_index(new) == 0)?;
-            }
-            self.peers = raft.peers;
+            self.add_followers(turn)?;
         }
+
+        // Check the reaction to the cause of the step.
         match *turn.cause {
             Cause::Message { from, message } if message.term() == raft.term => {
                 self.receive(from, message, turn)?
@@ -56,39 +56,79 @@ impl Leading {
             Cause::Timer(Timer::Heartbeat) => self.heartbeat(turn)?,
             _ => {}
         }
+
+        // New entries and new commits bring duties, whatever caused them.
         if std::mem::replace(&mut self.last, raft.log.last_index()) != self.last {
-            let is_sync =
-                |it: &_| matches!(it, Message::OwnSync { index, .. } if *index == self.last);
-            must("wait for its own disk", turn.sends(turn.me, &is_sync))?;
-            let before = std::mem::replace(&mut self.voters, raft.members.newest().1.everybody());
-            let has_caught_up =
-                |new| raft.config.learners == Learners::No || raft.match_index(new) >= self.first;
-            must(
-                "let a new voter catch up",
-                self.voters.without(before).iter().all(has_caught_up),
-            )?;
-            for follower in self.voters.iter().filter(|it| *it != turn.me) {
-                self.replicate(follower, turn)?;
-            }
+            self.after_append(turn)?;
         }
         if std::mem::replace(&mut self.commit, raft.commit_index) != self.commit && !is_new {
-            must("answer the clients", turn.replies_to_executed())?;
-            must("start the reads that waited for a commit", raft.reads.early.is_empty())?;
-            let (index, members) = raft.members.newest();
-            let is_final = !members.is_joint() && members.voters.contains(turn.me);
-            must("continue the change of the members", index > self.commit || is_final)?;
+            self.after_commit(turn)?;
         }
+
+        self.serve_reads(turn)
+    }
+
+    /// A server that joins the peers starts without a match index.
+    #[inline]
+    fn add_followers<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let raft = turn.node;
+        for new in raft.peers.without(self.peers).iter().filter(|new| *new != turn.me) {
+            self.followers[new.index()] = Follower { answered: turn.now(), ..Follower::default() };
+            must("start with no match index for a follower", raft.match_index(new) == 0)?;
+        }
+        self.peers = raft.peers;
+        Ok(())
+    }
+
+    /// A leader stores and sends the entries that it has appended.
+    #[inline]
+    fn after_append<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let raft = turn.node;
+        let is_sync =
+            |sent: &_| matches!(sent, Message::OwnSync { index, .. } if *index == self.last);
+        must("wait for its own disk", turn.sends(turn.me, &is_sync))?;
+
+        // The entry may be a configuration that adds voters (thesis, section 4.2.1).
+        let before = std::mem::replace(&mut self.voters, raft.members.newest().1.everybody());
+        let has_caught_up =
+            |new| raft.config.learners == Learners::No || raft.match_index(new) >= self.first;
+        must("let a new voter catch up", self.voters.without(before).iter().all(has_caught_up))?;
+
+        for follower in self.voters.iter().filter(|voter| *voter != turn.me) {
+            self.replicate(follower, turn)?;
+        }
+        Ok(())
+    }
+
+    /// A leader continues everything that has waited for a commit.
+    #[inline]
+    fn after_commit<S: Service>(&self, turn: &Turn<'_, S>) -> Due {
+        let raft = turn.node;
+        must("answer the clients", turn.replies_to_executed())?;
+        must("start the reads that waited for a commit", raft.reads.early.is_empty())?;
+
+        let (index, members) = raft.members.newest();
+        let is_final = !members.is_joint() && members.voters.contains(turn.me);
+        must("continue the change of the members", index > self.commit || is_final)
+    }
+
+    /// A confirmed round of heartbeats gives the leader a lease, and ends the wait of its reads.
+    #[inline]
+    fn serve_reads<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let raft = turn.node;
         self.leases_after.take_if(|_| raft.transfer.is_some());
         if self.leases_after.is_some_and(|first| first < raft.reads.round)
             && raft.reads.confirmed == raft.reads.round
         {
             must("take a lease", raft.reads.lease_until.is_some())?;
         }
+
         let Some(read) = raft.reads.waiting.front() else { return Ok(()) };
         must("start a round of heartbeats for a read", read.round <= raft.reads.round)?;
         must("serve a confirmed read", read.round > raft.reads.confirmed)
     }
 
+    /// Checks the reaction to an answer of a follower, or of the leader's own disk.
     fn receive<S: Service>(
         &mut self,
         from: NodeId,
@@ -96,6 +136,8 @@ impl Leading {
         turn: &Turn<'_, S>,
     ) -> Due {
         let raft = turn.node;
+
+        // Find the round that the message answers, and the index up to which its sender has stored the log.
         let (round, stored) = match *message {
             Message::OwnSync { index, .. } => (0, index),
             _ if !self.peers.contains(from) => return Ok(()),
@@ -106,6 +148,8 @@ impl Leading {
             | Message::Installed { round, .. } => (round, 0),
             _ => return Ok(()),
         };
+
+        // During a snapshot, the follower says which piece comes next.
         if let Message::Installed { last_index, wanted: Some(offset), .. } = *message
             && let Some(shipment) = &raft.progress[from.index()].shipment
         {
@@ -114,6 +158,8 @@ impl Leading {
                 shipment.snapshot.index != last_index || shipment.offset == offset,
             )?;
         }
+
+        // Record the answer. A follower still counts as neglected if it only repeats itself and is sent nothing.
         let follower = &mut self.followers[from.index()];
         let matched = raft.match_index(from);
         let is_repeated = stored <= follower.matched
@@ -128,32 +174,37 @@ impl Leading {
             matched >= stored,
             format_args!("matched {stored} for {from}"),
         )?;
-        // A new configuration counts from the next answer on.
+
+        // The answer may complete a majority for an entry or a round. A new configuration counts from the next answer on.
         let has_same_members = raft.members.newest().0 <= self.last;
         let next = self.first.max(raft.commit_index + 1);
         if has_same_members && matched > before.matched && matched >= next {
             turn.expects(
                 "commit an entry that a majority has stored",
-                !is_quorum(raft, self.those(&|it| it.matched >= next)),
+                !is_quorum(raft, self.those(&|server| server.matched >= next)),
                 format_args!("commit {next}"),
             )?;
         }
         if has_same_members && round > before.round.max(raft.reads.confirmed) {
-            let answered = self.those(&|it| it.round >= round).or(NodeSet::of(turn.me));
+            let answered = self.those(&|server| server.round >= round).or(NodeSet::of(turn.me));
             must("confirm a round that a majority has answered", !is_quorum(raft, answered))?;
         }
+
+        // A transfer goes on as soon as its target has the whole log (thesis, section 3.10).
         if raft.successor() == Some(from)
             && before.matched < stored
             && stored == raft.log.last_index()
         {
             must(
                 "ask its successor to start an election",
-                raft.transfer.is_some_and(|it| it.told),
+                raft.transfer.is_some_and(|transfer| transfer.told),
             )?;
         }
+
         if from == turn.me { Ok(()) } else { self.replicate(from, turn) }
     }
 
+    /// A leader holds back no entry for which the follower's window has room.
     fn replicate<S: Service>(&mut self, to: NodeId, turn: &Turn<'_, S>) -> Due {
         let raft = turn.node;
         let progress = &turn.node.progress[to.index()];
@@ -165,13 +216,15 @@ impl Leading {
         )
     }
 
+    /// A heartbeat reaches every follower, and lost entries are sent again within a few heartbeats.
     fn heartbeat<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         for peer in self.peers.iter().filter(|peer| *peer != turn.me) {
-            let is_it = |it: &Message<S>| match it {
+            let has_commit_index = |sent: &Message<S>| match sent {
                 Message::AppendEntries(append) => append.commit == turn.node.commit_index,
                 _ => false,
             };
-            must("send its commit index to every follower", turn.sends(peer, &is_it))?;
+            must("send its commit index to every follower", turn.sends(peer, &has_commit_index))?;
+
             let follower = &mut self.followers[peer.index()];
             let is_served = follower.matched >= self.last || sends_data(peer, turn);
             follower.neglected = if is_served { 0 } else { follower.neglected + 1 };
@@ -180,11 +233,12 @@ impl Leading {
         Ok(())
     }
 
-    /// Thesis, section 6.2.
+    /// With `check-quorum`, a leader steps down if no majority answers (thesis, section 6.2).
     pub fn check_quorum<S: Service>(&self, turn: &Turn<'_, S>) -> Due {
         let raft = turn.node;
         let now = turn.now();
-        let heard = self.those(&|it| now <= it.answered + raft.config.election_timeout.to);
+        let heard =
+            self.those(&|follower| now <= follower.answered + raft.config.election_timeout.to);
         let stays = !raft.config.check_quorum || is_quorum(raft, heard.or(NodeSet::of(turn.me)));
         must(
             "step down exactly when no majority has answered in time",
@@ -192,10 +246,11 @@ impl Leading {
         )
     }
 
-    fn those(&self, is_so: &dyn Fn(&Follower) -> bool) -> NodeSet {
+    /// The servers that meet a condition.
+    fn those(&self, condition: &dyn Fn(&Follower) -> bool) -> NodeSet {
         (0..)
             .zip(&self.followers)
-            .filter(|(_, it)| is_so(it))
+            .filter(|(_, follower)| condition(follower))
             .map(|(place, _)| NodeId(place))
             .collect()
     }

@@ -1,0 +1,144 @@
+//! Collects what a run returns: its outcome with the measures, and its trace.
+
+use super::findings::Findings;
+use super::simulation::{Rules, Simulation};
+use super::{Job, RunOutput, WrittenOut, causes, highlights, liveness, warnings};
+use checkers::model::HistoryVerdict;
+use sim_core::drive::order::Order;
+use sim_core::fault::{DiskLoss, Fault};
+use sim_core::outcome::Outcome;
+use sim_core::reach::Reach;
+use sim_core::trace::{Trace, TraceBlame};
+use sim_core::{Settings, Span, Time};
+
+/// The outcome of a run with these verdicts. It has no measures yet.
+pub(super) fn outcome(findings: Findings<'_>, judged: &HistoryVerdict) -> Outcome {
+    let Findings { job, rules, sim, list, evidence, excuses, reasons } = findings;
+    let env = sim.environment();
+    let no_effect = env.without_effect();
+    Outcome {
+        seed: job.seed,
+        nodes: job.settings.nodes,
+        clients: job.settings.clients,
+        steps: env.steps(),
+        lasted: env.now() - Time::ZERO,
+
+        // These are the verdicts, and what they rest on.
+        findings: list,
+        evidence,
+        excuses,
+        reasons,
+        operations: judged.operations,
+        keys: judged.keys,
+
+        // These show which settings and faults had an effect.
+        warnings: warnings::with_common(sim.warnings(), job, env, rules),
+        fired: env.fired().clone(),
+        idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
+        no_effect,
+
+        own_measures: rules.measures.clone(),
+        ..Outcome::default()
+    }
+}
+
+/// Adds the notes and the measures to the outcome, and takes the records that the job has asked for.
+pub(super) fn collect(
+    sim: &mut dyn Simulation,
+    (job, rules): (&Job<'_>, &Rules),
+    order: Option<&Order>,
+    mut outcome: Outcome,
+) -> RunOutput {
+    // Notes point out what the verdicts do not show.
+    if let Some(note) = causes::early_retries(sim, job) {
+        outcome.notes.add(&note, []);
+    }
+    liveness::note_nodes_left_behind(sim, job, &mut outcome);
+
+    // Read these first, because `finish` empties the observers' measures.
+    let written = job.write_out.then(|| WrittenOut {
+        messages: sim.environment().disturbances().to_vec(),
+        operations: sim.invoked().to_vec(),
+    });
+    let highlights = sim.observers().is_tracing().then(|| highlights::all(sim, job));
+    let has_log = has_log(&outcome, rules);
+
+    // Complete the measures.
+    let (mut trace, recording, reach) = sim.finish(&mut outcome).records.take().unwrap_or_default();
+    outcome.requests.routes = sim.routes();
+    outcome.requests.overloaded = highlights::long_backlog(sim).map(|backlog| backlog.node);
+    if has_log {
+        add_open_failover(&mut outcome);
+    }
+    outcome.reached = reach.as_ref().map(Reach::reached);
+
+    if let Some(trace) = &mut trace {
+        trace.highlights = highlights.unwrap_or_default();
+        add_details(trace, job, order);
+    }
+    RunOutput { outcome, trace, recording, written }
+}
+
+/// Whether the protocol decides slots of a log: it promises `catch-up`, and leaves its check to the run.
+fn has_log(outcome: &Outcome, rules: &Rules) -> bool {
+    outcome.finding("catch-up").is_some()
+        && !rules.liveness.contains(&"catch-up")
+        && rules.promises.iter().any(|promise| promise.property == "catch-up")
+}
+
+/// While there is no leader, the wait for its first commit goes on too, even if nothing was ever decided.
+fn add_open_failover(outcome: &mut Outcome) {
+    let vacant = outcome.open_waits.get("election-time").and_then(|waits| waits.0.first().copied());
+    if let Some(waited) = vacant
+        && !outcome.open_waits.contains_key("failover")
+    {
+        outcome.add_open_wait("failover", Span(waited));
+    }
+}
+
+/// Adds what the steps of a trace do not show: the sites, the end of an exact order, and crashes that keep the disk.
+fn add_details(trace: &mut Trace, job: &Job<'_>, order: Option<&Order>) {
+    add_sites(trace, &job.settings);
+    trace.details.ordered_until =
+        order.map(|order| order.continuation().map_or(Time::NEVER, |_| job.plan.heal));
+    for planned in &job.plan.strikes {
+        if let Fault::Crash { disk: DiskLoss::Kept, .. } = planned.fault {
+            trace.details.kills.insert(planned.id.to_string());
+        }
+    }
+}
+
+/// Pages draw the sites of small clusters.
+fn add_sites(trace: &mut Trace, Settings { nodes, clients, network, .. }: &Settings) {
+    let Some(sites) = sim_core::sites::Sites::of(network).filter(|_| nodes + clients <= 1_000)
+    else {
+        return;
+    };
+    for name in &sites.names {
+        trace.details.sites.push((name.clone(), sites.at(name, *nodes, *clients)));
+    }
+}
+
+/// Adds the operations of the clients to a trace, if the job asks for them or they explain a violation.
+pub(super) fn add_history(
+    trace: &mut Trace,
+    sim: &dyn Simulation,
+    job: &Job<'_>,
+    blame: Option<TraceBlame>,
+) {
+    if job.show || blame.is_some() && !trace.is_outline() {
+        trace.operations = sim.show_history();
+        trace.blame = blame;
+    }
+}
+
+/// Adds the operations that explain a violation of the final check. Those after the run are left out.
+pub(super) fn add_final_blame(trace: &mut Trace, sim: &dyn Simulation, blame: TraceBlame) {
+    if trace.is_outline() {
+        return;
+    }
+    trace.operations = sim.show_history();
+    let in_run = trace.operations.partition_point(|operation| operation.invoked <= blame.at);
+    trace.operations.truncate(in_run);
+    trace.blame = Some(blame);
+}
