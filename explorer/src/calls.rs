@@ -39,7 +39,7 @@ impl Called {
             (&Output::SetTimer { timer, .. }, &Output::SetTimer { timer: other, .. }) => {
                 timer == other
             }
-            (one, other) => one == other,
+            (own, other) => own == other,
         };
         (self.process, self.outputs.len()) == (other.process, other.outputs.len())
             && self.outputs.iter().zip(&other.outputs).all(is_like)
@@ -49,7 +49,9 @@ impl Called {
 /// The numbers of the results in which a timer has its shortest or its longest time.
 fn extremes(all: &[Called]) -> Vec<u32> {
     let of_timer = |place: usize| {
-        let times = || all.iter().filter_map(move |one| Some((*one.times.get(place)?, one.number)));
+        let times = || {
+            all.iter().filter_map(move |called| Some((*called.times.get(place)?, called.number)))
+        };
         Some([times().min()?.1, times().min_by_key(|(time, _)| Reverse(*time))?.1])
     };
     (0..).map_while(of_timer).flatten().collect()
@@ -84,25 +86,30 @@ impl Calls {
         if let Some(known) = self.known.get(call) {
             return known.clone();
         }
+
         // All states get the same numbers, so that their timers are equal.
         let (mut all, recurring) = self.sample(call, Rng::at(0));
         if all.len() > FEW && recurring < FEW {
-            // But a node must not draw the same identifier twice.
+            // So many results mean a draw from a large range, as for an identifier. A node must not draw the same one
+            // twice, so each state gets its own numbers.
             let name = match call.input {
                 Input::Boot { .. } => call.process.into(),
                 _ => self.handlers.hash(Sort::Process, call.process),
             };
             all.clear();
             let drawn = self.sample(call, Rng::named(name, call.node.0.into())).0;
+
+            // Keep one result of each shape, and those with the extreme times of a timer.
             let extremes = if self.is_timely { extremes(&drawn) } else { Vec::new() };
-            for one in drawn {
-                if extremes.contains(&one.number)
-                    || !all.iter().any(|known| known.has_shape_of(&one))
+            for called in drawn {
+                if extremes.contains(&called.number)
+                    || !all.iter().any(|known| known.has_shape_of(&called))
                 {
-                    all.push(one);
+                    all.push(called);
                 }
             }
         }
+
         self.known.entry(call.clone()).or_insert(all.into()).clone()
     }
 
@@ -111,19 +118,22 @@ impl Calls {
         let mut recurring = FxHashSet::default();
         let mut all: Vec<Called> = Vec::new();
         for _ in 0..self.draws {
-            let (one, has_drawn) = self.once(call, positions.bits());
-            match all.iter_mut().find(|known| known.is_like(&one)) {
+            // Results that differ only in the times of their timers count as one, with a range of times.
+            let (called, has_drawn) = self.once(call, positions.bits());
+            match all.iter_mut().find(|known| known.is_like(&called)) {
                 Some(known) => {
                     recurring.insert(known.number);
-                    for ([least, most], [time, _]) in known.times.iter_mut().zip(one.times) {
+                    for ([least, most], [time, _]) in known.times.iter_mut().zip(called.times) {
                         (*least, *most) = (time.min(*least), time.max(*most));
                     }
                 }
                 None => {
                     self.count += 1;
-                    all.push(one);
+                    all.push(called);
                 }
             }
+
+            // A handler that draws no number has only one result.
             if !has_drawn {
                 break;
             }
@@ -153,18 +163,23 @@ impl Calls {
     ) -> Vec<(u32, Forgery)> {
         let mut all: Vec<(u32, Forgery)> = Vec::new();
         for name in lies {
+            // Collect the different results of this lie. All receivers get the same draws, so that several can get the
+            // same wrong message.
             let mut results = Vec::new();
-            // All receivers get the same draws, so that several can get the same wrong message.
             for draws in (0..DRAWS).map(|draw| Rng::named(draw, 0).bits()) {
                 let forged = self.handlers.lie(name, message, link, &mut Rng::at(draws));
                 if results.iter().all(|(_, known)| *known != forged) {
                     results.push((draws, forged));
                 }
             }
+
+            // If every draw gives another result, the first one stands for all.
             self.has_drawn |= results.len() > 1;
             if results.len() as u64 == DRAWS {
                 results.truncate(1);
             }
+
+            // Keep each message that is new and differs from the true one.
             for (draws, forged) in results {
                 for (part, forged) in forged.into_iter().enumerate() {
                     if forged != message && all.iter().all(|(known, _)| *known != forged) {

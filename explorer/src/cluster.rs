@@ -5,7 +5,7 @@
 //! In a timely search, no time passes while a message is in flight.
 
 use crate::Reduction;
-use crate::tables::{Event, Letter, Missing, Tables, link};
+use crate::tables::{Event, Letter, Missing, Move, Tables, link};
 use results::explored::Bounds;
 use sim_core::{NodeId, Time};
 
@@ -33,10 +33,12 @@ impl Edge {
     pub fn number(self) -> usize {
         (self.0 >> 2) as usize
     }
+
     /// Whether its message can arrive again.
     pub fn stays(self) -> bool {
         self.0 & 1 == 1
     }
+
     /// 1 if its answers are lost.
     pub fn loses(self) -> usize {
         (self.0 >> 1 & 1) as usize
@@ -68,13 +70,17 @@ pub(crate) struct Successors<'a, F> {
 }
 
 impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
+    /// Reports each successor of the state. Fails if the tables lack an entry that this needs.
     pub fn all(mut self) -> Result<(), Missing> {
         let state = self.state;
         let model = &self.tables.model;
+
         // Starts cannot influence each other, so one order of them is enough.
         if has(state, START) {
             return self.event(model.nodes - state[LEFT] / START, Event::Start, START, None);
         }
+
+        // Messages can always arrive. The other events need a bound that is not used up.
         self.messages()?;
         if has(state, OPERATION) || has(state, DUPLICATE) {
             self.requests()?;
@@ -84,6 +90,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
                 (0..model.nodes).try_for_each(|node| self.event(node, event, unit, None))?;
             }
         }
+
         for node in 0..model.nodes {
             if self.is_down(node) && !self.tables.scope.stays_down {
                 self.restart(node)?;
@@ -122,14 +129,17 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
             .fold(Time::NEVER, Time::min)
     }
 
+    /// Lets each message in flight arrive: as it is or as a lie, and with or without a copy that stays in flight.
     fn messages(&mut self) -> Result<(), Missing> {
         let state = self.state;
         let model = &self.tables.model;
         let mut last = None;
         for (place, &letter) in state.iter().enumerate().skip(NODES + model.nodes as usize) {
+            // Of the messages with the same rank, only the first can arrive.
             if last.replace(self.rank(letter)) == Some(self.rank(letter)) {
                 continue;
             }
+
             let (from, to) = link(letter);
             let lies = has(state, LIE) && from != to && model.liars.contains(&NodeId(from));
             for &(event, cost) in
@@ -169,6 +179,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
         if self.is_ordered(letter) { letter | 0xff_ffff } else { letter }
     }
 
+    /// Reports the successors for each way in which a node can take an event. The event uses up `cost` of the bounds.
     /// `arrives` is the place of the message that leaves the network.
     fn event(
         &mut self,
@@ -179,57 +190,88 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
     ) -> Result<(), Missing> {
         let tables = self.tables;
         let state = self.state;
-        let at = NODES + node as usize;
-        let flight = NODES + tables.model.nodes as usize;
         let is_timely = tables.scope.is_timely;
         let frees_link = arrives.is_some_and(|place| is_timely || self.is_ordered(state[place]));
         let stays = arrives.is_none() && matches!(event, Event::Message(_) | Event::Lie(_));
-        for number in tables.moves_of(state[at], event)? {
+
+        for number in tables.moves_of(state[NODES + node as usize], event)? {
             let step = &tables.moves[number as usize];
+
             // An event without an effect only takes possibilities away.
             let may_repeat = cost == OPERATION && has(state, DUPLICATE);
             let is_useless = step.is_idle
                 && !frees_link
                 && !may_repeat
                 && tables.model.uses(Reduction::IdleEvents);
+
+            // In a timely search, a timer waits for its turn. A node that stops in a sync needs a crash to follow.
             let is_early = is_timely
                 && event == Event::Timeout
                 && tables.nodes[step.next].clock > self.horizon();
             if is_useless || is_early || step.stops && !has(&[state[LEFT] - cost], CRASH) {
                 continue;
             }
-            self.next.clear();
-            self.next.extend_from_slice(state);
-            (self.next[LEFT], self.next[at]) = (state[LEFT] - cost, step.next);
-            if let Some(place) = arrives {
-                self.next.remove(place);
-            }
-            if event == Event::Crash {
-                self.lose_messages_of(node);
-            }
-            // Time passes only if all messages in flight are for nodes that are down.
-            if is_timely
-                && event == Event::Timeout
-                && tables.nodes[step.next].clock > tables.nodes[state[at]].clock
-            {
-                self.next.truncate(flight);
-            }
-            for &letter in &step.sent {
-                if !tables.scope.stays_down || !self.is_down(link(letter).1) {
-                    let rank = self.rank(letter);
-                    let place = self.next[flight..].partition_point(|other| *other <= rank);
-                    self.next.insert(flight + place, letter);
-                }
-            }
-            if matches!(event, Event::Timeout | Event::Crash | Event::Start | Event::Restart) {
-                self.update_nodes(tables.nodes[step.next].clock, cost)?;
-            }
-            // A client that may ask again can miss an answer.
+
+            self.build_next(node, event, step, cost, arrives)?;
+
+            // A client that may ask again can miss an answer, which gives a second successor.
             let may_lose = step.notes[0] != step.notes[1] && has(self.next, DUPLICATE);
             for loses in 0..1 + u32::from(may_lose) {
                 self.next[SEEN] = tables.seen_after(state[SEEN], step.notes[loses as usize])?;
                 (self.found)(self.next, Edge(number << 2 | loses << 1 | u32::from(stays)));
             }
+        }
+        Ok(())
+    }
+
+    /// Writes the state after one move of a node into `next`, except for what the checkers have seen.
+    #[inline]
+    fn build_next(
+        &mut self,
+        node: u32,
+        event: Event,
+        step: &Move,
+        cost: u32,
+        arrives: Option<usize>,
+    ) -> Result<(), Missing> {
+        let tables = self.tables;
+        let state = self.state;
+        let at = NODES + node as usize;
+        let flight = NODES + tables.model.nodes as usize;
+
+        // The event uses up its bound, and changes one node.
+        self.next.clear();
+        self.next.extend_from_slice(state);
+        self.next[LEFT] = state[LEFT] - cost;
+        self.next[at] = step.next;
+
+        // Remove the message that has arrived, and those that a crash loses.
+        if let Some(place) = arrives {
+            self.next.remove(place);
+        }
+        if event == Event::Crash {
+            self.lose_messages_of(node);
+        }
+
+        // Time passes only if all messages in flight are for nodes that are down. These messages are then lost.
+        if tables.scope.is_timely
+            && event == Event::Timeout
+            && tables.nodes[step.next].clock > tables.nodes[state[at]].clock
+        {
+            self.next.truncate(flight);
+        }
+
+        // Add the sent messages. Keeping them sorted makes equal states equal lists.
+        for &letter in &step.sent {
+            if !tables.scope.stays_down || !self.is_down(link(letter).1) {
+                let rank = self.rank(letter);
+                let place = self.next[flight..].partition_point(|other| *other <= rank);
+                self.next.insert(flight + place, letter);
+            }
+        }
+
+        if matches!(event, Event::Timeout | Event::Crash | Event::Start | Event::Restart) {
+            self.update_nodes(tables.nodes[step.next].clock, cost)?;
         }
         Ok(())
     }

@@ -11,7 +11,7 @@ pub(crate) struct Node {
     pub process: Option<u32>,
     pub is_down: bool,
     pub timing: Timing,
-    /// It stands still, and jumps to the end of each timer that expires.
+    /// The clock stands still, and jumps to the end of each timer that expires.
     pub clock: Time,
     /// In the order in which they were set. None if no timer may expire any more: they then make no difference.
     pub timers: Option<Vec<Timer>>,
@@ -125,6 +125,7 @@ impl Node {
         let mut times = called.times.iter();
         for output in &called.outputs {
             match (output, &mut self.disk) {
+                // A timer replaces an earlier one of the same name.
                 (&Output::SetTimer { timer: name, after }, _) => {
                     self.cancel(name);
                     let times = *times.next().expect("one for each timer");
@@ -134,28 +135,34 @@ impl Node {
                         .for_each(|all| all.push(Timer { name, times, end: self.clock + after }));
                 }
                 (Output::CancelTimer { timer }, _) => self.cancel(*timer),
+
+                // Writes wait in the buffer. A sync either stores them or never ends.
                 (Output::Write { file, records, replaces }, Some(disk)) => {
                     disk.buffer.push((*file, records.clone(), *replaces));
                 }
                 (Output::Sync, Some(disk)) if syncs => disk.store(),
                 (Output::Sync, Some(disk)) if !disk.buffer.is_empty() => self.process = None,
                 (Output::Write { .. } | Output::Sync, _) => {}
+
+                // A node that has stopped in a sync emits only what does not wait for the disk.
                 (Output::Send { goes_ahead_of_disk: true, .. } | Output::Propose { .. }, _) => {
                     leaving.push(output)
                 }
                 _ => leaving.extend(self.process.map(|_| output)),
             }
         }
+
         if let Some(all) = &mut self.timers {
             // The timers of one step start together, so the shorter one counts as the earlier one.
-            let is_new = |it: &Timer| {
+            let is_new = |running: &Timer| {
                 called.outputs.iter().any(
-                    |output| matches!(output, Output::SetTimer { timer, .. } if *timer == it.name),
+                    |output| matches!(output, Output::SetTimer { timer, .. } if *timer == running.name),
                 )
             };
             all.sort_by_key(|timer| is_new(timer).then_some(timer.times[0]));
             all.retain(|_| self.process.is_some());
         }
+
         self.time_by(self.timing);
         leaving
     }

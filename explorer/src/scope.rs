@@ -56,7 +56,7 @@ impl Sought {
             _ => None,
         };
         fact.name() == self.name
-            && self.node.is_none_or(|it| it == node)
+            && self.node.is_none_or(|sought| sought == node)
             && (self.detail.is_none() || self.detail == detail)
     }
 }

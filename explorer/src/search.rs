@@ -88,6 +88,7 @@ impl Marks {
     fn has(&self, number: u32) -> bool {
         self.0.get(number as usize) == Some(&true)
     }
+
     fn set(&mut self, number: u32) {
         self.0.resize(self.0.len().max(number as usize + 1), false);
         self.0[number as usize] = true;
@@ -184,22 +185,25 @@ impl Known {
         if !tables.scope.continues || !cluster::can_continue(tables, state) {
             return None;
         }
+
         let nodes = &state[NODES..][..tables.model.nodes as usize];
         key.clear();
         key.extend(nodes.iter().map(|node| tables.reduce(*node, [true; 2])).chain([state[SEEN]]));
-        (self.continued.insert(hash(key)) || !tables.model.uses(Reduction::EqualContinuations))
-            .then(|| {
-                let clock =
-                    nodes.iter().map(|node| tables.nodes[*node].clock).fold(Time::ZERO, Time::max);
-                Turn {
-                    node: NodeId(0),
-                    event: Happening::Continue { ordered: tables.model.has_streams },
-                    clock,
-                    draws: 0,
-                    syncs: false,
-                    returns: 0,
-                }
-            })
+        let is_new = self.continued.insert(hash(key));
+        if !is_new && tables.model.uses(Reduction::EqualContinuations) {
+            return None;
+        }
+
+        // The run continues at the latest time that any node has reached.
+        let clock = nodes.iter().map(|node| tables.nodes[*node].clock).fold(Time::ZERO, Time::max);
+        Some(Turn {
+            node: NodeId(0),
+            event: Happening::Continue { ordered: tables.model.has_streams },
+            clock,
+            draws: 0,
+            syncs: false,
+            returns: 0,
+        })
     }
 
     /// Whether the checkers must see these processes with this history, and have not yet.
@@ -232,6 +236,7 @@ impl Known {
         Successors { tables: &self.tables, state, next, found }.all()
     }
 
+    /// The order of events that leads from the first state of the tree through this last edge.
     fn order(&self, tree: &Tree, last: Origin) -> Order {
         let before = |(number, _): &Origin| (*number > 0).then(|| tree.origins[*number as usize]);
         let tables = &self.tables;
@@ -239,6 +244,7 @@ impl Known {
         let mut seen = 0;
         for (_, edge) in Vec::from_iter(std::iter::successors(Some(last), before)).into_iter().rev()
         {
+            // Replay what the checkers see, to find the turn at which each request returns.
             let step = &tables.moves[edge.number()];
             let returned = tables.seen[seen].returned;
             seen = tables.seen_after(seen, step.notes[edge.loses()]).unwrap_or(seen);
@@ -249,6 +255,7 @@ impl Known {
                 *stays = edge.stays();
             }
         }
+
         let requests = tables.model.requests.iter().map(|(text, _)| text.clone()).collect();
         Order { requests, liars: tables.model.liars.clone(), turns }
     }
@@ -260,7 +267,7 @@ impl Search {
         Search::within(Scope::default(), model, handlers)
     }
 
-    /// The same with further assumptions and questions.
+    /// A search with further assumptions and questions.
     #[doc(hidden)]
     pub fn within(scope: Scope, model: Model, handlers: Box<dyn Handlers>) -> Search {
         Search {
@@ -292,21 +299,19 @@ impl Search {
         let mut tree = Tree::default();
         let mut state = cluster::first(bounds, known.tables.model.nodes);
         tree.add(&state, Origin::default());
+
+        // Walk from state to state. The first steps only start the nodes, so they do not count.
         while tree.origins.len() as u32 <= length + known.tables.model.nodes {
             let mut all = Vec::new();
             let found = |state: &[u32], edge| all.push((state.to_vec(), edge));
-            match (Successors {
-                tables: &known.tables,
-                state: &state,
-                next: &mut Vec::new(),
-                found,
-            })
-            .all()
-            {
+            let successors =
+                Successors { tables: &known.tables, state: &state, next: &mut Vec::new(), found };
+            match successors.all() {
+                // Complete the tables, and try the same state again.
                 Err(missing) => known.tables.add(missing, calls),
                 Ok(()) if all.is_empty() => break,
                 Ok(()) => {
-                    // Otherwise most orders would use up their bounds at once.
+                    // Prefer events that cost nothing. Otherwise most orders would use up their bounds at once.
                     let is_free = |(next, _): &(Vec<u32>, Edge)| next[LEFT] == state[LEFT];
                     if rng.below(2) == 0 && all.iter().any(is_free) {
                         all.retain(is_free);
@@ -317,6 +322,7 @@ impl Search {
                 }
             }
         }
+
         let mut order = known.order(&tree, tree.origins[tree.origins.len() - 1]);
         order.turns.extend(known.continuation(&state, &mut Vec::new()));
         order
@@ -329,26 +335,33 @@ impl Search {
 
     /// Searches all states within these bounds.
     pub fn stage(&mut self, bounds: Bounds, watch: &mut dyn Watch) -> (Stage, Option<Ended>) {
-        let mut stage = Stage::default();
-        let mut tree = Tree::default();
         let nodes = self.known.tables.model.nodes;
+        let mut stage = Stage::default();
         stage.bounds = bounds;
+
+        // Each stage starts again from the first state, and forgets which states were visited.
         self.known.visited.fill_with(FxHashSet::default);
         let first = cluster::first(bounds, nodes);
-        tree.left = first[LEFT];
+        let mut tree = Tree { left: first[LEFT], ..Tree::default() };
         tree.add(&first, Origin::default());
+
+        // Search level by level, so that the first failure has a shortest order.
         for depth in 0_u32.. {
             let mut level = std::mem::take(&mut tree.next);
             if level.is_empty() {
                 break;
             }
+
             // The first levels start the nodes.
             stage.depth = depth.saturating_sub(nodes);
+
+            // After each batch, the caller judges the new orders and may stop the search.
             while !level.is_empty() {
                 let batch = Vec::from_iter(level.drain(..level.len().min(BATCH)));
                 self.show(&batch, watch);
                 let orders = self.advance(&batch, &mut tree, watch);
                 stage.states = (tree.origins.len() as u64).saturating_sub(nodes.into());
+
                 if let Some(place) = watch.judge(&orders) {
                     return (stage, Some(Ended::Fails(orders[place].clone())));
                 }
@@ -359,6 +372,7 @@ impl Search {
                 }
             }
         }
+
         stage.is_complete = true;
         (stage, None)
     }
@@ -371,6 +385,8 @@ impl Search {
         watch: &mut dyn Watch,
     ) -> Vec<Order> {
         let Search { known, calls } = self;
+
+        // Expand the chunks in parallel. Threads cannot add to the tables, so they return the states that need more.
         let expanded = batch.par_iter().map(|chunk| {
             let mut new = States::NONE;
             let mut next = Vec::new();
@@ -379,26 +395,34 @@ impl Search {
             );
             (new, lacking)
         });
+
+        // Merge the results in the order of the chunks, so that they do not depend on the number of threads.
         let mut orders = Vec::new();
         let mut next = Vec::new();
         for (mut new, lacking) in expanded.collect::<Vec<_>>() {
+            // Complete the tables for the states that the threads could not expand.
             for state in lacking {
                 while let Err(missing) = known.expand(state, &mut next, &mut new) {
                     known.tables.add(missing, calls);
                 }
             }
+
             for (state, (hash, origin)) in new.iter() {
                 let is_new = known.visited[hash as usize % SHARDS].insert(hash);
                 if is_new {
                     tree.add(state, origin);
                     known.spent |= state[LEFT] ^ tree.left;
                 }
+
+                // The checkers see an order if it shows them something new, or is one of the first samples.
                 let is_early = tree.origins.len() as u64 <= known.tables.model.samples;
                 if is_new && (known.adds_combination(state) || is_early)
                     || known.is_unjudged(state, origin.1)
                 {
                     orders.push(known.judged(state, known.order(tree, origin), origin.1, watch));
                 }
+
+                // A normal run continues from the state, to look for a dead end.
                 if is_new && let Some(turn) = known.continuation(state, &mut next) {
                     let mut order = known.order(tree, origin);
                     order.turns.push(turn);

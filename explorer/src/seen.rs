@@ -44,15 +44,19 @@ pub(crate) struct Seen {
 }
 
 impl Seen {
-    /// `matching` nodes must give a client the same reply.
+    /// Records a claim, a proposal, a call or a reply. `matching` nodes must give a client the same reply.
     pub fn add(&mut self, note: Note, matching: u32) {
         match note {
             Note::Claim(..) => _ = self.notes.insert((note, 0)),
             Note::Proposal { .. } => _ = self.notes.insert((note, self.returned)),
+
+            // A call remembers which requests had returned before it. A repeated call adds nothing.
             Note::Call { client } if self.called >> client & 1 == 0 => {
                 self.called |= 1 << client;
                 self.notes.insert((note, self.returned));
             }
+
+            // A request returns with enough equal replies. After that, it does not matter which nodes sent them.
             Note::Reply { client, reply, .. }
                 if (self.called & !self.returned) >> client & 1 == 1 =>
             {
@@ -61,11 +65,10 @@ impl Seen {
                     Note::Reply { client: to, reply, .. } if to == client => Some(reply),
                     _ => None,
                 };
-                if self.notes.iter().filter(|one| reply_in(one) == Some(reply)).count() as u32
-                    >= matching
-                {
+                let equal = self.notes.iter().filter(|seen| reply_in(seen) == Some(reply)).count();
+                if equal as u32 >= matching {
                     self.returned |= 1 << client;
-                    self.notes.retain(|one| reply_in(one).is_none());
+                    self.notes.retain(|seen| reply_in(seen).is_none());
                     self.notes.insert((Note::Reply { client, reply, by: None }, 0));
                 }
             }

@@ -194,7 +194,9 @@ impl Tables {
             .collect()
     }
 
+    /// Adds all ways in which the node with this number can take an event.
     fn add_moves(&mut self, number: u32, event: Event, calls: &mut Calls) {
+        // If the restart is a separate event, a crash calls no handler.
         if event == Event::Crash && !self.scope.restarts_at_once() {
             for (node, event) in self.crashes(&self.nodes[number]) {
                 let turn = Turn {
@@ -213,12 +215,17 @@ impl Tables {
             }
             return;
         }
+
+        // Otherwise each input calls a handler, which may have several results. At a start, the number of earlier
+        // crashes stands in for the process.
         for (node, input, events) in self.inputs(&self.nodes[number], event, calls) {
             let is_boot = matches!(input, Input::Boot { .. });
             let process =
                 if is_boot { node.disk.as_ref().map(|disk| disk.crashes) } else { node.process };
             let call =
                 Call { node: node.id, process: process.unwrap_or(0), clock: node.clock, input };
+
+            // Each result gives two moves: the node's syncs end, or the node stops in one.
             for called in calls.results(&call).iter() {
                 for syncs in [true, false] {
                     let turn = |event: &Happening| {
@@ -226,12 +233,8 @@ impl Tables {
                         let draws = called.draws;
                         Turn { node: node.id, event, clock: node.clock, draws, syncs, returns: 0 }
                     };
-                    self.add_move(
-                        (number, &node),
-                        event,
-                        called,
-                        events.iter().map(turn).collect(),
-                    );
+                    let turns = events.iter().map(turn).collect();
+                    self.add_move((number, &node), event, called, turns);
                 }
             }
         }
@@ -244,7 +247,7 @@ impl Tables {
         event: Event,
         calls: &mut Calls,
     ) -> Vec<(Node, Input, Vec<Happening>)> {
-        let one = |input, happening| (node.clone(), input, vec![happening]);
+        let single = |input, happening| (node.clone(), input, vec![happening]);
         let restart = |node: Node, crash: Option<Happening>| {
             let records = node.disk.as_ref().expect("it stays while a node is down").records();
             (
@@ -253,8 +256,10 @@ impl Tables {
                 crash.into_iter().chain([Happening::Boot]).collect(),
             )
         };
+
         match event {
-            Event::Start => vec![one(Input::Boot { records: Vec::new() }, Happening::Boot)],
+            // These events start the node. A crash that gets here includes its restart.
+            Event::Start => vec![single(Input::Boot { records: Vec::new() }, Happening::Boot)],
             Event::Crash => self
                 .crashes(node)
                 .into_iter()
@@ -263,22 +268,26 @@ impl Tables {
             Event::Restart => {
                 vec![restart(Node { clock: node.clock + RESTART, ..node.clone() }, None)]
             }
+
+            // The other events need a running process.
             _ if node.process.is_none() => Vec::new(),
             Event::Request(client) => {
-                vec![one(Input::Request { client }, Happening::Request { client })]
+                vec![single(Input::Request { client }, Happening::Request { client })]
             }
             Event::Timeout => Vec::from_iter(node.next_timers().into_iter().map(|timer| {
                 let hash = calls.handlers.hash(Sort::Timer, timer);
-                let mut expired = one(Input::Timer { timer }, Happening::Timer { hash });
+                let mut expired = single(Input::Timer { timer }, Happening::Timer { hash });
                 expired.0.expire(timer);
                 expired
             })),
+
+            // A lie stands for each message into which the true one can be forged.
             Event::Message(letter) | Event::Lie(letter) => {
                 let from = NodeId(link(letter).0);
                 let message = letter & 0xff_ffff;
                 let hash = calls.handlers.hash(Sort::Message, message);
                 let arrives = |message, lie| {
-                    one(
+                    single(
                         Input::Message { from, message },
                         Happening::Message { from, hash, stays: false, lie },
                     )
@@ -292,6 +301,7 @@ impl Tables {
         }
     }
 
+    /// Adds the move in which a call has the result `called`. `before` is the number of the node before the event.
     fn add_move(
         &mut self,
         (before, node): (u32, &Node),
@@ -299,16 +309,23 @@ impl Tables {
         called: &Called,
         turns: Box<[Turn]>,
     ) {
+        // Carry out the effects on a copy of the node.
         let mut node = Node { process: called.process, ..node.clone() };
         let stops = !turns[0].syncs;
         let leaving = node.apply(called, !stops);
+
+        // Find what the move shows to the outside: sought facts, messages and notes.
         let claims = |sought: &crate::Sought| {
-            leaving.iter().any(|it| matches!(it, Output::Claim(fact) if sought.is(node.id, fact)))
+            leaving
+                .iter()
+                .any(|output| matches!(output, Output::Claim(fact) if sought.is(node.id, fact)))
         };
         let reaches =
-            self.scope.sought.iter().rfold(0, |bits, one| bits << 1 | u32::from(claims(one)));
+            self.scope.sought.iter().rfold(0, |bits, sought| bits << 1 | u32::from(claims(sought)));
         let (sent, mut notes) = self.sorted(node.id, leaving);
-        // Otherwise a crash during the sync is the same as one before or after the step, with lost messages.
+
+        // A move that stops in a sync is needed only if the node really stops, may crash, and the stop makes a
+        // difference. Otherwise a crash during the sync is the same as one before or after the step, with lost messages.
         let is_different = !sent.is_empty()
             || stops && !self.sorted(node.id, called.outputs.iter().collect()).1.is_empty()
             || self.model.tears && node.disk.as_ref().is_some_and(|disk| disk.buffer.len() > 1)
@@ -320,14 +337,18 @@ impl Tables {
         {
             return;
         }
+
         let next = self.nodes.of(node);
         let is_idle = next == before && sent.is_empty() && notes.is_empty() && reaches == 0;
+
+        // The checkers get the notes in two forms: as they are, and with the answers lost.
         if let Event::Request(client) = event {
             notes.insert(0, Note::Call { client });
         }
         let unanswered =
             notes.iter().copied().filter(|note| !matches!(note, Note::Reply { .. })).collect();
         let notes = [notes, unanswered].map(|notes| self.notes.of(notes));
+
         let sent = sent.into();
         let panics = called.process.is_none();
         let call = called.number;
@@ -340,17 +361,17 @@ impl Tables {
         let mut notes = Vec::new();
         for output in leaving {
             match *output {
+                // A broadcast becomes one message for each other node.
                 Output::Send { to, message, .. } => {
                     assert!(message < 1 << 24, "too many different messages");
                     let gets = |node: &u32| {
                         to == Target::One(NodeId(*node)) || to == Target::Peers && *node != from.0
                     };
-                    sent.extend(
-                        (0..self.model.nodes)
-                            .filter(gets)
-                            .map(|to| from.0 << 28 | to << 24 | message),
-                    );
+                    let receivers = (0..self.model.nodes).filter(gets);
+                    sent.extend(receivers.map(|to| from.0 << 28 | to << 24 | message));
                 }
+
+                // The checkers see replies to the clients of the search, the facts that they track, and proposals.
                 Output::Reply { client, reply }
                     if (client as usize) < self.model.requests.len() =>
                 {

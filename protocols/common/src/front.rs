@@ -90,9 +90,11 @@ impl<S: Service> WatchesAndTimeouts<S> {
             ctx.expire(*id);
             return true;
         }
-        self.watches.retain(|(other, ..)| {
-            let is_replaced = other.client == id.client && other.number < *oldest;
-            other != id && !is_replaced
+
+        // A watch replaces its own repetition, and the watches that its client has given up.
+        self.watches.retain(|(open, ..)| {
+            let is_replaced = open.client == id.client && open.number < *oldest;
+            open != id && !is_replaced
         });
         self.watches.push((*id, ctx.now(), op.clone()));
         self.applied(service, ctx);
@@ -139,8 +141,9 @@ impl<S: Service> WatchesAndTimeouts<S> {
     pub fn renew(&mut self, session: u64, service: &S, now: Time) -> bool {
         self.track(service, now);
         let mut all = self.timeouts.iter_mut();
-        let own = all.find(|one| S::session(&one.op) == Some(session) && !one.is_proposed);
-        own.map(|one| one.since = now).is_some()
+        let own =
+            all.find(|timeout| S::session(&timeout.op) == Some(session) && !timeout.is_proposed);
+        own.map(|timeout| timeout.since = now).is_some()
     }
 
     /// Starts the timeouts that are new, and forgets those that have ended.
@@ -198,6 +201,8 @@ impl<S: Service> WatchesAndTimeouts<S> {
         let now = ctx.now();
         let mut due = Vec::new();
         self.track(service, now);
+
+        // With `expiry_check`, the leader looks at the timeouts only once in each period.
         if let Some(next) = self.next_check.filter(|_| self.rules.expiry_check != Span::ZERO) {
             if now < next {
                 return due;
@@ -205,12 +210,15 @@ impl<S: Service> WatchesAndTimeouts<S> {
             let period = self.rules.expiry_check;
             self.next_check = Some(next + period * ((now - next).0 / period.0 + 1));
         }
-        for one in self.timeouts.iter_mut().filter(|one| now >= one.since + one.after) {
-            (one.since, one.is_proposed) = (now, true);
+
+        for timeout in
+            self.timeouts.iter_mut().filter(|timeout| now >= timeout.since + timeout.after)
+        {
+            (timeout.since, timeout.is_proposed) = (now, true);
             self.proposed += 1;
             let id = RequestId { client: NodeId::leader_of(epoch), number: self.proposed };
-            ctx.propose(id, one.op.clone());
-            due.push(Request { id, oldest: 0, op: one.op.clone() });
+            ctx.propose(id, timeout.op.clone());
+            due.push(Request { id, oldest: 0, op: timeout.op.clone() });
         }
         due
     }

@@ -58,8 +58,10 @@ impl<P: Process + Lessee> Invariant<P> for LeaseDisjointness {
     const PROPERTIES: &'static [&'static str] = &["lease-disjointness"];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
+    /// After a node has led or used a lease, checks that no other node holds one.
     #[inline]
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
+        // Only a step in which the node leads or holds a lease can violate the property.
         let leads = |fact: &Fact| matches!(fact, Fact::Leads { .. } | Fact::Decides { .. });
         let holds =
             |fact: &Fact| matches!(fact, Fact::Leases { .. } | Fact::Reads { by: ReadPath::Lease });
@@ -74,16 +76,18 @@ impl<P: Process + Lessee> Invariant<P> for LeaseDisjointness {
         if !leads && !holds {
             return Ok(());
         }
+
+        // Each lease is judged by the clock of its holder.
         for (machine, _) in nodes.live().filter(|(machine, _)| *machine != step.machine) {
             // An earlier leader may still learn that its last values were chosen.
             let is_later = leads && epoch(step.machine) > epoch(machine);
-            let (does, it) = match holds {
+            let (does, other_does) = match holds {
                 true => ("holds a lease", "also holds one"),
                 false => ("leads", "holds a lease"),
             };
             if let Some(until) = until(machine).filter(|_| holds || is_later) {
                 let why = format!(
-                    "{} {does}, but {} {it} until {} on its own clock",
+                    "{} {does}, but {} {other_does} until {} on its own clock",
                     step.node,
                     nodes.identity(machine),
                     until.short()

@@ -79,7 +79,7 @@ pub(crate) fn all<S: Model>(terms: &Terms<'_>, added: &Added) -> Vec<Promise> {
     let mut all =
         with_service(weakened(terms.promises.clone(), S::promises(), &remaining), &remaining);
     let mut conduct = terms.promises_of_conduct();
-    conduct.retain(|one| all.iter().all(|known| known.property != one.property));
+    conduct.retain(|promise| all.iter().all(|known| known.property != promise.property));
     all.append(&mut conduct);
     add_final(&mut all, terms, crate::run::final_properties::<S>());
     all
@@ -88,15 +88,15 @@ pub(crate) fn all<S: Model>(terms: &Terms<'_>, added: &Added) -> Vec<Promise> {
 /// By default, a protocol promises the outcomes of its service under the faults that all its promises cover.
 fn add_final(all: &mut Vec<Promise>, terms: &Terms<'_>, properties: &[Property]) {
     for &Property { name, sentence, is_liveness, .. } in properties {
-        let has = |name: &str| all.iter().any(|one| one.property == name);
-        let recovers = [LIVE_AGAIN, LEADERS_AGREE].iter().any(|one| has(one.name));
-        if let Some(first) = terms.promises.iter().find(|one| one.property != NO_PANIC.name)
+        let has = |name: &str| all.iter().any(|promise| promise.property == name);
+        let recovers = [LIVE_AGAIN, LEADERS_AGREE].iter().any(|property| has(property.name));
+        if let Some(first) = terms.promises.iter().find(|promise| promise.property != NO_PANIC.name)
             && (recovers || !is_liveness)
             && !has(name)
             && !terms.without.contains(&name)
         {
             let mut under = first.under.clone();
-            under.retain(|kind| terms.promises.iter().all(|one| one.under.contains(kind)));
+            under.retain(|kind| terms.promises.iter().all(|promise| promise.under.contains(kind)));
             all.push(Promise { property: name, under, words: sentence });
         }
     }
@@ -110,9 +110,9 @@ fn weakened(
 ) -> Vec<Promise> {
     for old in usual.iter().filter(|old| !remaining.contains(old)) {
         let new = remaining.iter().find(|new| new.property == old.property);
-        promises.retain(|one| one.property != old.property || new.is_some());
-        for one in promises.iter_mut().filter(|one| one.property == old.property) {
-            one.under.retain(|kind| new.is_some_and(|new| !new.except.contains(kind)));
+        promises.retain(|promise| promise.property != old.property || new.is_some());
+        for promise in promises.iter_mut().filter(|promise| promise.property == old.property) {
+            promise.under.retain(|kind| new.is_some_and(|new| !new.except.contains(kind)));
         }
     }
     promises

@@ -58,7 +58,7 @@ pub struct Setup<'a, P: Process> {
 impl<P: Process> Setup<'_, P> {
     /// Whether the clients called such an operation in this run.
     pub fn calls(&self, is_it: fn(&sim_core::Op<P>) -> bool) -> bool {
-        self.history.operations.iter().any(|one| is_it(&one.op))
+        self.history.operations.iter().any(|operation| is_it(&operation.op))
     }
 
     /// A warning if the run has ended before some of the changes that `key` plans for these times.
@@ -111,96 +111,104 @@ pub trait Protocol: Process<Service: Model> {
 
     #[doc(hidden)]
     fn promises(config: &Self::Config) -> Vec<Promise> {
-        own::<Self, _>(config, &Added::default(), |it, _| it.promised().to_vec())
+        own::<Self, _>(config, &Added::default(), |description, _| description.promised().to_vec())
     }
     #[doc(hidden)]
     fn promises_with(config: &Self::Config, added: &Added) -> Vec<Promise> {
-        own::<Self, _>(config, added, |it, is_own| is_own.then(|| it.promised().to_vec()))
-            .unwrap_or_else(|| Self::promises(config))
+        own::<Self, _>(config, added, |description, is_own| {
+            is_own.then(|| description.promised().to_vec())
+        })
+        .unwrap_or_else(|| Self::promises(config))
     }
     #[doc(hidden)]
     fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        own::<Self, _>(setup.config, setup.added, |it, _| it.applies(setup, property))
+        own::<Self, _>(setup.config, setup.added, |description, _| {
+            description.applies(setup, property)
+        })
     }
     #[doc(hidden)]
     fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        any::<Self, _>(|it| it.warnings).map_or(Vec::new(), |warnings| warnings(setup))
+        any::<Self, _>(|description| description.warnings)
+            .map_or(Vec::new(), |warnings| warnings(setup))
     }
     #[doc(hidden)]
     fn own_measures() -> Vec<OwnMeasure> {
-        any::<Self, _>(|it| it.fixed.measures.clone())
+        any::<Self, _>(|description| description.fixed.measures.clone())
     }
     #[doc(hidden)]
     fn bugs() -> Vec<BugAbout> {
-        any::<Self, _>(|it| it.fixed.bugs.clone())
+        any::<Self, _>(|description| description.fixed.bugs.clone())
     }
     #[doc(hidden)]
     fn plant(config: &mut Self::Config, bug: &str) -> bool {
-        any::<Self, _>(|it| it.planting.plant(config, bug))
+        any::<Self, _>(|description| description.planting.plant(config, bug))
     }
     #[doc(hidden)]
     fn plant_added(added: &Added, bug: &str) -> Option<Added> {
-        any::<Self, _>(|it| it.planting.plant_added(added, bug))
+        any::<Self, _>(|description| description.planting.plant_added(added, bug))
     }
     #[doc(hidden)]
     fn unmask(config: &mut Self::Config, bug: &str) {
-        any::<Self, _>(|it| it.planting.unmask(config, bug));
+        any::<Self, _>(|description| description.planting.unmask(config, bug));
     }
     #[doc(hidden)]
     fn is_mutated(config: &Self::Config) -> bool {
-        any::<Self, _>(|it| it.planting.is_planted(config, &Added::default()))
+        any::<Self, _>(|description| description.planting.is_planted(config, &Added::default()))
     }
     #[doc(hidden)]
     fn is_mutated_with(config: &Self::Config, added: &Added) -> bool {
-        any::<Self, _>(|it| it.planting.is_planted(config, added)) || Self::is_mutated(config)
+        any::<Self, _>(|description| description.planting.is_planted(config, added))
+            || Self::is_mutated(config)
     }
     #[doc(hidden)]
     fn implied_by(property: &str) -> &'static [&'static str] {
-        match any::<Self, _>(|it| it.fixed.implied_by.is_empty()) {
+        match any::<Self, _>(|description| description.fixed.implied_by.is_empty()) {
             true => &[],
             false => description::fixed::<Self>().causes(property),
         }
     }
     #[doc(hidden)]
     fn service_bugs(config: &mut Self::Config) -> Option<&mut Vec<String>> {
-        any::<Self, _>(|it| it.planting.of_service(config))
+        any::<Self, _>(|description| description.planting.of_service(config))
     }
     #[doc(hidden)]
     fn roles() -> Vec<(&'static str, Target)> {
-        any::<Self, _>(|it| it.fixed.roles.clone())
+        any::<Self, _>(|description| description.fixed.roles.clone())
     }
     #[doc(hidden)]
     fn sizes() -> RangeInclusive<u32> {
-        any::<Self, _>(|it| it.fixed.nodes.clone())
+        any::<Self, _>(|description| description.fixed.nodes.clone())
     }
     #[doc(hidden)]
     fn tolerating(faults: u32) -> u32 {
-        any::<Self, _>(|it| (it.fixed.nodes_to_tolerate)(faults))
+        any::<Self, _>(|description| (description.fixed.nodes_to_tolerate)(faults))
     }
     #[doc(hidden)]
     fn liars(config: &Self::Config, nodes: u32) -> u32 {
-        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.byzantine_nodes)(nodes))
+        own::<Self, _>(config, &Added::default(), |description, _| {
+            (description.terms.byzantine_nodes)(nodes)
+        })
     }
     #[doc(hidden)]
     fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        let can = any::<Self, _>(|it| it.can_make_progress);
+        let can = any::<Self, _>(|description| description.can_make_progress);
         can.map_or_else(|| has_majority(Self::members(nodes), nodes), |can| can(nodes))
     }
     #[doc(hidden)]
     fn decides_in_order() -> bool {
-        any::<Self, _>(|it| it.fixed.decides_in_order)
+        any::<Self, _>(|description| description.fixed.decides_in_order)
     }
     #[doc(hidden)]
     fn members(nodes: &Nodes<Self>) -> Option<NodeSet> {
-        any::<Self, _>(|it| it.members_of(nodes))
+        any::<Self, _>(|description| description.members_of(nodes))
     }
     #[doc(hidden)]
     fn voters(nodes: &Nodes<Self>) -> Option<NodeSet> {
-        any::<Self, _>(|it| it.voters).unwrap_or(Self::members)(nodes)
+        any::<Self, _>(|description| description.voters).unwrap_or(Self::members)(nodes)
     }
     #[doc(hidden)]
     fn open_change(nodes: &Nodes<Self>) -> Option<String> {
-        any::<Self, _>(|it| it.open_change)?(nodes)
+        any::<Self, _>(|description| description.open_change)?(nodes)
     }
     #[doc(hidden)]
     fn unfinished(
@@ -208,60 +216,75 @@ pub trait Protocol: Process<Service: Model> {
         nodes: &Nodes<Self>,
         before: Time,
     ) -> Vec<(&'static str, String)> {
-        any::<Self, _>(|it| it.unmet(safety, nodes, before))
+        any::<Self, _>(|description| description.unmet(safety, nodes, before))
     }
     #[doc(hidden)]
     fn matching(config: &Self::Config, nodes: u32) -> Matching {
-        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.matching)(nodes))
+        own::<Self, _>(config, &Added::default(), |description, _| {
+            (description.terms.matching)(nodes)
+        })
     }
     #[doc(hidden)]
     fn settle(config: &Self::Config, settings: &Settings) -> Span {
-        own::<Self, _>(config, &Added::default(), |it, _| it.recovery_time_with(settings))
+        own::<Self, _>(config, &Added::default(), |description, _| {
+            description.recovery_time_with(settings)
+        })
     }
     #[doc(hidden)]
     fn settle_with(config: &Self::Config, added: &Added, settings: &Settings) -> Span {
-        own::<Self, _>(config, added, |it, is_own| is_own.then(|| it.recovery_time_with(settings)))
-            .unwrap_or_else(|| Self::settle(config, settings))
+        own::<Self, _>(config, added, |description, is_own| {
+            is_own.then(|| description.recovery_time_with(settings))
+        })
+        .unwrap_or_else(|| Self::settle(config, settings))
     }
     #[doc(hidden)]
     fn bring_up(config: &Self::Config, settings: &Settings, slots: u64) -> Span {
-        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.catch_up_time)(settings, slots))
+        own::<Self, _>(config, &Added::default(), |description, _| {
+            (description.terms.catch_up_time)(settings, slots)
+        })
     }
     #[doc(hidden)]
     fn afterglow(config: &Self::Config, settings: &Settings) -> Span {
-        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.time_after_recovery)(settings))
+        own::<Self, _>(config, &Added::default(), |description, _| {
+            (description.terms.time_after_recovery)(settings)
+        })
     }
     #[doc(hidden)]
     fn check_every(config: &Self::Config) -> Option<Span> {
-        own::<Self, _>(config, &Added::default(), |it, _| it.terms.check_every)
+        own::<Self, _>(config, &Added::default(), |description, _| description.terms.check_every)
     }
     #[doc(hidden)]
     fn shortest_timer(config: &Self::Config) -> Span {
-        own::<Self, _>(config, &Added::default(), |it, _| it.terms.shortest_timer)
+        own::<Self, _>(config, &Added::default(), |description, _| description.terms.shortest_timer)
     }
     #[doc(hidden)]
     fn drift_bound(config: &Self::Config, property: &str) -> Option<u32> {
-        own::<Self, _>(config, &Added::default(), |it, _| it.terms.drift_bound(property))
+        own::<Self, _>(config, &Added::default(), |description, _| {
+            description.terms.drift_bound(property)
+        })
     }
     #[doc(hidden)]
     fn delay_bound(config: &Self::Config) -> Option<Span> {
-        own::<Self, _>(config, &Added::default(), |it, _| Some(it.terms.max_delay?.0))
+        own::<Self, _>(config, &Added::default(), |description, _| {
+            Some(description.terms.max_delay?.0)
+        })
     }
     #[doc(hidden)]
     fn complaint(config: &Self::Config) -> Option<String> {
-        any::<Self, _>(|it| it.invalid(config, &Added::default()))
+        any::<Self, _>(|description| description.invalid(config, &Added::default()))
     }
     #[doc(hidden)]
     fn complaint_with(config: &Self::Config, added: &Added) -> Option<String> {
-        any::<Self, _>(|it| it.invalid(config, added)).or_else(|| Self::complaint(config))
+        any::<Self, _>(|description| description.invalid(config, added))
+            .or_else(|| Self::complaint(config))
     }
     #[doc(hidden)]
     fn derive(config: &Self::Config, added: Added) -> Added {
-        any::<Self, _>(|it| it.derived(config, added))
+        any::<Self, _>(|description| description.derived(config, added))
     }
     #[doc(hidden)]
     fn refuses(kind: FaultKind) -> Option<&'static str> {
-        any::<Self, _>(|it| it.fixed.refuses(kind, is_foreign::<Self>()))
+        any::<Self, _>(|description| description.fixed.refuses(kind, is_foreign::<Self>()))
     }
     #[doc(hidden)]
     fn around_run(
@@ -270,23 +293,25 @@ pub trait Protocol: Process<Service: Model> {
         go_on: &dyn Fn(Time) -> bool,
         simulate: Simulate,
     ) -> RunOutput {
-        any::<Self, _>(|it| it.fixed.adapter.around_run)(job, trace, go_on, simulate)
+        any::<Self, _>(|description| description.fixed.adapter.around_run)(
+            job, trace, go_on, simulate,
+        )
     }
     #[doc(hidden)]
     fn runs_twice(job: &Job<'_>) -> bool {
-        any::<Self, _>(|it| it.fixed.adapter.runs_twice)(job)
+        any::<Self, _>(|description| description.fixed.adapter.runs_twice)(job)
     }
     #[doc(hidden)]
     fn external(config: &Self::Config) -> Option<Result<External, String>> {
-        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.program)())
+        own::<Self, _>(config, &Added::default(), |description, _| (description.terms.program)())
     }
     #[doc(hidden)]
     fn versions() -> Vec<(String, String)> {
-        any::<Self, _>(|it| it.fixed.adapter.versions)()
+        any::<Self, _>(|description| description.fixed.adapter.versions)()
     }
 }
 
 /// Reads a part of a protocol's own description that does not depend on the options.
 fn any<P: Protocol, T>(read: impl FnOnce(&Description<'_, P>) -> T) -> T {
-    own(&P::Config::default(), &Added::default(), |it, _| read(it))
+    own(&P::Config::default(), &Added::default(), |description, _| read(description))
 }

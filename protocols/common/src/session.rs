@@ -27,6 +27,8 @@ pub fn execute<S: Service, P: Process<Service = S>>(
     ctx: &mut Context<P>,
 ) {
     let id = request.id;
+
+    // A request of the leader itself has no session.
     if id.client.names_a_leader() {
         // The service ignores it if it is outdated, so a second execution does no harm. No client waits for the reply.
         service.apply(&request.op);
@@ -34,7 +36,9 @@ pub fn execute<S: Service, P: Process<Service = S>>(
         let number = id.number;
         return ctx.claim(Fact::Executes { slot, client, number });
     }
+
     match sessions.find(id) {
+        // Execute a new request, and keep its reply for a repetition.
         Known::New => {
             let reply = service.apply(&request.op);
             let client = id.client.index() as u32;
@@ -48,6 +52,8 @@ pub fn execute<S: Service, P: Process<Service = S>>(
             }
             sessions.record(id, request.oldest, reply, slot, most);
         }
+
+        // A repeated request is never executed again.
         Known::Done(reply) if leads => {
             ctx.claim(deduplicates(id));
             ctx.reply(id, reply.clone());

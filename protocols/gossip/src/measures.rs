@@ -6,6 +6,7 @@ use sim_core::own_measure;
 #[rustfmt::skip]
 pub(crate) fn all() -> Vec<OwnMeasure> {
     vec![
+        // How long does an update take?
         own_measure!("spread-time", Time samples,
             "time from an update to its arrival at the last node that receives it")
             .means(Stake::Cost)
@@ -21,6 +22,8 @@ pub(crate) fn all() -> Vec<OwnMeasure> {
             .first()
             .asks("How many rounds does an update need to reach its last node?", Better::Less)
             .in_headline(Headline::Cost { noun: "rounds".into() }),
+
+        // Which nodes does it miss?
         own_measure!("residue", Ratio, "share of the nodes that an update never reaches")
             .means(Stake::Harm)
             .labelled("share of nodes that an update misses")
@@ -29,6 +32,8 @@ pub(crate) fn all() -> Vec<OwnMeasure> {
         own_measure!("missed-updates", Count, "pairs of an update and a node that it never reaches")
             .means(Stake::Harm)
             .follows(&["residue"]),
+
+        // What does it cost, and what can go wrong?
         own_measure!("traffic", Ratio, "messages that carry updates, per node and update")
             .means(Stake::Cost)
             .first()

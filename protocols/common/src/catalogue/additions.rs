@@ -127,7 +127,7 @@ pub(super) fn product(options: &Options) -> Option<&'static Product> {
 
 /// The keys and values of added options.
 pub(super) fn values(types: &[AddedOptions], added: &Added) -> Section {
-    types.iter().flat_map(|one| table((one.write)(added))).collect()
+    types.iter().flat_map(|options| table((options.write)(added))).collect()
 }
 
 /// The keys and values of serialized options.
@@ -155,14 +155,16 @@ pub(super) fn take(
     let place = section.span();
     let mut added = Added::default();
     let DeValue::Table(table) = section.get_mut() else { return Ok(added) };
-    for one in types {
-        let keys = values(&[*one], &Added::default());
+
+    // Each type of added options takes its own keys. The rest stays for the protocol.
+    for options in types {
+        let keys = values(&[*options], &Added::default());
         let (own, rest): (DeTable<'_>, DeTable<'_>) = std::mem::take(table)
             .into_iter()
             .partition(|(key, _)| keys.contains_key(key.get_ref().as_ref()));
         *table = rest;
         if !own.is_empty() {
-            added = added.and(&[(one.read)(Spanned::new(place.clone(), DeValue::Table(own)))?]);
+            added = added.and(&[(options.read)(Spanned::new(place.clone(), DeValue::Table(own)))?]);
         }
     }
     Ok(added)
@@ -176,11 +178,14 @@ pub(super) fn expand(
     let DeValue::Table(table) = section.get_mut() else { return Ok(None) };
     let Some(like) = table.get(LIKE).filter(|_| !products.is_empty()) else { return Ok(None) };
     let name: String = serde::Deserialize::deserialize(ValueDeserializer::from(like.clone()))?;
-    let Some(product) = products.iter().find(|one| one.name.eq_ignore_ascii_case(&name)) else {
-        let known: Vec<String> = products.iter().map(|one| format!("\"{}\"", one.name)).collect();
+    let Some(product) = products.iter().find(|product| product.name.eq_ignore_ascii_case(&name))
+    else {
+        let known: Vec<String> =
+            products.iter().map(|product| format!("\"{}\"", product.name)).collect();
         let known = known.join(" or ");
         return Err(Error::custom(format!("this protocol has no such product; write {known}")));
     };
+
     table.remove(LIKE);
     fill(table, DeTable::parse(product.options)?.into_inner());
     Ok(Some(product))
@@ -216,13 +221,15 @@ pub(super) fn describe(
         schema.insert("properties".to_owned(), json!({}));
     }
     let Some(Value::Object(keys)) = schema.get_mut("properties") else { return };
+
     if !products.is_empty() {
-        let names: Vec<&str> = products.iter().map(|one| one.name).collect();
+        let names: Vec<&str> = products.iter().map(|product| product.name).collect();
         let about = "The product whose defaults and limits apply. Other keys can change them.";
         keys.insert(LIKE.to_owned(), json!({ "description": about, "enum": names }));
     }
-    for one in types {
-        if let Some(Value::Object(more)) = (one.schema)(generator).remove("properties") {
+
+    for options in types {
+        if let Some(Value::Object(more)) = (options.schema)(generator).remove("properties") {
             keys.extend(more);
         }
     }

@@ -138,13 +138,13 @@ where
     }
 
     fn service_bugs(config: &mut P::Config) -> Option<&mut Vec<String>> {
-        with_default::<P, _>(|it| it.planting.of_service(config))
+        with_default::<P, _>(|description| description.planting.of_service(config))
     }
 
     /// The options without what would hide a bug.
     fn unmasked(options: &Options, bug: &str) -> P::Config {
         let mut config = Self::config(options).clone();
-        with_default::<P, _>(|it| it.planting.unmask(&mut config, bug));
+        with_default::<P, _>(|description| description.planting.unmask(&mut config, bug));
         config
     }
 
@@ -154,18 +154,22 @@ where
         first: &P::Config,
         mut section: Spanned<DeValue<'_>>,
     ) -> Result<(P::Config, Added), Error> {
+        // Take out what the protocol's own type does not know: the product, added options and bugs of the service.
         let product = additions::expand(self.additions.products, &mut section)?;
         let added = additions::take(self.additions.section, &mut section)?;
         let of_service = take_bugs(&mut section, P::Service::bugs());
+
         let given = P::Config::deserialize(ValueDeserializer::from(section.clone()))?;
         let mut config = overlay(first, &given, &keys(&section))?;
         if let Some(bugs) = Self::service_bugs(&mut config) {
             bugs.extend(of_service);
         }
-        match with_default::<P, _>(|it| it.invalid(&config, &added)) {
+
+        // Derive further options only from valid ones.
+        match with_default::<P, _>(|description| description.invalid(&config, &added)) {
             Some(complaint) => Err(serde::de::Error::custom(complaint)),
             None => {
-                let added = with_default::<P, _>(|it| it.derived(&config, added));
+                let added = with_default::<P, _>(|description| description.derived(&config, added));
                 Ok((config, product.map_or(added.clone(), |product| added.with(product))))
             }
         }
@@ -303,13 +307,13 @@ where
                 bugs.push(bug.to_owned());
                 true
             }
-            _ => with_default::<P, _>(|it| it.planting.plant(&mut config, bug)),
+            _ => with_default::<P, _>(|description| description.planting.plant(&mut config, bug)),
         };
         let added = added(options);
         let added = if is_planted {
             added
         } else {
-            with_default::<P, _>(|it| it.planting.plant_added(&added, bug))?
+            with_default::<P, _>(|description| description.planting.plant_added(&added, bug))?
         };
         Some(join(Arc::new(config), added))
     }
@@ -321,7 +325,10 @@ where
     fn is_mutated(&self, options: &Options) -> bool {
         let mut config = Self::config(options).clone();
         let of_service = Self::service_bugs(&mut config).is_some_and(|bugs| !bugs.is_empty());
-        of_service || with_default::<P, _>(|it| it.planting.is_planted(&config, &added(options)))
+        of_service
+            || with_default::<P, _>(|description| {
+                description.planting.is_planted(&config, &added(options))
+            })
     }
     fn implied_by(&self, property: &str) -> &'static [&'static str] {
         fixed::<P>().causes(property)
@@ -366,7 +373,8 @@ where
         let promises = self.promises(options);
         let of_service = P::Service::promises();
         Self::terms(options, |terms| {
-            let bound = |one: &Promise| promise::drift_bound(terms, of_service, one.property);
+            let bound =
+                |promise: &Promise| promise::drift_bound(terms, of_service, promise.property);
             promises.iter().filter_map(bound).min().unwrap_or(1_000_000)
         })
     }
@@ -388,7 +396,8 @@ where
     fn added_keys(&self) -> [Vec<String>; 2] {
         let Additions { section, products, .. } = *self.additions;
         let clients = self.of_clients();
-        let keys = |types| additions::values(types, &Added::default()).into_iter().map(|one| one.0);
+        let keys =
+            |types| additions::values(types, &Added::default()).into_iter().map(|(key, _)| key);
         let like = (!products.is_empty()).then(|| LIKE.to_owned());
         [keys(section).chain(like).collect(), keys(&clients).collect()]
     }
@@ -528,6 +537,7 @@ fn differing(begin: &Section, options: Section) -> Section {
 
 /// A few different operations of a client: those that it calls if it gets no answer.
 fn examples<S: Service>(load: <S::Client as Client>::Load) -> Vec<String> {
+    // The client calls an operation every millisecond, without waiting for an answer.
     let settings = ClientSettings {
         think: SpanRange::millis(1, 1),
         interval: Some(Span::millis(1)),
@@ -543,6 +553,8 @@ fn examples<S: Service>(load: <S::Client as Client>::Load) -> Vec<String> {
     let mut client = S::Client::new(&settings, 0, 1);
     let mut ctx = ClientContext::new(NodeId::client(0), 3, Time::ZERO, Rng::named(1, 1));
     client.start(&mut ctx);
+
+    // Collect its calls, and fire its timer for the next one.
     let mut shown = Vec::new();
     for _ in 0..40 {
         let mut next = None;
@@ -559,6 +571,7 @@ fn examples<S: Service>(load: <S::Client as Client>::Load) -> Vec<String> {
         let Some(timer) = next else { break };
         client.on_timer(timer, &mut ctx);
     }
+
     shortest(shown)
 }
 

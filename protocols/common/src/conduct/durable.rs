@@ -49,6 +49,7 @@ impl<P: Process> Durable<P> {
 }
 
 impl<P: Process> Check<P> for Durable<P> {
+    /// Restarts a copy of the node if its schedule says so, and reports the first part of the state that differs.
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
         let cause = match step.cause {
             Cause::Boot | Cause::Synced | Cause::Killed => return None,
@@ -56,6 +57,7 @@ impl<P: Process> Check<P> for Durable<P> {
             Cause::Timer(_) => 1,
             Cause::Message { message, .. } => 2 + P::kind(message) as u32,
         };
+
         // A node that has forgotten a write may never make another one, so steps without writes get restarts too.
         let sort = match step.kinds.any_of(Kinds::WRITES) {
             true => (cause + 1) * 2 + u32::from(step.effects.iter().any(is_rewrite)),
@@ -65,11 +67,12 @@ impl<P: Process> Check<P> for Durable<P> {
         if !self.schedule.is_due(sort, step.number, &|| nodes.count_records(step.machine)) {
             return None;
         }
+
         let node = nodes.process(step.machine)?;
         let restarted = nodes.restarted(step, &self.config);
-        let (what, _, show) =
+        let (part, _, show) =
             self.parts.iter().find(|(_, is_same, _)| !is_same(node, &restarted))?;
-        Some(difference(step.node, what, &show(node), &show(&restarted)))
+        Some(difference(step.node, part, &show(node), &show(&restarted)))
     }
 
     fn evidence(&self) -> Evidence {

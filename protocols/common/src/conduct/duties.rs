@@ -64,7 +64,7 @@ impl<P: Process> Turn<'_, P> {
     {
         self.expects(
             what,
-            self.sends(to, &|it| it == message),
+            self.sends(to, &|sent| sent == message),
             format_args!("`{message:?}` to {to}"),
         )
     }
@@ -90,7 +90,7 @@ impl<P: Process> Turn<'_, P> {
 
     /// Whether it sends such a message to every other node.
     pub fn broadcasts(&self, is_it: &dyn Fn(&P::Message) -> bool) -> bool {
-        self.has(|it| matches!(it, Effect::Send { to: Target::Peers, message } if is_it(message)))
+        self.has(|effect| matches!(effect, Effect::Send { to: Target::Peers, message } if is_it(message)))
             || self.peers().all(|node| self.sends(node, is_it))
     }
 
@@ -144,11 +144,9 @@ impl<P: Process> Turn<'_, P> {
     #[inline]
     pub fn touches_timers(&self) -> bool {
         matches!(self.cause, Cause::Boot | Cause::Timer(_))
-            || self
-                .step
-                .effects
-                .iter()
-                .any(|it| matches!(it, Effect::SetTimer { .. } | Effect::CancelTimer { .. }))
+            || self.step.effects.iter().any(|effect| {
+                matches!(effect, Effect::SetTimer { .. } | Effect::CancelTimer { .. })
+            })
     }
 
     /// The records that it appends.
@@ -192,8 +190,10 @@ pub(crate) struct Dutiful<D> {
 }
 
 impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
+    /// Checks the duties of the node that took the step, and describes the first that it has missed.
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
         let place = step.machine as usize;
+        // A restarted node has received nothing yet.
         match step.cause {
             Cause::Synced | Cause::Killed => return None,
             Cause::Boot => {
@@ -202,6 +202,7 @@ impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
             }
             _ => self.turns += 1,
         }
+
         let node = nodes.process(step.machine)?;
         let held = nodes.held_back(step);
         let turn = Turn {
@@ -213,12 +214,14 @@ impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
             held,
             expected: &self.expected,
         };
-        let what = self.nodes.get_mut(place)?.check(&turn).err()?;
-        let expected = self.expected.take().unwrap_or_else(|| format!("it must {what}"));
+        let duty = self.nodes.get_mut(place)?.check(&turn).err()?;
+
+        // A duty is missed. Show what was expected next to what the node did.
+        let expected = self.expected.take().unwrap_or_else(|| format!("it must {duty}"));
         let occasion = occasion(&step.cause);
         let actual = actual(&turn);
         Some(format!(
-            "{} did not {what}, after {occasion}{EXPECTED}{expected}\nActual: {actual}",
+            "{} did not {duty}, after {occasion}{EXPECTED}{expected}\nActual: {actual}",
             step.node
         ))
     }
@@ -248,6 +251,7 @@ fn actual<P: Process>(turn: &Turn<'_, P>) -> String {
     if let Cause::Message { message, .. } = turn.cause {
         acts.add(format_args!("received `{message:?}`"));
     }
+
     for effect in turn.step.effects.iter().chain(turn.held) {
         match effect {
             Effect::Send { to, message } => acts.sends(message, *to),

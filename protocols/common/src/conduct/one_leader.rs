@@ -32,7 +32,10 @@ impl<P: Elects> Invariant<P> for OneLeader {
 impl<P: Elects> Check<P> for OneLeader {
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
         let node = nodes.process(step.machine)?;
-        let leads = |at| nodes.process(at).is_some_and(|it| it.leader() == Some(NodeId(at)));
+        let leads =
+            |at| nodes.process(at).is_some_and(|process| process.leader() == Some(NodeId(at)));
+
+        // A restarted node may rightly lead beside another until the others have noticed it.
         self.unnoticed.retain(|(_, until)| step.at <= *until);
         if matches!(step.cause, Cause::Boot) && step.number > nodes.len() as u64 {
             // This restart can delay the election of a node that restarted just before.
@@ -43,6 +46,8 @@ impl<P: Elects> Check<P> for OneLeader {
             }
             self.unnoticed.push((step.machine, later));
         }
+
+        // Among the other nodes, at most one may lead.
         let is_noticed = |at| self.unnoticed.iter().all(|(other, _)| *other != at);
         if node.leader() != Some(step.node) || !is_noticed(step.machine) {
             return None;

@@ -140,7 +140,7 @@ impl Textbook {
 
     /// That of these options.
     pub fn of(options: &Options) -> Option<&'static dyn crate::Entry> {
-        additions::added(options).find::<Textbook>().map(|it| it.0)
+        additions::added(options).find::<Textbook>().map(|textbook| textbook.0)
     }
 }
 
@@ -183,7 +183,7 @@ impl WarmUp {
 
     /// That of these options.
     pub fn of(options: &Options) -> Option<Span> {
-        additions::added(options).find::<WarmUp>().map(|it| it.0)
+        additions::added(options).find::<WarmUp>().map(|warm_up| warm_up.0)
     }
 }
 
@@ -232,7 +232,7 @@ impl Default for Adapter {
             around_run: |job, trace, go_on, simulate| simulate(job, trace, go_on),
             runs_twice: |_| false,
             must_repeat: |_, outcome| {
-                outcome.findings.iter().any(|one| one.verdict == Verdict::Broken)
+                outcome.findings.iter().any(|finding| finding.verdict == Verdict::Broken)
             },
             doubts: |_| None,
             versions: Vec::new,
@@ -263,7 +263,9 @@ impl<'a, P: Protocol> Description<'a, P> {
     #[doc(hidden)]
     pub fn promise_deadlines(self, under: &[FaultKind]) -> Self {
         let mut lacking = self.terms.with_deadline.clone();
-        lacking.retain(|one| self.promised().iter().all(|promise| promise.property != one.name));
+        lacking.retain(|property| {
+            self.promised().iter().all(|promise| promise.property != property.name)
+        });
         self.promise(under, &lacking)
     }
 

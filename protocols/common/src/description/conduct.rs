@@ -21,9 +21,9 @@ impl<P: Protocol> Description<'_, P> {
     pub fn durable(mut self, what: &'static str, is_same: fn(&P, &P) -> bool) -> Self {
         self.durable.push((what, is_same, P::glance));
         match self.durable.len() {
-            1 => {
-                self.check(DURABLE_STATE, |it, config| Box::new(Durable::new(config, &it.durable)))
-            }
+            1 => self.check(DURABLE_STATE, |description, config| {
+                Box::new(Durable::new(config, &description.durable))
+            }),
             _ => self,
         }
     }
@@ -65,7 +65,7 @@ impl<P: Protocol> Description<'_, P> {
 impl super::Fixed {
     fn is_named(&self, property: &str, added: &Added) -> bool {
         self.bugs.iter().any(|bug| bug.breaks.contains(&property))
-            || added.find::<Expected>().is_some_and(|all| all.0.iter().any(|one| one == property))
+            || added.find::<Expected>().is_some_and(|all| all.0.iter().any(|name| name == property))
     }
 }
 
@@ -75,12 +75,14 @@ impl Terms<'_> {
     pub fn promises_of_conduct(&self) -> Vec<Promise> {
         let is_covered = |kind: &FaultKind| match self.promises.is_empty() {
             true => CRASH_RECOVERY.contains(kind),
-            false => self
-                .promises
-                .iter()
-                .any(|one| one.under.contains(kind) && one.property != LEADER_AGAIN.name),
+            false => self.promises.iter().any(|promise| {
+                promise.under.contains(kind) && promise.property != LEADER_AGAIN.name
+            }),
         };
         let under = Vec::from_iter(FaultKind::ALL.into_iter().filter(is_covered));
-        Promise::all_under(&under, self.conduct.iter().map(|one| (one.name, one.sentence)))
+        Promise::all_under(
+            &under,
+            self.conduct.iter().map(|property| (property.name, property.sentence)),
+        )
     }
 }

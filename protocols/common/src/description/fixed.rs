@@ -81,7 +81,7 @@ impl Fixed {
     }
 
     pub fn meaning(&self, property: &str) -> Option<&'static str> {
-        self.conditional.iter().find(|one| one.name == property).map(|one| one.sentence)
+        self.conditional.iter().find(|known| known.name == property).map(|known| known.sentence)
     }
 
     pub fn causes(&self, property: &str) -> &[&'static str] {

@@ -16,36 +16,51 @@ pub(crate) fn own<P: Protocol, T>(
     read(&description, !description.terms.has_hooks)
 }
 
-/// The default of [`Protocol::describe`].
+/// Builds a description from the single hooks of a protocol. This is the default of [`Protocol::describe`].
 pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description<'_, P> {
     let Configured { config, added, is_for_hook } = options;
-    let mut it = Description::<P>::new();
-    it.terms.has_hooks = true;
+    let mut description = Description::<P>::new();
+    description.terms.has_hooks = true;
+
+    // If a hook asks, the protocol has not defined it. Reading the hooks here would recurse for ever.
     if is_for_hook {
-        return it;
+        return description;
     }
-    let evidence = P::TESTED_BY.iter().flat_map(|(fact, all)| all.iter().map(|one| (*one, *fact)));
-    it.fixed = Fixed {
+
+    // These parts do not depend on the options.
+    let evidence =
+        P::TESTED_BY.iter().flat_map(|(fact, all)| all.iter().map(|property| (*property, *fact)));
+    description.fixed = Fixed {
         liveness: P::ENDINGS.to_vec(),
         evidence: evidence.collect(),
         decides_in_order: P::decides_in_order(),
         causes_by_name: P::implied_by,
-        ..it.fixed
+        ..description.fixed
     };
-    it.terms.promises = P::promises_with(config, added);
+
+    // These are the promises and their assumptions.
+    description.terms.promises = P::promises_with(config, added);
     for property in crate::run::properties::<P>(P::ENDINGS) {
-        it.terms.max_drift.extend(P::drift_bound(config, property).map(|ppm| (property, ppm)));
+        description
+            .terms
+            .max_drift
+            .extend(P::drift_bound(config, property).map(|ppm| (property, ppm)));
     }
-    it.terms.max_delay = P::delay_bound(config).map(|bound| (bound, ""));
-    it.terms.check_every = P::check_every(config);
-    it.terms.program = Box::new(|| P::external(config));
-    it.applies = Some(P::applies);
-    it.unfinished.push(P::unfinished);
-    it.fixed.roles = P::roles();
-    it.fixed.has_own_roles = it.fixed.roles != crate::protocol::election_roles();
-    it.planting.plant_added = Some(P::plant_added);
-    it.planting.unmask = Some(Box::new(P::unmask));
-    it.nodes(P::sizes())
+    description.terms.max_delay = P::delay_bound(config).map(|bound| (bound, ""));
+    description.terms.check_every = P::check_every(config);
+    description.terms.program = Box::new(|| P::external(config));
+
+    // These parts have no builder method that takes the hook as it is.
+    description.applies = Some(P::applies);
+    description.unfinished.push(P::unfinished);
+    description.fixed.roles = P::roles();
+    description.fixed.has_own_roles = description.fixed.roles != crate::protocol::election_roles();
+    description.planting.plant_added = Some(P::plant_added);
+    description.planting.unmask = Some(Box::new(P::unmask));
+
+    // The builder takes the remaining hooks.
+    description
+        .nodes(P::sizes())
         .nodes_to_tolerate(P::tolerating)
         .measures(P::own_measures())
         .closed_forms(P::CLOSED_FORMS)
@@ -66,8 +81,11 @@ pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description
         .bugs_by_hand(P::bugs(), P::plant, P::is_mutated_with)
         .service_bugs(P::service_bugs)
         .adapter(|adapter| {
-            (adapter.usual_causes, adapter.first_node) = (P::USUAL_CAUSES, P::FIRST_NODE);
-            (adapter.refuses, adapter.versions) = (P::refuses, P::versions);
-            (adapter.around_run, adapter.runs_twice) = (P::around_run, P::runs_twice);
+            adapter.usual_causes = P::USUAL_CAUSES;
+            adapter.first_node = P::FIRST_NODE;
+            adapter.refuses = P::refuses;
+            adapter.versions = P::versions;
+            adapter.around_run = P::around_run;
+            adapter.runs_twice = P::runs_twice;
         })
 }

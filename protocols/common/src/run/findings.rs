@@ -83,7 +83,7 @@ impl<'a> Findings<'a> {
             is_suspect = true;
         }
 
-        // It also needs evidence: the run must contain events that test it.
+        // A property also needs evidence: the run must contain events that test it.
         if let Some(evidence) = self.evidence_of(property) {
             if evidence.count == 0 && verdict == Verdict::Holds {
                 (verdict, why) = (Verdict::NotJudged, format!("there were no {}", evidence.of));

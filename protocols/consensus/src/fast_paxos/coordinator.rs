@@ -126,20 +126,23 @@ impl FastPaxos {
         let Some(highest) = votes.iter().map(|vote| vote.ballot).max() else {
             return Choice::Nothing;
         };
+
         let mut counts = VecMap::new();
         for vote in votes.iter().filter(|vote| vote.ballot == highest) {
             *counts.entry(vote.value).or_insert(0) += 1;
         }
-        let most = counts.iter().max_by_key(|(_, count)| **count).map(|(value, _)| *value);
+        let most_voted = counts.iter().max_by_key(|(_, count)| **count).map(|(value, _)| *value);
         if self.bugs.on(Bug::FastRecoveryPlainRule) {
             return counts.keys().next().map_or(Choice::Nothing, |value| Choice::Only(*value));
         }
+
+        // Only one value can have been chosen. If none can, any is safe, and the one with the most votes is taken.
         let unheard = self.node.nodes as usize - heard;
         let quorum = self.quorum(highest);
         let may_be_chosen = |count: usize| !highest.is_free() || count + unheard >= quorum;
         match counts.iter().find(|(_, count)| may_be_chosen(**count)) {
             Some((value, _)) => Choice::Only(*value),
-            None => most.map_or(Choice::Nothing, Choice::Free),
+            None => most_voted.map_or(Choice::Nothing, Choice::Free),
         }
     }
 
@@ -159,6 +162,8 @@ impl FastPaxos {
     pub(super) fn recover(&mut self, key: Key, ballot: Ballot, ctx: &mut Context<Self>) {
         let fast = Round::fast(ballot);
         let is_used = self.node.acceptor(key).promised > fast;
+
+        // Wait for the votes of a majority, unless the acceptor has moved on to a later round.
         let tallies = self.node.learner.tallies(key).iter().filter(|tally| tally.ballot == fast);
         let votes: Vec<Vote> = tallies
             .flat_map(|tally| {
@@ -170,11 +175,14 @@ impl FastPaxos {
         if is_used || votes.len() < majority(nodes) {
             return;
         }
-        let most = |vote: &Vote| votes.iter().filter(|other| other.value == vote.value).count();
-        let most = votes.iter().map(most).max().unwrap_or(0);
+
+        // Wait as long as the missing votes could still complete a fast quorum.
+        let count = |vote: &Vote| votes.iter().filter(|other| other.value == vote.value).count();
+        let most = votes.iter().map(count).max().unwrap_or(0);
         if most + (nodes - votes.len().min(nodes)) >= self.quorum(fast) {
             return;
         }
+
         if let Choice::Only(value) | Choice::Free(value) = self.choice(votes.len(), &votes) {
             self.propose(key, ballot, value, ctx);
         }

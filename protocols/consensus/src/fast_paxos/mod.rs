@@ -92,20 +92,27 @@ impl Process for FastPaxos {
 
     fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
         match message {
+            // A client's value goes to the acceptors in a fast round, and to the coordinator in a classic one.
             Message::Propose { key, value } => match self.config.first {
                 First::Fast => self.on_offer(*key, *value, ctx),
                 First::Classic => self.on_forwarded(*key, *value, ctx),
             },
+
+            // Phase 1 is that of classic Paxos.
             Message::Prepare { key, ballot } => self.on_prepare(from, *key, *ballot, ctx),
             Message::Promise { key, ballot, vote } => {
                 self.on_promise(from, *key, *ballot, *vote, ctx);
             }
             Message::Nack { key, promised, .. } => self.overtaken(*key, promised.ballot, ctx),
+
+            // In phase 2, the coordinator allows any value or proposes one.
             Message::Any { key, ballot } => self.on_any(*key, *ballot, ctx),
             Message::Accept { key, ballot, value } => {
                 self.on_accept(from, *key, *ballot, *value, ctx);
             }
             Message::Accepted { key, vote } => self.on_accepted(from, *key, *vote, ctx),
+
+            // Learners pass decisions on to nodes that missed the votes.
             Message::Learn { decided } => {
                 decided.iter().for_each(|(key, value)| self.node.decide(*key, *value, ctx));
             }

@@ -275,17 +275,21 @@ impl<S: Service> ReadOneWriteAll<S> {
             self.committed += 1;
             let slot = self.committed;
             let Some(write) = self.log.get(slot as usize - 1).cloned() else { return };
-            let done = match self.sessions.find(write.id) {
+
+            // A client's retry can put the same write into a second slot. It is executed only once.
+            let is_executed = match self.sessions.find(write.id) {
                 Known::Done(_) if !self.bugs.on(Bug::RetryWrittenAgain) => true,
                 Known::Forgotten | Known::Expired => true,
                 Known::New | Known::Done(_) => false,
             };
-            if !done {
+            if !is_executed {
                 let reply = self.execute(slot, &write, ctx);
                 if answers {
                     ctx.reply(write.id, reply);
                 }
             }
+
+            // Report the slot to the checkers, from time to time with a hash of the state.
             let state = match slot % STATE_HASH_EVERY {
                 0 => stable_hash(&(&self.service, &self.sessions)).max(1),
                 _ => 0,

@@ -75,6 +75,8 @@ impl<S: Service> Process for Unreplicated<S> {
             ctx.claim(Fact::Reads { by: ReadPath::Local });
             return ctx.reply(request.id, self.service.apply(&request.op));
         }
+
+        // A write is executed once. Its answer waits for the journal.
         match self.sessions.find(request.id) {
             Known::New => {
                 ctx.append(request.clone());
@@ -135,7 +137,9 @@ impl<S: Model> Protocol for Unreplicated<S> {
             .recovery_time(|settings| Span::secs(5) + settings.costs.sync.to * 100)
             // The protocol sets no timers. This is the shortest time in which something regularly happens.
             .shortest_timer(Span::secs(1))
-            .validate(|it| (it.sessions == 0).then(|| "sessions must be at least 1".to_owned()))
+            .validate(|options| {
+                (options.sessions == 0).then(|| "sessions must be at least 1".to_owned())
+            })
     }
 }
 

@@ -83,6 +83,7 @@ pub(super) fn derive(config: &Config, mut added: Added) -> Added {
         let pause = SpanRange { from: CLEANUP, to: CLEANUP + delay };
         added = added.with(Reconnect { pause, after_round: delay });
     }
+
     let Some(&own) = added.find::<SessionTracker>() else { return added };
     let ticks = |count: u32| config.tick * u64::from(count);
     let stays = own.pings == Renewals::Connected;

@@ -71,7 +71,11 @@ impl<S: Service> Zab<S> {
             // The vote names the last transaction of the history, and a part of it may not be on disk yet.
             ctx.sync();
         }
-        (self.role, self.phase, self.leader) = (Role::Looking, Phase::Election, None);
+
+        // Start a new round of the election, with a vote for this server.
+        self.role = Role::Looking;
+        self.phase = Phase::Election;
+        self.leader = None;
         self.election.round += 1;
         self.election.vote = self.own_vote();
         self.election.heard.fill(None);
@@ -118,12 +122,14 @@ impl<S: Service> Zab<S> {
         heard: Notification,
         ctx: &mut Context<Self>,
     ) {
+        // A server that has a leader tells those that still look for one.
         if self.role != Role::Looking {
             if heard.state == Role::Looking {
                 ctx.send(from, Message::Notification(self.notification()));
             }
             return;
         }
+
         if !self.voters.contains(from) {
             return;
         }
@@ -137,6 +143,7 @@ impl<S: Service> Zab<S> {
 
     /// Handles the vote of a server that also looks for a leader.
     fn on_vote(&mut self, from: NodeId, heard: Notification, ctx: &mut Context<Self>) {
+        // A server in an old round gets this server's vote. A newer round starts the count afresh.
         if heard.round < self.election.round {
             return ctx.send(from, Message::Notification(self.notification()));
         }
@@ -146,6 +153,7 @@ impl<S: Service> Zab<S> {
             self.election.vote = self.own_vote();
             self.election.heard.fill(None);
         }
+
         let election = &mut self.election;
         let known = &mut election.heard[from.index()];
         if known.is_some_and(|known| known.state == Role::Looking && known.vote > heard.vote) {
@@ -153,6 +161,8 @@ impl<S: Service> Zab<S> {
             return;
         }
         *known = Some(heard);
+
+        // Adopt and spread a better vote. If a quorum agrees, wait a short time for a better one before it is final.
         if heard.vote > election.vote {
             election.vote = heard.vote;
             self.notify_all(ctx);
@@ -169,14 +179,16 @@ impl<S: Service> Zab<S> {
         self.election.heard[from.index()] = Some(heard);
         let leader = heard.vote.leader;
         let epoch = heard.vote.peer_epoch;
-        let supporters = self.election.supporters(|one| {
-            one.state != Role::Looking && (one.vote.leader, one.vote.peer_epoch) == (leader, epoch)
+        let supporters = self.election.supporters(|notification| {
+            notification.state != Role::Looking
+                && (notification.vote.leader, notification.vote.peer_epoch) == (leader, epoch)
         });
         let leads = match self.election.heard.get(leader.index()) {
             _ if leader == self.id => heard.round == self.election.round && !self.is_observer(),
-            Some(Some(its)) => its.state == Role::Leading,
+            Some(Some(of_leader)) => of_leader.state == Role::Leading,
             _ => false,
         };
+
         if leads && self.is_quorum(supporters) {
             self.election.round = heard.round;
             self.settle_on(heard.vote, ctx);

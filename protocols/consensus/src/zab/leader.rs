@@ -111,6 +111,7 @@ impl<S: Service> Zab<S> {
             // Its history may have committed transactions that this server lacks.
             return self.close(from, ctx);
         }
+
         let Some(learner) = &mut self.learners[from.index()] else { return };
         learner.last_zxid = Some(last_zxid);
         learner.has_accepted = current_epoch.is_some();
@@ -139,6 +140,8 @@ impl<S: Service> Zab<S> {
     fn synchronise(&mut self, to: NodeId, ctx: &mut Context<Self>) {
         let learner = self.learners[to.index()].as_deref();
         let Some(last_zxid) = learner.and_then(|learner| learner.last_zxid) else { return };
+        // Find the last transaction that both have. The learner keeps its history (DIFF), cuts it back to there
+        // (TRUNC), or needs the whole state (SNAP).
         let common = self.log.position(last_zxid);
         let start = match common {
             Some(common) if self.log.zxid_at(common) == Some(last_zxid) => {
@@ -157,7 +160,9 @@ impl<S: Service> Zab<S> {
                 index
             }
         };
-        // An observer receives open proposals only when they are committed, with INFORM.
+
+        // Send the transactions that it lacks. An observer receives open proposals only when they are committed, with
+        // INFORM.
         let is_informed = self.phase == Phase::Broadcast && self.observers().contains(to);
         let end = if is_informed { self.committed } else { self.log.last_index() };
         let lacked = self.log.after(start).take_while(|(index, _)| *index <= end);
@@ -166,6 +171,8 @@ impl<S: Service> Zab<S> {
         for txn in lacked {
             self.send(to, Packet::Proposal(txn), ctx);
         }
+
+        // NEWLEADER ends the history. The learner's answer to it acknowledges everything that was sent.
         if let Some(zxid) = self.log.zxid_at(self.committed).filter(|_| self.committed > 0) {
             self.send(to, Packet::Commit { zxid }, ctx);
         }
@@ -177,20 +184,23 @@ impl<S: Service> Zab<S> {
 
     /// ACK: a server has the history up to this transaction on disk. The leader's own disk answers in the same way.
     pub(super) fn on_ack(&mut self, from: NodeId, zxid: Zxid, ctx: &mut Context<Self>) {
+        // The answer to NEWLEADER names no transaction. It covers the whole history that the server was sent.
         let is_new_leader = zxid == Zxid::new(self.epoch, 0);
         let position = self.log.position(zxid);
         let initial = self.initial;
-        let own = from == self.id;
+        let is_own = from == self.id;
         let learner = self.learners[from.index()].as_deref_mut();
         let (acked, sent_up_to) = match learner {
-            _ if own => (&mut self.own_acked, Some(initial)),
+            _ if is_own => (&mut self.own_acked, Some(initial)),
             Some(learner) => (&mut learner.acked, learner.sent_up_to),
             None => return,
         };
         *acked = (*acked).max(if is_new_leader { sent_up_to } else { position });
+
+        // A quorum establishes the leader. A learner that joins later may start at once.
         match self.phase {
             Phase::Synchronisation => self.establish(ctx),
-            _ if is_new_leader && !own => self.send(from, Packet::UpToDate, ctx),
+            _ if is_new_leader && !is_own => self.send(from, Packet::UpToDate, ctx),
             _ => {}
         }
         if self.phase == Phase::Broadcast {
@@ -254,6 +264,7 @@ impl<S: Service> Zab<S> {
     fn commit(&mut self, ctx: &mut Context<Self>) {
         let before = self.committed;
         loop {
+            // The leader counts itself only if its own disk has the transaction.
             let next = self.committed + 1;
             let has_it = |acked: Option<Index>| acked.is_some_and(|acked| acked >= next);
             let mut holders = self.voting(|learner| has_it(learner.acked));
@@ -261,6 +272,8 @@ impl<S: Service> Zab<S> {
                 holders = holders.without(NodeSet::of(self.id));
             }
             let Some(txn) = self.log.get(next).filter(|_| self.is_quorum(holders)) else { break };
+
+            // Followers have the transaction and need only its zxid. Observers get all of it.
             let observers = self.observers();
             let observes = |to| observers.contains(to);
             let zxid = txn.zxid;
@@ -273,6 +286,7 @@ impl<S: Service> Zab<S> {
                 self.send_all(informed, &Packet::Inform(txn), ctx);
             }
         }
+
         if self.committed > before {
             self.deliver(ctx);
             self.serve_synced_reads(ctx);
@@ -288,6 +302,7 @@ impl<S: Service> Zab<S> {
 
     /// Sends pings, repeats packets that seem lost, ends silent sessions, and gives up without a quorum.
     pub(super) fn on_leader_tick(&mut self, ctx: &mut Context<Self>) {
+        // Close the connections of learners that have been silent for too long.
         let now = ctx.now();
         let patience = match self.phase {
             Phase::Broadcast => self.config.patience(),
@@ -299,6 +314,8 @@ impl<S: Service> Zab<S> {
                 self.close(learner, ctx);
             }
         }
+
+        // An established leader needs a quorum of followers. Before that, it has a limited time to get one.
         self.skips_tick = self.timing.socket_timeouts && !self.skips_tick;
         let has_quorum = match self.phase {
             Phase::Broadcast if self.skips_tick => true,
@@ -308,12 +325,16 @@ impl<S: Service> Zab<S> {
         if !has_quorum {
             return self.look_for_leader(ctx);
         }
+
+        // Repeat packets that seem lost, and ping each learner.
         for (to, learner) in (0..).map(NodeId).zip(&mut self.learners) {
             let Some(learner) = learner else { continue };
             learner.channel.overdue().into_iter().for_each(|again| ctx.send(to, again));
             ctx.send(to, learner.channel.ping());
         }
         ctx.set_timer(Timer::Tick, self.config.ping());
+
+        // Timeouts of the service, such as the end of a session, become transactions.
         if self.phase == Phase::Broadcast {
             for request in self.front.due(&self.service, self.epoch, ctx) {
                 self.on_write(&request, ctx);

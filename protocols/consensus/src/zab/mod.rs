@@ -214,11 +214,14 @@ impl<S: Service> Process for Zab<S> {
 
     /// Writes become transactions of the leader. Reads are served as the option `reads` says.
     fn on_request(&mut self, request: &Request<S>, ctx: &mut Context<Self>) {
+        // Any server says which leader it believes in. A leader counts only once it broadcasts.
         let leader = self.leader.filter(|_| self.phase == Phase::Broadcast);
-        if let Some(belief) = S::belief(&request.op, leader.map(|it| (it, self.current_epoch))) {
+        let believed = leader.map(|leader| (leader, self.current_epoch));
+        if let Some(belief) = S::belief(&request.op, believed) {
             return ctx.reply(request.id, belief);
         }
-        // As in ZooKeeper, a server without a leader serves no watches.
+
+        // Watches, pings and reads can bypass the log. As in ZooKeeper, a server without a leader serves no watches.
         if leader.is_some() && self.front.try_open(request, &self.service, ctx) {
             return;
         }
@@ -235,6 +238,8 @@ impl<S: Service> Process for Zab<S> {
             }
             _ => {}
         }
+
+        // A write needs the leader. Another server may forward it, but not if it was executed before.
         let leads = self.role == Role::Leading;
         if !leads && (leader.is_none() || !self.config.forward) {
             return ctx.refuse(request.id, leader);
@@ -242,6 +247,8 @@ impl<S: Service> Process for Zab<S> {
         if session::answer_old(&self.sessions, request.id, ctx) {
             return;
         }
+
+        // This server answers the client when it executes the transaction.
         if !leads {
             self.send_to_leader(Packet::Request(request.clone()), ctx);
         } else if !self.on_write(request, ctx) {
@@ -294,6 +301,7 @@ fn goes_ahead_of_disk<S: Service>(zab: &Zab<S>, message: &Message<S>) -> bool {
 }
 
 impl<S: Service> Zab<S> {
+    /// Creates a server with an empty history, as on the first start.
     fn new(config: &Config, ctx: &Context<Self>) -> Self {
         Zab {
             id: ctx.id(),
@@ -302,10 +310,14 @@ impl<S: Service> Zab<S> {
             skips_tick: false,
             bugs: Bugs::of(&config.bugs),
             voters: config.voters(ctx.nodes()),
+
+            // `recover` fills in the durable state from the disk.
             accepted_epoch: 0,
             current_epoch: 0,
             log: Log::default(),
             snapshot: None,
+
+            // Nothing is known to be committed yet.
             committed: 0,
             applied: 0,
             last_checksum: 0,
@@ -314,11 +326,15 @@ impl<S: Service> Zab<S> {
             touched: VecSet::new(),
             sessions: Sessions::default(),
             unanswered: BTreeSet::new(),
+
+            // The server starts by looking for a leader.
             role: Role::Looking,
             phase: Phase::Election,
             leader: None,
             election: Election::new(ctx.id(), ctx.nodes()),
             since: ctx.now(),
+
+            // It is neither a learner nor a leader yet.
             channel: None,
             connections: 0,
             epoch: 0,
@@ -345,6 +361,7 @@ impl<S: Service> Zab<S> {
                 Record::Txn { .. } => {}
             }
         }
+
         if let Some(snapshot) = &self.snapshot {
             let slot = snapshot.index;
             let epoch = snapshot.zxid.epoch();
@@ -366,6 +383,7 @@ impl<S: Service> Zab<S> {
     /// Handles a packet, and those after it that have overtaken it.
     fn on_frame(&mut self, from: NodeId, frame: &Frame<S>, ctx: &mut Context<Self>) {
         let connection = frame.connection;
+        // FOLLOWERINFO opens a connection, which only a leader accepts.
         if let Packet::FollowerInfo { .. } = frame.packet {
             match self.role {
                 // The server may not know yet that it was elected. The learner tries again.
@@ -374,10 +392,14 @@ impl<S: Service> Zab<S> {
                 Role::Following | Role::Observing => {}
             }
         }
+
+        // Packets of any other connection are refused.
         let Some(channel) = self.channel(from, connection) else {
             self.misread_late(&frame.packet, ctx);
             return self.refuse(from, connection, ctx);
         };
+
+        // Any packet shows that its sender is alive, but packets are handled only in their order.
         channel.confirm(frame.received);
         let is_next = channel.is_next(frame.number, &frame.packet);
         self.hear(from, ctx);
@@ -464,6 +486,7 @@ impl<S: Service> Zab<S> {
     /// Handles a packet by the rules of its kind.
     fn handle(&mut self, from: NodeId, packet: &Packet<S>, ctx: &mut Context<Self>) {
         match packet {
+            // Discovery agrees on a new epoch.
             Packet::FollowerInfo { accepted_epoch } => {
                 self.on_follower_info(from, *accepted_epoch, ctx);
             }
@@ -471,15 +494,21 @@ impl<S: Service> Zab<S> {
             Packet::AckEpoch { current_epoch, last_zxid, .. } => {
                 self.on_ack_epoch(from, *current_epoch, *last_zxid, ctx);
             }
+
+            // Synchronisation gives a learner the leader's history.
             Packet::Diff => {}
             Packet::Trunc { zxid } => self.on_trunc(*zxid, ctx),
             Packet::Snap(snapshot) => self.on_snap(snapshot, ctx),
             Packet::NewLeader { epoch } => self.on_new_leader(*epoch, ctx),
             Packet::UpToDate => self.on_up_to_date(ctx),
+
+            // Broadcast commits transactions.
             Packet::Proposal(txn) => self.on_proposal(txn, ctx),
             Packet::Ack { zxid } => self.on_ack(from, *zxid, ctx),
             Packet::Commit { zxid } => self.on_commit(*zxid, ctx),
             Packet::Inform(txn) => self.on_inform(txn, ctx),
+
+            // Learners pass on what their clients ask.
             Packet::Request(request) => self.on_forwarded(request, ctx),
             Packet::Sync { ticket } => self.on_sync(from, *ticket, ctx),
             Packet::Synced { ticket } => self.on_synced(*ticket, ctx),
@@ -500,13 +529,18 @@ impl<S: Service> Zab<S> {
             let Some(txn) = self.log.get(slot) else { break };
             let epoch = txn.zxid.epoch();
             let value = txn.checksum;
+
+            // The sessions ensure that a request is executed once, even if it is in the history twice.
             if let Some(request) = &txn.request {
                 let answers = self.unanswered.remove(&request.id);
                 let service = &mut self.service;
                 let sessions = &mut self.sessions;
-                let most = self.config.sessions;
-                session::execute(service, sessions, request, slot, most, answers, ctx);
+                let max_sessions = self.config.sessions;
+                session::execute(service, sessions, request, slot, max_sessions, answers, ctx);
             }
+
+            // Report the transaction to the checkers. Hashing the state is slow, so it is done only where a snapshot is
+            // due.
             self.applied = slot;
             let state = if self.snapshot_is_due() { self.digest() } else { 0 };
             ctx.claim(Fact::Decides { slot, epoch, value, state });
@@ -514,6 +548,8 @@ impl<S: Service> Zab<S> {
                 self.take_snapshot(ctx);
             }
         }
+
+        // Watches and timeouts may have waited for these transactions.
         self.front.applied(&self.service, ctx);
         if self.role == Role::Leading {
             self.front.applied_at_leader(&self.service, ctx.now());

@@ -44,11 +44,14 @@ impl<S: Model> Protocol for Zab<S> {
         "the atomic broadcast of ZooKeeper (Junqueira, Reed and Serafini, 2011)"
     }
 
+    /// Declares what Zab promises with these options, and what a run needs to check it.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         let has_fresh_reads = !matches!(config.reads, Reads::LeaderSync | Reads::Local);
+
         Description::<Self>::new()
             .stores_any_key()
+            // A server must remember these after a crash.
             .durable("its epochs", |a, b| {
                 (a.accepted_epoch, a.current_epoch) == (b.accepted_epoch, b.current_epoch)
             })
@@ -56,20 +59,24 @@ impl<S: Model> Protocol for Zab<S> {
                 let last = a.log.last_index();
                 last == b.log.last_index() && a.log.chain_at(last) == b.log.chain_at(last)
             })
+            // Most promises hold with any options. Two depend on the kind of reads.
             .promise(CRASH_RECOVERY, &[SINGLE_LEADER, EPOCH_MONOTONICITY, SYNCHRONISATION])
             .promise(CRASH_RECOVERY, &[INTEGRITY, PRIMARY_ORDER, DURABILITY, TOTAL_ORDER])
             .promise(CRASH_RECOVERY, &[PRIMARY_INTEGRITY])
             .promise_if(config.reads != Reads::LeaderSync, CRASH_RECOVERY, &[READ_CONFIRMATION])
             .promise(CRASH_RECOVERY, &[REPLAY_DETERMINISM, EXACTLY_ONCE, LIVE_AGAIN, CATCH_UP])
             .promise_if(has_fresh_reads, CRASH_RECOVERY, &[LINEARIZABLE])
+            // Some properties apply only to certain options or workloads.
             .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
             .only_if(config.reads == Reads::Sync, &[READ_CONFIRMATION])
             .only_when(|setup| setup.calls(S::is_read), &[READ_CONFIRMATION])
+            // A property is judged only if the run contains the events that test it.
             .evidence_from("leads", &[SINGLE_LEADER, EPOCH_MONOTONICITY, SYNCHRONISATION])
             .evidence_from("commits", &[INTEGRITY, PRIMARY_ORDER, DURABILITY, TOTAL_ORDER])
             .evidence_from("commits", &[PRIMARY_INTEGRITY, REPLAY_DETERMINISM])
             .evidence_from("executes", &[EXACTLY_ONCE])
             .evidence_from("reads", &[READ_CONFIRMATION])
+            // A property rests on others, so its violation may only be a consequence of theirs.
             .implied_by(DURABILITY, &[SINGLE_LEADER, EPOCH_MONOTONICITY, SYNCHRONISATION])
             .implied_by(TOTAL_ORDER, &[SINGLE_LEADER, INTEGRITY, PRIMARY_ORDER, DURABILITY])
             .implied_by(REPLAY_DETERMINISM, &[TOTAL_ORDER, DURABILITY])
@@ -78,6 +85,7 @@ impl<S: Model> Protocol for Zab<S> {
                 LINEARIZABLE,
                 &[TOTAL_ORDER, DURABILITY, REPLAY_DETERMINISM, EXACTLY_ONCE, READ_CONFIRMATION],
             )
+            // These describe the cluster: its costs, its size, and when and how fast it recovers.
             .closed_forms(CLOSED_FORMS)
             .nodes(1..=101)
             .can_make_progress(can_make_progress)
@@ -88,7 +96,10 @@ impl<S: Model> Protocol for Zab<S> {
             .catch_up_time(|settings, slots| (settings.costs.message * 2 * slots).in_tenths())
             .timeouts(&[("tick × sync-limit", config.patience())])
             .shortest_timer(config.ping().min(config.finalize_wait))
-            .validate(|it| unknown_bug::<S>(&it.service_bugs).or_else(|| it.complaint()))
+            // These check the options, and connect them to the planted bugs.
+            .validate(|options| {
+                unknown_bug::<S>(&options.service_bugs).or_else(|| options.complaint())
+            })
             .warnings(warnings)
             .derive(super::added::derive)
             .bugs(|config| &mut config.bugs)

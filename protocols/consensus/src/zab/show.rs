@@ -133,6 +133,7 @@ fn without_service<S: Service>(zab: &Zab<S>) -> String {
         (Role::Observing, Phase::Broadcast) => format!("observes{leader}"),
         (Role::Following | Role::Observing, _) => format!("joins{leader}"),
     };
+
     let base = match log.base() {
         0 => String::new(),
         base => format!("..{:?} ", log.zxid_at(base).unwrap_or_default()),
@@ -140,6 +141,7 @@ fn without_service<S: Service>(zab: &Zab<S>) -> String {
     let txns = newest(log.last_index() - log.base(), |skipped| {
         log.after(log.base() + skipped).map(|(_, txn)| txn)
     });
+
     format!(
         "{role}, epoch {current_epoch} (accepted {accepted_epoch}), history {base}{txns}, committed {committed}, \
          executed {applied}"

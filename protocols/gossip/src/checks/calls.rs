@@ -111,13 +111,18 @@ impl Account {
         let keeps = &|marks: &Marks| node.hot_updates().any(|update| update.marks() == *marks);
         let contacts = &mut Contacts { rules, coins, keeps };
         let had_data = std::mem::replace(&mut self.has_data, node.replica != R::default());
+
+        // `news` is an update that the node learns in this step.
         let mut news = None;
         match step.cause {
+            // A node mails its own update directly.
             Cause::Boot | Cause::Request(_) => {
                 news = own_update(step)
                     .or((!R::DURABLE && self.has_data && !had_data).then_some(&node.replica));
                 self.owe(Kind::Mail, rules.direct_mail && news.is_some(), 1);
             }
+
+            // A round and a digest make calls and repairs due.
             Cause::Timer(_) => {
                 if rules.lockstep {
                     self.at_round_start = node.replica.marks();
@@ -127,6 +132,8 @@ impl Account {
             Cause::Message { message: Message::Digest(digest, direction), .. } => {
                 self.on_digest(&node.replica.marks(), &R::marks_of(digest), *direction, rules);
             }
+
+            // The remaining messages belong to rumour mongering.
             Cause::Message { message: Message::AnyRumours, .. } => self.owe_rumours(1, contacts),
             Cause::Message { message: Message::Known(digest), .. } => {
                 self.interest.on_feedback(&R::marks_of(digest), contacts);
@@ -143,6 +150,8 @@ impl Account {
             }
             _ => {}
         }
+
+        // News becomes a rumour that the node must pass on.
         if let Some(news) = news.filter(|_| rules.rumours != Exchange::Off) {
             self.interest.hear(news.marks(), rules.k);
         }
@@ -171,11 +180,14 @@ impl Account {
         let due = std::mem::take(&mut self.due);
         let sent = std::mem::take(&mut self.sent);
         for (kind, name) in NAMES.iter().enumerate() {
-            let (sent, due) = (sent[kind], sent[kind].clamp(due[kind].0, due[kind].1));
+            let (least, most) = due[kind];
+            let sent = sent[kind];
+            let due = sent.clamp(least, most);
             if sent != due {
                 return Err(format!("sent {sent} {name} instead of {due}"));
             }
         }
+
         if !self.has_timer
             && (self.compares(rules) || pulls(rules.rumours) || !self.interest.is_empty())
         {
@@ -204,6 +216,7 @@ fn is_on_time(rules: &Rules, clock: Time, Span(after): Span, ends_round: bool) -
 }
 
 impl Calls {
+    /// Checks that a node sends exactly the messages that its step makes due.
     #[cold]
     #[inline(never)]
     fn follow<R: Inspect>(&mut self, nodes: &Nodes<R>, step: &Step<'_, R>) -> Result<(), String> {
@@ -213,6 +226,8 @@ impl Calls {
             *account = Account::default();
         }
         account.note_cause(node, step, &mut self.coins);
+
+        // Count what it sends, and note whether it plans its next round.
         for effect in step.effects {
             match effect {
                 Effect::Send { to, message } if *to != Target::One(step.node) => {
@@ -233,9 +248,12 @@ impl Calls {
                 _ => {}
             }
         }
+
+        // Messages may still wait for the disk. Compare the counts only when none does.
         if !nodes.waits_for_disk(step.machine) {
             self.messages += account.balance(&node.rules)?;
         }
+
         match self.coins.are_fair(node.rules.k) {
             true => Ok(()),
             false => Err("and its peers do not lose interest with the probability 1/k".into()),

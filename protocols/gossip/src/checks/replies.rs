@@ -17,10 +17,13 @@ pub struct Replies<R: Inspect> {
 impl<R: Inspect> Invariant<Gossip<R>> for Replies<R> {
     const PROPERTIES: &'static [&'static str] = &[TRUE_REPLIES.name];
 
+    /// Checks that a node answers each request with the reply that its data gives.
     fn check(&mut self, nodes: &Nodes<R>, step: &Step<'_, R>) -> Result<(), Violation> {
-        let fail = |what| Err(TRUE_REPLIES.violation(format!("{} {what}", step.node)));
+        let fail = |why| Err(TRUE_REPLIES.violation(format!("{} {why}", step.node)));
+
+        // Remember the reply that a request must get. A restart drops the waiting requests.
         match (&step.cause, nodes.process(step.machine)) {
-            (Cause::Boot, _) => self.due.retain(|one| one.0 != step.machine),
+            (Cause::Boot, _) => self.due.retain(|(machine, ..)| *machine != step.machine),
             (Cause::Request(request), Some(node)) => {
                 self.due.push((step.machine, request.id, node.replica.due_reply(&request.op)));
                 if !R::Service::is_read(&request.op) && own_update(step).is_none() {
@@ -29,9 +32,12 @@ impl<R: Inspect> Invariant<Gossip<R>> for Replies<R> {
             }
             _ => {}
         }
+
+        // Each answer must be that reply.
         for effect in step.effects {
             let Effect::Reply { id, answer: Answer::Done(reply) } = effect else { continue };
-            let Some(place) = self.due.iter().position(|one| (one.0, one.1) == (step.machine, *id))
+            let Some(place) =
+                self.due.iter().position(|open| (open.0, open.1) == (step.machine, *id))
             else {
                 return fail(format!("answered {id} without a request"));
             };
@@ -42,7 +48,9 @@ impl<R: Inspect> Invariant<Gossip<R>> for Replies<R> {
                 return fail(format!("answered {id} with `{reply}` instead of `{due}`"));
             }
         }
-        match self.due.iter().find(|one| one.0 == step.machine) {
+
+        // Only the disk may delay an answer.
+        match self.due.iter().find(|open| open.0 == step.machine) {
             Some((_, id, _)) if !nodes.waits_for_disk(step.machine) => {
                 fail(format!("did not answer {id}"))
             }

@@ -83,6 +83,8 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
     #[inline]
     fn check(&mut self, nodes: &Nodes<R>, step: &Step<'_, R>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+
+        // A request creates an update. A request or a message can bring updates to this node.
         if let Some(update) = brought(step) {
             if let Cause::Request(request) = step.cause {
                 self.repeated += u64::from(!self.requests.insert(request.id));
@@ -91,6 +93,8 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
             }
             self.note_arrivals(&node.replica, step);
         }
+
+        // Count the messages that carry updates, and note which updates a client knows of.
         for effect in step.effects {
             match effect {
                 Effect::Send { to, message } if message.updates().is_some() => {
@@ -100,13 +104,14 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
                 _ => {}
             }
         }
+
         if matches!(step.cause, Cause::Boot) { self.check_start(nodes, node, step) } else { Ok(()) }
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let (count, of) = match property {
             _ if property == DURABILITY.name => (
-                self.updates.iter().filter(|one| one.is_acknowledged).count(),
+                self.updates.iter().filter(|update| update.is_acknowledged).count(),
                 "acknowledged updates",
             ),
             _ if property == CONVERGENCE.name => {
@@ -117,6 +122,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
         Some(Evidence::new(count as u64, of))
     }
 
+    /// Describes how far each of the first updates has spread.
     fn highlights(&self) -> Vec<Highlight> {
         let highlights = self.made_by(self.due.get()).take(MOST_HIGHLIGHTS).map(|update| {
             let Update { data, arrivals, .. } = update;
@@ -124,7 +130,8 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
             let took = Span(update.longest);
             let origin = NodeId(update.origin);
             let at = update.made + took;
-            // Its arrivals then include those of the newer update, which may have taken another way.
+
+            // The arrivals of a superseded update include those of the newer one, which may have taken another way.
             let mut others = self.made_by(at).filter(|other| !std::ptr::eq(*other, update));
             if let Some(newer) = others.find(|other| other.data.has(data) && !data.has(&other.data))
             {
@@ -133,6 +140,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
                 let text = format!("`{data:?}` from {origin} is superseded by an update from {by}");
                 return Highlight { at, text, kind: "updates that were superseded on their way" };
             }
+
             let text = format!(
                 "`{data:?}` from {origin} has reached {arrivals} of {nodes} nodes after {}",
                 took.short()
@@ -147,10 +155,13 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
         highlights.collect()
     }
 
+    /// Adds the measures of delay, residue and traffic.
     fn add_measures(&self, all: &Nodes<R>, end: Time, outcome: &mut Outcome) {
         // Later updates may still be on their way when the run ends.
         let due: Vec<_> = self.made_by(outcome.rhythm.heal).collect();
         let Some(rules) = self.rules.filter(|_| !due.is_empty()) else { return };
+
+        // Sum up the arrivals. In lockstep, a time is rounded up to whole rounds.
         let count = due.len() as u64;
         let nodes = u64::from(outcome.nodes);
         let arrivals: u64 = due.iter().map(|update| update.arrivals).sum();
@@ -159,6 +170,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
         let longest: Vec<u64> = due.iter().map(|update| update.longest).collect();
         let grain = if rules.lockstep { rules.round.0 } else { 1 };
         let rounds = longest.iter().map(|time| ratio(time.next_multiple_of(grain), rules.round.0));
+
         let counts = [
             ("spread-delay", (delays / u128::from(arrivals.saturating_sub(count).max(1))) as u64),
             ("spread-rounds", rounds.sum::<u64>() / count),
@@ -168,6 +180,8 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
             ("repeated-updates", self.repeated),
         ];
         outcome.counts.extend(counts.map(|(name, value)| (name.to_owned(), value)));
+
+        // An update that a live node still lacks has no final time yet, so it counts as an open wait.
         let (open, ended): (Vec<_>, Vec<_>) = due.into_iter().partition(|update| {
             update.arrivals < nodes && all.live().any(|(_, node)| !self.is_at(update, node))
         });
@@ -252,12 +266,15 @@ impl<R: Inspect> Spread<R> {
         });
     }
 
+    /// Records the updates that have newly reached a node.
     fn note_arrivals(&mut self, replica: &R, step: &Step<'_, R>) {
         // With a single update there is nothing to skip, and a large cluster needs no entry for each node.
         if let [only] = &mut self.updates[..] {
             only.stays_open(replica, step);
             return;
         }
+
+        // Only the first missing update of each chain needs a look. Add the chains that are new, then advance each.
         let updates = &mut self.updates;
         let (known, first) = self.lacking.entry(step.machine).or_default();
         let new = std::mem::replace(known, updates.len())..updates.len();
@@ -274,12 +291,14 @@ impl<R: Inspect> Spread<R> {
     }
 
     fn acknowledge(&mut self, machine: Machine, id: RequestId) {
-        if let Some(first) = self.unanswered.iter().position(|one| (one.0, one.1) == (machine, id))
+        if let Some(first) =
+            self.unanswered.iter().position(|open| (open.0, open.1) == (machine, id))
         {
             self.updates[self.unanswered.remove(first).2].is_acknowledged = true;
         }
     }
 
+    /// Checks that a node which starts still has the updates that it has acknowledged or stored.
     #[inline(never)]
     fn check_start(
         &mut self,
@@ -287,17 +306,21 @@ impl<R: Inspect> Spread<R> {
         node: &Gossip<R>,
         step: &Step<'_, R>,
     ) -> Result<(), Violation> {
-        (self.rules, self.nodes) = (Some(node.rules), nodes.len() as u64);
+        self.rules = Some(node.rules);
+        self.nodes = nodes.len() as u64;
         if let Some(update) = R::initial(step.node).filter(|_| self.updates.is_empty()) {
             self.add(update, step);
             self.note_arrivals(&node.replica, step);
         }
-        for (_, _, place) in self.unanswered.extract_if(.., |one| one.0 == step.machine) {
+
+        // An update that the crash lost before its answer never left this node, so it need not spread.
+        for (_, _, place) in self.unanswered.extract_if(.., |open| open.0 == step.machine) {
             let update = &mut self.updates[place];
             update.is_void = !node.replica.has(&update.data);
         }
+
         let mut own = self.updates.iter().filter(|update| update.origin == step.machine);
-        let acknowledged = own.find(|one| one.is_acknowledged && !self.is_at(one, node));
+        let acknowledged = own.find(|update| update.is_acknowledged && !self.is_at(update, node));
         let (lost, had) = match acknowledged {
             Some(lost) => (Some(&lost.data), "acknowledged"),
             None => (self.not_restored(nodes.durable(step.machine), node), "stored"),
@@ -314,7 +337,11 @@ impl<R: Inspect> Spread<R> {
         node: &Gossip<R>,
     ) -> Option<&'a R> {
         // After a certificate has expired, any older value can come back, also without a restart.
-        if self.updates.iter().any(|one| R::default().may_have_dropped(&one.data, node.policy)) {
+        if self
+            .updates
+            .iter()
+            .any(|update| R::default().may_have_dropped(&update.data, node.policy))
+        {
             return None;
         }
         let mut stored = disk.map(|(Record::Own(data) | Record::Learned(data))| data);

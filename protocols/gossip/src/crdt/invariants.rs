@@ -36,11 +36,14 @@ pub struct NoLostUpdate {
 impl Invariant<Node> for NoLostUpdate {
     const PROPERTIES: &'static [&'static str] = &[NO_LOST_UPDATE.name];
 
+    /// Checks that each object which a step touches has the value that its updates give.
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
             self.reached.retain(|(machine, _), _| *machine != step.machine);
         }
+
         for (name, arrived, object) in touched(nodes, step) {
+            // Follow the specification: record a client's operation, or deliver the updates that are new here.
             let history = self.histories.entry(name).or_default();
             let (view, due) = self.reached.entry((step.machine, name)).or_default();
             if let Cause::Request(request) = step.cause {
@@ -55,6 +58,8 @@ impl Invariant<Node> for NoLostUpdate {
                     check_stored(step)?;
                 }
             }
+
+            // The object must agree with it, in its value and in the updates that it counts.
             self.compared += 1;
             let has = object.value();
             let due = due.get_or_insert_with(|| view.value(name));
@@ -72,6 +77,8 @@ impl Invariant<Node> for NoLostUpdate {
                 return Err(NO_LOST_UPDATE.violation(why));
             }
         }
+
+        // The node must have merged all that has arrived.
         if let (Some(node), Some(updates)) = (nodes.process(step.machine), brought(step))
             && !node.replica.has(updates)
         {
@@ -118,16 +125,20 @@ impl StrongConvergence {
 impl Invariant<Node> for StrongConvergence {
     const PROPERTIES: &'static [&'static str] = &[STRONG_CONVERGENCE.name];
 
+    /// Checks that objects which have seen the same updates have the same value.
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
             // Updates that were not on disk never left the node, which now uses their numbers again.
             let me = step.node;
-            let kept = |name: &DataType| node.replica.0.get(name).map_or(0, |own| own.seen.get(me));
+            let stored =
+                |name: &DataType| node.replica.0.get(name).map_or(0, |own| own.seen.get(me));
             self.first.retain(|(name, seen), (first, _)| {
-                *first != step.node || seen.get(me) <= kept(name)
+                *first != step.node || seen.get(me) <= stored(name)
             });
         }
         self.forget_old_values(nodes.len());
+
+        // The first node that has seen a set of updates defines their value.
         for (name, _, object) in touched(nodes, step) {
             self.counts.insert((name, step.machine), object.seen.sum());
             let node = step.node;

@@ -37,7 +37,8 @@ impl List {
 
     /// Deletes the element at an index, if there is one.
     pub fn delete(&mut self, index: usize) {
-        if let Some(element) = self.elements.iter_mut().filter(|one| one.value.is_some()).nth(index)
+        if let Some(element) =
+            self.elements.iter_mut().filter(|element| element.value.is_some()).nth(index)
         {
             element.value = None;
         }
@@ -54,8 +55,9 @@ impl List {
             Ordering::Greater => return,
             Ordering::Equal => {}
         }
+
         let mut new: BTreeMap<Id, &Element> =
-            other.elements.iter().map(|one| (one.id, one)).collect();
+            other.elements.iter().map(|element| (element.id, element)).collect();
         for own in &mut self.elements {
             if let Some(same) = new.remove(&own.id) {
                 own.value = own.value.and(same.value);
@@ -66,9 +68,13 @@ impl List {
     }
 
     fn integrate(&mut self, new: Element, bugs: Bugs) {
-        let start =
-            self.elements.iter().position(|one| Some(one.id) == new.after).map_or(0, |at| at + 1);
-        let goes_first = |one: &&Element| one.id > new.id && !bugs.on(Bug::ListOrderedByArrival);
+        let start = self
+            .elements
+            .iter()
+            .position(|element| Some(element.id) == new.after)
+            .map_or(0, |at| at + 1);
+        let goes_first =
+            |element: &&Element| element.id > new.id && !bugs.on(Bug::ListOrderedByArrival);
         self.elements
             .insert(start + self.elements[start..].iter().take_while(goes_first).count(), new);
     }

@@ -111,7 +111,9 @@ impl Service for Objects {
 
     fn read_op(text: &str) -> Option<Op> {
         Some(match text.split_whitespace().collect::<Vec<_>>()[..] {
-            ["read", name] => Op::Read(DataType::ALL.into_iter().find(|one| one.name() == name)?),
+            ["read", name] => {
+                Op::Read(DataType::ALL.into_iter().find(|known| known.name() == name)?)
+            }
             ["count", amount] => Op::Count(amount.parse().ok()?),
             ["add", value] => Op::Add(value.parse().ok()?),
             ["remove", value] => Op::Remove(value.parse().ok()?),

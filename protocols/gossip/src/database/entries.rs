@@ -61,9 +61,11 @@ impl Entries {
         let old = self.0.get(&key).copied();
         let bugs = site.policy.bugs;
         match old {
+            // A dormant certificate that meets the deleted value becomes active again.
             Some(old) if old.is_dormant && new.value.is_some() && new.version < old.version => {
                 new = Entry { version: Version { activated: site.wall.0, ..old.version }, ..old };
             }
+            // Otherwise the newer version wins.
             Some(old) if new.version == old.version => return None,
             Some(old) if new.version < old.version && !bugs.on(Bug::LastArrivalWins) => {
                 return None;
@@ -71,6 +73,7 @@ impl Entries {
             None if bugs.on(Bug::StampedOnArrival) => new.version.written = site.wall.0,
             _ => {}
         }
+
         if new.stays(site) {
             self.0.insert(key, new);
         } else {

@@ -80,10 +80,14 @@ impl Versions {
     ) -> Result<(), Violation> {
         self.arrivals += 1;
         self.deletes += u64::from(arrived.value.is_none());
+
+        // Remember the newest entry that has ever arrived at this node.
         let newest = self.newest.entry(step.machine).or_default().0.entry(key).or_insert(arrived);
         if arrived.stamp() > newest.stamp() {
             *newest = arrived;
         }
+
+        // The node must have that entry or a newer one. Only a certificate may be gone, because it can expire.
         let property = match has {
             Some(has) if !self.written.contains(&write((&key, has))) => {
                 let why = format!("{} has {key:?} = {has}, which no client wrote", step.node);
@@ -97,6 +101,7 @@ impl Versions {
             }
             _ => return Ok(()),
         };
+
         let has = has.map_or("nil".to_owned(), Entry::to_string);
         let why = format!(
             "{} has {key:?} = {has}, although it had received {key:?} = {newest}",

@@ -51,9 +51,12 @@ impl Followed {
         let wall =
             self.offset.map(|offset| nodes.clock(step.machine, step.at).0.wrapping_add(offset));
         let count = nodes.len() as u32;
+
         let mut expired = 0;
         for (key, old) in &self.entries.0 {
             let has = node.replica.0.get(key);
+
+            // A value must stay, and so must a certificate that never expires.
             let Some(keep) = node.policy.keep.filter(|_| old.value.is_none()) else {
                 if has == Some(old) {
                     continue;
@@ -61,6 +64,9 @@ impl Followed {
                 let why = format!("{} dropped {key:?} = {old}", step.node);
                 return Err(MONOTONICITY.violation(why));
             };
+
+            // A certificate is active until it is old. Then only its keepers hold a dormant copy. Its age is unknown
+            // until a write has shown the node's wall clock.
             let Some(wall) = wall else { continue };
             let is_old = wall.max(old.version.activated) - old.version.activated >= keep.0;
             let mut keepers =
@@ -71,6 +77,7 @@ impl Followed {
                 true => (None, "gone"),
             };
             expired += u64::from(is_old && !old.is_dormant);
+
             if has.map(|entry| entry.is_dormant) != due {
                 let why = format!(
                     "the certificate of {key:?} at {} should be {state} at its age",
@@ -94,17 +101,20 @@ impl Followed {
             Some(has) => self.entries.0.insert(key, *has),
             None => self.entries.0.remove(&key),
         };
+
         if new.value.is_none()
             && let Some(has) = has.filter(|has| has.value.is_some() && has.stamp() < new.stamp())
         {
             let why = format!("{me} keeps {key:?} = {has} when its certificate arrives");
             return Err(CERTIFICATES_EXPIRE.violation(why));
         }
+
+        // The deleted value must wake a dormant certificate.
         let woken =
             old.filter(|old| old.is_dormant && new.value.is_some() && new.stamp() < old.stamp());
-        if woken
-            .is_some_and(|old| has.is_none_or(|has| has.is_dormant || has.stamp() != old.stamp()))
-        {
+        let is_active =
+            |old: Entry| has.is_some_and(|has| !has.is_dormant && has.stamp() == old.stamp());
+        if woken.is_some_and(|old| !is_active(old)) {
             let why = format!(
                 "{me} received the deleted {key:?} = {new}, but did not activate its certificate"
             );
@@ -117,10 +127,13 @@ impl Followed {
 impl Invariant<Gossip<Entries>> for Lifetimes {
     const PROPERTIES: &'static [&'static str] = &[CERTIFICATES_EXPIRE.name];
 
+    /// Checks what a round removes, what a write stores, and what an arriving entry changes.
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
         let me = step.node;
         let own = self.followed.entry(step.machine).or_default();
+
+        // A round may remove only expired certificates. A write must store what its request says, with the node's time.
         let mut verdict = Ok(());
         match (&step.cause, own_update(step)) {
             (Cause::Boot, _) => *own = Followed { entries: node.replica.clone(), offset: None },
@@ -141,6 +154,8 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
             }
             _ => {}
         }
+
+        // An arriving entry that changes the node's data must be stored, and a certificate must take effect.
         for (key, new) in brought(step).iter().flat_map(|entries| &entries.0) {
             if own.entries.0.get(key) != node.replica.0.get(key) {
                 verdict = verdict.and(check_stored(step));

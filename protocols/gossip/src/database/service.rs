@@ -91,11 +91,9 @@ impl Model for Directory {
 /// Whether these clients can ever delete a key.
 pub(super) fn can_delete(clients: &ClientsOf<Directory>) -> bool {
     let Editor { writing, deleting, .. } = clients.load;
-    let mut written = clients
-        .written
-        .iter()
-        .flatten()
-        .filter_map(|one| Directory::read_op(sim_core::ScriptedOperation::split(&one.op).0));
+    let mut written = clients.written.iter().flatten().filter_map(|operation| {
+        Directory::read_op(sim_core::ScriptedOperation::split(&operation.op).0)
+    });
     draws(clients.written.as_deref()) && writing.0 > 0 && deleting.0 > 0
         || written.any(|op| matches!(op, Op::Set(_, None)))
 }

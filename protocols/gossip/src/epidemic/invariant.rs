@@ -40,6 +40,7 @@ impl Invariant<Gossip<News>> for Hearsay {
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<News>, step: &Step<'_, News>) -> Result<(), Violation> {
+        // The first node starts with the news. Any other gets it from a node that has received it.
         let receives = match step.cause {
             Cause::Boot => {
                 self.since_start.set(step.machine, false);
@@ -52,18 +53,21 @@ impl Invariant<Gossip<News>> for Hearsay {
             Cause::Message { from, .. } => brought(step).is_some() && self.ever.has(from.0),
             _ => false,
         };
+
         if receives {
             self.receipts += u64::from(step.node.0 != 0);
             self.since_start.set(step.machine, true);
             self.ever.set(step.node.0, true);
         }
+
+        // A node knows the news exactly if it has received it since its start.
         let knows = nodes.process(step.machine).map(|node| node.replica.0);
-        let (property, what) = match (knows, self.since_start.has(step.machine)) {
+        let (property, why) = match (knows, self.since_start.has(step.machine)) {
             (Some(true), false) => (VALIDITY, "knows the news, but has not received it"),
             (Some(false), true) => (MONOTONICITY, "has received the news, but does not know it"),
             _ => return Ok(()),
         };
-        Err(property.violation(format!("{} {what}", step.node)))
+        Err(property.violation(format!("{} {why}", step.node)))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

@@ -44,6 +44,7 @@ fn rumour(rules: &Rules) -> Vec<Prediction> {
     if rules.known_at_round_start || rules.reset_counter && rules.k > 1 {
         return Vec::new();
     }
+
     let (each, formula, about) = match rules.feedback {
         true => (
             f64::from(rules.k) + 1.0,
@@ -58,6 +59,8 @@ fn rumour(rules: &Rules) -> Vec<Prediction> {
             "nodes that a blindly pushed rumour misses, for large n",
         ),
     };
+
+    // The residue is a fixed point, which repeated substitution finds.
     let residue = (0..100).fold(0.0, |s, _| exp(-each * (1.0 - s)));
     let cost = "messages per node of any pushed rumour, for large n (Demers et al., 1987)";
     vec![

@@ -66,6 +66,7 @@ impl<R: Replica> Process for Gossip<R> {
             waited: 0,
             is_asleep: true,
         };
+
         for Record::Own(updates) | Record::Learned(updates) in disk {
             node.replica.merge(updates, &node.site(ctx));
         }
@@ -90,17 +91,21 @@ impl<R: Replica> Process for Gossip<R> {
     }
 
     fn on_timer(&mut self, Round: Round, ctx: &mut Context<Self>) {
+        // Start the round. In lockstep, peers see the data as it is now.
         self.replica.expire(&self.site(ctx));
         self.at_round_start = self.rules.lockstep.then(|| self.replica.clone());
         if self.rules.reset_counter {
             self.count_round();
         }
+
         if self.needs_rumour_round() {
             self.rumour_round(ctx);
         }
         if self.needs_anti_entropy() {
             self.anti_entropy_round(ctx);
         }
+
+        // A node without a reason to call sleeps, and sets no timer.
         self.is_asleep = !self.has_calls();
         if !self.is_asleep {
             let now = ctx.now().0;

@@ -98,7 +98,7 @@ impl Rules {
     /// The options that others switch off.
     pub(crate) fn warnings(&self) -> Vec<SettingWarning> {
         let [no_rumours, no_digests] =
-            [self.rumours, self.anti_entropy].map(|one| one == Exchange::Off);
+            [self.rumours, self.anti_entropy].map(|exchange| exchange == Exchange::Off);
         let possible = self.with(RumourOptions { reset_counter: true, known_at_round_start: true });
         let mut all = Vec::new();
         for (keys, are_ignored, why) in [

@@ -75,8 +75,10 @@ impl<S: Service> Invariant<Zab<S>> for PrimaryIntegrity {
     const PROPERTIES: &'static [&'static str] = &[PRIMARY_INTEGRITY.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES.and(Kinds::CLAIMS));
 
+    /// Checks that a leader broadcasts only after it has executed the transactions of all earlier epochs.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
+        // Remember how far any server has executed each epoch.
         for fact in step.facts() {
             if let Fact::Decides { slot, epoch, .. } = *fact {
                 let last = self.executed.entry(epoch).or_default();
@@ -86,6 +88,8 @@ impl<S: Service> Invariant<Zab<S>> for PrimaryIntegrity {
         if self.executed.len() > EPOCHS {
             self.executed.pop_first();
         }
+
+        // Only a leader's first transaction of its epoch is checked.
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
         let is_first = |effect: &Effect<Zab<S>>| {
             matches!(effect, Effect::Append { record: Record::Txn { txn, .. }, .. }
@@ -94,6 +98,7 @@ impl<S: Service> Invariant<Zab<S>> for PrimaryIntegrity {
         if zab.role() != Role::Leading || !step.effects.iter().any(is_first) {
             return Ok(());
         }
+
         let epoch = zab.current_epoch();
         let earlier = self.executed.range(..epoch).map(|(_, last)| *last).max().unwrap_or(0);
         if zab.applied() >= earlier {

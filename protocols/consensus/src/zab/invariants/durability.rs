@@ -53,13 +53,14 @@ impl Durability {
         }
     }
 
-    /// A server has its history in this epoch up to `index` on disk.
+    /// Records that a server has its history in this epoch up to `index` on disk.
     fn acknowledge<S: Service>(&mut self, zab: &Zab<S>, epoch: Epoch, index: Index, me: NodeId) {
         let (newest, by) = &mut self.acknowledged;
         // A server that has entered a later epoch may have another transaction there by now.
         if epoch < *newest || zab.current_epoch() != epoch {
             return;
         }
+
         if epoch > *newest {
             *newest = epoch;
             by.clear();
@@ -68,6 +69,8 @@ impl Durability {
             by.resize(me.index() + 1, 0);
         }
         by[me.index()] = index.max(by[me.index()]);
+
+        // A quorum of acknowledgements commits the transaction, even if no server notices.
         let servers = (0..).map(NodeId).zip(by.iter());
         let holders = servers.filter(|(_, held)| **held >= index).map(|(server, _)| server);
         if index > 0
@@ -78,7 +81,7 @@ impl Durability {
         }
     }
 
-    /// A leader is established.
+    /// Checks that a newly established leader has everything that earlier epochs have committed.
     fn establish<S: Service>(&self, zab: &Zab<S>, me: NodeId) -> Result<(), Violation> {
         let epoch = zab.current_epoch();
         let earlier = self.committed.range(..epoch);
@@ -89,6 +92,7 @@ impl Durability {
         if *index < log.base() || log.chain_at(*index) == Some(*chain) {
             return Ok(());
         }
+
         let lacks = match log.last_index() {
             last if last < *index => format!("ends at transaction {last}"),
             _ => "has other transactions".to_owned(),
@@ -104,6 +108,7 @@ impl Durability {
 impl<S: Service> Invariant<Zab<S>> for Durability {
     const PROPERTIES: &'static [&'static str] = &[DURABILITY.name];
 
+    /// Follows the acknowledgements, commits and elections of one step.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
         let is_restart = matches!(step.cause, Cause::Boot);
@@ -111,20 +116,26 @@ impl<S: Service> Invariant<Zab<S>> for Durability {
             return Ok(());
         }
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
+
         let mut unsynced = *self.unsynced.of(nodes, step.machine);
         if is_restart {
             unsynced = None;
         }
+
         // A leader may give up its role after it has committed something in the same step.
         if zab.proposed_epoch() == zab.current_epoch() {
             self.last = self.last.max(zab.committed());
         }
+
         for effect in step.effects {
             match effect {
+                // Track which transactions are not on the disk yet.
                 Effect::Append { record: Record::Txn { index, .. }, .. } => {
                     unsynced = Some(unsynced.map_or(*index, |first| first.min(*index)));
                 }
                 Effect::Sync => unsynced = None,
+
+                // A server may acknowledge only transactions that are on its disk.
                 Effect::Send { message, .. } => {
                     let Some(zxid) = acknowledged(message) else { continue };
                     let Some(index) = zab.log().position(zxid) else { continue };
@@ -138,6 +149,8 @@ impl<S: Service> Invariant<Zab<S>> for Durability {
                     }
                     self.acknowledge(zab, zxid.epoch(), index, step.node);
                 }
+
+                // A server executes only what a leader has committed, and a new leader must have all of it.
                 Effect::Claim(claim) => match claim.fact {
                     Fact::Decides { slot, .. } if slot > self.last => {
                         let why = format!(
@@ -161,6 +174,7 @@ impl<S: Service> Invariant<Zab<S>> for Durability {
                 _ => {}
             }
         }
+
         *self.unsynced.of(nodes, step.machine) = unsynced;
         Ok(())
     }

@@ -24,7 +24,7 @@ struct Known {
 }
 
 /// The epochs that the sender of a message must remember.
-fn said<S: Service>(message: &Message<S>) -> Pair {
+fn binding_epochs<S: Service>(message: &Message<S>) -> Pair {
     let Message::Packet(frame) = message else { return (0, 0) };
     match &frame.packet {
         Packet::LeaderInfo { epoch } | Packet::AckEpoch { epoch, .. } => (*epoch, 0),
@@ -59,20 +59,26 @@ fn too_low<S: Service>(step: &Step<'_, Zab<S>>) -> Option<(Epoch, Epoch)> {
 impl<S: Service> Invariant<Zab<S>> for EpochMonotonicity {
     const PROPERTIES: &'static [&'static str] = &[EPOCH_MONOTONICITY.name];
 
+    /// Compares the accepted and the current epoch of a server with those before the step.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
         let known = self.0.of(nodes, step.machine);
+
+        // A restart may lose epochs that the server has not sent to any other.
         let now = (zab.accepted_epoch(), zab.current_epoch());
         let is_restart = matches!(step.cause, Cause::Boot);
         let before = if is_restart { known.said } else { known.epochs };
         known.epochs = now;
         for effect in step.effects {
             if let Effect::Send { message, .. } = effect {
-                let (accepted, current) = said(message);
+                let (accepted, current) = binding_epochs(message);
                 known.said = (known.said.0.max(accepted), known.said.1.max(current));
             }
         }
+
+        // Neither epoch may decrease, the current one may not exceed the accepted one, and a leader may not propose
+        // less than a learner has accepted.
         let lower = |name: &str, before: Epoch, now: Epoch| {
             let after = if is_restart { " after a restart" } else { "" };
             (now < before).then(|| {
@@ -89,6 +95,7 @@ impl<S: Service> Invariant<Zab<S>> for EpochMonotonicity {
             let me = step.node;
             Some(format!("{me} proposed epoch {epoch} to a server that had accepted {accepted}"))
         };
+
         let wrong = lower("accepted", before.0, now.0)
             .or_else(|| lower("current", before.1, now.1))
             .or_else(is_ahead)
@@ -115,6 +122,7 @@ const EPOCHS: usize = 256;
 impl<S: Service> Invariant<Zab<S>> for Synchronisation {
     const PROPERTIES: &'static [&'static str] = &[SYNCHRONISATION.name];
 
+    /// Checks that a server which enters an epoch has the history with which the leader has started it.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
@@ -123,6 +131,8 @@ impl<S: Service> Invariant<Zab<S>> for Synchronisation {
         if epoch == before || matches!(step.cause, Cause::Boot) {
             return Ok(());
         }
+
+        // The leader's history defines the start of the epoch.
         let log = zab.log();
         if zab.role() == Role::Leading {
             let last = log.last_index();
@@ -132,10 +142,13 @@ impl<S: Service> Invariant<Zab<S>> for Synchronisation {
             }
             return Ok(());
         }
+
+        // Any other server must have the same history up to there, unless a snapshot covers it.
         let Some((index, chain)) = self.initial.get(&epoch).copied() else { return Ok(()) };
         if index < log.base() || log.chain_at(index) == Some(chain) {
             return Ok(());
         }
+
         let why = format!(
             "{} entered epoch {epoch} without its history: this goes up to transaction {index}, and {} has {}",
             step.node,

@@ -26,6 +26,7 @@ fn integrity(why: String) -> Result<(), Violation> {
 }
 
 impl Histories {
+    /// Checks a transaction that a server has logged against the one that its leader has broadcast.
     fn see<S: Service>(
         &mut self,
         zab: &Zab<S>,
@@ -34,15 +35,21 @@ impl Histories {
         me: NodeId,
     ) -> Result<(), Violation> {
         let log = zab.log();
+
         // The server may have dropped it again in the same step.
         if log.zxid_at(index) != Some(zxid) {
             return Ok(());
         }
         let Some(chain) = log.chain_at(index) else { return Ok(()) };
+
+        // A leader broadcasts only transactions of its own epoch.
         if zab.role() == Role::Leading && zxid.epoch() != zab.current_epoch() {
             let why = format!("{me} leads epoch {}, but broadcast {zxid:?}", zab.current_epoch());
             return Err(PRIMARY_ORDER.violation(why));
         }
+
+        // The leader logs a transaction first, and all others must agree with it. Older ones than `first` are
+        // forgotten.
         let first = self.broadcast.first_key_value().map_or(zxid, |(first, _)| *first);
         match self.broadcast.get(&zxid) {
             Some(known) if *known != (index, chain) => {

@@ -53,7 +53,7 @@ impl Leading {
             _ => return,
         };
         // A client gets an answer for each time that it sends a request. A learner gets one for each number.
-        let is_repeated = |(other, _): &(Reader, Index)| *other == reader;
+        let is_repeated = |(waiting, _): &(Reader, Index)| *waiting == reader;
         if matches!(reader, Reader::Client(_)) || !self.waiting.iter().any(is_repeated) {
             self.waiting.push((reader, self.last));
         }
@@ -65,7 +65,7 @@ impl Leading {
 
     /// The last position when this read arrived, for the first time if it is repeated. It no longer waits.
     fn end(&mut self, reader: Reader) -> Option<Index> {
-        let place = self.waiting.iter().position(|(other, _)| *other == reader)?;
+        let place = self.waiting.iter().position(|(waiting, _)| *waiting == reader)?;
         Some(self.waiting.remove(place).1)
     }
 }
@@ -73,20 +73,27 @@ impl Leading {
 impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
     const PROPERTIES: &'static [&'static str] = &[READ_CONFIRMATION.name];
 
+    /// Follows the reads of a leader through one step.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
+
         // An answer counts when the leader gives it. A slow disk can hold it back until another epoch.
         if zab.config.reads == crate::zab::config::Reads::LeaderSync
             || matches!(step.cause, Cause::Synced)
         {
             return Ok(());
         }
+
+        // Reads wait only within one epoch of a leader.
         let leading = self.0.of(nodes, step.machine);
         if zab.role() != Role::Leading || leading.epoch != zab.current_epoch() {
             *leading = Leading { epoch: zab.current_epoch(), ..Leading::default() };
         }
         leading.hear(&step.cause);
+
+        // For each read that is answered, find where the history ended when it arrived. A later transaction must be
+        // committed.
         let mut asks_the_leader = false;
         let mut wrong = None;
         for effect in step.effects.iter().chain(nodes.held_back(step)) {
@@ -95,6 +102,8 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
                     asks_the_leader = claim.fact == (Fact::Reads { by: ReadPath::ReadIndex });
                     continue;
                 }
+
+                // The answer to a learner counts once, although its connection may repeat it.
                 Effect::Send { to: Target::One(to), message: Message::Packet(frame) } => {
                     let Packet::Synced { ticket } = frame.packet else { continue };
                     let ticket = (frame.connection, ticket);
@@ -104,6 +113,7 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
                     leading.answered.insert(*to, ticket);
                     leading.end(Reader::Learner(*to, ticket))
                 }
+
                 Effect::Reply { id, answer } => {
                     let arrived = leading.end(Reader::Client(*id));
                     let is_served = matches!(answer, Answer::Done(_)) && asks_the_leader;
@@ -113,6 +123,7 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
             };
             wrong = wrong.or(arrived.filter(|last| zab.committed() <= *last));
         }
+
         leading.last = zab.log().last_index();
         let Some(last) = wrong else { return Ok(()) };
         let why = format!(
