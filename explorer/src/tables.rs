@@ -325,7 +325,8 @@ impl Tables {
         let (sent, mut notes) = self.sorted(node.id, leaving);
 
         // A move that stops in a sync is needed only if the node really stops, may crash, and the stop makes a
-        // difference. Otherwise a crash during the sync is the same as one before or after the step, with lost messages.
+        // difference. Otherwise a crash during the sync is the same as one before or after the step, with lost
+        // messages.
         let is_different = !sent.is_empty()
             || stops && !self.sorted(node.id, called.outputs.iter().collect()).1.is_empty()
             || self.model.tears && node.disk.as_ref().is_some_and(|disk| disk.buffer.len() > 1)

@@ -116,7 +116,7 @@ pub trait Entry: Send + Sync {
     }
     /// The bugs that can be planted.
     fn bugs(&self) -> Vec<BugAbout>;
-    /// The same, or for a form without bugs of its own, those of its protocol.
+    /// The bugs that can be planted. A form without bugs of its own has those of its protocol.
     #[doc(hidden)]
     fn plantable_bugs(&self) -> Vec<BugAbout> {
         self.bugs()
@@ -229,7 +229,7 @@ pub trait Entry: Send + Sync {
     ///
     /// # Errors
     ///
-    /// The same as for [`read_options`](Entry::read_options).
+    /// This fails in the same cases as [`read_options`](Entry::read_options).
     fn read_load(&self, load: &str, rest: Spanned<DeValue<'_>>) -> Result<Options, Error>;
     /// The keys that a section needs so that reading it gives these options.
     fn write_options(&self, options: &Options) -> Section;
@@ -255,7 +255,7 @@ pub trait Entry: Send + Sync {
     ) -> RunOutput {
         self.run_while(job, go_on)
     }
-    /// The same, but the run stops as soon as `go_on` returns false; see [`run_while`](crate::run::run_while).
+    /// Runs a job, but stops as soon as `go_on` returns false; see [`run_while`](crate::run::run_while).
     fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
         let _ = go_on;
         self.run(job)
@@ -319,7 +319,7 @@ impl Catalogue {
     pub fn survives(entry: &dyn Entry, options: &Options) -> Vec<FaultKind> {
         entry.survives(options)
     }
-    /// The same catalogue.
+    /// Returns the catalogue unchanged.
     #[doc(hidden)]
     #[deprecated(note = "pass the catalogue itself")]
     pub fn of(catalogue: Catalogue) -> Catalogue {

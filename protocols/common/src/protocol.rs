@@ -57,8 +57,8 @@ pub struct Setup<'a, P: Process> {
 
 impl<P: Process> Setup<'_, P> {
     /// Whether the clients called such an operation in this run.
-    pub fn calls(&self, is_it: fn(&sim_core::Op<P>) -> bool) -> bool {
-        self.history.operations.iter().any(|operation| is_it(&operation.op))
+    pub fn calls(&self, is_wanted: fn(&sim_core::Op<P>) -> bool) -> bool {
+        self.history.operations.iter().any(|operation| is_wanted(&operation.op))
     }
 
     /// A warning if the run has ended before some of the changes that `key` plans for these times.

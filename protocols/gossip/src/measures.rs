@@ -3,6 +3,7 @@
 use sim_core::measure::{Better, Headline, OwnMeasure, Stake};
 use sim_core::own_measure;
 
+/// The measures of how updates spread.
 #[rustfmt::skip]
 pub(crate) fn all() -> Vec<OwnMeasure> {
     vec![

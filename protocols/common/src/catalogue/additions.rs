@@ -110,7 +110,7 @@ pub fn base<T: Any>(options: &Options) -> &T {
     options_as(options).expect("the options of this protocol")
 }
 
-/// The same, or none if they have another type.
+/// The options in the protocol's or the load's own type, or none if they have another type.
 pub fn options_as<T: Any>(options: &Options) -> Option<&T> {
     options.downcast_ref::<Extended>().map_or(options, |all| &all.base).downcast_ref()
 }

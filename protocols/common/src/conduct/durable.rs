@@ -37,7 +37,8 @@ impl Schedule {
             return false;
         }
         *next = *count * 2 + step % *count;
-        (self.records, self.restarts) = (self.records + records() as u64, self.restarts + 1);
+        self.records += records() as u64;
+        self.restarts += 1;
         true
     }
 }
@@ -80,11 +81,11 @@ impl<P: Process> Check<P> for Durable<P> {
     }
 }
 
-/// Of long texts, it shows the place at which they first differ.
-fn difference(node: NodeId, what: &str, live: &str, restarted: &str) -> String {
+/// Describes a part of the state that a restart loses. Long texts are cut to the place at which they first differ.
+fn difference(node: NodeId, part: &str, live: &str, restarted: &str) -> String {
     const BEFORE: usize = 120;
     let why =
-        format!("if {node} restarted now with all of its writes, it would not recover {what}");
+        format!("if {node} restarted now with all of its writes, it would not recover {part}");
     if live == restarted {
         return why;
     }

@@ -20,8 +20,8 @@ pub type Due = Result<(), &'static str>;
 
 /// A duty, and whether the node has met it.
 #[inline]
-pub fn must(what: &'static str, is_met: bool) -> Due {
-    if is_met { Ok(()) } else { Err(what) }
+pub fn must(duty: &'static str, is_met: bool) -> Due {
+    if is_met { Ok(()) } else { Err(duty) }
 }
 
 /// The duties of one node. The value remembers what the node has received since its start.
@@ -50,20 +50,20 @@ pub struct Turn<'a, P: Process> {
 impl<P: Process> Turn<'_, P> {
     /// Like [`must`], with the value that the duty expects.
     #[inline]
-    pub fn expects(&self, what: &'static str, is_met: bool, value: Arguments<'_>) -> Due {
+    pub fn expects(&self, duty: &'static str, is_met: bool, value: Arguments<'_>) -> Due {
         if !is_met {
             note(self.expected, value);
         }
-        must(what, is_met)
+        must(duty, is_met)
     }
 
     /// The duty to send exactly this message.
-    pub fn must_send(&self, what: &'static str, to: NodeId, message: &P::Message) -> Due
+    pub fn must_send(&self, duty: &'static str, to: NodeId, message: &P::Message) -> Due
     where
         P::Message: PartialEq,
     {
         self.expects(
-            what,
+            duty,
             self.sends(to, &|sent| sent == message),
             format_args!("`{message:?}` to {to}"),
         )
@@ -80,18 +80,23 @@ impl<P: Process> Turn<'_, P> {
     }
 
     /// Whether it sends such a message to this node.
-    pub fn sends(&self, receiver: NodeId, is_it: &dyn Fn(&P::Message) -> bool) -> bool {
+    pub fn sends(&self, receiver: NodeId, is_wanted: &dyn Fn(&P::Message) -> bool) -> bool {
         self.has(|effect| match effect {
-            Effect::Send { to: Target::One(to), message } => *to == receiver && is_it(message),
-            Effect::Send { to: Target::Peers, message } => receiver != self.me && is_it(message),
+            Effect::Send { to: Target::One(to), message } => *to == receiver && is_wanted(message),
+            Effect::Send { to: Target::Peers, message } => {
+                receiver != self.me && is_wanted(message)
+            }
             _ => false,
         })
     }
 
     /// Whether it sends such a message to every other node.
-    pub fn broadcasts(&self, is_it: &dyn Fn(&P::Message) -> bool) -> bool {
-        self.has(|effect| matches!(effect, Effect::Send { to: Target::Peers, message } if is_it(message)))
-            || self.peers().all(|node| self.sends(node, is_it))
+    pub fn broadcasts(&self, is_wanted: &dyn Fn(&P::Message) -> bool) -> bool {
+        let is_broadcast = |effect: &Effect<P>| match effect {
+            Effect::Send { to: Target::Peers, message } => is_wanted(message),
+            _ => false,
+        };
+        self.has(is_broadcast) || self.peers().all(|node| self.sends(node, is_wanted))
     }
 
     /// Whether it answers or refuses this request.
@@ -159,14 +164,14 @@ impl<P: Process> Turn<'_, P> {
 
     /// Whether it syncs such records before it sends anything else.
     #[inline]
-    pub fn forces(&self, is_it: &dyn Fn(&P::Record) -> bool) -> bool {
+    pub fn forces(&self, is_wanted: &dyn Fn(&P::Record) -> bool) -> bool {
         if !self.step.kinds.any_of(Kinds::WRITES) {
             return true;
         }
         let mut is_open = false;
         for effect in self.step.effects {
             match effect {
-                Effect::Append { record, .. } => is_open |= is_it(record),
+                Effect::Append { record, .. } => is_open |= is_wanted(record),
                 Effect::Sync => is_open = false,
                 Effect::Send { .. } | Effect::Reply { .. } if is_open => return false,
                 _ => {}
@@ -176,8 +181,8 @@ impl<P: Process> Turn<'_, P> {
     }
 
     #[inline]
-    fn has(&self, is_it: impl Fn(&Effect<P>) -> bool) -> bool {
-        self.step.effects.iter().any(&is_it) || self.held.iter().any(&is_it)
+    fn has(&self, is_wanted: impl Fn(&Effect<P>) -> bool) -> bool {
+        self.step.effects.iter().any(&is_wanted) || self.held.iter().any(&is_wanted)
     }
 }
 

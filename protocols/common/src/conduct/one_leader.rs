@@ -30,6 +30,7 @@ impl<P: Elects> Invariant<P> for OneLeader {
 }
 
 impl<P: Elects> Check<P> for OneLeader {
+    /// Reports two nodes that lead at the same time, unless one of them has just restarted.
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
         let node = nodes.process(step.machine)?;
         let leads =

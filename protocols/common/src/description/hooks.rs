@@ -41,10 +41,8 @@ pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description
     // These are the promises and their assumptions.
     description.terms.promises = P::promises_with(config, added);
     for property in crate::run::properties::<P>(P::ENDINGS) {
-        description
-            .terms
-            .max_drift
-            .extend(P::drift_bound(config, property).map(|ppm| (property, ppm)));
+        let bound = P::drift_bound(config, property).map(|ppm| (property, ppm));
+        description.terms.max_drift.extend(bound);
     }
     description.terms.max_delay = P::delay_bound(config).map(|bound| (bound, ""));
     description.terms.check_every = P::check_every(config);

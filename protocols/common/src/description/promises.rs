@@ -168,7 +168,7 @@ impl<P: Protocol> Description<'_, P> {
             all.append(&mut unmet(safety, nodes, healed));
         }
         for (name, unmet) in &self.deadlines {
-            all.extend(unmet(safety, nodes, healed).map(|what| (*name, what)));
+            all.extend(unmet(safety, nodes, healed).map(|why| (*name, why)));
         }
         all
     }

@@ -191,8 +191,8 @@ fn circumstances(
     exam.is_lossy = [network.loss, network.corrupt] != [Chance::NEVER; 2]
         && env.fired().of(FaultKind::Loss) + env.fired().of(FaultKind::Corrupt) > 0;
 
-    // Keys are tried only after faults from which the whole cluster has recovered as promised. Where messages are always
-    // lost, a single request may never get its answer.
+    // Keys are tried only after faults from which the whole cluster has recovered as promised. Where messages are
+    // always lost, a single request may never get its answer.
     exam.tries_keys = exam.obstacle.is_none()
         && exam.is_whole
         && !exam.is_lossy

@@ -91,8 +91,9 @@ impl Findings<'_> {
             .iter_mut()
             .find(|finding| finding.property == "no-panic" && finding.verdict == Verdict::Holds);
         if let Some(finding) = held {
-            (finding.verdict, finding.promised, finding.why) =
-                (Verdict::Unknown, true, why.join("; "));
+            finding.verdict = Verdict::Unknown;
+            finding.promised = true;
+            finding.why = why.join("; ");
             finding.beyond.clear();
         }
     }

@@ -189,6 +189,7 @@ impl<'a, P: Protocol> Typed<'a, P> {
 }
 
 impl<P: Protocol> Simulation for Typed<'_, P> {
+    /// Collects what the protocol and its service declare, in a form without their types.
     fn rules(&self) -> Rules {
         let terms = &self.description.terms;
         let settings = self.world.settings();

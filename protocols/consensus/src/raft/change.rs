@@ -167,7 +167,9 @@ impl<S: Service> Raft<S> {
         // The first round starts when the new servers become learners.
         if change.round == 0 {
             change.learners = change.wanted.without(voters);
-            (change.round, change.goal, change.began) = (1, last, now);
+            change.round = 1;
+            change.goal = last;
+            change.began = now;
             self.renew_peers(ctx);
             self.replicate(ctx);
             return false;
@@ -184,7 +186,8 @@ impl<S: Service> Raft<S> {
 
         // After a short round, the learners are close enough. After too many long ones, they are too slow.
         let was_short = now - change.began < self.config.election_timeout.from;
-        (change.goal, change.began) = (last, now);
+        change.goal = last;
+        change.began = now;
         change.round += 1;
         change.is_ready = was_short;
         if !was_short && change.round > ROUNDS {

@@ -2,7 +2,7 @@
 
 use super::Raft;
 use super::bugs::Bug;
-use super::config::Reads;
+use super::config::{Config, Reads};
 use super::lessor::Lessor;
 use super::promises::*;
 use super::snapshot::Snapshot;
@@ -53,78 +53,11 @@ impl<S: Model> Protocol for Raft<S> {
     /// Declares what Raft promises with these options, and what a run needs to check it.
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
-        let keeps_leader = config.pre_vote && config.check_quorum;
-        let has_leases = config.reads == Reads::Lease;
-        let needs_no_clock = !matches!(config.reads, Reads::Lease | Reads::Local);
-        let drift = has_leases.then_some(config.lease_drift);
+        let description = with_promises(Description::<Self>::new().stores_any_key(), config);
+        let description = with_conduct(description);
+        let description = with_conditions(description, config);
 
-        Description::<Self>::new()
-            .stores_any_key()
-            // Most promises hold with any options. The last three depend on Pre-Vote and on the kind of reads.
-            .promise(CRASH_RECOVERY, &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LOG_MATCHING])
-            .promise(CRASH_RECOVERY, &[LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, MONOTONICITY])
-            .promise(CRASH_RECOVERY, &[STALE_REJECTION, EXACTLY_ONCE, PRE_VOTE_FREE])
-            .promise(CRASH_RECOVERY, &[CONFIGURATION_SAFETY, COMMITMENT, READ_CONFIRMATION])
-            .promise(CRASH_RECOVERY, &[BOUNDED_WAIT, LIVE_AGAIN, CATCH_UP, CHANGE_OVER])
-            .promise_if(keeps_leader, CRASH_RECOVERY, &[LEADER_STICKINESS])
-            .promise_if(has_leases, CRASH_RECOVERY, &[LINEARIZABLE_WITH_LEASES, LEASE_DISJOINTNESS])
-            .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
-            // These checks look at one server: what it must do in a step, and what it must remember after a crash.
-            .duties::<super::invariants::duties::Duties>()
-            .durable("its term and its vote", |a, b| (a.term, a.voted_for) == (b.term, b.voted_for))
-            .shown_as(|raft| super::show::term_and_vote(raft.term, raft.voted_for))
-            .durable("its log", |a, b| {
-                let last = a.log.last_index();
-                a.position() == b.position() && a.log.chain_at(last) == b.log.chain_at(last)
-            })
-            .durable("its configuration", |a, b| a.membership() == b.membership())
-            .durable("its snapshot", |a, b| {
-                let is_restored = |snapshot: &Snapshot<S>| {
-                    snapshot.state == b.service && snapshot.sessions == b.sessions
-                };
-                [b.snapshot_index(), b.last_applied, b.commit_index] == [a.snapshot_index(); 3]
-                    && a.snapshot.as_deref().is_none_or(is_restored)
-            })
-            .durable("an unused number for its next read", |a, b| {
-                !(1..1 << 24).contains(&a.reads.ticket.wrapping_sub(b.reads.ticket))
-            })
-            .shown_as(|raft| format!("the number {}", raft.reads.ticket))
-            // Some properties apply only to certain clocks, options or workloads.
-            .max_drift(drift, &[LINEARIZABLE, LEASE_DISJOINTNESS])
-            .only_if(has_leases, &[LEASE_DISJOINTNESS])
-            .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
-            .only_when(confirms_reads, &[READ_CONFIRMATION])
-            .only_when(changes_members, &[CHANGE_OVER])
-            // A property is judged only if the run contains the events that test it.
-            .evidence_from("campaigns", &[MONOTONICITY, STALE_REJECTION, PRE_VOTE_FREE])
-            .evidence_from("campaigns", &[BOUNDED_WAIT])
-            .evidence_from("leads", &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LEADER_STICKINESS])
-            .evidence_from("leads", &[LOG_MATCHING, CONFIGURATION_SAFETY])
-            .evidence_from("commits", &[LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, COMMITMENT])
-            .evidence_from("executes", &[EXACTLY_ONCE])
-            .evidence_from("reads", &[READ_CONFIRMATION])
-            .evidence_from("leases", &[LEASE_DISJOINTNESS])
-            .evidence_from("reconfigures", &[CHANGE_OVER])
-            // A property rests on others, so its violation may only be a consequence of theirs.
-            .implied_by(
-                LEADER_COMPLETENESS,
-                &[ELECTION_SAFETY, LOG_MATCHING, CONFIGURATION_SAFETY, COMMITMENT],
-            )
-            .implied_by(ELECTION_SAFETY, &[CONFIGURATION_SAFETY])
-            .implied_by(LOG_MATCHING, &[ELECTION_SAFETY])
-            .implied_by(STATE_MACHINE_SAFETY, &[ELECTION_SAFETY, LOG_MATCHING, LEADER_COMPLETENESS])
-            .implied_by(EXACTLY_ONCE, &[STATE_MACHINE_SAFETY, LEADER_COMPLETENESS, ELECTION_SAFETY])
-            .implied_by(
-                LINEARIZABLE,
-                &[
-                    ELECTION_SAFETY,
-                    LOG_MATCHING,
-                    LEADER_COMPLETENESS,
-                    STATE_MACHINE_SAFETY,
-                    EXACTLY_ONCE,
-                    LEASE_DISJOINTNESS,
-                ],
-            )
+        with_causes(description)
             // These describe the cluster: its costs, its size, its start and its members.
             .closed_forms(CLOSED_FORMS)
             .nodes(1..=101)
@@ -162,6 +95,104 @@ impl<S: Model> Protocol for Raft<S> {
             .unmask(Bug::config)
             .service_bugs(|config| Some(&mut config.service_bugs))
     }
+}
+
+/// Adds the promises. Most hold with any options, but some depend on Pre-Vote or on the kind of reads.
+#[inline]
+fn with_promises<'a, S: Model>(
+    description: Description<'a, Raft<S>>,
+    config: &Config,
+) -> Description<'a, Raft<S>> {
+    let keeps_leader = config.pre_vote && config.check_quorum;
+    let has_leases = config.reads == Reads::Lease;
+    let needs_no_clock = !matches!(config.reads, Reads::Lease | Reads::Local);
+    description
+        .promise(CRASH_RECOVERY, &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LOG_MATCHING])
+        .promise(CRASH_RECOVERY, &[LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, MONOTONICITY])
+        .promise(CRASH_RECOVERY, &[STALE_REJECTION, EXACTLY_ONCE, PRE_VOTE_FREE])
+        .promise(CRASH_RECOVERY, &[CONFIGURATION_SAFETY, COMMITMENT, READ_CONFIRMATION])
+        .promise(CRASH_RECOVERY, &[BOUNDED_WAIT, LIVE_AGAIN, CATCH_UP, CHANGE_OVER])
+        .promise_if(keeps_leader, CRASH_RECOVERY, &[LEADER_STICKINESS])
+        .promise_if(has_leases, CRASH_RECOVERY, &[LINEARIZABLE_WITH_LEASES, LEASE_DISJOINTNESS])
+        .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
+}
+
+/// Adds the checks of a single server: what it must do in a step, and what it must remember after a crash. Each
+/// comparison gets the server `a` and a copy `b` that has restarted from its journal.
+#[inline]
+fn with_conduct<S: Model>(description: Description<'_, Raft<S>>) -> Description<'_, Raft<S>> {
+    description
+        .duties::<super::invariants::duties::Duties>()
+        .durable("its term and its vote", |a, b| (a.term, a.voted_for) == (b.term, b.voted_for))
+        .shown_as(|raft| super::show::term_and_vote(raft.term, raft.voted_for))
+        .durable("its log", |a, b| {
+            let last = a.log.last_index();
+            a.position() == b.position() && a.log.chain_at(last) == b.log.chain_at(last)
+        })
+        .durable("its configuration", |a, b| a.membership() == b.membership())
+        .durable("its snapshot", |a, b| {
+            let is_restored = |snapshot: &Snapshot<S>| {
+                snapshot.state == b.service && snapshot.sessions == b.sessions
+            };
+            [b.snapshot_index(), b.last_applied, b.commit_index] == [a.snapshot_index(); 3]
+                && a.snapshot.as_deref().is_none_or(is_restored)
+        })
+        .durable("an unused number for its next read", |a, b| {
+            !(1..1 << 24).contains(&a.reads.ticket.wrapping_sub(b.reads.ticket))
+        })
+        .shown_as(|raft| format!("the number {}", raft.reads.ticket))
+}
+
+/// Adds the conditions under which each property is judged.
+#[inline]
+fn with_conditions<'a, S: Model>(
+    description: Description<'a, Raft<S>>,
+    config: &Config,
+) -> Description<'a, Raft<S>> {
+    let has_leases = config.reads == Reads::Lease;
+    let drift = has_leases.then_some(config.lease_drift);
+    description
+        // Some properties apply only to certain clocks, options or workloads.
+        .max_drift(drift, &[LINEARIZABLE, LEASE_DISJOINTNESS])
+        .only_if(has_leases, &[LEASE_DISJOINTNESS])
+        .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
+        .only_when(confirms_reads, &[READ_CONFIRMATION])
+        .only_when(changes_members, &[CHANGE_OVER])
+        // The run must also contain the events that test the property.
+        .evidence_from("campaigns", &[MONOTONICITY, STALE_REJECTION, PRE_VOTE_FREE])
+        .evidence_from("campaigns", &[BOUNDED_WAIT])
+        .evidence_from("leads", &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LEADER_STICKINESS])
+        .evidence_from("leads", &[LOG_MATCHING, CONFIGURATION_SAFETY])
+        .evidence_from("commits", &[LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, COMMITMENT])
+        .evidence_from("executes", &[EXACTLY_ONCE])
+        .evidence_from("reads", &[READ_CONFIRMATION])
+        .evidence_from("leases", &[LEASE_DISJOINTNESS])
+        .evidence_from("reconfigures", &[CHANGE_OVER])
+}
+
+/// Adds which properties rest on which others. A violation of one may only be a consequence of theirs.
+#[inline]
+fn with_causes<S: Model>(description: Description<'_, Raft<S>>) -> Description<'_, Raft<S>> {
+    description
+        .implied_by(
+            LEADER_COMPLETENESS,
+            &[ELECTION_SAFETY, LOG_MATCHING, CONFIGURATION_SAFETY, COMMITMENT],
+        )
+        .implied_by(ELECTION_SAFETY, &[CONFIGURATION_SAFETY])
+        .implied_by(LOG_MATCHING, &[ELECTION_SAFETY])
+        .implied_by(STATE_MACHINE_SAFETY, &[ELECTION_SAFETY, LOG_MATCHING, LEADER_COMPLETENESS])
+        .implied_by(EXACTLY_ONCE, &[STATE_MACHINE_SAFETY, LEADER_COMPLETENESS, ELECTION_SAFETY])
+        .implied_by(
+            LINEARIZABLE,
+            &[
+                ELECTION_SAFETY,
+                LOG_MATCHING,
+                LEADER_COMPLETENESS,
+                STATE_MACHINE_SAFETY,
+                EXACTLY_ONCE,
+                LEASE_DISJOINTNESS,
+            ],
+        )
 }
 
 fn confirms_reads<S: Model>(setup: &Setup<'_, Raft<S>>) -> bool {

@@ -112,7 +112,7 @@ impl<R> Default for Rules<R> {
 #[derive(Clone, Debug)]
 struct Place<R> {
     asked: SmallVec<[Value; 4]>,
-    said: Vec<Said<R>>,
+    sent: Vec<Sent<R>>,
     ballots: VecMap<R, Poll>,
     /// The first value that was chosen, and each other one.
     chosen: SmallVec<[Choice<R>; 1]>,
@@ -130,7 +130,7 @@ struct Choice<R> {
 
 /// What a node has sent about a decision.
 #[derive(Clone, Copy, Debug, Default)]
-struct Said<R> {
+struct Sent<R> {
     promised: R,
     vote: Option<Vote<R>>,
     decided: Option<Value>,
@@ -153,12 +153,12 @@ type RuleResult = Result<(), Violation>;
 
 impl<R: Number> Place<R> {
     fn new(nodes: usize) -> Place<R> {
-        let said = Said::default();
+        let sent = Sent::default();
         let asked = SmallVec::new();
         let ballots = VecMap::new();
         Place {
             asked,
-            said: vec![said; nodes],
+            sent: vec![sent; nodes],
             ballots,
             chosen: SmallVec::new(),
             now: Time::ZERO,
@@ -170,15 +170,15 @@ impl<R: Number> Place<R> {
     fn hear(&mut self, node: NodeId, life: u32, saying: Saying<R>) -> RuleResult {
         match saying {
             Saying::Begins(ballot) => {
-                let begins = self.said[node.index()].begun.begins(node, ballot, life);
+                let begins = self.sent[node.index()].begun.begins(node, ballot, life);
                 begins.map_err(|why| BALLOT_UNIQUENESS.violation(why))
             }
             Saying::Promises { ballot, vote } => self.on_promise(node, ballot, vote),
             Saying::Proposes { ballot, value } => self.on_proposal(node, ballot, value),
             Saying::Votes(vote) => self.on_vote(node, vote),
             Saying::HasPromised(ballot) => {
-                let said = &mut self.said[node.index()];
-                said.promised = said.promised.max(ballot);
+                let sent = &mut self.sent[node.index()];
+                sent.promised = sent.promised.max(ballot);
                 Ok(())
             }
         }
@@ -186,24 +186,24 @@ impl<R: Number> Place<R> {
 
     /// Binds an acceptor to a ballot, even across restarts.
     fn bind(&mut self, node: NodeId, ballot: R, action: &str) -> RuleResult {
-        let said = &mut self.said[node.index()];
-        if ballot < said.promised {
-            let has_voted = said.vote.is_some_and(|vote| vote.ballot == said.promised);
+        let sent = &mut self.sent[node.index()];
+        if ballot < sent.promised {
+            let has_voted = sent.vote.is_some_and(|vote| vote.ballot == sent.promised);
             let bound = if has_voted { "voted in the higher ballot" } else { "promised" };
             let why = format!(
                 "{node} {action} ballot {ballot}, but had already {bound} {}",
-                said.promised
+                sent.promised
             );
             return Err(PROMISE_INTEGRITY.violation(why));
         }
-        said.promised = ballot;
+        sent.promised = ballot;
         Ok(())
     }
 
     /// A promise must not go below an earlier one, and must report the acceptor's last vote.
     fn on_promise(&mut self, node: NodeId, ballot: R, vote: Option<Vote<R>>) -> RuleResult {
         self.bind(node, ballot, "promised")?;
-        let last = self.said[node.index()].vote;
+        let last = self.sent[node.index()].vote;
         if vote.map(|vote| vote.ballot) < last.map(|vote| vote.ballot) {
             let show = |vote: Option<Vote<R>>| vote.map_or("none".into(), |v| v.ballot.to_string());
             let why = format!(
@@ -271,9 +271,9 @@ impl<R: Number> Place<R> {
         let poll = self.ballots.get(&low)?;
 
         // An acceptor can still vote in the lower ballot if it has neither voted there nor promised a higher one.
-        let acceptors = 0..self.said.len() as u32;
+        let acceptors = 0..self.sent.len() as u32;
         let is_open =
-            |node: &NodeId| self.said[node.index()].promised <= low && !poll.voters.contains(*node);
+            |node: &NodeId| self.sent[node.index()].promised <= low && !poll.voters.contains(*node);
         let open = acceptors.map(NodeId).filter(is_open).count();
         let votes = |value: Value| {
             let votes = poll.votes.iter().find(|(voted, _)| *voted == value);
@@ -281,7 +281,7 @@ impl<R: Number> Place<R> {
         };
 
         // A value can be chosen if its votes and the open acceptors make a quorum. A free ballot allows any value.
-        let quorum = low.quorum(self.said.len());
+        let quorum = low.quorum(self.sent.len());
         let is_rival = |value: &Value| Some(*value) != high_value;
         let may_be = |value: &Value| votes(*value) + open >= quorum;
         match proposed {
@@ -318,7 +318,7 @@ impl<R: Number> Place<R> {
         let proposed = if ballot.is_free() { None } else { Some(value) };
         self.propose(node, ballot, proposed)?;
 
-        if let Some(last) = self.said[node.index()].vote
+        if let Some(last) = self.sent[node.index()].vote
             && last.ballot == ballot
             && last.value != value
         {
@@ -332,10 +332,10 @@ impl<R: Number> Place<R> {
     /// Adds a vote to its ballot. If it completes a quorum, the value is chosen.
     fn tally(&mut self, node: NodeId, vote: Vote<R>) {
         let Vote { ballot, value } = vote;
-        let said = &mut self.said[node.index()];
-        said.vote = said.vote.filter(|last| last.ballot > ballot).or(Some(vote));
+        let sent = &mut self.sent[node.index()];
+        sent.vote = sent.vote.filter(|last| last.ballot > ballot).or(Some(vote));
 
-        let acceptors = self.said.len();
+        let acceptors = self.sent.len();
         let poll = self.ballots.entry(ballot).or_default();
         poll.voters.insert(node);
         let place = poll.votes.iter().position(|(voted, _)| *voted == value);
@@ -364,13 +364,13 @@ impl<R: Number> Place<R> {
 
     /// A node decides only once, and only for the chosen value.
     fn decide(&mut self, node: NodeId, value: Value) -> RuleResult {
-        let said = &mut self.said[node.index()];
-        match said.decided {
+        let sent = &mut self.sent[node.index()];
+        match sent.decided {
             Some(earlier) if earlier != value => {
                 let why = format!("{node} decided {value}, but had already decided {earlier}");
                 return Err(INTEGRITY.violation(why));
             }
-            _ => said.decided = Some(value),
+            _ => sent.decided = Some(value),
         }
 
         match self.chosen.first().map(|choice| choice.vote) {
@@ -394,7 +394,7 @@ impl<R: Number> Rules<R> {
         let Some(place) = self.place(key, given.len()) else { return Ok(()) };
         let mut votes = BTreeMap::new();
         for (node, (promised, vote)) in (0..).map(NodeId).zip(given) {
-            place.said[node.index()].promised = *promised;
+            place.sent[node.index()].promised = *promised;
             place.asked.extend(vote.map(|vote| vote.value));
             votes.extend(vote.map(|vote| ((vote.ballot, node), vote)));
         }

@@ -51,7 +51,9 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
     /// Starts a new ballot.
     fn run_ballot(&mut self, key: Key, ctx: &mut Context<Self>) {
         let promised = self.node().acceptor(key).promised;
-        let Some(duel) = self.node().proposals.get(&key).map(|proposal| proposal.duel) else { return };
+        let Some(duel) = self.node().proposals.get(&key).map(|proposal| proposal.duel) else {
+            return;
+        };
         let ballot = self.next_ballot(promised, duel);
         let proposal = self.node().proposals.entry(key).or_default();
         proposal.duel.ballot = ballot;

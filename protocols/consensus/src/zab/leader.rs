@@ -50,8 +50,12 @@ impl<S: Service> Learner<S> {
 impl<S: Service> Zab<S> {
     /// The elected server waits for followers. It is not established yet.
     pub(super) fn lead(&mut self, ctx: &mut Context<Self>) {
-        (self.role, self.phase, self.leader) = (Role::Leading, Phase::Discovery, Some(self.id));
-        (self.epoch, self.own_acked, self.since) = (0, None, ctx.now());
+        self.role = Role::Leading;
+        self.phase = Phase::Discovery;
+        self.leader = Some(self.id);
+        self.epoch = 0;
+        self.own_acked = None;
+        self.since = ctx.now();
         ctx.set_timer(Timer::Tick, self.config.ping());
         self.propose_epoch(ctx);
     }

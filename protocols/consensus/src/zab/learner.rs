@@ -13,7 +13,9 @@ impl<S: Service> Zab<S> {
     /// Connects to the elected leader.
     pub(super) fn follow(&mut self, leader: NodeId, ctx: &mut Context<Self>) {
         self.role = if self.is_observer() { Role::Observing } else { Role::Following };
-        (self.phase, self.leader, self.since) = (Phase::Discovery, Some(leader), ctx.now());
+        self.phase = Phase::Discovery;
+        self.leader = Some(leader);
+        self.since = ctx.now();
         self.connections = ctx.now().0.max(self.connections + 1);
         self.channel = Some(Channel::new(Connection { learner: self.connections, leader: 0 }));
         self.send_to_leader(Packet::FollowerInfo { accepted_epoch: self.accepted_epoch }, ctx);

@@ -269,8 +269,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Calls {
         if step.machine >= FOLLOWED {
             return Ok(());
         }
-        self.follow(nodes, step)
-            .map_err(|what| CALLS_MADE.violation(format!("{} {what}", step.node)))
+        self.follow(nodes, step).map_err(|why| CALLS_MADE.violation(format!("{} {why}", step.node)))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {

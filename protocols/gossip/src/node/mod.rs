@@ -158,8 +158,8 @@ impl<R: Replica> Gossip<R> {
     fn learn(&mut self, updates: &R, ctx: &mut Context<Self>) -> Option<R> {
         let news = self.replica.merge(updates, &self.site(ctx))?;
         if news.compacts_log() {
-            let kept = if self.rules.compacts_to_news { &news } else { &self.replica };
-            ctx.rewrite(vec![Record::Learned(kept.clone())]);
+            let compacted = if self.rules.compacts_to_news { &news } else { &self.replica };
+            ctx.rewrite(vec![Record::Learned(compacted.clone())]);
         }
         self.store(Record::Learned(news.clone()), ctx);
         if R::DURABLE {

@@ -90,8 +90,9 @@ impl<R: Replica> Gossip<R> {
     }
 
     fn is_from_this_round(&self, update: &R) -> bool {
-        let is_it = |rumour: &Rumour<R>| rumour.waits && rumour.update.digest() == update.digest();
-        !self.rules.knows_at_once && self.hot.iter().any(is_it)
+        let is_same =
+            |rumour: &Rumour<R>| rumour.waits && rumour.update.digest() == update.digest();
+        !self.rules.knows_at_once && self.hot.iter().any(is_same)
     }
 
     pub(super) fn on_known(&mut self, digest: &R::Digest, ctx: &mut Context<Self>) {

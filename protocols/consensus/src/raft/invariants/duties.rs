@@ -78,7 +78,7 @@ impl Duties {
         }
         apply_committed(turn)?;
 
-        if leads { self.leading.check(turn, !led) } else { stay_out_of_leading(turn, led) }
+        if leads { self.leading.check(turn, !led) } else { act_as_non_leader(turn, led) }
     }
 
     /// Checks the reaction to a message. Returns whether the message must restart the election timer.
@@ -224,7 +224,7 @@ fn apply_committed<S: Service>(turn: &Turn<'_, S>) -> Due {
 /// A server that does not lead keeps no work of a leader, and sends nothing ahead of its disk. If it `led` before this
 /// step, only its term and its vote must be synced first.
 #[inline]
-fn stay_out_of_leading<S: Service>(turn: &Turn<'_, S>, led: bool) -> Due {
+fn act_as_non_leader<S: Service>(turn: &Turn<'_, S>, led: bool) -> Due {
     let raft = turn.node;
     let is_idle = raft.reads.early.is_empty()
         && raft.reads.waiting.is_empty()

@@ -193,7 +193,9 @@ impl LeaderStickiness {
             known.answers.clear();
             known.answers.resize(nodes.len(), now);
         }
-        (known.term, known.voted_for, known.leads) = (term, raft.voted_for(), leads);
+        known.term = term;
+        known.voted_for = raft.voted_for();
+        known.leads = leads;
         if let Cause::Message { from, message } = &step.cause {
             known.note(*from, message, now);
         }

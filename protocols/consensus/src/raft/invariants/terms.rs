@@ -31,15 +31,15 @@ struct Known {
     leads_in: Option<Term>,
     matched: Vec<Index>,
     peers: NodeSet,
-    said_term: Term,
-    said_vote: Option<NodeId>,
+    sent_term: Term,
+    sent_vote: Option<NodeId>,
     /// The last log entry that it has acknowledged, and the term of the leader.
     acknowledged: (Term, Index),
 }
 
 impl Known {
     /// Remembers the state of the server after its step.
-    fn look<S: Service>(&mut self, raft: &Raft<S>) {
+    fn remember<S: Service>(&mut self, raft: &Raft<S>) {
         self.term = raft.term();
         self.voted_for = raft.voted_for();
         self.commit = raft.commit_index();
@@ -61,7 +61,7 @@ impl Known {
     #[cold]
     fn across_restarts<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
         let term = raft.term();
-        let sent_term = self.said_term;
+        let sent_term = self.sent_term;
         if term < sent_term {
             return Some(format!(
                 "restarted in term {term}, but had already sent messages in term {sent_term}"
@@ -70,7 +70,7 @@ impl Known {
         if self.has_lost_entries(raft) {
             return Some(format!("restarted and {}", self.lost_entries(raft)));
         }
-        let vote = (term == sent_term).then_some(self.said_vote).flatten()?;
+        let vote = (term == sent_term).then_some(self.sent_vote).flatten()?;
         (raft.voted_for() != Some(vote))
             .then(|| format!("restarted and lost its vote for {vote} in term {term}"))
     }
@@ -149,7 +149,8 @@ impl Known {
         Some((before, now))
     }
 
-    /// What the server wrongly did with a message of an old term. `follower` is the sender's match index before and after.
+    /// What the server wrongly did with a message of an old term. `follower` is the sender's match index before and
+    /// after the step.
     #[cold]
     fn of_old_term<S: Service>(
         &self,
@@ -194,7 +195,7 @@ impl Known {
     }
 
     /// Records what a sent message commits the server to: its stored entries, its term and its vote.
-    fn say<S: Service>(&mut self, message: &Message<S>, to: Option<NodeId>, me: NodeId) {
+    fn note_sent<S: Service>(&mut self, message: &Message<S>, to: Option<NodeId>, me: NodeId) {
         let stored = match message {
             Message::Appended { outcome: AppendResult::Matched(index), .. } => Some(*index),
             Message::Installed { last_index, wanted: None, .. } => Some(*last_index),
@@ -209,10 +210,10 @@ impl Known {
             Message::RequestVote(_) => Some(me),
             _ => None,
         };
-        if message.term() > self.said_term {
-            (self.said_term, self.said_vote) = (message.term(), vote);
-        } else if message.term() == self.said_term {
-            self.said_vote = self.said_vote.or(vote);
+        if message.term() > self.sent_term {
+            (self.sent_term, self.sent_vote) = (message.term(), vote);
+        } else if message.term() == self.sent_term {
+            self.sent_vote = self.sent_vote.or(vote);
         }
     }
 }
@@ -278,7 +279,7 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
 
         // Remember the new state and the sent messages, even if the step is a violation.
         let term = known.term;
-        known.look(raft);
+        known.remember(raft);
         let effects = if step.kinds.any_of(Kinds::SENDS) { step.effects } else { &[] };
         for effect in effects {
             if let Effect::Send { to, message } = effect {
@@ -286,7 +287,7 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
                     Target::One(to) => Some(*to),
                     Target::Peers => None,
                 };
-                known.say(message, to, step.node);
+                known.note_sent(message, to, step.node);
             }
         }
 
@@ -315,6 +316,7 @@ pub struct PreVoteFree(PerMachine<(Term, Option<NodeId>)>);
 impl<S: Service> Invariant<Raft<S>> for PreVoteFree {
     const PROPERTIES: &'static [&'static str] = &[PRE_VOTE_FREE.name];
 
+    /// Checks that a message of a Pre-Vote leaves the term and the vote of its receiver alone.
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let Some(raft) = nodes.process(step.machine) else { return Ok(()) };

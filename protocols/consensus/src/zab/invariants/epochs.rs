@@ -20,7 +20,7 @@ type Pair = (Epoch, Epoch);
 #[derive(Clone, Copy, Debug, Default)]
 struct Known {
     epochs: Pair,
-    said: Pair,
+    sent: Pair,
 }
 
 /// The epochs that the sender of a message must remember.
@@ -68,12 +68,12 @@ impl<S: Service> Invariant<Zab<S>> for EpochMonotonicity {
         // A restart may lose epochs that the server has not sent to any other.
         let now = (zab.accepted_epoch(), zab.current_epoch());
         let is_restart = matches!(step.cause, Cause::Boot);
-        let before = if is_restart { known.said } else { known.epochs };
+        let before = if is_restart { known.sent } else { known.epochs };
         known.epochs = now;
         for effect in step.effects {
             if let Effect::Send { message, .. } = effect {
                 let (accepted, current) = binding_epochs(message);
-                known.said = (known.said.0.max(accepted), known.said.1.max(current));
+                known.sent = (known.sent.0.max(accepted), known.sent.1.max(current));
             }
         }
 

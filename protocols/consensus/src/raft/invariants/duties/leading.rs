@@ -175,20 +175,7 @@ impl Leading {
             format_args!("matched {stored} for {from}"),
         )?;
 
-        // The answer may complete a majority for an entry or a round. A new configuration counts from the next answer on.
-        let has_same_members = raft.members.newest().0 <= self.last;
-        let next = self.first.max(raft.commit_index + 1);
-        if has_same_members && matched > before.matched && matched >= next {
-            turn.expects(
-                "commit an entry that a majority has stored",
-                !is_quorum(raft, self.those(&|server| server.matched >= next)),
-                format_args!("commit {next}"),
-            )?;
-        }
-        if has_same_members && round > before.round.max(raft.reads.confirmed) {
-            let answered = self.those(&|server| server.round >= round).or(NodeSet::of(turn.me));
-            must("confirm a round that a majority has answered", !is_quorum(raft, answered))?;
-        }
+        self.act_on_majority(before, matched, round, turn)?;
 
         // A transfer goes on as soon as its target has the whole log (thesis, section 3.10).
         if raft.successor() == Some(from)
@@ -202,6 +189,40 @@ impl Leading {
         }
 
         if from == turn.me { Ok(()) } else { self.replicate(from, turn) }
+    }
+
+    /// An answer may complete a majority for an entry or for a round of heartbeats. `before` is its sender before the
+    /// answer, which has raised its match index to `matched`.
+    #[inline]
+    fn act_on_majority<S: Service>(
+        &self,
+        before: Follower,
+        matched: Index,
+        round: u64,
+        turn: &Turn<'_, S>,
+    ) -> Due {
+        // A new configuration counts from the next answer on.
+        let raft = turn.node;
+        if raft.members.newest().0 > self.last {
+            return Ok(());
+        }
+
+        // No entry of the leader's term may be left uncommitted once a majority has it.
+        let next = self.first.max(raft.commit_index + 1);
+        if matched > before.matched && matched >= next {
+            turn.expects(
+                "commit an entry that a majority has stored",
+                !is_quorum(raft, self.those(&|server| server.matched >= next)),
+                format_args!("commit {next}"),
+            )?;
+        }
+
+        // The same holds for an unconfirmed round.
+        if round > before.round.max(raft.reads.confirmed) {
+            let answered = self.those(&|server| server.round >= round).or(NodeSet::of(turn.me));
+            must("confirm a round that a majority has answered", !is_quorum(raft, answered))?;
+        }
+        Ok(())
     }
 
     /// A leader holds back no entry for which the follower's window has room.
