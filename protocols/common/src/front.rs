@@ -211,10 +211,11 @@ impl<S: Service> WatchesAndTimeouts<S> {
             self.next_check = Some(next + period * ((now - next).0 / period.0 + 1));
         }
 
-        for timeout in
-            self.timeouts.iter_mut().filter(|timeout| now >= timeout.since + timeout.after)
-        {
-            (timeout.since, timeout.is_proposed) = (now, true);
+        // The leader proposes the operation of each expired timeout, as if it were a client.
+        let is_expired = |timeout: &&mut Timeout<S::Op>| now >= timeout.since + timeout.after;
+        for timeout in self.timeouts.iter_mut().filter(is_expired) {
+            timeout.since = now;
+            timeout.is_proposed = true;
             self.proposed += 1;
             let id = RequestId { client: NodeId::leader_of(epoch), number: self.proposed };
             ctx.propose(id, timeout.op.clone());

@@ -110,17 +110,17 @@ impl<S: Service> Raft<S> {
             return;
         }
 
+        // "Once C_old,new has been committed [...] it is now safe for the leader to create a log entry describing
+        // C_new."
         if newest.is_joint() {
-            // "Once C_old,new has been committed [...] it is now safe for the leader to create a
-            // log entry describing C_new."
             let request = self.request_of(index);
             return self.append_members(Membership::of(newest.voters), request, ctx);
         }
 
+        // Drop the removed servers. This may include the leader: "The leader steps down (returns to follower state)
+        // once it has committed the C_new log entry."
         self.renew_peers(ctx);
         if !newest.voters.contains(self.id) {
-            // "The leader steps down (returns to follower state) once it has committed the C_new
-            // log entry."
             return self.follow(None, ctx);
         }
 

@@ -403,8 +403,7 @@ impl<S: Service> Raft<S> {
         match outcome {
             AppendResult::OldTerm => {}
 
-            // The follower has stored the entries. A commit, a transfer or a membership change may have waited for
-            // that.
+            // The follower has stored the entries. A commit, a transfer or a change may have waited for that.
             AppendResult::Matched(index) => {
                 // Only planted bugs produce a match index beyond the leader's own log.
                 progress.matched(index.min(self.log.last_index()), self.reads.round);

@@ -203,6 +203,7 @@ impl Commits {
             return Err(COMMITMENT.violation(why));
         }
 
+        // The acknowledgements of an older term are forgotten.
         if raft.term() < self.acknowledged.term {
             return Ok(());
         }
