@@ -185,8 +185,14 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     const page = await open(LAPTOP, "#lesson=pbft-liar");
     await choose(page, '[data-node="1"]', "Lie");
 
+    await page.getByText("No check has failed, but the protocol promises nothing under these faults.").waitFor();
+  });
+
+  test("a failure that is not promised gets no tick, and a way to its moment", async () => {
+    const page = await browser.visit(await play("expired-lock"), LAPTOP);
+
     await page.waitForSelector(".promises.broken");
-    assert.match(await page.textContent(".promises"), /^Broken: .* does not promise this under these faults/);
+    assert.match(await page.textContent(".promises"), /^Broken: mutual-exclusion\. The protocol does not promise this/);
     assert.ok(await page.isVisible(".promises button"));
   });
 

@@ -77,7 +77,8 @@ function unpromised(excused: Violation[]): string {
 function kept(verdicts: string[], requirements: Beside["requirements"]): string {
   const held = verdicts.filter((verdict) => verdict === "holds").length;
   const open = verdicts.length - held + requirements.filter(({ met }) => met === null).length;
-  if (held === 0) return "No promise was judged in this run";
+  if (verdicts.length === 0) return "No check has failed, but the protocol promises nothing under these faults.";
+  if (held === 0) return "No promise was judged in this run.";
 
   return `✓ ${counted(held, "promise")} kept in this run${open === 0 ? "" : `, ${open} not judged`}`;
 }
