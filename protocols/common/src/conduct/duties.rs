@@ -20,8 +20,8 @@ pub type Due = Result<(), &'static str>;
 
 /// A duty, and whether the node has met it.
 #[inline]
-pub fn must(what: &'static str, is_met: bool) -> Due {
-    if is_met { Ok(()) } else { Err(what) }
+pub fn must(duty: &'static str, is_met: bool) -> Due {
+    if is_met { Ok(()) } else { Err(duty) }
 }
 
 /// The duties of one node. The value remembers what the node has received since its start.
@@ -50,21 +50,21 @@ pub struct Turn<'a, P: Process> {
 impl<P: Process> Turn<'_, P> {
     /// Like [`must`], with the value that the duty expects.
     #[inline]
-    pub fn expects(&self, what: &'static str, is_met: bool, value: Arguments<'_>) -> Due {
+    pub fn expects(&self, duty: &'static str, is_met: bool, value: Arguments<'_>) -> Due {
         if !is_met {
             note(self.expected, value);
         }
-        must(what, is_met)
+        must(duty, is_met)
     }
 
     /// The duty to send exactly this message.
-    pub fn must_send(&self, what: &'static str, to: NodeId, message: &P::Message) -> Due
+    pub fn must_send(&self, duty: &'static str, to: NodeId, message: &P::Message) -> Due
     where
         P::Message: PartialEq,
     {
         self.expects(
-            what,
-            self.sends(to, &|it| it == message),
+            duty,
+            self.sends(to, &|sent| sent == message),
             format_args!("`{message:?}` to {to}"),
         )
     }
@@ -80,18 +80,23 @@ impl<P: Process> Turn<'_, P> {
     }
 
     /// Whether it sends such a message to this node.
-    pub fn sends(&self, receiver: NodeId, is_it: &dyn Fn(&P::Message) -> bool) -> bool {
+    pub fn sends(&self, receiver: NodeId, is_wanted: &dyn Fn(&P::Message) -> bool) -> bool {
         self.has(|effect| match effect {
-            Effect::Send { to: Target::One(to), message } => *to == receiver && is_it(message),
-            Effect::Send { to: Target::Peers, message } => receiver != self.me && is_it(message),
+            Effect::Send { to: Target::One(to), message } => *to == receiver && is_wanted(message),
+            Effect::Send { to: Target::Peers, message } => {
+                receiver != self.me && is_wanted(message)
+            }
             _ => false,
         })
     }
 
     /// Whether it sends such a message to every other node.
-    pub fn broadcasts(&self, is_it: &dyn Fn(&P::Message) -> bool) -> bool {
-        self.has(|it| matches!(it, Effect::Send { to: Target::Peers, message } if is_it(message)))
-            || self.peers().all(|node| self.sends(node, is_it))
+    pub fn broadcasts(&self, is_wanted: &dyn Fn(&P::Message) -> bool) -> bool {
+        let is_broadcast = |effect: &Effect<P>| match effect {
+            Effect::Send { to: Target::Peers, message } => is_wanted(message),
+            _ => false,
+        };
+        self.has(is_broadcast) || self.peers().all(|node| self.sends(node, is_wanted))
     }
 
     /// Whether it answers or refuses this request.
@@ -144,11 +149,9 @@ impl<P: Process> Turn<'_, P> {
     #[inline]
     pub fn touches_timers(&self) -> bool {
         matches!(self.cause, Cause::Boot | Cause::Timer(_))
-            || self
-                .step
-                .effects
-                .iter()
-                .any(|it| matches!(it, Effect::SetTimer { .. } | Effect::CancelTimer { .. }))
+            || self.step.effects.iter().any(|effect| {
+                matches!(effect, Effect::SetTimer { .. } | Effect::CancelTimer { .. })
+            })
     }
 
     /// The records that it appends.
@@ -161,14 +164,14 @@ impl<P: Process> Turn<'_, P> {
 
     /// Whether it syncs such records before it sends anything else.
     #[inline]
-    pub fn forces(&self, is_it: &dyn Fn(&P::Record) -> bool) -> bool {
+    pub fn forces(&self, is_wanted: &dyn Fn(&P::Record) -> bool) -> bool {
         if !self.step.kinds.any_of(Kinds::WRITES) {
             return true;
         }
         let mut is_open = false;
         for effect in self.step.effects {
             match effect {
-                Effect::Append { record, .. } => is_open |= is_it(record),
+                Effect::Append { record, .. } => is_open |= is_wanted(record),
                 Effect::Sync => is_open = false,
                 Effect::Send { .. } | Effect::Reply { .. } if is_open => return false,
                 _ => {}
@@ -178,8 +181,8 @@ impl<P: Process> Turn<'_, P> {
     }
 
     #[inline]
-    fn has(&self, is_it: impl Fn(&Effect<P>) -> bool) -> bool {
-        self.step.effects.iter().any(&is_it) || self.held.iter().any(&is_it)
+    fn has(&self, is_wanted: impl Fn(&Effect<P>) -> bool) -> bool {
+        self.step.effects.iter().any(&is_wanted) || self.held.iter().any(&is_wanted)
     }
 }
 
@@ -192,8 +195,10 @@ pub(crate) struct Dutiful<D> {
 }
 
 impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
+    /// Checks the duties of the node that took the step, and describes the first that it has missed.
     fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
         let place = step.machine as usize;
+        // A restarted node has received nothing yet.
         match step.cause {
             Cause::Synced | Cause::Killed => return None,
             Cause::Boot => {
@@ -202,6 +207,7 @@ impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
             }
             _ => self.turns += 1,
         }
+
         let node = nodes.process(step.machine)?;
         let held = nodes.held_back(step);
         let turn = Turn {
@@ -213,12 +219,14 @@ impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
             held,
             expected: &self.expected,
         };
-        let what = self.nodes.get_mut(place)?.check(&turn).err()?;
-        let expected = self.expected.take().unwrap_or_else(|| format!("it must {what}"));
+        let duty = self.nodes.get_mut(place)?.check(&turn).err()?;
+
+        // A duty is missed. Show what was expected next to what the node did.
+        let expected = self.expected.take().unwrap_or_else(|| format!("it must {duty}"));
         let occasion = occasion(&step.cause);
         let actual = actual(&turn);
         Some(format!(
-            "{} did not {what}, after {occasion}{EXPECTED}{expected}\nActual: {actual}",
+            "{} did not {duty}, after {occasion}{EXPECTED}{expected}\nActual: {actual}",
             step.node
         ))
     }
@@ -248,6 +256,7 @@ fn actual<P: Process>(turn: &Turn<'_, P>) -> String {
     if let Cause::Message { message, .. } = turn.cause {
         acts.add(format_args!("received `{message:?}`"));
     }
+
     for effect in turn.step.effects.iter().chain(turn.held) {
         match effect {
             Effect::Send { to, message } => acts.sends(message, *to),

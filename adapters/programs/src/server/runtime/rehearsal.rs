@@ -79,6 +79,7 @@ impl Rehearsal {
         if !may_ask {
             return false;
         }
+
         let key = question.key();
         let Some(known) = self.known.iter().find(|(known, _)| *known == key) else {
             self.end.get_or_insert(Break::Asks(question));
@@ -168,6 +169,7 @@ impl Question {
     /// The job of its rehearsal. It has nothing of the seed and the plan, which a shrunk failure may change.
     pub fn job<'a>(&self, usual: &Job<'a>) -> Job<'a> {
         let mut job = usual.clone();
+        // Each question needs its own length of run.
         let heal = match self {
             Question::OpensPort(_) | Question::Completes(_) => Time::ZERO + FOR_SERVICE,
             Question::NeverPasses(_) => Time::ZERO + FOR_ALL,
@@ -176,13 +178,23 @@ impl Question {
             Question::Baseline(until) => *until,
             Question::GoesOn(after) => *after + ROUND,
         };
+
+        // A baseline must not lose messages.
         if matches!(self, Question::Baseline(_) | Question::GoesOn(_)) {
             job.settings.network.loss = Chance::NEVER;
             job.settings.network.corrupt = Chance::NEVER;
         }
+
+        // The rehearsal has no faults, and the same seed and limits for all runs.
         job.plan = Plan { strikes: Vec::new(), messages: Vec::new(), heal };
-        (job.seed, job.settle, job.limit) = (0, Some(Span::secs(1)), u64::MAX);
-        (job.record, job.digest, job.brief) = (false, true, false);
+        job.seed = 0;
+        job.settle = Some(Span::secs(1));
+        job.limit = u64::MAX;
+        job.record = false;
+        job.digest = true;
+        job.brief = false;
+
+        // A question about one service needs no clients.
         match (self, &mut job.clients) {
             (Question::OpensPort(_) | Question::Completes(_), _) | (_, None) => {
                 (job.clients, job.settings.clients) = (None, 0)

@@ -91,7 +91,7 @@ impl Statement {
     }
 }
 
-/// Those of one node.
+/// Compiles the patterns of one node.
 pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String> {
     let mut all = Vec::new();
     for (statement, key) in KEYS {
@@ -99,6 +99,8 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
         if text.contains("{term}") && !names.options.values.contains_key("term") {
             return Err(format!("`{key}` has the unknown placeholder {{term}}; write {{epoch}}"));
         }
+
+        // Each placeholder becomes a named group, unless `values` defines it. A number keeps the names apart.
         let mut filled = text.clone();
         let mut groups = Vec::new();
         let free =
@@ -111,6 +113,8 @@ pub fn of(group: &Group, names: Placeholders<'_>) -> Result<Vec<Pattern>, String
             }
         }
         let regex = in_key(key, pattern(&filled, names))?;
+
+        // A placeholder inside a character class is no group.
         // Released scenarios have no terminals, and must still open.
         let is_lost = |group: &String| regex.capture_names().flatten().all(|own| own != group);
         if !names.options.terminals.is_empty() && groups.iter().any(is_lost) {
@@ -145,7 +149,8 @@ pub fn events(options: &Options) -> Vec<String> {
 
 /// Whether any node has one.
 pub fn has_any(options: &Options) -> bool {
-    let has = |group: &Group| KEYS.iter().any(|(it, _)| it.text(options, group).is_some());
+    let has =
+        |group: &Group| KEYS.iter().any(|(statement, _)| statement.text(options, group).is_some());
     has(&Group::default()) || options.groups.values().any(has)
 }
 
@@ -156,17 +161,23 @@ pub fn need_baseline(options: &Options) -> bool {
     has_results || if terminals.is_empty() { algorithm.is_some() } else { has_any(options) }
 }
 
+/// Checks that the patterns of a scenario capture what their checks need, and fit together.
 pub fn check(options: &Options) -> Result<(), String> {
     let Options { decides, applies, begins, votes, refuses, commits, aborts, does, undoes, .. } =
         options;
     let has = |text: &String, name| {
         text.contains(&format!("{{{name}}}")) || text.contains(&format!("<{name}>"))
     };
+    let lacks_value = |text: &Option<String>| text.as_ref().is_some_and(|text| !has(text, "value"));
     let has_transactions = [begins, votes, refuses, does].iter().any(|text| text.is_some());
+    let has_one_step =
+        does.iter().zip(undoes).any(|(does, undoes)| has(does, "step") != has(undoes, "step"));
+    let is_no_ending = |ending: &String| ending.is_empty() || ending.contains(['*', '{']);
 
-    let why = if decides.as_ref().is_some_and(|text| !has(text, "value")) {
+    // Report the first mistake: in the patterns of decisions, in those of transactions and sagas, or in `log`.
+    let why = if lacks_value(decides) {
         "`decides` lacks {value}; write a pattern such as \"chosen: {slot} {value}\""
-    } else if applies.as_ref().is_some_and(|text| !has(text, "value")) {
+    } else if lacks_value(applies) {
         "`applies` lacks {value}; write a pattern such as \"executed {value}\""
     } else if applies.is_some() && decides.is_some() {
         "`decides` and `applies` both show the decisions; keep one"
@@ -174,18 +185,13 @@ pub fn check(options: &Options) -> Result<(), String> {
         "no pattern shows the end of a transaction; add `commits`, `aborts` or both"
     } else if does.is_some() != undoes.is_some() {
         "the steps of a saga need both `does` and `undoes`"
-    } else if does.iter().zip(undoes).any(|(does, undoes)| has(does, "step") != has(undoes, "step"))
-    {
+    } else if has_one_step {
         "only one of `does` and `undoes` has {step}; write it in both, or in neither"
     } else if does.is_some() && options.algorithm() != Some(Algorithm::Saga) {
         "`does` and `undoes` are for sagas; add algorithm = \"saga\""
     } else if options.participants.is_some() && votes.is_none() && does.is_none() {
         "no pattern shows what the `participants` do; add `votes` or `does`"
-    } else if options
-        .log
-        .as_ref()
-        .is_some_and(|ending| ending.is_empty() || ending.contains(['*', '{']))
-    {
+    } else if options.log.as_ref().is_some_and(is_no_ending) {
         "`log` is the end of a path, without `*` or placeholders; write one such as \".log\""
     } else {
         return Ok(());

@@ -74,8 +74,10 @@ impl Drawn {
             let key = self.new_key(load);
             self.keys.push(key);
         }
+
         // With large numbers, two mistakes in a sum rarely cancel each other.
         let most = if self.seed % 3 == 2 { 100 } else { 5 };
+
         match load.workload {
             Workload::Echo => Op::Echo(format!("Please echo {}", rng.below(128))),
             Workload::UniqueIds => Op::Generate,
@@ -87,10 +89,13 @@ impl Drawn {
                 let length = 1 + rng.below(load.max_txn_length.into());
                 Op::Txn((0..length).map(|_| self.step(load, rng)).collect())
             }
+
             // The queue grows, so that it has jobs to lose when a fault occurs.
             Workload::Queue if reads && rng.below(4) > 0 => Op::Dequeue,
             // A client could mistake the job 0 for none.
             Workload::Queue => Op::Enqueue(1 + self.values.next(rng)),
+
+            // The remaining workloads all have the same read, and one kind of update.
             _ if reads => Op::Read,
             Workload::Bank => transfer(load, rng),
             Workload::Broadcast => Op::Broadcast(self.values.next(rng)),
@@ -103,7 +108,7 @@ impl Drawn {
     /// Notes that the result of an operation is unknown.
     pub fn doubt(&mut self, op: &Op) {
         if let Op::Write { key, .. } | Op::Cas { key, .. } = op
-            && let Some(key) = self.keys.iter_mut().find(|one| one.name == *key)
+            && let Some(key) = self.keys.iter_mut().find(|known| known.name == *key)
         {
             key.unknown += 1;
         }
@@ -124,7 +129,8 @@ impl Drawn {
         self.next_key += 1;
         // Each read of a list returns all of it.
         let long = if load.workload.has_transactions() { 64 } else { 256 };
-        let writes_left = load.max_writes_per_key.unwrap_or(if turn % 7 == 0 { long } else { 16 });
+        let writes_left =
+            load.max_writes_per_key.unwrap_or(if turn.is_multiple_of(7) { long } else { 16 });
         // Only a register may get a value twice: the other checkers find a write by its value.
         let values = match (load.workload, turn % 2) {
             (Workload::LinKv, 0) => Values::Few,
@@ -166,8 +172,9 @@ impl Drawn {
         if rng.below(2) == 0 {
             return Step::Read(self.key(load, rng));
         }
-        let key = self.writable(load, rng);
-        let (key, value) = (key.name, key.values.next(rng));
+        let writable = self.writable(load, rng);
+        let key = writable.name;
+        let value = writable.values.next(rng);
         if load.workload == Workload::TxnListAppend {
             Step::Append(key, value)
         } else {

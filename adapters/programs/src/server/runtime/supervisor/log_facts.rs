@@ -14,6 +14,8 @@ const NO_LEADER: [&str; 6] = ["none", "null", "nil", "undefined", "unknown", "-1
 /// How often the checks of facts get a step during the recovery.
 const LOOK: Span = Span::millis(500);
 
+const UNCAPTURED_EPOCH: &str = "the line of `leads` seems to name a term; capture it with {epoch}";
+
 /// The part of a line that a placeholder has captured.
 type Captured<'a> = &'a dyn Fn(&str) -> Option<&'a str>;
 
@@ -57,6 +59,7 @@ fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
     if !shared.settings.ids.is_empty() {
         return only(&|node| shared.settings.ids[node.index()] == name);
     }
+
     let port = name.rsplit(':').next().and_then(|port| port.parse().ok());
     // The arguments can also list the peers, so a name counts only if one node has it.
     let by_argument = || {
@@ -65,7 +68,7 @@ fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
                 .server
                 .args
                 .iter()
-                .flat_map(|it| it.split([' ', '=']))
+                .flat_map(|arg| arg.split([' ', '=']))
                 .any(|word| word == name)
         })
     };
@@ -76,11 +79,13 @@ fn node_called(name: &str, shared: &RunState) -> Option<NodeId> {
 }
 
 impl Supervisor {
+    /// Matches a log line against the patterns of the node, and reports what each match states.
     pub(super) fn read_facts(&mut self, line: &str, ctx: &mut Ctx<'_>) {
         let role = self.role.clone();
         if role.policy.is_terminal || !role.patterns.is_empty() {
             ctx.shared.evidence.statements.see_line(self.id, line);
         }
+
         let mut has_led = false;
         let mut has_matched = false;
         for pattern in &role.patterns {
@@ -92,6 +97,7 @@ impl Supervisor {
             };
             let captured = &|name: &str| Some(group(name)?.as_str());
 
+            // Record that the pattern has matched, which proves the set-up.
             has_matched = true;
             ctx.run.facts.lives.see_fact(self.id);
             let stated = &mut ctx.shared.evidence.statements;
@@ -99,46 +105,60 @@ impl Supervisor {
             if !stated.matched.contains(&pattern.statement) {
                 stated.matched.push(pattern.statement);
             }
+
             let shard = captured("shard").unwrap_or(&role.shard);
             match pattern.statement {
                 Statement::Leads => {
                     has_led = true;
                     if !pattern.captures("epoch") && names_epoch(line) {
-                        let note =
-                            "the line of `leads` seems to name a term; capture it with {epoch}";
-                        ctx.run.notes.add(note, None);
+                        ctx.run.notes.add(UNCAPTURED_EPOCH, None);
                     }
                     self.leads(shard, captured, ctx);
                 }
+
+                // A line that has matched `leads` does not also count as `follows`.
                 Statement::Follows if has_led => {}
                 Statement::Follows => self.follows(shard, captured, ctx),
+
                 Statement::Decides | Statement::Applies => {
                     let Some(value) = group("value") else { continue };
-                    let facts = &mut ctx.run.facts;
 
                     // At the end of a pattern, the one word of {value} may only be the start of the value.
                     let is_last = found.get(0).is_some_and(|all| all.end() == value.end());
                     let is_open = is_last && pattern.text.contains("{value}");
                     let text = if is_open { &line[value.start()..] } else { value.as_str() };
-                    let length = facts.decisions.proposals.typed_length(text).max(value.len());
+                    let length =
+                        ctx.run.facts.decisions.proposals.typed_length(text).max(value.len());
                     let decided =
                         Decided { value: &text[..length], rest: text[length..].trim_end() };
-
-                    if pattern.statement == Statement::Applies {
-                        facts.applies(self.id, decided);
-                    } else {
-                        let slot = captured("slot").unwrap_or("1");
-                        stated.slots.see(slot, decided.value);
-                        facts.decides(self.id, shard, slot, decided);
-                    }
+                    self.see_decision(pattern.statement, shard, decided, captured, ctx);
                 }
                 other => self.see_transaction(other, captured, ctx),
             }
         }
 
+        // A line that matches nothing may show that a pattern is mistyped.
         if !has_matched && !role.patterns.is_empty() {
             let now = ctx.true_now();
             ctx.shared.evidence.statements.other_lines.insert(self.id.index(), now);
+        }
+    }
+
+    /// Reports the value of a line that has matched `decides` or `applies` to the checks.
+    fn see_decision(
+        &self,
+        statement: Statement,
+        shard: &str,
+        decided: Decided<'_>,
+        captured: Captured<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if statement == Statement::Applies {
+            ctx.run.facts.applies(self.id, decided);
+        } else {
+            let slot = captured("slot").unwrap_or("1");
+            ctx.shared.evidence.statements.slots.see(slot, decided.value);
+            ctx.run.facts.decides(self.id, shard, slot, decided);
         }
     }
 
@@ -148,14 +168,16 @@ impl Supervisor {
             ctx.run.facts.leaders.identify(name, self.id);
             ctx.shared.evidence.statements.unknown_leader.take_if(|unknown| unknown == name);
         }
+
         let named = captured("epoch");
         let violation =
             ctx.run.facts.leaders.leads(self.id, shard, named.unwrap_or_default(), Source::Pattern);
         ctx.run.facts.report(violation);
+
         let highest = ctx.shared.epoch;
         let own = self.epoch.filter(|_| self.epoch == highest);
         let epoch = named
-            .and_then(|it| it.parse().ok())
+            .and_then(|epoch| epoch.parse().ok())
             .or(own)
             .unwrap_or(highest.unwrap_or(0).saturating_add(1));
         if self.epoch.replace(epoch) != Some(epoch) {
@@ -179,7 +201,9 @@ impl Supervisor {
         self.step_down(ctx);
     }
 
+    /// Reports a line about a transaction or a saga to the checks.
     fn see_transaction(&mut self, statement: Statement, captured: Captured<'_>, ctx: &mut Ctx<'_>) {
+        // A line that names no transaction belongs to the last one that this node has named.
         self.transaction = captured("transaction").map(String::from).or(self.transaction.take());
         let only = ctx.run.facts.terms.has_one_transaction.then_some("1");
         let Some(name) = self.transaction.as_deref().or(only) else {
@@ -187,6 +211,7 @@ impl Supervisor {
             return ctx.run.notes.add(note, [self.id.to_string()]);
         };
 
+        // A statement may yield a fact for the trace, and may violate a promise.
         let facts = &mut ctx.run.facts;
         let is_saga = facts.terms.algorithm == Some(Algorithm::Saga);
         let mut fact = None;
