@@ -131,6 +131,15 @@ fn a_family_is_compared_by_its_name() {
 }
 
 #[test]
+fn protocols_that_cannot_run_the_scenario_of_their_family_get_a_note() {
+    let room = Room::new();
+    let notes = |names: &str| room.run(&format!("run {names} --dry-run")).ended(0).err;
+
+    assert!(notes("raft,unreplicated").contains("cannot run consensus/compared: `leader`"));
+    assert!(!notes("raft,pbft").contains("cannot run"));
+}
+
+#[test]
 #[ignore = "`.ci/run` runs it"]
 fn long_protocols_with_the_same_service_are_compared_by_their_names() {
     let room = Room::new();

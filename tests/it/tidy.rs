@@ -524,6 +524,17 @@ fn the_guide_for_own_protocols_shows_parts_of_an_example_that_runs() {
 }
 
 #[test]
+fn the_example_of_style_is_a_function_of_ours() {
+    let read = |path: &str| fs::read_to_string(root().join(path)).expect("readable");
+    let words = |text: &str| Vec::from_iter(text.split_whitespace()).join(" ");
+
+    let page = read("CONTRIBUTING.md");
+    let (_, rest) = page.split_once("```rust").expect("an example");
+    let (example, _) = rest.split_once("```").expect("its end");
+    assert!(words(&read("protocols/consensus/src/raft/election.rs")).contains(&words(example)));
+}
+
+#[test]
 fn every_file_starts_with_its_purpose() {
     let sources = sources();
     let opens = |source: &&Source| !source.text.trim_start().starts_with("//!");

@@ -132,8 +132,13 @@ pub fn say_choice(entry: &dyn Entry, chosen: &str) {
 fn family(catalogue: Catalogue, typed: &[&'static dyn Entry]) -> Result<Source, Error> {
     let protocols = comparable(catalogue, typed)?;
     let names: Vec<&str> = protocols.iter().map(|entry| entry.name()).collect();
-    let text = library::family_scenario(catalogue, &protocols);
-    let mut source = read(catalogue, &names.join(","), text.as_bytes())?;
+
+    let chosen = library::choose_scenario(catalogue, &protocols);
+    if let Some(note) = &chosen.note {
+        terminal::note(note);
+    }
+    let mut source = read(catalogue, &names.join(","), chosen.text.as_bytes())?;
+
     for (entry, form) in typed
         .iter()
         .zip(forms(catalogue, typed))

@@ -125,12 +125,12 @@ impl Client {
         }
 
         let number = reply["in_reply_to"].as_u64().ok_or_else(|| {
-                format!(
-                    "the client {client} wrote {}. Each line of its standard output must be a JSON object with \
-                     \"in_reply_to\"; write logs to standard error",
-                    quoted(&line)
-                )
-            })?;
+            format!(
+                "the client {client} wrote {}. Each line of its standard output must be a JSON object with \
+                 \"in_reply_to\"; write logs to standard error",
+                quoted(&line)
+            )
+        })?;
 
         // Ignore a reply to any request but the one that the client is working on.
         if !ctx.run.clients.asked(client).is_some_and(|asked| asked["msg_id"] == number) {

@@ -171,8 +171,8 @@ impl Hints {
                 let is_due =
                     ended.iter().any(|write| write.key == *key && write.is_in_window(node, *to));
                 HINTS_KEPT.require(is_due, || {
-format!("{me} keeps a hint for {to}, which missed no write of {key:?} within the hint window")
-})?;
+                    format!("{me} keeps a hint for {to}, which missed no write of {key:?} within the hint window")
+                })?;
                 continue;
             }
 
