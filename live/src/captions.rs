@@ -69,7 +69,7 @@ pub fn of<'a>(
     waiting.iter().map(&mut caption).collect()
 }
 
-/// The place of the step in which an event happens, from this step on.
+/// Returns the place of the step in which an event happens, from the step at `from` on.
 fn find(
     on: &On,
     from: usize,
@@ -77,7 +77,7 @@ fn find(
     trace: &Trace,
     outcome: &Outcome,
 ) -> Option<usize> {
-    // A violation is not counted: its finding names the step.
+    // For a violation, take the step that its finding names.
     if let Some(property) = &on.breaks {
         let is_broken = |finding: &&Finding| {
             finding.property == *property && finding.verdict == Verdict::Broken
@@ -87,6 +87,7 @@ fn find(
         return (place >= from).then_some(place);
     }
 
+    // Any other event counts only at the nodes that `by` names, or at all nodes without it.
     let by = on.by.as_ref().map(|name| nodes(name, scenario, trace));
     let is_by = |step: &TraceStep| {
         by.as_ref().is_none_or(|nodes| step.node.is_some_and(|node| nodes.contains(&node)))
@@ -94,23 +95,34 @@ fn find(
 
     // For a text in a status, count the moments at which a node starts to show it.
     if let Some(text) = &on.shows {
+        // Remove each moment when it is first met, because a node can take several steps at one time.
         let mut starts = starts_of_showing(text, trace);
-        // A node can take several steps at one time.
-        let earlier = trace.steps.iter().take(from);
-        earlier.for_each(|step| _ = starts.remove(&(step.at, step.node)));
-        let steps = trace.steps.iter().enumerate().skip(from);
-        let mut found =
-            steps.filter(|(_, step)| is_by(step) && starts.remove(&(step.at, step.node)));
-        return found.nth(on.nth.saturating_sub(1)).map(|(place, _)| place);
+        let mut left = on.nth;
+        for (place, step) in trace.steps.iter().enumerate() {
+            if place < from {
+                starts.remove(&(step.at, step.node));
+            } else if is_by(step) {
+                let is_start = starts.remove(&(step.at, step.node));
+                if is_start && left <= 1 {
+                    return Some(place);
+                }
+                left -= usize::from(is_start);
+            }
+        }
+        return None;
     }
 
     // For any other event, count down until it has happened often enough.
     let mut left = on.nth;
-    let mut steps = trace.steps.iter().enumerate().skip(from);
-    steps.find_map(|(place, step)| {
-        left = left.saturating_sub(if is_by(step) { count(on, step) } else { 0 });
-        (left == 0).then_some(place)
-    })
+    for (place, step) in trace.steps.iter().enumerate().skip(from) {
+        if is_by(step) {
+            left = left.saturating_sub(count(on, step));
+        }
+        if left == 0 {
+            return Some(place);
+        }
+    }
+    None
 }
 
 /// The times and the nodes at which this text appears in a status.

@@ -94,8 +94,8 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
     for Act { id, at, until, deed } in acts {
         let id = last.saturating_add(*id);
         let at = Time(*at);
-        // A restart happens at one moment.
-        let until = until.filter(|_| !matches!(deed, Deed::Restart { .. })).map(Time);
+        // A restart happens at one moment, so it has no end.
+        let until = if matches!(deed, Deed::Restart { .. }) { None } else { until.map(Time) };
         let mut fault = |fault| scenario.faults.push(line(id, at, until, fault));
         let message = |message: &Single, what| {
             let Single { from, to, nth } = *message;
@@ -141,7 +141,8 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
     // Add the user's client. If the scenario has no written operations, its other clients keep their random ones.
     if !asks.is_empty() {
         let clients = &mut scenario.clients;
-        (clients.count, clients.guests) = (own_client + 1, clients.guests + 1);
+        clients.count = own_client + 1;
+        clients.guests += 1;
         clients.others_random |= scenario.operations.is_none();
         scenario.operations.get_or_insert_default().append(&mut asks);
     }

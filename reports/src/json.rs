@@ -94,7 +94,7 @@ pub(crate) fn hex(digest: u64) -> String {
     format!("{digest:016x}")
 }
 
-/// The summary of a scenario in the form of the output.
+/// Returns the summary of a scenario in the form of the output.
 fn whole(summary: &Summary) -> Run {
     let Headline { verdict, text: headline, caveats } = Headline::of(summary);
     Run {

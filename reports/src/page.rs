@@ -112,7 +112,7 @@ impl<'a> Context<'a> {
     }
 }
 
-/// The page of a run, like [`judged`], with the `context` that its story shows.
+/// Returns the page of a run, like [`judged`], with the `context` that its story shows.
 #[doc(hidden)]
 pub fn in_context(
     about: &About<'_>,
@@ -137,15 +137,21 @@ pub fn in_context(
     let lanes = Lanes::new(outcome.nodes, about.clients, trace);
     let moments = Moments::of(trace, outcome, violation);
 
-    // A missed limit has no time, and no single step causes it.
-    let timed = violation.filter(|violation| violation.at.is_some() || violation.step.is_some());
-    let failure =
-        timed.and_then(|violation| Failure::of(violation, outcome, trace, context, &lanes));
+    // Add the story only if the violation has a time or a step. A missed limit has neither.
+    let failure = match violation {
+        Some(violation) if violation.at.is_some() || violation.step.is_some() => {
+            Failure::of(violation, outcome, trace, context, &lanes)
+        }
+        _ => None,
+    };
 
-    // These parts exist only for a small run, and for runs that aim faults at requests.
-    let small = outcome.small.as_ref().zip(trace.details.sequence.as_ref());
-    let small =
-        small.map(|(run, sequence)| Small { tables: tables::of(run), steps: &sequence.steps });
+    // Add the tables of a small run, and the grid of a run that aims faults at requests.
+    let small = match (&outcome.small, &trace.details.sequence) {
+        (Some(run), Some(sequence)) => {
+            Some(Small { tables: tables::of(run), steps: &sequence.steps })
+        }
+        _ => None,
+    };
     let requests = request_coverage::grid(&outcome.notes);
 
     // Packs the report with this many steps around the violation, of which `words` keep their texts.
@@ -170,8 +176,12 @@ pub fn in_context(
 /// of those that keep their texts.
 fn pack_to_fit(trace: &Trace, pack: &dyn Fn(usize, usize) -> Vec<u8>) -> Vec<u8> {
     let size = |packed: &[u8]| TEMPLATE.len() + packed.len().div_ceil(3) * 4;
-    let [largest, most_bare] =
-        [LARGEST, BARE].map(|size| size * if trace.is_of_servers { WITH_LOGS } else { 1 });
+    let factor = if trace.is_of_servers { WITH_LOGS } else { 1 };
+    let largest = LARGEST * factor;
+    let most_bare = BARE * factor;
+    let scale = |count: usize, part: usize, whole: usize| {
+        (count as u128 * part as u128 / whole as u128) as usize
+    };
 
     // Try all steps with all their texts first.
     let mut steps = trace.steps.len().min(MOST);
@@ -182,16 +192,18 @@ fn pack_to_fit(trace: &Trace, pack: &dyn Fn(usize, usize) -> Vec<u8>) -> Vec<u8>
         return whole;
     }
 
-    // Estimate how many steps fit without texts, and for how many texts that leaves room. All steps need about the
-    // same space.
+    // Estimate how many steps fit without any texts ("bare"). All steps need about the same space.
     let mut bare = size(&pack(steps, 0));
     if bare > most_bare {
-        steps = (steps as u128 * most_bare as u128 / bare as u128) as usize;
-        (words, bare) = (steps, most_bare);
+        steps = scale(steps, most_bare, bare);
+        words = steps;
+        bare = most_bare;
     }
+
+    // Estimate for how many texts that leaves room.
     let room = largest.saturating_sub(bare);
-    words = (words as u128 * room as u128 / all.saturating_sub(bare).max(1) as u128) as usize;
-    words = words.min(steps);
+    let size_of_texts = all.saturating_sub(bare).max(1);
+    words = scale(words, room, size_of_texts).min(steps);
 
     // If the estimate was too high, drop a tenth at a time: first of the texts, then of the steps.
     loop {
@@ -199,7 +211,11 @@ fn pack_to_fit(trace: &Trace, pack: &dyn Fn(usize, usize) -> Vec<u8>) -> Vec<u8>
         if size(&packed) <= largest || steps == 0 {
             return packed;
         }
-        (steps, words) = if words > 0 { (steps, words * 9 / 10) } else { (steps * 9 / 10, 0) };
+        if words > 0 {
+            words = words * 9 / 10;
+        } else {
+            steps = steps * 9 / 10;
+        }
     }
 }
 
@@ -328,7 +344,7 @@ struct Blame<'a> {
 }
 
 impl<'a> Run<'a> {
-    /// The data of a run for its page. Only the steps of `part` are included.
+    /// Returns the data of a run for its page. Only the steps of `part` are included.
     fn of(
         about: &About<'a>,
         (outcome, judgement): (&'a Outcome, &Judgement),

@@ -68,7 +68,7 @@ fn one_step(trace: &Trace, place: usize, with_state: bool, layout: Layout) -> St
     line(&before, (&who, style), &text, layout)
 }
 
-/// The states of the nodes before the step at this place of the trace, and then that step.
+/// Returns the states of the nodes before the step at this place of the trace, and then that step.
 #[doc(hidden)]
 pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) -> String {
     // Replay the earlier steps to find the last state of each node.

@@ -57,7 +57,8 @@ pub fn tale(
     text(violation, about_property, trace, false, layout.into())
 }
 
-/// The story of a violation as text. If it `is_verbose`, each step has its full sentence instead of its caption.
+/// Returns the story of a violation as text. If it `is_verbose`, each step has its full sentence instead of its
+/// caption.
 #[doc(hidden)]
 pub fn text(
     violation: &SeedViolation,
@@ -79,11 +80,13 @@ pub fn text(
     if let Some(until) = trace.details.ordered_until {
         out += &format!("\n{heading} every event, by its number\n");
         out += &draw(&outline, &violation.property, Words::Sentences, layout);
-        out.extend((until != Time::NEVER).then(|| wrap(LATER, layout.width).join("\n") + "\n"));
+        if until != Time::NEVER {
+            out += &(wrap(LATER, layout.width).join("\n") + "\n");
+        }
         return out;
     }
 
-    // Where something has failed to happen, no step is its cause.
+    // Write the heading. If something has failed to happen, no step "led to" the violation.
     let has_cause = violation.step.is_some() || !involved(trace, violation).is_empty();
     let how = if has_cause { "led to" } else { "before" };
     let past = &trace.steps[..=outline.acts.end];
@@ -94,7 +97,9 @@ pub fn text(
     // Draw the diagram. A difference that belongs to none of its rows stands below it.
     let words = if is_verbose { Words::Sentences } else { Words::Captions };
     out += &draw(&outline, &violation.property, words, layout);
-    if let Some(difference) = outline.difference.as_ref().filter(|found| found.index.is_none()) {
+    if let Some(difference) = &outline.difference
+        && difference.index.is_none()
+    {
         for line in wrap(&difference.text, layout.width - 4) {
             out += &format!("  {}\n", layout.colour.paint(WARN, &line));
         }
@@ -189,35 +194,40 @@ pub(crate) fn highlights<'a>(violation: &SeedViolation, trace: &'a Trace) -> Vec
     all.split_off(all.len().saturating_sub(MAX_HIGHLIGHTS))
 }
 
-/// The property that failed, where, why, and what the property means.
-fn head(violation: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -> String {
-    // The first line reads "linearizable failed in seed 7 at 1.2s, in step 345".
-    let mut place = match trace.details.is_reduced {
-        true => " failed in the reduced run".to_owned(),
-        false => format!(" failed in seed {}", violation.seed),
-    };
-    if let Some(at) = violation.at {
-        let _ = write!(place, " at {}", at.short());
-    }
-    if let Some(step) = violation.step {
-        let _ = write!(place, ", in step {}", count(step));
-    }
-    if trace.details.ordered_until.is_some() {
-        place = " failed".to_owned();
+/// Returns the first line of a story, such as "linearizable failed in seed 7 at 1.2s, in step 345".
+fn first_line(property: &str, violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    // An exact order of events has no seed, and its times mean nothing.
+    let mut place = " failed".to_owned();
+    if trace.details.ordered_until.is_none() {
+        if trace.details.is_reduced {
+            place += " in the reduced run";
+        } else {
+            let _ = write!(place, " in seed {}", violation.seed);
+        }
+        if let Some(at) = violation.at {
+            let _ = write!(place, " at {}", at.short());
+        }
+        if let Some(step) = violation.step {
+            let _ = write!(place, ", in step {}", count(step));
+        }
     }
 
     // If both do not fit on one line, the place goes below the property.
-    let property = cut(&crate::verdict::named(&violation.property), layout.width);
-    let is_long = width(&property) + width(&place) > layout.width;
-    let mut out = layout.colour.paint(BAD, &property);
-    match is_long {
-        true => {
-            let lines = wrap(place.trim_start(), layout.width - 4);
-            lines.iter().for_each(|line| out.push_str(&format!("\n  {line}")));
+    let mut out = layout.colour.paint(BAD, property);
+    if width(property) + width(&place) > layout.width {
+        for line in wrap(place.trim_start(), layout.width - 4) {
+            let _ = write!(out, "\n  {line}");
         }
-        false => out.push_str(&place),
+    } else {
+        out += &place;
     }
-    out.push('\n');
+    out + "\n"
+}
+
+/// Says which property failed, where, why, and what the property means.
+fn head(violation: &SeedViolation, about: &str, trace: &Trace, layout: Layout) -> String {
+    let property = cut(&crate::verdict::named(&violation.property), layout.width);
+    let mut out = first_line(&property, violation, trace, layout);
 
     // The reason follows, and then the meaning of the property.
     for line in wrap(&violation.why, layout.width - 4) {

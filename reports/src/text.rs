@@ -68,36 +68,44 @@ pub fn brief(summary: &Summary, details: &Details<'_>, layout: Layout) -> String
 fn write(mut report: Report<'_>) -> String {
     let Report { summary, details, .. } = report;
     if !details.stories.is_empty() && summary.seeds.run > 0 {
-        report.failure();
+        report.write_failure();
         return report.out;
     }
 
-    // Without a completed run, or if no run could start, there is little to add to the headline.
+    // Write the headline. Stop there if no run was completed.
     report.out += &headline::text(summary, details.planted, report.layout);
     if summary.seeds.run == 0 {
-        summary.hunt.iter().for_each(|hunt| report.stopped(hunt));
-        return report.out;
-    }
-    report.remarks(Vec::new(), has_bugs(summary));
-    if crate::verdict::has_not_started(summary) && summary.seeds.unknown == summary.seeds.run {
-        report.undecided();
+        if let Some(hunt) = &summary.hunt {
+            report.write_early_stop(hunt);
+        }
         return report.out;
     }
 
-    report.missing_evidence();
-    report.part(details.typical);
+    // Add the notes and the warnings. If no run could start, only say why.
+    let with_defaults = has_bugs(summary);
+    report.write_remarks(Vec::new(), with_defaults);
+    let are_all_undecided = summary.seeds.unknown == summary.seeds.run;
+    if are_all_undecided && crate::verdict::has_not_started(summary) {
+        report.write_undecided();
+        return report.out;
+    }
+
+    // Say what the runs did not test, and what happened in a typical one.
+    report.write_missing_evidence();
+    report.write_part(details.typical);
     if let Some(run) = &summary.small {
         report.out += &tables::text(&tables::of(run), report.layout);
     }
 
     // The details follow: what was checked, injected and measured, and what to do next.
-    report.checked(false);
-    report.faults();
-    report.measured();
-    report.others(false);
-    report.undecided();
-    report.replay();
-    report.closing();
+    report.write_checked(Sections::All);
+    report.write_faults();
+    report.write_measures();
+    let has_story = false;
+    report.write_other_violations(has_story);
+    report.write_undecided();
+    report.write_replay();
+    report.write_setting();
     report.out
 }
 
@@ -171,6 +179,14 @@ pub fn unlike_product(summary: &Summary) -> Option<String> {
     ))
 }
 
+/// Which of the checked properties a report lists.
+#[derive(Clone, Copy, PartialEq)]
+enum Sections {
+    All,
+    /// Only the user's own rules.
+    Own,
+}
+
 struct Report<'a> {
     summary: &'a Summary,
     details: &'a Details<'a>,
@@ -180,49 +196,56 @@ struct Report<'a> {
 }
 
 impl Report<'_> {
-    /// A report with a story: the violation, how it happened, what else has failed, and the next commands.
-    fn failure(&mut self) {
+    /// Writes a report with a story: the violation, how it happened, what else has failed, and the next commands.
+    fn write_failure(&mut self) {
         let Report { summary, details, layout, .. } = *self;
         self.out += &headline::short(summary, layout);
         for story in details.stories {
-            self.part(story);
+            self.write_part(story);
         }
 
-        self.part(details.typical);
+        self.write_part(details.typical);
         if let Some(run) = &summary.small {
             self.out += &tables::text(&[tables::operations(run)], layout);
         }
 
-        // Real programs are not reduced. The causes of servers show which failure to look at, and the load
-        // shows how much was tested.
-        let is_whole =
-            details.verbose || ["server", "program"].contains(&summary.protocol.as_str());
-        self.checked(!details.verbose);
+        // Say what was checked. Only a verbose report has all properties, the faults and the measures.
         if details.verbose {
-            self.faults();
-            self.measured();
+            self.write_checked(Sections::All);
+            self.write_faults();
+            self.write_measures();
+        } else {
+            self.write_checked(Sections::Own);
         }
 
-        // A short report lists the other violations in single lines, and only the requirements that were missed.
-        match details.verbose || summary.protocol == "server" {
-            true => self.others(true),
-            false => self.out += &violations::in_lines(summary, layout),
+        // List the other violations. A short report gives each one line, except for servers, whose causes show which
+        // failure to look at.
+        if details.verbose || summary.protocol == "server" {
+            let has_story = true;
+            self.write_other_violations(has_story);
+        } else {
+            self.out += &violations::in_lines(summary, layout);
         }
         if !details.verbose {
-            self.missed();
+            self.write_missed();
         }
 
-        self.remarks(headline::remarks(summary, details.planted), false);
-        self.missing_evidence();
-        self.undecided();
-        if is_whole {
-            self.closing();
+        // Add the notes, and what stayed open.
+        let with_defaults = false;
+        self.write_remarks(headline::remarks(summary, details.planted), with_defaults);
+        self.write_missing_evidence();
+        self.write_undecided();
+
+        // For real programs, always add the setting, because its load shows how much was tested.
+        let is_real = ["server", "program"].contains(&summary.protocol.as_str());
+        if details.verbose || is_real {
+            self.write_setting();
         }
-        self.replay();
+        self.write_replay();
     }
 
     /// A finished text after a blank line.
-    fn part(&mut self, text: &str) {
+    fn write_part(&mut self, text: &str) {
         if !text.is_empty() {
             self.out.push('\n');
             self.out.push_str(text);
@@ -249,7 +272,7 @@ impl Report<'_> {
     }
 
     /// These notes, those of the runs, and the settings that the runs did not use as they are written.
-    fn remarks(&mut self, mut notes: Vec<String>, with_defaults: bool) {
+    fn write_remarks(&mut self, mut notes: Vec<String>, with_defaults: bool) {
         let all = warnings(self.summary, self.details.verbose || with_defaults);
         notes.extend(self.summary.notes.sentences());
         notes.extend(unlike_product(self.summary));
@@ -265,7 +288,7 @@ impl Report<'_> {
     }
 
     /// The seeds in which a checker reached its limit.
-    fn undecided(&mut self) {
+    fn write_undecided(&mut self) {
         let Some(first) = self.summary.undecided.first() else { return };
         let mut seeds: Vec<u64> =
             self.summary.undecided.iter().map(|violation| violation.seed).collect();
@@ -282,9 +305,11 @@ impl Report<'_> {
     }
 
     /// The properties and the expectations that were checked, in common columns.
-    fn checked(&mut self, only_own: bool) {
+    fn write_checked(&mut self, wanted: Sections) {
         let mut sections = checked_properties::sections(self.summary, self.details);
-        sections.retain(|section| !only_own || section.heading == checked_properties::OWN);
+        if wanted == Sections::Own {
+            sections.retain(|section| section.heading == checked_properties::OWN);
+        }
         sections
             .retain(|section| !self.is_brief || section.heading != checked_properties::REQUIRED);
         let columns = Columns::of(sections.iter().flat_map(|section| &section.rows), self.layout);
@@ -314,7 +339,7 @@ impl Report<'_> {
     }
 
     /// The expectations that were not met, for a report that shows a violation.
-    fn missed(&mut self) {
+    fn write_missed(&mut self) {
         let expectations = self.summary.expectations.iter();
         let missed = expectations.filter(|expectation| expectation.met == Some(false));
         let run = self.summary.seeds.run;
@@ -327,27 +352,23 @@ impl Report<'_> {
         }
     }
 
-    /// Says which faults occurred, which had no effect, and which never occurred.
-    fn faults(&mut self) {
+    /// Returns the first line about the faults, such as "Faults: crash (12 times), cut (3 times)."
+    fn describe_occurred_faults(&self) -> String {
         let summary = self.summary;
+        let mut kinds = Vec::new();
+        for fired in summary.fired.iter().filter(|fired| fired.times > 0) {
+            if self.is_brief {
+                kinds.push(fired.kind.to_string());
+            } else {
+                kinds.push(format!("{} ({})", fired.kind, counted(fired.times, "time")));
+            }
+        }
+        if kinds.is_empty() {
+            return "Faults: none occurred.".to_owned();
+        }
 
-        // The first line reads "Faults: crash (12 times), cut (3 times)."
-        let fired = summary.fired.iter().filter(|fired| fired.times > 0);
-        let fired: Vec<String> = fired
-            .map(|fired| match self.is_brief {
-                true => fired.kind.to_string(),
-                false => format!("{} ({})", fired.kind, counted(fired.times, "time")),
-            })
-            .collect();
-        self.out.push('\n');
-        let mut text = match fired.is_empty() {
-            true => "Faults: none occurred.".to_owned(),
-            false => format!("Faults: {}.", fired.join(", ")),
-        };
-
-        let written = summary.no_effect.iter().filter(|idle| idle.fault.is_some());
-        let have_all_acted = written.clone().next().is_none()
-            && !fired.is_empty()
+        let mut text = format!("Faults: {}.", kinds.join(", "));
+        let have_all_acted = summary.no_effect.iter().all(|idle| idle.fault.is_none())
             && summary.hunt.is_none()
             && summary.never.is_empty()
             && summary.missing_faults.is_empty()
@@ -355,19 +376,26 @@ impl Report<'_> {
         if have_all_acted {
             text += " Each fault of the scenario had an effect in each run.";
         }
-        self.paragraph(&text, anstyle::Style::new());
+        text
+    }
+
+    /// Says which faults occurred, which had no effect, and which never occurred.
+    fn write_faults(&mut self) {
+        let summary = self.summary;
+        self.out.push('\n');
+        self.paragraph(&self.describe_occurred_faults(), anstyle::Style::new());
 
         // A written fault without an effect gets a line. It is a warning if the fault had no effect in any run.
         let run = summary.seeds.run;
-        for idle in written {
-            let number = idle.fault.unwrap_or_default();
+        for idle in &summary.no_effect {
+            let Some(number) = idle.fault else { continue };
             let kind = idle.kind;
             let seeds = in_runs(idle.seeds, run);
             let text = format!("Fault {number} ({kind}) had no effect in {seeds}: {}.", idle.why);
             let is_always = idle.seeds == run;
             self.paragraph(&text, if is_always { WARN } else { anstyle::Style::new() });
         }
-        self.random_without_effect();
+        self.write_idle_random_faults();
 
         // A kind of fault that never occurred was not tested.
         let never = summary.hunt.as_ref().map_or(&summary.never, |hunt| &hunt.never);
@@ -379,12 +407,12 @@ impl Report<'_> {
             );
         }
         if let Some(hunt) = &summary.hunt {
-            self.hunted(hunt);
+            self.write_coverage(hunt);
         }
     }
 
     /// Random faults without an effect. They are normal, because a random fault may hit a node that is down.
-    fn random_without_effect(&mut self) {
+    fn write_idle_random_faults(&mut self) {
         let random = self.summary.no_effect.iter().filter(|idle| idle.fault.is_none());
         let random = random.filter(|_| self.details.verbose);
         let described: Vec<String> = random
@@ -397,7 +425,7 @@ impl Report<'_> {
     }
 
     /// How much a search reached.
-    fn hunted(&mut self, hunt: &Hunt) {
+    fn write_coverage(&mut self, hunt: &Hunt) {
         let text = format!(
             "Coverage ({} search): {} and {}. Seed {} was the last to reach a new state.",
             hunt.search,
@@ -406,11 +434,11 @@ impl Report<'_> {
             count(hunt.last_new)
         );
         self.paragraph(&text, anstyle::Style::new());
-        self.stopped(hunt);
+        self.write_early_stop(hunt);
     }
 
     /// Where a search ended before its last seed.
-    fn stopped(&mut self, hunt: &Hunt) {
+    fn write_early_stop(&mut self, hunt: &Hunt) {
         if let Some(seed) = hunt.cut {
             // A search with a time limit has no last seed.
             let end = Some(hunt.seeds.1).filter(|end| *end < u64::MAX / 2);
@@ -428,7 +456,7 @@ impl Report<'_> {
     }
 
     /// What clients experienced, in numbers.
-    fn measured(&mut self) {
+    fn write_measures(&mut self) {
         let table = match self.is_brief {
             true => measure_tables::main_table(self.summary, self.layout),
             false => measure_tables::table(self.summary, self.details.verbose, self.layout),
@@ -440,7 +468,7 @@ impl Report<'_> {
     }
 
     /// What no run of real servers has shown, and what they have shown instead.
-    fn missing_evidence(&mut self) {
+    fn write_missing_evidence(&mut self) {
         for claim in self.summary.open_claims.iter().filter(|claim| !claim.seen.is_empty()) {
             // Only the headline of a passed run lists the open claims.
             let why = if self.summary.broken.is_empty() {
@@ -457,7 +485,7 @@ impl Report<'_> {
     }
 
     /// Other violations than the one that has a story, and what held in spite of them.
-    fn others(&mut self, has_story: bool) {
+    fn write_other_violations(&mut self, has_story: bool) {
         self.out += &causes::text(self.summary, self.layout);
         let others = violations::others(self.summary, has_story);
         let held = violations::held(self.summary).filter(|_| has_story);
@@ -472,7 +500,7 @@ impl Report<'_> {
     }
 
     /// The commands that replay and examine the first violation.
-    fn replay(&mut self) {
+    fn write_replay(&mut self) {
         let promised = violations::fingerprints(self.summary);
         let Some(violation) = promised.first().map(|group| group[0]) else { return };
         if violation.replay.is_empty() {
@@ -500,47 +528,54 @@ impl Report<'_> {
         }
     }
 
-    /// The setting of the runs.
-    fn closing(&mut self) {
+    /// Writes the setting of the runs, and their digest.
+    fn write_setting(&mut self) {
         let summary = self.summary;
+        self.out.push('\n');
+        if let Some(tested) = measure_tables::tested(summary) {
+            self.paragraph(&tested, anstyle::Style::new());
+        }
+        self.paragraph(&self.describe_setting(), DIM);
 
-        // The main line reads "Each run: raft, 5 nodes, 3 clients (load: …), faults for 10s, then at most 5s to
-        // recover."
-        let nodes = words::drawn(&summary.nodes, "node");
-        let mut clients = words::drawn(&summary.clients, "client");
-        if let Some(written) = summary.listed.filter(|_| summary.small.is_some()) {
-            clients = counted(written, "written operation");
-        } else if summary.most_clients() > 0 && !summary.load.is_empty() {
-            clients = format!("{clients} (load: {})", summary.load);
+        // Say how hard the runs were, unless the table of measures does.
+        let has_table = self.details.stories.is_empty() || self.details.verbose;
+        if !has_table && let Some(hardness) = measure_tables::hardness(summary) {
+            self.paragraph(&hardness, DIM);
         }
-        let mut phases = format!("faults for {}", summary.duration.short());
-        if summary.settle.0 > 0 {
-            phases += &format!(", then at most {} to recover", summary.settle.short());
-        }
-        let like = summary.product.as_ref().and_then(|product| {
-            let source = if product.is_measured { "" } else { " (according to its documents)" };
-            Some(format!(" like {}{source}", product.like.as_ref()?))
-        });
-        let protocol = &summary.protocol;
-        let like = like.unwrap_or_default();
-        let run = format!("Each run: {protocol}{like}, {nodes}, {clients}, {phases}.");
 
         let digest = format!(
             "{}. Digest {}: identical runs have the same digest.",
             words::seeds_run(summary),
             words::digest(summary.digest)
         );
-
-        self.out.push('\n');
-        if let Some(tested) = measure_tables::tested(summary) {
-            self.paragraph(&tested, anstyle::Style::new());
-        }
-        self.paragraph(&run, DIM);
-        // The table of measures also says how hard the runs were, so this is needed only without it.
-        let has_table = self.details.stories.is_empty() || self.details.verbose;
-        if let Some(hardness) = measure_tables::hardness(summary).filter(|_| !has_table) {
-            self.paragraph(&hardness, DIM);
-        }
         self.paragraph(&digest, DIM);
+    }
+
+    /// Returns "Each run: raft, 5 nodes, 3 clients (load: …), faults for 10s, then at most 5s to recover."
+    fn describe_setting(&self) -> String {
+        let summary = self.summary;
+        let mut protocol = summary.protocol.clone();
+        if let Some(product) = &summary.product
+            && let Some(like) = &product.like
+        {
+            let source = if product.is_measured { "" } else { " (according to its documents)" };
+            protocol += &format!(" like {like}{source}");
+        }
+
+        let nodes = words::drawn(&summary.nodes, "node");
+        let mut clients = words::drawn(&summary.clients, "client");
+        if summary.small.is_some()
+            && let Some(written) = summary.listed
+        {
+            clients = counted(written, "written operation");
+        } else if summary.most_clients() > 0 && !summary.load.is_empty() {
+            clients = format!("{clients} (load: {})", summary.load);
+        }
+
+        let mut phases = format!("faults for {}", summary.duration.short());
+        if summary.settle.0 > 0 {
+            phases += &format!(", then at most {} to recover", summary.settle.short());
+        }
+        format!("Each run: {protocol}, {nodes}, {clients}, {phases}.")
     }
 }

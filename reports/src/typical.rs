@@ -97,7 +97,8 @@ fn with_events(
     layout: Layout,
 ) -> String {
     let colour = layout.colour;
-    let events = events(trace, outcome, false);
+    let with_details = false;
+    let events = events(trace, outcome, with_details);
     let in_all = in_all(outcome, &events, trace);
     let (shown, left_out) = pick(events, most);
 
@@ -111,8 +112,11 @@ fn with_events(
         heading += &format!(": {} of {} events", shown.len(), shown.len() + left_out);
     }
 
+    // Write the events, then the totals, then the command.
     let mut out = format!("{}\n", colour.paint(NAME, &heading));
-    shown.iter().for_each(|event| out += &line(event.at, &event.words, layout));
+    for event in &shown {
+        out += &line(event.at, &event.words, layout);
+    }
     for line in wrap(&in_all, layout.width - 2) {
         out.push_str(&format!("  {line}\n"));
     }
@@ -215,21 +219,22 @@ fn leaders(trace: &Trace, takeovers: u64) -> String {
     if nodes < takeovers { format!("{text} ({} takeovers)", count(takeovers)) } else { text }
 }
 
-/// The run in numbers.
+/// Describes the run in numbers: "In the whole run: 3 faults, …, 90 of 100 requests succeeded."
 fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
     let number = |name: &str| outcome.counts.get(name).copied().unwrap_or_default();
     let mut parts = vec![counted(number("faults-struck"), "fault")];
 
+    // Count the leaders. Their absence is news only if no request succeeded, because some protocols need none.
     let elections = number("elections");
     let campaigns = number("campaigns");
     let ok = number("ok");
     if elections > 0 {
         parts.push(leaders(trace, elections));
     } else if campaigns > 0 && ok == 0 {
-        // Some protocols serve clients without a leader.
         parts.push(format!("no leader after {}", counted(campaigns, "attempt")));
     }
 
+    // Count the requests and the transactions.
     let operations = number("operations");
     if operations > 0 {
         parts.push(format!("{} of {} requests succeeded", count(ok), count(operations)));
@@ -242,16 +247,18 @@ fn in_all(outcome: &Outcome, events: &[Event], trace: &Trace) -> String {
 
     // Every run ends while some transactions are on their way. They count only if clients waited in vain.
     let open = number("transactions").saturating_sub(number("committed") + number("aborted"));
-    if open > 0 && ["recovery", "latency"].iter().any(|name| outcome.open_waits.contains_key(*name))
-    {
+    let has_waited_in_vain =
+        outcome.open_waits.contains_key("recovery") || outcome.open_waits.contains_key("latency");
+    if open > 0 && has_waited_in_vain {
         parts.push(format!("{} unfinished", counted(open, "transaction")));
     }
 
+    // Count the events that the checks have highlighted, by their kind.
     let mut subjects = BTreeMap::<&str, u64>::new();
     for kind in events.iter().filter_map(|event| event.subject) {
         *subjects.entry(kind).or_default() += 1;
     }
-    // A check keeps only its first events of a long run, and its kinds of events share that limit.
+    // The counts may be too low, because a check keeps only the first events of a long run.
     let bound = if subjects.values().sum::<u64>() < 1_000 { "" } else { "at least " };
     for (kind, times) in subjects.into_iter().filter(|(_, times)| *times > 1) {
         parts.push(format!("{bound}{} {kind}", count(times)));

@@ -53,13 +53,14 @@ pub(crate) struct Headline {
 }
 
 impl Headline {
-    /// The verdict of a summary, its sentence, and the caveats that stand below it.
+    /// Returns the verdict of a summary, its sentence, and the caveats that stand below it.
     pub fn of(summary: &Summary) -> Headline {
         let judgement = summary.judgement();
         let verdict = judgement.verdict;
         let mut text = crate::words::cut(&result(summary, &judgement), LONGEST);
         let mut caveats = Vec::new();
-        if verdict == Verdict::Unknown && has_not_started(summary) || summary.seeds.run == 0 {
+        let has_never_run = verdict == Verdict::Unknown && has_not_started(summary);
+        if has_never_run || summary.seeds.run == 0 {
             return Headline { verdict, text, caveats };
         }
 
@@ -68,7 +69,7 @@ impl Headline {
             if meant(summary).is_empty() { summary.bugs() } else { summary.planted.clone() };
         let bugs = bugs(summary, &planted);
         let room = LONGEST.min(LONGEST_WITH_NAME.saturating_sub(summary.scenario.len()));
-        // Room is reserved for the planted bug, because without it the headline would blame the protocol.
+        // Reserve room for the planted bug, because without it the headline would blame the protocol.
         let parts = [(requests(summary), bugs.len()), (faults(summary), bugs.len()), (bugs, 0)];
         for (part, reserved) in parts {
             if text.len() + part.len() + reserved <= room {
@@ -78,6 +79,7 @@ impl Headline {
             }
         }
 
+        // Add the other caveats. Those of a pass also apply if only `--strict` has failed.
         caveats.append(&mut caveats_of_failures(summary, &judgement));
         let has_passed = verdict != Verdict::Unknown
             && judgement.with(judge::State::Failed).all(|claim| claim.source == Source::Strict);
@@ -140,7 +142,7 @@ fn caveats_of_pass(summary: &Summary, judgement: &Judgement) -> Vec<String> {
     caveats
 }
 
-/// The sentence of a verdict, such as "all 100 runs kept every promise". The first arm that fits decides.
+/// Returns the sentence of a verdict, such as "all 100 runs kept every promise". The first arm that fits decides.
 fn result(summary: &Summary, judgement: &Judgement) -> String {
     let seeds = summary.seeds;
     let meant = meant(summary);
@@ -236,7 +238,7 @@ pub(crate) fn named(property: &str) -> String {
     if is_word { property.to_owned() } else { format!("\"{property}\"") }
 }
 
-/// What the failures of real programs mean for their users.
+/// Returns what the failures of real programs mean for their users.
 fn harm(summary: &Summary) -> String {
     // The user's own rules say it best, so name them first: ": a and b did not hold".
     let is_broken =
@@ -267,10 +269,10 @@ fn harm(summary: &Summary) -> String {
     for (name, text) in harms.iter().filter(|(_, text)| !text.is_empty()) {
         let has_failed = |tally: &&PropertyTally| tally.property == *name && tally.broken > 0;
         if let Some(tally) = summary.properties.iter().find(has_failed) {
-            return match tally.broken < summary.seeds.broken {
-                true => format!("; in {} of them, {text}", tally.broken),
-                false => format!(": {text}"),
-            };
+            if tally.broken < summary.seeds.broken {
+                return format!("; in {} of them, {text}", tally.broken);
+            }
+            return format!(": {text}");
         }
     }
     String::new()
@@ -365,18 +367,21 @@ pub fn caveats(outcome: &Outcome) -> String {
     caveats_under(outcome, &outcome.judgement())
 }
 
-/// The caveats of one run whose scenario has this judgement, separated by semicolons.
+/// Returns the caveats of one run whose scenario has this judgement, separated by semicolons.
 #[doc(hidden)]
 pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
-    let with = |is_wanted: fn(&&Finding) -> bool| -> Vec<String> {
-        outcome.findings.iter().filter(is_wanted).map(|finding| named(&finding.property)).collect()
-    };
-
     // A property that failed without a promise is a caveat, unless it already counts as a failure.
-    let mut unpromised = with(|finding| finding.verdict == Verdict::Broken && !finding.promised);
-    unpromised.retain(|name| {
-        judgement.with(judge::State::Failed).all(|claim| named(&claim.name) != *name)
-    });
+    let mut unpromised = Vec::new();
+    for finding in &outcome.findings {
+        let name = named(&finding.property);
+        let is_failure =
+            judgement.with(judge::State::Failed).any(|claim| named(&claim.name) == name);
+        if finding.verdict == Verdict::Broken && !finding.promised && !is_failure {
+            unpromised.push(name);
+        }
+    }
+
+    // Put these into words, together with a cluster that never served again.
     let is_unserved = outcome.open_waits.contains_key("recovery")
         && outcome.small.as_ref().is_none_or(|run| run.operations.is_empty());
     let mut parts = Caveats {
@@ -398,20 +403,30 @@ pub fn caveats_under(outcome: &Outcome, judgement: &Judgement) -> String {
 
     // What was not judged comes last. The claims that withhold the verdict have lines of their own.
     parts.append(&mut withheld(judgement));
-    let mut open = with(|finding| finding.verdict == Verdict::NotJudged && finding.promised);
-    open.retain(|name| {
-        judgement.claims.iter().any(|claim| named(&claim.name) == *name && !claim.withholds())
-    });
-    parts.extend((!open.is_empty()).then(|| format!("not judged: {}", listed(&open))));
+    let open = unjudged_promises(outcome, judgement);
+    if !open.is_empty() {
+        parts.push(format!("not judged: {}", listed(&open)));
+    }
     parts.join("; ")
 }
 
-/// The result of a protocol in a comparison: the worst thing that happened to it, promised or not.
+/// Returns the promises that a run has not judged, except those that withhold its verdict.
+fn unjudged_promises(outcome: &Outcome, judgement: &Judgement) -> Vec<String> {
+    let is_open = |finding: &&Finding| finding.verdict == Verdict::NotJudged && finding.promised;
+    let open = outcome.findings.iter().filter(is_open);
+    let mut names = Vec::from_iter(open.map(|finding| named(&finding.property)));
+    names.retain(|name| {
+        judgement.claims.iter().any(|claim| named(&claim.name) == *name && !claim.withholds())
+    });
+    names
+}
+
+/// Returns the result of a protocol in a comparison: the worst thing that happened to it, promised or not.
 pub(crate) fn standing(summary: &Summary) -> Standing {
     let seeds = summary.seeds;
     let unserved = unserved(summary);
-    let failed = summary.properties.iter().map(|tally| Runs::of(summary, tally));
-    let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
+    let runs = summary.properties.iter().map(|tally| Runs::of(summary, tally));
+    let failed = runs.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
     let judgement = summary.judgement();
     let open =
         Vec::from_iter(never_judged(summary, &judgement).iter().map(|claim| claim.name.clone()));
@@ -419,7 +434,8 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
     // The states are ordered from the worst to the best.
     let (state, seeds, properties) = if seeds.broken > 0 {
         let is_broken = |tally: &PropertyTally| {
-            tally.broken > 0 || tally.unpromised > 0 && is_required(summary, tally)
+            let misses_requirement = tally.unpromised > 0 && is_required(summary, tally);
+            tally.broken > 0 || misses_requirement
         };
         (State::Broken, seeds.broken, with(summary, is_broken))
     } else if judgement.verdict == Verdict::Broken {

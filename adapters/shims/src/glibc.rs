@@ -118,23 +118,17 @@ unsafe extern "C" fn syscall(
         return result;
     }
 
-    // All other calls go to glibc, and so does `getrandom` outside of a simulation.
-    let Some(answers) = CURRENT.get().filter(|_| number == libc::SYS_getrandom) else {
-        return real!(
-            c"syscall" as unsafe extern "C" fn(c_long, ...) -> c_long,
-            number,
-            a,
-            b,
-            c,
-            d,
-            e,
-            f
-        );
-    };
+    // Inside a simulation, fill the buffer of `getrandom` from the seed.
+    if number == libc::SYS_getrandom
+        && let Some(answers) = CURRENT.get()
+    {
+        // SAFETY: The first two arguments of this system call are a buffer and its length.
+        unsafe { draw(answers, a as *mut u8, b as usize) };
+        return b;
+    }
 
-    // SAFETY: The first two arguments of this system call are a buffer and its length.
-    unsafe { draw(answers, a as *mut u8, b as usize) };
-    b
+    // Pass all other calls on to glibc.
+    real!(c"syscall" as unsafe extern "C" fn(c_long, ...) -> c_long, number, a, b, c, d, e, f)
 }
 
 type Pointer = *mut c_void;

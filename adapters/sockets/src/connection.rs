@@ -247,11 +247,12 @@ impl Connection {
             return self.fail(why, wire);
         }
 
-        // The first segment of the peer completes a connect, and an acknowledgement may make room for a write.
+        // Wake the writers. The first segment of the peer completes a connect, and an acknowledgement may make room.
         if self.ends.peer_id == 0 || !self.is_writable() {
             self.outgoing.writers.wake(wire);
         }
-        (self.ends.peer_id, self.incoming.heard) = (segment.from, wire.now);
+        self.ends.peer_id = segment.from;
+        self.incoming.heard = wire.now;
         self.acknowledge(segment.ack, wire);
         if segment.body == Body::Ack {
             return self.flush(false, wire);
@@ -333,13 +334,15 @@ impl Connection {
             }
         }
 
+        // Probe an idle connection.
         if self.probe_at().is_some_and(|due| due <= wire.now) {
             self.send(PROBE, wire);
         }
 
+        // Send a delayed acknowledgement. It takes no number of its own.
         if self.incoming.ack_at.is_some_and(|due| due <= wire.now) {
             if let Some(buffer) = &mut self.buffer {
-                // Otherwise the acknowledgement has waited in vain.
+                // Stop expecting quick answers if the acknowledgement has waited in vain for data to travel with.
                 buffer.is_interactive &= buffer.must_acknowledge();
             }
             self.transmit(0, Body::Ack, wire);

@@ -69,7 +69,9 @@ impl<A: App> Tokio<A> {
                     kernel::fail(format!("ended with an error: {}", log::with_causes(&*error)));
                 }
                 run::with(|run| {
-                    _ = run.finishes.nodes.entry(id).and_modify(|node| node.has_returned = true)
+                    if let Some(node) = run.finishes.nodes.get_mut(&id) {
+                        node.has_returned = true;
+                    }
                 });
             });
         };
@@ -96,10 +98,11 @@ impl<A: App> Tokio<A> {
         machine.kernel().now = now;
         receive(machine.kernel());
 
-        // The machine has the files of the node for the time of the step.
+        // Lend the files of the node to the machine for the time of the step, and run the event.
         std::mem::swap(&mut machine.kernel().files, ctx.files());
         let mut failure = event.and_then(|event| machine.run(ctx.wall(), event));
-        // TCP can end a connection, and tasks can wake each other through the kernel.
+
+        // Run again while there is new work: TCP can end a connection, and tasks can wake each other.
         loop {
             machine.kernel().send_due();
             if failure.is_some() || !machine.has_work() {
@@ -112,8 +115,9 @@ impl<A: App> Tokio<A> {
         }
         std::mem::swap(&mut machine.kernel().files, ctx.files());
 
+        // Set the timer for the next deadline, but never move it later. A timer that is too early costs one step, while
+        // moving it would cost an effect in each step.
         let due = machine.next_due();
-        // A timer that is too early costs one step. Moving it would cost an effect in each step.
         if due < *alarm {
             *alarm = due;
             ctx.set_timer(Wake, due.since(now));
@@ -246,19 +250,24 @@ impl<A: App> Protocol for Tokio<A> {
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let promises = A::promises(options.config);
 
-        // The faults under which the deadline of `finishes` is promised. A promise with fewer kinds than the app's own
-        // would take these from the random faults.
+        // Choose the faults under which `finishes` is promised: those of the app, and those that all its promises cover.
+        // A promise with fewer kinds than the app's own would take these from the random faults.
         let mut faults = [&FaultKind::ALL[..], &[FaultKind::IoError]].concat();
         faults.retain(|kind| {
-            A::FAULTS.contains(kind)
-                || (!kind.is_for_servers() || !promises.is_empty())
-                    && promises.iter().all(|promise| promise.under.contains(kind))
+            let is_promised = if promises.is_empty() {
+                !kind.is_for_servers()
+            } else {
+                promises.iter().all(|promise| promise.under.contains(kind))
+            };
+            A::FAULTS.contains(kind) || is_promised
         });
 
-        // Random faults that aim at a leader would be wasted on a service without one.
+        // Build the usual description. It has roles only if the app elects a leader, because random faults that aim at
+        // a leader would be wasted otherwise.
         let elects = A::Safety::properties().contains(&SINGLE_LEADER.name);
+        let promises_catch_up = promises.iter().any(|promise| promise.property == CATCH_UP.name);
         let usual = Description::<Self>::new()
-            .only_if(promises.iter().any(|promise| promise.property == CATCH_UP.name), &[CATCH_UP])
+            .only_if(promises_catch_up, &[CATCH_UP])
             .promises(promises)
             .roles(&if elects { common::protocol::election_roles() } else { Vec::new() })
             .nodes(A::NODES)

@@ -57,7 +57,7 @@ pub(crate) fn isolated<A: crate::App>(
 
     loop {
         let has_driver = with_driver().contains(&app);
-        // With the driver, the app gets further, so it must warm up again.
+        // `linked` warms up each type once. With the driver, the app gets further, so it counts as another type.
         let form = if has_driver { TypeId::of::<[A; 1]>() } else { app };
         let output =
             linked::isolated((form, hang), (job, trace.clone()), go_on, &|job, trace, go_on| {
@@ -65,8 +65,10 @@ pub(crate) fn isolated<A: crate::App>(
                 let output = tracing::dispatcher::with_default(&log::SUBSCRIBER, || {
                     simulate(job, trace, go_on)
                 });
-                // Without the shims, the driver would let real sockets work.
-                if RUN.take().lacks_driver && linked::has_shims() {
+
+                // Give the app the driver if it has missed it. Without the shims, that would let real sockets work.
+                let lacks_driver = RUN.take().lacks_driver;
+                if lacks_driver && linked::has_shims() {
                     with_driver().insert(app);
                 }
                 output

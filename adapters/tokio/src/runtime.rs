@@ -79,7 +79,7 @@ impl Runtime {
         let is_paused = self.holds_clock.is_some();
         self.tasks.tick_with(TASKS, || {
             if is_paused {
-                // Its first poll moves the clock.
+                // Move the paused clock. One poll of `advance` is enough for that.
                 let advance = std::pin::pin!(tokio::time::advance(passed));
                 let _ = advance.poll(&mut Context::from_waker(Waker::noop()));
             }
@@ -88,15 +88,19 @@ impl Runtime {
 
         // Run the ready tasks, and then the blocking threads, until nothing can continue.
         for _ in 0..TURNS {
-            match self.tasks.next_sleep() {
-                Some(Duration::ZERO) => self.tasks.tick(TASKS),
-                _ if self.blocking.run(clocks) => continue,
-                sleep => {
-                    let threads =
-                        self.blocking.next_due().map(|due| due.saturating_sub(clocks.monotonic));
-                    return sleep.into_iter().chain(threads).min();
-                }
-            };
+            let sleep = self.tasks.next_sleep();
+            if sleep == Some(Duration::ZERO) {
+                self.tasks.tick(TASKS);
+                continue;
+            }
+            let has_thread_run = self.blocking.run(clocks);
+            if has_thread_run {
+                continue;
+            }
+
+            // All wait. Return the earliest timer of a task or a thread.
+            let threads = self.blocking.next_due().map(|due| due.saturating_sub(clocks.monotonic));
+            return sleep.into_iter().chain(threads).min();
         }
 
         kernel::fail("has a task that always yields and never waits, so time cannot pass".into());

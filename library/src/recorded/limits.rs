@@ -34,7 +34,8 @@ impl Limits {
         let begun = Instant::now();
         let measured = Cell::new(Duration::ZERO);
 
-        // A table that grows needs its old and its new memory at once, which is three times its size.
+        // If `ulimit` limits the address space, allow a third of what is left. A table that grows needs its old and its
+        // new memory at once, which is three times its size.
         let space = address_space().and_then(|limit| {
             let used = memory_stats::memory_stats()?.virtual_mem as u64;
             Some((limit, used + limit.saturating_sub(used) / 3))
@@ -58,7 +59,9 @@ impl Limits {
                     self.memory / 1_000_000
                 ));
             }
-            if let Some((limit, _)) = space.filter(|(_, most)| used.virtual_mem as u64 > *most) {
+            if let Some((limit, allowed)) = space
+                && used.virtual_mem as u64 > allowed
+            {
                 return Some(format!(
                     "the memory limit of the process ({} MB, ulimit) allows no more",
                     limit / 1_000_000

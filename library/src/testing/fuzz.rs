@@ -285,10 +285,10 @@ where
 
     /// Runs the regressions, and then the seeds. The error is the story of the first failure.
     fn hunt(&self) -> Result<(), String> {
-        let name = self.scenario.subjects[0].protocol.clone();
+        // Read the scenario, and refuse a promise that could never fail.
         let (text, scenario) = self.written().unwrap_or_else(|problems| panic!("\n{problems}"));
-        if let Some(promise) = self.catalogue.0[0].unchecked(&scenario.subjects[0].options).first()
-        {
+        let unchecked = self.catalogue.0[0].unchecked(&scenario.subjects[0].options);
+        if let Some(promise) = unchecked.first() {
             panic!(
                 "nothing checks the promise `{promise}`; give it a deadline, or list it in `PROPERTIES` of an invariant"
             );
@@ -296,7 +296,8 @@ where
 
         let mut places = Places::new();
         if let Some(folder) = &self.regressions {
-            (places.regressions, places.keeps) = (folder.clone(), true);
+            places.regressions = folder.clone();
+            places.keeps = true;
         }
 
         // `SPLITBRAIN_REPLAY` replaces the whole search by one run.
@@ -311,19 +312,28 @@ where
             self.play_regressions(&places)?;
         }
 
-        // Run the seeds. `SPLITBRAIN_SEEDS` replaces those of the test.
-        let seeds = std::env::var("SPLITBRAIN_SEEDS").ok().map(|text| text.parse::<Seeds>());
-        let seeds = seeds.transpose()?.map_or(self.seeds.clone(), |seeds| seeds.0);
+        self.run_seeds(&places, &scenario, &text)
+    }
+
+    /// Runs the seeds of the test, or those of `SPLITBRAIN_SEEDS`. The error is the story of the first failure.
+    fn run_seeds(&self, places: &Places, scenario: &Scenario, text: &str) -> Result<(), String> {
+        let seeds = match std::env::var("SPLITBRAIN_SEEDS") {
+            Ok(written) => written.parse::<Seeds>()?.0,
+            Err(_) => self.seeds.clone(),
+        };
+
+        // Run a campaign with one target, and store each failure that it finds.
+        let name = &self.scenario.subjects[0].protocol;
         let runner =
-            Runner::new(self.catalogue, &name, &scenario, &scenario.subjects[0], &self.bugs)?;
+            Runner::new(self.catalogue, name, scenario, &scenario.subjects[0], &self.bugs)?;
         let targets =
             [Target { course: runner, portion: Portion::whole(seeds), known: Vec::new() }];
         let runner = &targets[0].course;
-        let store = FailureStore::new(runner, &text, &places.failures);
+        let store = FailureStore::new(runner, text, &places.failures);
         let watch = Watching { store: &store, felt: Mutex::default() };
         let results = campaign::run(&targets, self.search, &watch, &mut |_, _| ());
         if let Some(find) = first_run(&store).into_iter().next() {
-            return Err(self.story(&places, runner, &store, &find));
+            return Err(self.story(places, runner, &store, &find));
         }
 
         // No run has failed, but the runs may have tested too little.
@@ -344,10 +354,13 @@ where
         Ok(())
     }
 
-    /// The text of the scenario. Failure files contain it, so the search uses the scenario as it is read from it.
+    /// Returns the scenario as text, and as it is read from that text. Failure files contain the text, so the search
+    /// must use the latter.
     pub(super) fn written(&self) -> Result<(String, Scenario), String> {
         let entry = self.catalogue.0[0];
         let options = &self.scenario.subjects[0].options;
+
+        // Choose a duration for a user's own protocol, unless the test sets one.
         let mut scenario = self.scenario.clone();
         if !self.has_duration && !entry.is_shipped() {
             let nodes = plan::nodes(&scenario.nodes, entry, options, 0);
@@ -368,11 +381,18 @@ where
         let scenario = format::read(text.as_bytes(), "the settings of `fuzz`", &self.catalogue)
             .map_err(|e| e.to_string())?;
 
+        self.check_faults(&scenario)?;
+        Ok((text, scenario))
+    }
+
+    /// Refuses a fault of the test that would test less than it seems to.
+    fn check_faults(&self, scenario: &Scenario) -> Result<(), String> {
         // Refuse a fault that would heal early, and so be gentler than the test says.
+        let end = scenario.duration;
         for (line, text) in scenario.faults.iter().zip(&self.faults) {
-            if matches!(line.lasts, LineLasts::For(lasts) if line.at.to + lasts.to > scenario.duration)
+            if let LineLasts::For(lasts) = line.lasts
+                && line.at.to + lasts.to > end
             {
-                let end = scenario.duration;
                 return Err(format!(
                     "all faults heal at {end}, before `{text}` ends; set a longer `.duration(…)`"
                 ));
@@ -380,16 +400,17 @@ where
         }
 
         // Refuse a fault that no promise covers.
-        let promises = entry.promises(options);
-        for kind in scenario.faults[..self.faults.len()].iter().map(|line| line.what.kind()) {
-            if !promises.is_empty() && promises.iter().all(|promise| !promise.under.contains(&kind))
-            {
+        let promises = self.catalogue.0[0].promises(&self.scenario.subjects[0].options);
+        for line in &scenario.faults[..self.faults.len()] {
+            let kind = line.what.kind();
+            let is_covered = promises.iter().any(|promise| promise.under.contains(&kind));
+            if !promises.is_empty() && !is_covered {
                 return Err(format!(
                     "no promise covers `{kind}`, so no violation would count; add it to a promise"
                 ));
             }
         }
-        Ok((text, scenario))
+        Ok(())
     }
 
     /// The story of a reduced scenario, and its failure file.
@@ -430,6 +451,7 @@ where
     ) -> String {
         let failure = &find.failure;
         let mut story = stories(store).unwrap_or_default();
+        // A test that expects the failure needs only its story.
         if self.is_meant {
             return story;
         }
@@ -450,8 +472,14 @@ where
             // Show the small scenario, and store it as a regression.
             story.push_str(&format!("\nThe smallest scenario that fails in this way:\n\n{text}\n"));
             let regression = places.regressions.join(format!("{}.toml", failure.file_stem()));
-            if places.keeps && write_whole(&regression, text.as_bytes()).is_ok() {
-                story.push_str(&format!("Commit this regression test: {}\n", regression.display()));
+            if places.keeps {
+                let written = write_whole(&regression, text.as_bytes());
+                if written.is_ok() {
+                    story.push_str(&format!(
+                        "Commit this regression test: {}\n",
+                        regression.display()
+                    ));
+                }
             }
         }
 

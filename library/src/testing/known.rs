@@ -128,12 +128,15 @@ where
             ));
         }
 
-        // A recorded order of events may no longer fit the code.
+        // Run the case. Fail if it has a recorded order of events that no longer fits the code.
         let outcome = runner.run_case(&case, Extras::default()).outcome;
-        if let Some(misfit) = outcome.finding(DETERMINISTIC).filter(|_| failure.order.is_some()) {
+        if failure.order.is_some()
+            && let Some(misfit) = outcome.finding(DETERMINISTIC)
+        {
             return Err(failed(format!("{}; run the test without this variable", misfit.why)));
         }
 
+        // Return the story as the error, or pass if the run no longer fails.
         let store = FailureStore::new(&runner, &failure.scenario, &places.failures);
         store.see(&case, &outcome);
         let Some(story) = stories(&store) else {

@@ -23,7 +23,7 @@ pub fn word(verdict: Verdict) -> &'static str {
     }
 }
 
-/// The report for people. Sentences are wrapped at `columns`.
+/// Returns the report for people. Sentences are wrapped at `columns`.
 pub fn text(checked: &Checked, colour: Colour, columns: usize) -> String {
     let Checked { file, model, level, verdict, why, conflict, order, order_end, .. } = checked;
     let style = match verdict {
@@ -83,25 +83,30 @@ fn size(checked: &Checked) -> String {
     )
 }
 
-/// The figures, the notes, and the comparison with the stored verdict.
+/// Returns the last lines of the report: the figures, the notes, and the comparison with the stored verdict.
 fn remarks(checked: &Checked) -> Vec<String> {
     let mut lines = Vec::new();
-    let figures = Vec::from_iter(checked.figures.iter().map(|Figure { name, value, unit }| {
-        match unit == Unit::Time.name() {
-            true => format!("{name} {}", brief(Span(*value))),
-            false => format!("{name} {}", count(*value)),
-        }
-    }));
+
+    // Put all figures on one line.
+    let mut figures = Vec::new();
+    for Figure { name, value, unit } in &checked.figures {
+        let is_time = unit == Unit::Time.name();
+        let value = if is_time { brief(Span(*value)) } else { count(*value) };
+        figures.push(format!("{name} {value}"));
+    }
     if !figures.is_empty() {
         lines.push(format!("Figures: {}", figures.join(", ")));
     }
 
-    // A note without a line is about the whole file.
-    lines.extend(checked.notes.iter().map(|note| match note.count {
-        _ if note.first_line == 0 => format!("Note: {}", note.what),
-        1 => format!("Note: {} (line {})", note.what, note.first_line),
-        n => format!("Note: {} ({} times, from line {})", note.what, count(n), note.first_line),
-    }));
+    // Add each note with its place in the file. Line 0 means that the note is about the whole file.
+    for note in &checked.notes {
+        let place = match (note.first_line, note.count) {
+            (0, _) => String::new(),
+            (line, 1) => format!(" (line {line})"),
+            (line, times) => format!(" ({} times, from line {line})", count(times)),
+        };
+        lines.push(format!("Note: {}{place}", note.what));
+    }
 
     // Jepsen may have stored its own verdict beside the history.
     if let Some(theirs) = checked.recorded_verdict {

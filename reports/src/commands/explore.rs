@@ -8,7 +8,7 @@ use results::explored::{Exploration, Shows, Stage, Witness};
 use results::outcome::Verdict;
 use results::summary::Expectation;
 
-/// The report. `story` explains the failure, if there is one.
+/// Returns the report. `story` explains the failure, if there is one.
 pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> String {
     let layout = layout.into();
     let mut out = verdict(word(result.verdict), &result.scenario, &headline(result), layout);
@@ -50,33 +50,45 @@ pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> Str
     out
 }
 
-/// The result of a search in one short sentence, with its most important limit.
+/// Returns the result of a search in one short sentence, with its most important limit.
 pub(crate) fn headline(result: &Exploration) -> String {
-    let all =
-        format!("all {}", counted(result.stages.last().map_or(0, |last| last.states), "state"));
-    let missed =
-        result.summary.expectations.iter().find(|expectation| expectation.met == Some(false));
+    let states = result.stages.last().map_or(0, |last| last.states);
+    let all = format!("all {}", counted(states, "state"));
 
-    // Bad news is the whole headline, so those arms return at once. Good news may get a limit below.
-    let text = match (result.witnesses.first(), missed, &result.stopped) {
-        (Some(witness), ..) if witness.shows == Shows::Violation => return shown(witness),
-        (_, Some(expectation), _) if expectation.scope == "reach" => {
-            return format!("`{}` happens in none of {all}", expectation.text);
+    // Report bad news first: a violation, a missed expectation, or an early stop. A witness is an order of events
+    // that shows a finding.
+    let witness = result.witnesses.first();
+    if let Some(witness) = witness
+        && witness.shows == Shows::Violation
+    {
+        return shown(witness);
+    }
+    let expectations = &result.summary.expectations;
+    if let Some(missed) = expectations.iter().find(|expected| expected.met == Some(false)) {
+        if missed.scope == "reach" {
+            return format!("`{}` happens in none of {all}", missed.text);
         }
-        (_, Some(_), _) => return crate::verdict::missed(&result.summary),
-        (.., Some(why)) => return format!("no violation so far, but {why}"),
-        (Some(witness), ..) if witness.shows == Shows::Expected => {
-            format!("as expected, {}", shown(witness))
-        }
-        (Some(witness), ..) if witness.shows == Shows::Unpromised => {
-            return format!("{} (not promised)", shown(witness));
-        }
-        (Some(witness), ..) => format!("no violation in {all}, and {}", shown(witness)),
-        _ if result.is_empty() => format!("nothing but no-panic could be checked in {all}"),
-        _ => format!("no violation in {all}"),
+        return crate::verdict::missed(&result.summary);
+    }
+    if let Some(why) = &result.stopped {
+        return format!("no violation so far, but {why}");
+    }
+
+    // The search has passed. Say what it has found, if anything.
+    let text = match witness {
+        Some(witness) => match witness.shows {
+            Shows::Unpromised => return format!("{} (not promised)", shown(witness)),
+            Shows::Expected => format!("as expected, {}", shown(witness)),
+            _ => format!("no violation in {all}, and {}", shown(witness)),
+        },
+        None if result.is_empty() => format!("nothing but no-panic could be checked in {all}"),
+        None => format!("no violation in {all}"),
     };
+    add_first_limit(text, result)
+}
 
-    // Add the first limit that applies: "no violation in all 90 states, but the bound on crashes had no effect".
+/// Adds the first limit that applies: "no violation in all 90 states, but the bound on crashes had no effect".
+fn add_first_limit(text: String, result: &Exploration) -> String {
     let mut open = Vec::new();
     for expectation in &result.summary.expectations {
         if expectation.scope == "holds" && expectation.met.is_none() {
@@ -108,7 +120,7 @@ fn shown(witness: &Witness) -> String {
     }
 }
 
-/// What was asked for and not met, not checked, or without an effect; and what else has failed.
+/// Returns what was asked for and not met, not checked, or without an effect; and what else has failed.
 #[doc(hidden)]
 pub fn limits(result: &Exploration) -> Vec<String> {
     let mut all = Vec::new();
@@ -191,7 +203,7 @@ fn covered(result: &Exploration) -> Vec<String> {
     earlier.iter().filter(is_largest).map(complete).chain([partly, fewer]).collect()
 }
 
-/// The lines that say how thoroughly the search has checked each property.
+/// Returns the lines that say how thoroughly the search has checked each property.
 fn checked(result: &Exploration) -> Vec<String> {
     let mut lines = Vec::new();
     if !result.checked.is_empty() {
@@ -221,16 +233,10 @@ fn checked(result: &Exploration) -> Vec<String> {
         ));
     }
 
-    // Properties that were skipped for the same reason share a line.
-    for (place, (_, why)) in result.unchecked.iter().enumerate() {
-        if result.unchecked[..place].iter().all(|(_, earlier)| earlier != why) {
-            let names = result
-                .unchecked
-                .iter()
-                .filter(|(_, other)| other == why)
-                .map(|(name, _)| name.clone());
-            lines.push(format!("Not checked: {} ({why}).", join(&Vec::from_iter(names))));
-        }
+    // List the skipped properties, with one line for each reason.
+    let by_reason = result.unchecked.iter().map(|(name, why)| (why.clone(), name.clone()));
+    for (why, names) in crate::compared::overview::grouped(by_reason) {
+        lines.push(format!("Not checked: {} ({why}).", join(&names)));
     }
     lines
 }

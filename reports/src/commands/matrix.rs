@@ -36,8 +36,8 @@ fn is_promised(cell: &Cell) -> bool {
     safe && live
 }
 
-/// The matrix for people: one row for each class of faults, one column for each protocol. With `all`, it shows an
-/// example run for each state.
+/// Returns the matrix for people: one row for each class of faults, one column for each protocol. With `all`, it shows
+/// an example run for each state.
 pub fn text(matrix: &Matrix, all: bool, layout: impl Into<Layout>) -> String {
     let layout: Layout = layout.into();
     if let [row] = &matrix.rows[..]
@@ -128,6 +128,7 @@ fn of_servers(matrix: &Matrix, row: &Row, layout: Layout) -> String {
 
     let left = matrix.faults.iter().map(|class| width(&class.name)).max().unwrap_or(0) + GAP;
     for (class, cell) in matrix.faults.iter().zip(&row.cells) {
+        // Choose the word for the result under this class of faults.
         let (style, word) = match cell.state {
             State::None => (DIM, "not run"),
             _ if !cell.kept => (BAD, "BROKEN"),
@@ -137,28 +138,7 @@ fn of_servers(matrix: &Matrix, row: &Row, layout: Layout) -> String {
             State::Undecided if cell.shown.is_some() => (WARN, "undecided"),
             State::Undecided => (WARN, "not judged"),
         };
-
-        // The row names the property that failed or was not judged. The reason goes below the table, unless the failure
-        // is allowed under these faults.
-        let mut remark = String::new();
-        let mut detail = |text: &str| {
-            let lines = words::wrap(&format!("{}: {text}", class.name), layout.width - 4);
-            let _ = write!(details, "\n{}\n", lines.join("\n  "));
-        };
-        if let Some(SeedViolation { property, why, replay, .. }) = &cell.shown {
-            remark.clone_from(property);
-            if cell.kept && cell.state != State::Undecided {
-                remark += ", which is not promised here";
-            } else {
-                detail(results::stored_text::headline(why));
-                let _ = writeln!(details, "  {replay}");
-            }
-        } else if let Some((claim, why)) = &cell.not_judged
-            && cell.state == State::Undecided
-        {
-            remark.clone_from(claim);
-            detail(why);
-        }
+        let remark = explain_cell(cell, &class.name, &mut details, layout);
 
         // Pad the word by hand, because the codes of its colour have no width.
         let gap = pad("", 12 - word.len());
@@ -167,6 +147,30 @@ fn of_servers(matrix: &Matrix, row: &Row, layout: Layout) -> String {
         let _ = writeln!(out, "  {}", line.trim_end());
     }
     out + &details
+}
+
+/// Returns the property that failed or was not judged in a cell, and adds the reason to the `details` below the table.
+fn explain_cell(cell: &Cell, class: &str, details: &mut String, layout: Layout) -> String {
+    let paragraph = |reason: &str| {
+        let lines = words::wrap(&format!("{class}: {reason}"), layout.width - 4);
+        format!("\n{}\n", lines.join("\n  "))
+    };
+    let is_undecided = cell.state == State::Undecided;
+
+    if let Some(SeedViolation { property, why, replay, .. }) = &cell.shown {
+        // A failure that is allowed under these faults needs no reason.
+        if cell.kept && !is_undecided {
+            return format!("{property}, which is not promised here");
+        }
+        *details += &paragraph(results::stored_text::headline(why));
+        let _ = writeln!(details, "  {replay}");
+        return property.clone();
+    }
+    if is_undecided && let Some((claim, why)) = &cell.not_judged {
+        *details += &paragraph(why);
+        return claim.clone();
+    }
+    String::new()
 }
 
 /// The cells below the names of their protocols. Columns that do not fit continue in another block.
@@ -220,7 +224,7 @@ fn drawn(cell: &Cell, wide: usize, colour: Colour) -> String {
     colour.paint(style, &text) + &" ".repeat(wide - width(&text))
 }
 
-/// The matrix as Markdown.
+/// Returns the matrix as Markdown.
 pub fn markdown(matrix: &Matrix) -> String {
     // The head has a column for each class of faults.
     let mut out = String::from("| |");

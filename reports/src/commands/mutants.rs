@@ -35,11 +35,13 @@ pub struct MutantRow {
     pub races: Option<(Race, Race)>,
 }
 
-/// The table of planted bugs. The bugs that no checker found are last. With `verbose`, it describes each bug.
+/// Returns the table of planted bugs. The bugs that no checker found are last. With `verbose`, it describes each bug.
 pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> String {
     let layout: Layout = layout.into();
     let mut out = String::new();
     let widths = Widths::of(rows, layout);
+
+    // Write one row for each bug, the found ones first, and then the total.
     let (caught, missed): (Vec<&MutantRow>, Vec<&MutantRow>) =
         rows.iter().partition(|row| row.caught);
     for row in caught.iter().chain(&missed) {
@@ -59,7 +61,7 @@ pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> St
     if widths.is_race {
         let text = "The numbers are runs until the bug was found: the median of all searches. \
                     `(16/20)` means that 16 of 20 searches found it.";
-        wrap(text, layout.width).iter().for_each(|line| out.push_str(&format!("{line}\n")));
+        out.extend(wrap(text, layout.width).into_iter().map(|line| line + "\n"));
     }
     if let Some((factor, hard)) = gain(rows) {
         let of = if hard == 1 { "bug" } else { "bugs" };
@@ -67,7 +69,7 @@ pub fn table(rows: &[MutantRow], verbose: bool, layout: impl Into<Layout>) -> St
             "Guided search needs {factor:.2} times as many runs as uniform search: the median of \
              {hard} {of} for which uniform search needs more than {HARD} runs."
         );
-        wrap(&text, layout.width).iter().for_each(|line| out.push_str(&format!("{line}\n")));
+        out.extend(wrap(&text, layout.width).into_iter().map(|line| line + "\n"));
     }
     out
 }

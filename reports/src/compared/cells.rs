@@ -19,7 +19,7 @@ pub(super) const YES: &str = "yes";
 pub(super) const PROMISED: &str = "promised";
 pub(super) const NO_PROMISE: &str = "no promise";
 
-/// One row of a table, with a cell for each of the contenders at `places`.
+/// Returns one row of a table, with a cell for each of the contenders at `places`.
 pub(super) fn row(
     compared: &Compared,
     places: &[usize],
@@ -62,14 +62,16 @@ pub(super) fn row(
                 plain(setting.map_or(DASH, |(_, value)| value))
             }
 
-            // Each column after the first also gets its ratio to the first.
             Source::Measure(name) | Source::Pooled(name) => {
-                let of =
-                    if matches!(source, Source::Pooled(_)) { Series::pooled } else { Series::of };
-                let [own, first] = [place, places[0]]
-                    .map(|place| of(&compared.contenders[place], name).without_gaps());
+                // Take the values of each run, or those of all runs together if the measure is pooled.
+                let is_pooled = matches!(source, Source::Pooled(_));
+                let series_of = if is_pooled { Series::pooled } else { Series::of };
+                let own = series_of(contender, name).without_gaps();
                 let mut cell = measured(&own, &row.unit);
+
+                // Add the ratio to the first column.
                 if place != places[0] {
+                    let first = series_of(&compared.contenders[places[0]], name).without_gaps();
                     add_ratio(&mut cell, &own, &first, better);
                 }
                 cell
@@ -156,14 +158,18 @@ pub(super) fn number(unit: &str, value: u64) -> String {
     }
 }
 
-/// The cell of a measure: the median of its runs, their spread, and a note that explains the value.
+/// Returns the cell of a measure: the median of its runs, their spread, and a note that explains the value.
 fn measured(series: &Series<'_>, unit: &str) -> Cell {
     let Some(values) = series.range() else { return plain(DASH) };
-    let is_share = SHARES.contains(&series.name);
-    let [median, least, most] =
-        values.map(|value| if is_share { percent(value) } else { number(unit, value) });
-    let mut cell = plain(if series.is_open(values[0]) { "≥" } else { "" });
-    cell.text += if series.is_outage() && values[2] == 0 { "none" } else { &median };
+    let [median, _, most] = values;
+
+    // Write the median. It is only a lower bound if the wait had not ended with the run.
+    let mut cell = plain(if series.is_open(median) { "≥" } else { "" });
+    if series.is_outage() && most == 0 {
+        cell.text += "none";
+    } else {
+        cell.text += &format_value(series, unit, median);
+    }
     cell.values = Some(values);
 
     // A value that is taken over all runs together has no spread.
@@ -176,34 +182,54 @@ fn measured(series: &Series<'_>, unit: &str) -> Cell {
         return cell;
     }
 
-    // A narrow spread is shown as `±12%`, and a wide one as `(3ms–90ms)`.
-    let widest = (values[0] - values[1]).max(values[2] - values[0]);
-    cell.spread = match (100.0 * widest as f64 / values[0] as f64).ceil() {
-        _ if widest == 0 => String::new(),
-        _ if is_share && least == most => String::new(),
-        _ if is_share => {
-            format!("({}–{})", least.trim_end_matches(" %"), most.trim_end_matches(" %"))
-        }
-        percent @ ..=50.0 => format!("±{percent}%"),
-        _ => format!("({least}–{most})"),
-    };
-
-    // The note gives the place or the cause of an outage, or else the value before the faults.
-    let summary = &series.contender.summary;
-    if series.name == "client-outage" {
-        cell.notes.extend(place(series));
-    } else if series.is_outage() {
-        cell.notes = cause(series);
-    } else if let Some(before) = before_faults(series, values[0]) {
-        cell.notes.push(format!("{} before the faults", number(unit, before)));
-    } else if series.name == "leaderless"
-        && summary.measure("elections").is_none_or(|elections| elections.p50 == 0)
-    {
-        cell.notes.push(Cause::NeverHadLeader.words().to_owned());
-    } else {
-        cell.notes.extend(in_some_runs(series));
-    }
+    cell.spread = format_spread(series, unit, values);
+    cell.notes = explain_median(series, unit, median);
     cell
+}
+
+/// Formats one value of a measure: a share as a percentage, and any other in its unit.
+fn format_value(series: &Series<'_>, unit: &str, value: u64) -> String {
+    if SHARES.contains(&series.name) { percent(value) } else { number(unit, value) }
+}
+
+/// Formats a narrow spread as `±12%`, and a wide one as `(3ms–90ms)`.
+fn format_spread(series: &Series<'_>, unit: &str, [median, least, most]: [u64; 3]) -> String {
+    let widest = (median - least).max(most - median);
+    if widest == 0 {
+        return String::new();
+    }
+
+    // A share is a percentage already, so it always gets a range.
+    let from = format_value(series, unit, least);
+    let to = format_value(series, unit, most);
+    if SHARES.contains(&series.name) {
+        if from == to {
+            return String::new();
+        }
+        return format!("({}–{})", from.trim_end_matches(" %"), to.trim_end_matches(" %"));
+    }
+
+    let percent = (100.0 * widest as f64 / median as f64).ceil();
+    if percent <= 50.0 { format!("±{percent}%") } else { format!("({from}–{to})") }
+}
+
+/// Returns the notes of a cell: the place or the cause of an outage, or else the value before the faults.
+fn explain_median(series: &Series<'_>, unit: &str, median: u64) -> Vec<String> {
+    if series.name == "client-outage" {
+        return Vec::from_iter(place(series));
+    }
+    if series.is_outage() {
+        return cause(series);
+    }
+    if let Some(before) = before_faults(series, median) {
+        return vec![format!("{} before the faults", number(unit, before))];
+    }
+
+    let elections = series.contender.summary.measure("elections");
+    if series.name == "leaderless" && elections.is_none_or(|elections| elections.p50 == 0) {
+        return vec![Cause::NeverHadLeader.words().to_owned()];
+    }
+    Vec::from_iter(in_some_runs(series))
 }
 
 fn in_some_runs(series: &Series<'_>) -> Option<String> {
@@ -234,25 +260,25 @@ fn place(series: &Series<'_>) -> Option<String> {
     Some(format!("at {place}"))
 }
 
-/// The cause with the most time in all runs, and how most of its outages ended.
+/// Returns notes on the cause with the most outage time in all runs, and on how most of its outages ended.
 fn cause(series: &Series<'_>) -> Vec<String> {
-    let all = || {
-        series.contender.outages.values().flatten().filter(|outage| outage.measure == series.name)
-    };
+    let all_outages = series.contender.outages.values().flatten();
+    let outages = Vec::from_iter(all_outages.filter(|outage| outage.measure == series.name));
 
-    // Add up the time of each cause.
+    // Add up the time of each cause, and take the cause with the most.
     let mut times: Vec<(u128, Cause)> = Vec::new();
-    for outage in all() {
-        match times.iter_mut().find(|known| known.1 == outage.cause) {
-            Some(known) => known.0 += u128::from(outage.length.0),
-            None => times.push((outage.length.0.into(), outage.cause)),
+    for outage in &outages {
+        let length = u128::from(outage.length.0);
+        match times.iter_mut().find(|(_, cause)| *cause == outage.cause) {
+            Some((total, _)) => *total += length,
+            None => times.push((length, outage.cause)),
         }
     }
     let Some(&(_, cause)) = times.iter().max() else { return Vec::new() };
 
     // Mention an end only if more than half of the runs had it.
-    let ends =
-        Vec::from_iter(all().filter(|outage| outage.cause == cause).map(|outage| outage.end));
+    let with_cause = outages.iter().filter(|outage| outage.cause == cause);
+    let ends = Vec::from_iter(with_cause.map(|outage| outage.end));
     let mut notes = vec![cause.words().to_owned()];
     for (end, words) in
         [(End::WithFault, "until the fault ended"), (End::Never, "until the run ended")]
@@ -282,14 +308,16 @@ fn add_ratio(cell: &mut Cell, own: &Series<'_>, first: &Series<'_>, better: Opti
         return;
     }
 
+    // Decide the direction. Count the seeds in which each side is greater, or use the averages if that is not possible.
     let is_more = if is_open || own.pooled.is_some() {
         own.averages() > first.averages()
     } else {
         gap.greater > gap.less
     };
 
-    // Equal medians can hide a difference in a minority of the seeds.
-    cell.times = gap.times.filter(|times| *times != 1.0 && (*times > 1.0) == is_more);
+    // Drop a factor that contradicts the direction. Equal medians can hide a difference in a minority of the seeds.
+    let fits_direction = |times: &f64| *times != 1.0 && (*times > 1.0) == is_more;
+    cell.times = gap.times.filter(fits_direction);
     cell.ratio = match cell.times {
         Some(times @ 10.0..) => format!("{times:.0}×"),
         Some(times @ 2.0..) => format!("{times:.1}×"),
@@ -298,11 +326,16 @@ fn add_ratio(cell: &mut Cell, own: &Series<'_>, first: &Series<'_>, better: Opti
         None => if is_more { "more" } else { "less" }.to_owned(),
     };
 
-    // A difference of at most a tenth gets no colour.
-    let is_close = cell.times.is_some_and(|times| times.max(1.0 / times) <= 1.1);
     if is_open {
         cell.ratio.push('?');
-    } else if let Some(better) = better.filter(|_| !is_close && own.is_far_from(first)) {
-        cell.tone = if is_more == (better == Better::More) { Tone::Good } else { Tone::Bad };
+        return;
+    }
+
+    // Colour the cell if the measure has a better direction, and the difference is more than a tenth.
+    let Some(better) = better else { return };
+    let is_close = cell.times.is_some_and(|times| times.max(1.0 / times) <= 1.1);
+    if !is_close && own.is_far_from(first) {
+        let is_better = is_more == (better == Better::More);
+        cell.tone = if is_better { Tone::Good } else { Tone::Bad };
     }
 }

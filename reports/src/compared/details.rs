@@ -6,18 +6,19 @@ use crate::small::tables::{self, Table};
 use results::compared::table::{Overview, Plot, Tone};
 use results::compared::{Compared, Theory};
 
-/// The main plot as numbers, and the formulas. With `all`, also the causes of costs and the whole set-up.
+/// Returns the main plot as numbers, and the formulas. With `all`, also the causes of costs and the whole set-up.
 pub(super) fn of(compared: &Compared, overview: &Overview, all: bool) -> Vec<Table> {
     let mut tables = Vec::from_iter(overview.plots.first().map(curves));
 
-    // Contenders with the same formula share a table.
-    let each = compared.contenders.iter().flat_map(|contender| {
-        contender.theory.iter().map(|theory| {
+    // Add a table for each formula. Contenders with the same formula share it.
+    let mut rows_by_formula = Vec::new();
+    for contender in &compared.contenders {
+        for theory in &contender.theory {
             let formula = format!("{} = {}: {}.", theory.measure, theory.formula, theory.about);
-            (formula, row(&contender.name, theory).into())
-        })
-    });
-    for (formula, rows) in grouped(each) {
+            rows_by_formula.push((formula, row(&contender.name, theory).into()));
+        }
+    }
+    for (formula, rows) in grouped(rows_by_formula.into_iter()) {
         let notes = vec![formula + " ± is twice the standard error, about a 95 % interval."];
         tables.push(Table {
             title: "Theory",

@@ -21,7 +21,7 @@ pub fn json(compared: &Compared) -> String {
     line(&whole(compared, Detail::Stable))
 }
 
-/// The comparison in the form of the output.
+/// Returns the comparison in the form of the output.
 pub(super) fn whole(compared: &Compared, detail: Detail) -> output::Compared {
     let (from, to) = compared.seeds;
     let names: Vec<&str> =
@@ -107,37 +107,45 @@ fn ranking(
     compared: &Compared,
     output::Meaning { measure, better, .. }: &output::Meaning,
 ) -> output::Ranking {
+    // Only the contenders that have values take part.
     let all =
         Vec::from_iter(compared.contenders.iter().map(|contender| Series::of(contender, measure)));
-    let places = || (0..all.len()).filter(|place| !all[*place].values.is_empty());
+    let places = Vec::from_iter((0..all.len()).filter(|place| !all[*place].values.is_empty()));
 
-    // A gap counts only if it is both significant and large.
-    let gap = |from: usize, to: usize| {
-        let gap = all[to]
-            .beside(&all[from])
-            .filter(|gap| is_significant(gap) && all[to].is_far_from(&all[from]))?;
-        Some(output::Gap { from, to, ..gap })
-    };
-
-    let key = |place: &usize| all[*place].averages();
-    let ends = places().min_by_key(key).zip(places().max_by_key(key));
-    let apart = match ends {
-        Some((low, high)) if *better == Some(Better::More) => gap(high, low),
-        Some((low, high)) => gap(low, high),
-        None => None,
+    // Find the gap from the best contender to the worst.
+    let lowest = places.iter().min_by_key(|place| all[**place].averages());
+    let highest = places.iter().max_by_key(|place| all[**place].averages());
+    let apart = match (lowest, highest) {
+        (Some(&low), Some(&high)) if *better == Some(Better::More) => clear_gap(&all, high, low),
+        (Some(&low), Some(&high)) => clear_gap(&all, low, high),
+        _ => None,
     };
 
     // A contender shares an end of the ranking if it clearly differs only from the opposite end.
-    let near = |end, opposite| {
-        let is_near = |place: &usize| gap(end, *place).is_none() && gap(opposite, *place).is_some();
-        Vec::from_iter(places().filter(is_near))
-    };
-    let (best, worst) =
-        apart.map(|gap| (near(gap.from, gap.to), near(gap.to, gap.from))).unwrap_or_default();
-    output::Ranking { measure: measure.clone(), among: places().count(), best, worst, apart }
+    let mut best = Vec::new();
+    let mut worst = Vec::new();
+    if let Some(ends) = &apart {
+        for &place in &places {
+            let differs_from_best = clear_gap(&all, ends.from, place).is_some();
+            let differs_from_worst = clear_gap(&all, ends.to, place).is_some();
+            match (differs_from_best, differs_from_worst) {
+                (false, true) => best.push(place),
+                (true, false) => worst.push(place),
+                _ => {}
+            }
+        }
+    }
+    output::Ranking { measure: measure.clone(), among: places.len(), best, worst, apart }
 }
 
-/// A contender in the form of the output.
+/// Returns the gap between the contenders at two places, if it is both significant and large.
+fn clear_gap(all: &[Series<'_>], from: usize, to: usize) -> Option<output::Gap> {
+    let gap = all[to].beside(&all[from])?;
+    let is_clear = is_significant(&gap) && all[to].is_far_from(&all[from]);
+    is_clear.then_some(output::Gap { from, to, ..gap })
+}
+
+/// Returns a contender in the form of the output.
 fn contender(contender: &Contender) -> output::Contender {
     let summary = &contender.summary;
     output::Contender {
@@ -202,7 +210,7 @@ fn rhythm(rhythms: &Rhythms) -> output::Rhythm {
     output::Rhythm { bin, heal: heal.0, ok, ran, struck }
 }
 
-/// How a contender differs from the first in one measure, in the form of the output.
+/// Describes how a contender differs from the first in one measure, in the form of the output.
 fn difference(
     difference: &Difference,
     names: &[&str],
@@ -213,10 +221,11 @@ fn difference(
     let measure = difference.measure.split('.').next().unwrap_or_default();
 
     // The medians in words are "raft 12ms, paxos 15ms".
-    let medians = [(0, difference.medians.0), (difference.with, difference.medians.1)];
-    let words = medians.map(|(place, median)| {
-        format!("{} {}", name(place), number(difference.unit.name(), median))
-    });
+    let (first_median, other_median) = difference.medians;
+    let unit = difference.unit.name();
+    let first = format!("{} {}", name(0), number(unit, first_median));
+    let other = format!("{} {}", name(difference.with), number(unit, other_median));
+    let (less, equal, greater) = difference.split;
 
     output::Difference {
         measure: difference.measure.clone(),
@@ -228,11 +237,11 @@ fn difference(
         medians: difference.medians,
         more: [difference.more.median, difference.more.from, difference.more.to],
         times: difference.times.map(|times| [times.median, times.from, times.to]),
-        less: difference.split.0,
-        equal: difference.split.1,
-        greater: difference.split.2,
+        less,
+        equal,
+        greater,
         widest: difference.widest.to_string(),
-        words: words.join(", "),
+        words: format!("{first}, {other}"),
     }
 }
 

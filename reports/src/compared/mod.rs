@@ -18,7 +18,7 @@ mod json;
 mod markdown;
 mod narrow;
 mod notes;
-mod overview;
+pub(crate) mod overview;
 mod page;
 mod plots;
 mod rows;

@@ -11,7 +11,7 @@ pub(super) enum Without {
     RangesAndRatios,
 }
 
-/// The narrow table, and the text that explains its marks.
+/// Returns the narrow table, and the text that explains its marks.
 pub(super) fn of(table: &Table, without: Without) -> (Table, String) {
     let mut table = table.clone();
     let mut notes: Vec<String> = Vec::new();

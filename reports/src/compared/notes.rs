@@ -7,84 +7,113 @@ use crate::verdict::{not_judged, open_requirements, unserved, withheld};
 use crate::words::{brief, counted, join};
 use results::compared::service::Service;
 use results::compared::{Compared, Contender};
+use results::summary::Summary;
 
-/// The notes below the tables.
+/// Returns the notes below the tables.
 pub(super) fn of(compared: &Compared) -> Vec<String> {
     let mut all = Vec::new();
     let contenders = &compared.contenders;
-
-    let services = grouped(
-        contenders.iter().map(|contender| (Service::of(&contender.summary).words().to_owned(), ())),
-    );
     let have_all_run = contenders.iter().all(|contender| contender.summary.seeds.run > 0);
+
+    // Say if the contenders offer different services.
+    let mut services = Vec::new();
+    for contender in contenders {
+        let service = Service::of(&contender.summary).words().to_owned();
+        if !services.contains(&service) {
+            services.push(service);
+        }
+    }
     if services.len() > 1 && have_all_run {
-        let names = join(&Vec::from_iter(services.into_iter().map(|service| service.0)));
+        let names = join(&services);
         all.push(format!(
             "The services differ ({names}), so the table has only the rows that they share."
         ));
     }
 
-    // Contenders with the same caveat share a note.
-    let each = contenders.iter().flat_map(|contender| {
-        caveats(contender).into_iter().map(|note| (note, contender.name.clone()))
-    });
-    for (note, names) in grouped(each) {
-        let who = if names.len() == contenders.len() { "all".to_owned() } else { join(&names) };
-        all.push(format!("Note for {who}: {}.", note.trim_end_matches('.')));
+    all.extend(group_caveats(contenders));
+
+    // List the requirements that stayed open. Those that compare contenders belong to no summary, so wrap them in one.
+    let between = Summary { expectations: compared.expected.clone(), ..Default::default() };
+    let mut summaries = Vec::from_iter(contenders.iter().map(|contender| &contender.summary));
+    summaries.push(&between);
+    if let Some(text) = open_requirements(&summaries) {
+        all.push(text + ".");
     }
 
-    // The requirements that compare contenders belong to no summary, so they get one of their own.
-    let between =
-        results::summary::Summary { expectations: compared.expected.clone(), ..Default::default() };
-    let summaries =
-        Vec::from_iter(contenders.iter().map(|contender| &contender.summary).chain([&between]));
-    all.extend(open_requirements(&summaries).map(|text| text + "."));
-    all.extend(setup(compared).filter(|_| have_all_run));
+    if have_all_run {
+        all.extend(setup(compared));
+    }
     all
+}
+
+/// Returns one note for each caveat, with the names of the contenders that have it.
+fn group_caveats(contenders: &[Contender]) -> Vec<String> {
+    let mut named_caveats = Vec::new();
+    for contender in contenders {
+        for caveat in caveats(contender) {
+            named_caveats.push((caveat, contender.name.clone()));
+        }
+    }
+
+    let mut notes = Vec::new();
+    for (caveat, names) in grouped(named_caveats.into_iter()) {
+        let who = if names.len() == contenders.len() { "all".to_owned() } else { join(&names) };
+        notes.push(format!("Note for {who}: {}.", caveat.trim_end_matches('.')));
+    }
+    notes
 }
 
 /// The common set-up in one sentence: "Set-up: 10s; …; they retry after 1s; faults: crash; what varies: load."
 fn setup(compared: &Compared) -> Option<String> {
-    // A setting that varies has a line for each value.
-    let common = |name: &str| {
-        let (_, value) = compared.setup.iter().find(|(key, _)| key == name)?;
-        Some(value.clone()).filter(|value| !value.contains('\n'))
-    };
+    let common = |name| common_setting(compared, name);
     let mut parts = Vec::from_iter(["duration", "network", "load"].into_iter().filter_map(common));
-
-    // Name the contenders only if their clients take different routes.
-    let routes = grouped(
-        compared
-            .contenders
-            .iter()
-            .map(|contender| (contender.routes.clone(), contender.name.clone())),
-    );
-    for (route, names) in routes.iter().filter(|(route, _)| !route.is_empty()) {
-        let whose = if routes.len() == 1 {
-            String::new()
-        } else {
-            format!(" of {}", crate::verdict::listed(names))
-        };
-        parts.push(format!("clients{whose} ask {route}"));
-    }
-
+    parts.extend(describe_routes(&compared.contenders));
     parts.extend(timeouts(compared));
-    parts.extend(common("faults tried").map(|kinds| format!("faults: {kinds}")));
-
-    // Heads and rows show the other differences.
-    let mut varying =
-        vec!["duration", "network", "costs", "load", "load options", "written faults"];
-    let protocol = |place: usize| &compared.contenders[place].summary.protocol;
-    if (0..compared.contenders.len()).all(|place| protocol(place) == protocol(0)) {
-        varying.push("options");
+    if let Some(kinds) = common("faults tried") {
+        parts.push(format!("faults: {kinds}"));
     }
-    varying
-        .retain(|name| compared.setup.iter().any(|(key, _)| key == name) && common(name).is_none());
+
+    let varying = varying_settings(compared);
     if !varying.is_empty() {
         parts.push(format!("what varies: {}", varying.join(", ")));
     }
-
     (!parts.is_empty()).then(|| format!("Set-up: {}.", parts.join("; ")))
+}
+
+/// Returns the value of a setting if all contenders share it. A setting that varies has a line for each value.
+fn common_setting(compared: &Compared, name: &str) -> Option<String> {
+    let (_, value) = compared.setup.iter().find(|(key, _)| key == name)?;
+    (!value.contains('\n')).then(|| value.clone())
+}
+
+/// Says which nodes the clients ask. It names the contenders only if their clients take different routes.
+fn describe_routes(contenders: &[Contender]) -> Vec<String> {
+    let named_routes =
+        contenders.iter().map(|contender| (contender.routes.clone(), contender.name.clone()));
+    let routes = grouped(named_routes);
+
+    let mut parts = Vec::new();
+    for (route, names) in routes.iter().filter(|(route, _)| !route.is_empty()) {
+        if routes.len() == 1 {
+            parts.push(format!("clients ask {route}"));
+        } else {
+            parts.push(format!("clients of {} ask {route}", crate::verdict::listed(names)));
+        }
+    }
+    parts
+}
+
+/// Returns the settings that differ between the contenders, except those that heads and rows show.
+fn varying_settings(compared: &Compared) -> Vec<&'static str> {
+    let mut names = vec!["duration", "network", "costs", "load", "load options", "written faults"];
+    let protocol = |place: usize| &compared.contenders[place].summary.protocol;
+    if (0..compared.contenders.len()).all(|place| protocol(place) == protocol(0)) {
+        names.push("options");
+    }
+
+    names.retain(|name| compared.setup.iter().any(|(key, _)| key == name));
+    names.retain(|name| common_setting(compared, name).is_none());
+    names
 }
 
 /// The timeouts of the clients, as far as all contenders share them. A timeout that differs has a row instead.
@@ -105,7 +134,7 @@ fn timeouts(compared: &Compared) -> Option<String> {
     }
 }
 
-/// What limits the worth of a contender's figures.
+/// Returns what limits the worth of a contender's figures.
 fn caveats(Contender { summary, declared, caveats, .. }: &Contender) -> Vec<String> {
     // These caveats concern the settings and the verdict.
     let mut all = Vec::from_iter(declared.short_timeouts.iter().map(|(key, time)| {

@@ -59,7 +59,7 @@ fn legend(tables: &[Table]) -> String {
 }
 
 /// The items by their keys, in the order of the first of each.
-pub(super) fn grouped<T>(all: impl Iterator<Item = (String, T)>) -> Vec<(String, Vec<T>)> {
+pub(crate) fn grouped<T>(all: impl Iterator<Item = (String, T)>) -> Vec<(String, Vec<T>)> {
     let mut groups: Vec<(String, Vec<T>)> = Vec::new();
     for (key, item) in all {
         match groups.iter_mut().find(|group| group.0 == key) {
@@ -70,7 +70,7 @@ pub(super) fn grouped<T>(all: impl Iterator<Item = (String, T)>) -> Vec<(String,
     groups
 }
 
-/// The verdict of a comparison, and its sentence.
+/// Returns the verdict of a comparison, and its sentence.
 #[doc(hidden)]
 pub fn verdict(compared: &Compared) -> (Verdict, String) {
     let contenders = || compared.contenders.iter();
@@ -108,34 +108,32 @@ pub fn verdict(compared: &Compared) -> (Verdict, String) {
     (worst, sentence)
 }
 
-/// The first guarantee with different answers.
+/// Describes the first guarantee for which the contenders have different answers.
 fn guarantee(tables: &[Table]) -> Option<String> {
-    let differs = |table: &Table, row: &Row| {
-        // Whether a promise was also run is no difference between the contenders.
-        let is_any_untested = row.cells.iter().any(|cell| cell.text == cells::PROMISED);
-        let answer = |cell: &Cell| match cell.text.as_str() {
-            cells::YES if is_any_untested => cells::PROMISED.to_owned(),
-            text => text.to_owned(),
-        };
+    tables.iter().find_map(|table| {
+        let mut guarantees = table.rows[1..].iter().filter(|row| row.group == rows::GUARANTEES);
+        guarantees.find_map(|row| describe_different_answers(table, row))
+    })
+}
 
-        let cells = row.cells.iter().map(answer).zip(table.heads.clone());
-        let answers = grouped(cells.filter(|(text, _)| text != cells::DASH));
-
-        // The sentence is "Label (table): yes for raft; no for gossip."
-        let each = Vec::from_iter(
-            answers.iter().map(|(text, heads)| format!("{text} for {}", join(heads))),
-        );
-        let place =
-            if table.title.is_empty() { String::new() } else { format!(" ({})", table.title) };
-        let (first, rest) = row.label.split_at_checked(1)?;
-        (each.len() > 1)
-            .then(|| format!("{}{rest}{place}: {}.", first.to_uppercase(), each.join("; ")))
+/// Describes a row as "Label (table): yes for raft; no for gossip." Returns None if all contenders agree.
+fn describe_different_answers(table: &Table, row: &Row) -> Option<String> {
+    // Treat "yes" as "promised" if any promise is untested. Whether it was run is no difference between contenders.
+    let is_any_untested = row.cells.iter().any(|cell| cell.text == cells::PROMISED);
+    let answer = |cell: &Cell| match cell.text.as_str() {
+        cells::YES if is_any_untested => cells::PROMISED.to_owned(),
+        text => text.to_owned(),
     };
 
-    tables.iter().find_map(|table| {
-        table.rows[1..]
-            .iter()
-            .filter(|row| row.group == rows::GUARANTEES)
-            .find_map(|row| differs(table, row))
-    })
+    let cells = row.cells.iter().map(answer).zip(table.heads.clone());
+    let answers = grouped(cells.filter(|(text, _)| text != cells::DASH));
+    if answers.len() <= 1 {
+        return None;
+    }
+
+    let each =
+        Vec::from_iter(answers.iter().map(|(text, heads)| format!("{text} for {}", join(heads))));
+    let place = if table.title.is_empty() { String::new() } else { format!(" ({})", table.title) };
+    let (first, rest) = row.label.split_at_checked(1)?;
+    Some(format!("{}{rest}{place}: {}.", first.to_uppercase(), each.join("; ")))
 }

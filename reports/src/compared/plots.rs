@@ -3,49 +3,51 @@
 use super::overview::grouped;
 use super::rows;
 use super::series::Series;
-use results::compared::Compared;
 use results::compared::table::{Curve, Plot, Row, Table};
+use results::compared::{Compared, Contender};
 use results::{CompactSort, SpanRange};
 
 /// A sweep of these keys changes the load.
 const LOAD: [&str; 4] = ["clients.count", "clients.rate", "clients.think", "clients.interval"];
 
-/// A plot for each swept number and each measure. The one that the comparison is about is first.
+/// Returns a plot for each swept number and each measure. The one that the comparison is about is first.
 pub(super) fn of(compared: &Compared, tables: &[Table]) -> Vec<Plot> {
     let mut all = Vec::new();
-    let asked = rows::asked(compared);
-    let axes = compared.contenders.iter().take(1).flat_map(|contender| &contender.axes);
-    for (key, _) in axes.filter(|axis| !["protocol", "variant", "scenario"].contains(&&*axis.0)) {
-        // A sweep of the load starts with the latency against the throughput.
-        if LOAD.contains(&&**key) {
-            all.push(plot(
-                compared,
-                key,
-                Some("goodput"),
-                ["latency", "response-time.p50", "time"],
-            ));
+    let Some(first) = compared.contenders.first() else { return all };
+    for (key, _) in &first.axes {
+        // Skip the axes that have names instead of numbers.
+        if ["protocol", "variant", "scenario"].contains(&key.as_str()) {
+            continue;
         }
 
-        // Each row with a measure gets a plot. The measures that were asked for come first, then the usual ones.
-        let rank = |row: &Row| {
-            let asked_place = asked.iter().position(|name| *name == row.measure);
-            let is_usual = is_usual(compared, key, row);
-            (asked_place.unwrap_or(usize::MAX), !is_usual, row.group != "Speed" && !is_usual)
-        };
-        let rows = tables[0].rows.iter().filter(|row| !row.measure.is_empty());
-        let mut rows = Vec::from_iter(rows.map(|row| (rank(row), row)));
-        rows.compact_sort_by_key(|(rank, _)| *rank);
-        all.extend(
-            rows.iter()
-                .map(|(_, row)| plot(compared, key, None, [&row.label, &row.measure, &row.unit])),
-        );
+        // A sweep of the load starts with the latency against the throughput.
+        if LOAD.contains(&key.as_str()) {
+            let latency = ["latency", "response-time.p50", "time"];
+            all.push(plot(compared, key, Some("goodput"), latency));
+        }
+        for row in rows_to_plot(compared, key, &tables[0]) {
+            all.push(plot(compared, key, None, [&row.label, &row.measure, &row.unit]));
+        }
     }
 
     // Drop each plot in which all values are 0.
-    all.retain(|plot| {
-        plot.curves.iter().flat_map(|curve| &curve.points).any(|point| point.2[2] > 0)
-    });
+    let has_value = |curve: &Curve| curve.points.iter().any(|(_, _, [.., most])| *most > 0);
+    all.retain(|plot| plot.curves.iter().any(has_value));
     all
+}
+
+/// Returns the rows that have a measure. The measures that were asked for come first, then the usual ones.
+fn rows_to_plot<'a>(compared: &Compared, key: &str, table: &'a Table) -> Vec<&'a Row> {
+    let asked = rows::asked(compared);
+    let mut ranked = Vec::new();
+    for row in table.rows.iter().filter(|row| !row.measure.is_empty()) {
+        let asked_place = asked.iter().position(|name| *name == row.measure);
+        let is_usual = is_usual(compared, key, row);
+        let is_minor = row.group != "Speed" && !is_usual;
+        ranked.push(((asked_place.unwrap_or(usize::MAX), !is_usual, is_minor), row));
+    }
+    ranked.compact_sort_by_key(|(rank, _)| *rank);
+    ranked.into_iter().map(|(_, row)| row).collect()
 }
 
 /// Whether a sweep of this key is usually about the measure of this row.
@@ -82,57 +84,80 @@ fn plot(
     [label, measure, unit]: [&str; 3],
 ) -> Plot {
     let mut plot = Plot::default();
-    (plot.key, plot.y) = (key.to_owned(), (label.to_owned(), unit.to_owned()));
+    plot.key = key.to_owned();
+    plot.y = (label.to_owned(), unit.to_owned());
 
+    // Look up the fitted growth of the measure. It applies only if the key is on the horizontal axis.
+    let growth = match across {
+        None => compared.growth.iter().find(|fit| fit.key == key && fit.measure == measure),
+        Some(_) => None,
+    };
     let is_pooled = label == measure && rows::is_pooled(compared, measure);
     let series = if is_pooled { Series::pooled } else { Series::of };
-    let growth = compared
-        .growth
-        .iter()
-        .find(|growth| growth.key == key && growth.measure == measure && across.is_none());
 
     // Contenders that differ only in the key form one curve.
     let places =
         compared.contenders.iter().map(|contender| (contender.place_beside(key), contender));
     for (name, members) in grouped(places) {
-        // Each contender is a point. The points are ordered by the value of the key.
+        // Make a point of each contender, and order the points by the value of the key.
         let mut points = Vec::new();
         for contender in &members {
-            let Some((_, text)) = contender.axes.iter().find(|axis| axis.0 == key) else {
+            let Some(Position { text, swept, x, axis }) = Position::of(contender, key, across)
+            else {
                 continue;
             };
-            let Some((swept, swept_unit)) = number(text) else { continue };
-
-            let mut x = swept;
-            if let Some(across) = across {
-                let Some([median, ..]) = Series::of(contender, across).range() else { continue };
-                x = median as f64;
-                plot.x = ("operations per second".into(), "ratio".into());
-            } else {
-                plot.x = (key.to_owned(), swept_unit.to_owned());
-            }
-
+            plot.x = axis;
             if let Some(y) = series(contender, measure).without_gaps().range() {
-                points.push((swept, (text.clone(), x, y)));
+                points.push((swept, (text, x, y)));
             }
         }
-        points.compact_sort_by(|a, b| a.0.total_cmp(&b.0));
+        if points.len() < 2 {
+            continue;
+        }
+        points.compact_sort_by(|(a, _), (b, _)| a.total_cmp(b));
 
         // Add the fitted power and the formula, if they cover the same points.
         let mut curve = Curve::default();
         let mut lines = growth.iter().flat_map(|growth| &growth.lines);
-        if let Some(line) =
-            lines.find(|line| line.name == name && line.points.len() == points.len())
-        {
-            // An outage jumps with the quorum, so a power would say nothing.
-            curve.power = line.power.map(|power| power.median).filter(|_| unit != "time");
+        let fitted = lines.find(|line| line.name == name && line.points.len() == points.len());
+        if let Some(line) = fitted {
+            // Fit no power to a time, because an outage jumps with the quorum.
+            if unit != "time" {
+                curve.power = line.power.map(|power| power.median);
+            }
             curve.formula = line.closed.clone().map(|closed| (closed.formula, closed.values));
         }
 
-        // A curve needs at least two points.
         curve.name = if name.is_empty() { members[0].summary.protocol.clone() } else { name };
-        curve.points = points.into_iter().map(|point| point.1).collect();
-        plot.curves.extend((curve.points.len() > 1).then_some(curve));
+        curve.points = points.into_iter().map(|(_, point)| point).collect();
+        plot.curves.push(curve);
     }
     plot
+}
+
+/// Where a contender stands on the horizontal axis of a plot.
+struct Position {
+    /// The value of the swept key, as it is written.
+    text: String,
+    /// The same value as a number.
+    swept: f64,
+    x: f64,
+    /// The label and the unit of the axis.
+    axis: (String, String),
+}
+
+impl Position {
+    /// Places a contender by the median of the measure `across`, or else by its value of the key.
+    fn of(contender: &Contender, key: &str, across: Option<&str>) -> Option<Position> {
+        let (_, text) = contender.axes.iter().find(|(name, _)| name == key)?;
+        let (swept, unit) = number(text)?;
+        let (x, axis) = match across {
+            Some(measure) => {
+                let [median, ..] = Series::of(contender, measure).range()?;
+                (median as f64, ("operations per second".into(), "ratio".into()))
+            }
+            None => (swept, (key.to_owned(), unit.to_owned())),
+        };
+        Some(Position { text: text.clone(), swept, x, axis })
+    }
 }

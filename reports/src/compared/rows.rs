@@ -132,7 +132,7 @@ pub(super) fn is_pooled(compared: &Compared, name: &str) -> bool {
     })
 }
 
-/// The group and the measure of each added row. With `all`, each measure gets one that is not always 0.
+/// Returns the group and the measure of each added row. With `all`, each measure gets one that is not always 0.
 pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String)> {
     let own = own_measures(&compared.contenders);
     let contenders = &compared.contenders;
@@ -142,27 +142,30 @@ pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String
     // The measures that were asked for come first, even if they are always 0.
     let asked = asked(compared);
     let mut rows = Vec::from_iter(asked.iter().map(|name| ("More", name.clone())));
-    for (group, measures) in [("More", main), (OTHERS, if all { others } else { Vec::new() })] {
-        let is_new = |declared: &&OwnMeasure| {
-            asked.iter().all(|name| name.split('.').next() != Some(declared.measure.name))
-        };
-        let has_value = |name: &String| {
-            contenders.iter().any(|contender| {
-                Series::of(contender, name).range().is_some_and(|range| range[2] > 0)
-            })
-        };
-        let names = measures.into_iter().filter(is_new).map(main_value).filter(has_value);
-        rows.extend(names.map(|name| (group, name)));
+
+    // Add the main measures, and with `all` the others. Skip those that were asked for, or that are always 0.
+    let others = if all { others } else { Vec::new() };
+    for (group, measures) in [("More", main), (OTHERS, others)] {
+        for declared in measures {
+            let is_asked =
+                asked.iter().any(|name| name.split('.').next() == Some(declared.measure.name));
+            let name = main_value(declared);
+            if !is_asked && is_ever_positive(compared, &name) {
+                rows.push((group, name));
+            }
+        }
     }
 
-    // The election after a crash can cost many times as much as that after the leader's return.
+    // Add the most costly election below the median one, if they differ. The election after a crash can cost many
+    // times as much as that after the leader's return.
     let [median, most] = ["election-messages.p50", "election-messages.max"];
     let differs =
         |contender| Series::of(contender, median).range() != Series::of(contender, most).range();
     if let Some(place) = rows.iter().position(|(_, name)| name == median)
         && contenders.iter().any(differs)
     {
-        rows.insert(place + 1, (rows[place].0, most.to_owned()));
+        let (group, _) = rows[place];
+        rows.insert(place + 1, (group, most.to_owned()));
     }
 
     // Drop repeated rows, and those that a fixed row already shows.
@@ -176,6 +179,13 @@ pub(super) fn added(compared: &Compared, all: bool) -> Vec<(&'static str, String
     }
     rows.retain(|(_, name)| seen.insert(name.clone()));
     rows
+}
+
+/// Whether any run of any contender has a value above 0 for this measure.
+fn is_ever_positive(compared: &Compared, measure: &str) -> bool {
+    let mut ranges =
+        compared.contenders.iter().filter_map(|contender| Series::of(contender, measure).range());
+    ranges.any(|[.., most]| most > 0)
 }
 
 /// Whether a measure gets a row by default.

@@ -6,7 +6,7 @@ use super::rows::{self, OTHERS, RELEASED, SETTINGS, Source};
 use results::compared::table::{Row, Table};
 use results::compared::{Compared, Contender};
 
-/// The main tables. The first axis of the comparison gives the columns, and the other axes give the tables.
+/// Returns the main tables. The first axis of the comparison gives the columns, and the other axes give the tables.
 pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
     let by_site = rows::by_site(compared);
     let successes = rows::successes_by_site(compared, detail == Detail::All);
@@ -27,10 +27,7 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
     // The full forms also keep the rows of earlier releases, and the successes by site.
     if detail != Detail::Main {
         for (shown, label, measure) in RELEASED {
-            let has = |wanted| {
-                sources.iter().any(|row| matches!(row.2, Source::Measure(name) if name == wanted))
-            };
-            if has(shown) && !has(measure) {
+            if has_measure(&sources, shown) && !has_measure(&sources, measure) {
                 sources.push((OTHERS, label, Source::Measure(measure)));
             }
         }
@@ -40,11 +37,18 @@ pub(super) fn of(compared: &Compared, detail: Detail) -> Vec<Table> {
     }
 
     // Contenders that differ only in the first axis share a table.
-    let title = |contender: &Contender| {
-        contender.place_beside(contender.axes.first().map_or("", |axis| &axis.0))
-    };
-    let groups = grouped(compared.contenders.iter().map(title).zip(0..));
+    let mut titled_places = Vec::new();
+    for (place, contender) in compared.contenders.iter().enumerate() {
+        let first_axis = contender.axes.first().map_or("", |(key, _)| key);
+        titled_places.push((contender.place_beside(first_axis), place));
+    }
+    let groups = grouped(titled_places.into_iter());
     groups.into_iter().map(|(title, places)| table(compared, &sources, title, places)).collect()
+}
+
+/// Whether one of the rows shows this measure.
+fn has_measure(sources: &[(&str, &str, Source<'_>)], wanted: &str) -> bool {
+    sources.iter().any(|(.., source)| matches!(source, Source::Measure(name) if *name == wanted))
 }
 
 /// The table of the contenders at these places. Each source has the group and the label of its row.

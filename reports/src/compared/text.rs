@@ -73,14 +73,17 @@ fn write(
     out.push('\n');
     out.extend(overview.notes.iter().map(|note| lines(Style::new(), note)));
 
-    // A long list of replay commands is cut to one, unless a promise has failed.
-    let commands = details::commands(overview);
+    out + &replay_commands(compared, overview, all)
+}
+
+/// Lists the replay commands. A long list is cut to one, unless `all` are wanted or a promise has failed.
+fn replay_commands(compared: &Compared, overview: &Overview, all: bool) -> String {
+    let mut guarantees = compared.guarantees.iter().flat_map(|row| &row.results);
     let is_broken = overview.verdict == Verdict::Broken
-        || compared
-            .guarantees
-            .iter()
-            .flat_map(|row| &row.results)
-            .any(|cell| cell.is_promised && cell.unsafe_runs > 0);
+        || guarantees.any(|cell| cell.is_promised && cell.unsafe_runs > 0);
+
+    let mut out = String::new();
+    let commands = details::commands(overview);
     let shown = if all || is_broken || commands.len() <= COMMANDS { commands.len() } else { 1 };
     for (_, command) in &commands[..shown] {
         out += &format!("Replay it:  {command}\n");
@@ -126,24 +129,16 @@ struct Grid {
 
 impl Grid {
     /// Notes and heads are wrapped only as far as that saves a block.
-    fn of(Table { heads, rows, .. }: &Table, layout: Layout) -> Grid {
+    fn of(table: &Table, layout: Layout) -> Grid {
+        let Table { heads, rows, .. } = table;
         let left = rows.iter().map(|row| width(&row.label) + 2).max().unwrap_or(0);
         let mut room = layout.width.saturating_sub(left);
 
         // Try ever narrower notes, and keep the widest that need the fewest blocks.
         let mut best: Vec<usize> = Vec::new();
         for most in NOTE.rev() {
-            let mut widths = Vec::new();
-            for (column, head) in heads.iter().enumerate() {
-                let mut widest =
-                    head_lines(head, most).iter().map(|line| width(line)).max().unwrap_or(0);
-                for cell in rows.iter().map(|row| &row.cells[column]) {
-                    widest = widest
-                        .max(width(&line(cell)))
-                        .max(width(&cell.notes.join(", ")).min(most.max(12)));
-                }
-                widths.push(widest + 2);
-            }
+            let widths =
+                Vec::from_iter((0..heads.len()).map(|column| column_width(table, column, most)));
             if best.is_empty() || blocks(&widths, room).len() < blocks(&best, room).len() {
                 best = widths;
             }
@@ -155,6 +150,17 @@ impl Grid {
         }
         Grid { left, blocks: blocks(&best, room), widths: best }
     }
+}
+
+/// Returns the width of a column with its gap, if its head and its notes are wrapped at about `most` characters.
+fn column_width(table: &Table, column: usize, most: usize) -> usize {
+    let head = head_lines(&table.heads[column], most);
+    let mut widest = head.iter().map(|line| width(line)).max().unwrap_or(0);
+    for cell in table.rows.iter().map(|row| &row.cells[column]) {
+        let notes = width(&cell.notes.join(", ")).min(most.max(12));
+        widest = widest.max(width(&line(cell))).max(notes);
+    }
+    widest + 2
 }
 
 /// A head in lines of at most this width. It breaks only after a hyphen or a space.
@@ -171,64 +177,87 @@ fn head_lines(head: &str, most: usize) -> Vec<String> {
 
 /// Draws a table. Columns that do not fit beside each other continue in another block below.
 fn table(table: &Table, layout: Layout) -> String {
-    let Table { title, heads, rows, .. } = table;
-    let Grid { left, widths, blocks } = Grid::of(table, layout);
-
+    let grid = Grid::of(table, layout);
     let mut out = String::new();
-    for block in blocks {
+    for columns in grid.blocks.clone() {
         out.push('\n');
+        let mut block = Block { grid: &grid, columns, layout, out: &mut out };
+        block.write_heading(&whole(&table.title));
+        block.write_heads(table);
 
-        // Writes one line of the block: a label, and the text that `cell` gives for each column. It skips empty lines.
-        let mut write = |(label, style): (&str, Style), cell: &dyn Fn(usize) -> (String, Style)| {
-            let mut text = layout.colour.paint(style, label);
-            let mut used = width(label);
-            let mut start = left + 2;
-            for column in block.clone() {
-                let (own, style) = cell(column);
-                if !own.is_empty() {
-                    text +=
-                        &(pad("", start.saturating_sub(used)) + &layout.colour.paint(style, &own));
-                    used = start + width(&own);
-                }
-                start += widths[column];
+        // Start each new group with its name. That of the first group stands beside the heads.
+        for (place, row) in table.rows.iter().enumerate() {
+            if place > 0 && table.rows[place - 1].group != row.group {
+                block.write_heading(&row.group);
             }
-            out.extend((used > 0).then(|| text + "\n"));
-        };
+            block.write_row(&row.label, &row.cells);
+        }
+    }
+    out
+}
 
-        write((&whole(title), NAME), &|_| Default::default());
+/// Writes the columns of a table that stand side by side.
+struct Block<'a> {
+    grid: &'a Grid,
+    columns: std::ops::Range<usize>,
+    layout: Layout,
+    out: &'a mut String,
+}
 
-        // The heads end in the line of the first group.
-        let head = |column: usize| head_lines(&heads[column], widths[column] - 2);
-        let height = block.clone().map(|column| head(column).len()).max().unwrap_or(0);
+impl Block<'_> {
+    /// Writes a line that has only a label.
+    fn write_heading(&mut self, text: &str) {
+        self.write_line(text, NAME, &|_| Default::default());
+    }
+
+    /// Writes the heads of the columns. They all end in the line that names the first group.
+    fn write_heads(&mut self, table: &Table) {
+        let widths = &self.grid.widths;
+        let head = |column: usize| head_lines(&table.heads[column], widths[column] - 2);
+        let height = self.columns.clone().map(|column| head(column).len()).max().unwrap_or(0);
         for above in (0..height).rev() {
-            let label = if above == 0 { &rows[0].group } else { "" };
-            write((label, NAME), &|column| {
+            let label = if above == 0 { &table.rows[0].group } else { "" };
+            self.write_line(label, NAME, &|column| {
                 let lines = head(column);
                 let line = lines.iter().nth_back(above).map_or("", |line| line.trim_end());
                 (line.to_owned(), NAME)
             });
         }
+    }
 
-        // A new group starts with its name.
-        for (place, row) in rows.iter().enumerate() {
-            if place > 0 && rows[place - 1].group != row.group {
-                write((&row.group, NAME), &|_| Default::default());
-            }
-            write((&format!("  {}", row.label), Style::new()), &|column| {
-                (line(&row.cells[column]), style(row.cells[column].tone))
-            });
+    /// Writes the values of a row, and below them their notes.
+    fn write_row(&mut self, label: &str, cells: &[Cell]) {
+        let value = |column: usize| (line(&cells[column]), style(cells[column].tone));
+        self.write_line(&format!("  {label}"), Style::new(), &value);
 
-            // The notes of the cells stand below their values.
-            let notes =
-                |column: usize| wrap(&row.cells[column].notes.join(", "), widths[column] - 2);
-            for line in 0..block.clone().map(|column| notes(column).len()).max().unwrap_or(0) {
-                write(("", DIM), &|column| {
-                    (notes(column).get(line).cloned().unwrap_or_default(), DIM)
-                });
-            }
+        let widths = &self.grid.widths;
+        let notes = |column: usize| wrap(&cells[column].notes.join(", "), widths[column] - 2);
+        let height = self.columns.clone().map(|column| notes(column).len()).max().unwrap_or(0);
+        for line in 0..height {
+            let note = |column| (notes(column).get(line).cloned().unwrap_or_default(), DIM);
+            self.write_line("", DIM, &note);
         }
     }
-    out
+
+    /// Writes a label, and the text that `cell` gives for each column. It skips an empty line.
+    fn write_line(&mut self, label: &str, style: Style, cell: &dyn Fn(usize) -> (String, Style)) {
+        let mut line = self.layout.colour.paint(style, label);
+        let mut used = width(label);
+        let mut start = self.grid.left + 2;
+        for column in self.columns.clone() {
+            let (text, style) = cell(column);
+            if !text.is_empty() {
+                line += &pad("", start.saturating_sub(used));
+                line += &self.layout.colour.paint(style, &text);
+                used = start + width(&text);
+            }
+            start += self.grid.widths[column];
+        }
+        if used > 0 {
+            self.out.push_str(&line);
+            self.out.push('\n');
+        }
+    }
 }
 
 fn style(tone: Tone) -> Style {

@@ -152,7 +152,7 @@ impl Report {
     }
 }
 
-/// The suite of `check`, with one case for each history. A file that could not be read is an error.
+/// Returns the suite of `check`, with one case for each history. A file that could not be read is an error.
 fn suite_of_histories(all: &[Checked], unread: &[(String, String)]) -> String {
     let with = |verdict| all.iter().filter(|history| history.verdict == verdict).count();
     let mut out = format!(
@@ -232,9 +232,12 @@ fn suite(
     search: Option<(&Exploration, &str)>,
 ) {
     // Violations that the scenario is meant to show are cases of their own, among the expectations.
-    let claims =
-        summary.properties.iter().filter_map(|tally| Some((tally, summary.claim(tally)?.state)));
-    let cases = Vec::from_iter(claims);
+    let mut cases = Vec::new();
+    for tally in &summary.properties {
+        if let Some(claim) = summary.claim(tally) {
+            cases.push((tally, claim.state));
+        }
+    }
     let expectations = &summary.expectations;
     let open = open_claims(summary, &cases);
     let stopped = search.and_then(|(result, _)| result.stopped.as_deref());
@@ -266,7 +269,8 @@ fn suite(
              </skipped></testcase>"
         );
     }
-    if let Some(error) = stopped.map(|why| error(&escaped(why))) {
+    if let Some(why) = stopped {
+        let error = error(&escaped(why));
         let _ =
             writeln!(out, "    <testcase classname=\"{name}\" name=\"search\">{error}</testcase>");
     }
@@ -276,8 +280,8 @@ fn suite(
     for expectation in expectations {
         expectation_case(out, summary, expectation, &name, &share);
     }
-    // The output of the suite is the report for people.
 
+    // Add the report for people as the output of the suite.
     let text = match search {
         Some((result, story)) => crate::explored::text(result, story, Colour::Never),
         None => system_out(summary),
@@ -378,11 +382,14 @@ fn case(
     let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{property}\" time=\"{time}\"");
 
     // The case of a user's rule points to the line that declares the rule.
-    if let Some(rule) =
-        tally.rule.as_ref().filter(|rule| rule.kind != RuleKind::Test && !rule.source.is_empty())
+    if let Some(rule) = &tally.rule
+        && rule.kind != RuleKind::Test
+        && !rule.source.is_empty()
     {
         let _ = write!(out, " file=\"{}\"", escaped(&rule.source));
-        out.extend(rule.line.map(|line| format!(" line=\"{line}\"")));
+        if let Some(line) = rule.line {
+            let _ = write!(out, " line=\"{line}\"");
+        }
     }
 
     let runs = Runs::of(summary, tally);

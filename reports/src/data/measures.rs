@@ -63,7 +63,7 @@ pub fn compared_csv(compared: &Compared) -> String {
     whole(table)
 }
 
-/// A Markdown table for each protocol of each scenario, over all runs together.
+/// Returns a Markdown table for each protocol of each scenario, over all runs together.
 pub fn markdown(all: &[MeasuredRuns]) -> String {
     let mut out = String::new();
     for MeasuredRuns { summary, .. } in all {

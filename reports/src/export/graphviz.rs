@@ -17,10 +17,10 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
     let _ = writeln!(out, "    label = {}", quoted(shown.title));
 
     let senders = Senders::of(shown.trace, shown.trace.steps.len());
-    let is_message =
-        |step: usize| matches!(shown.trace.steps[step].cause, TraceCause::Message { .. });
+    let steps = &shown.trace.steps;
     let mut before: VecMap<NodeId, usize> = VecMap::new();
     for row in &rows {
+        // Draw the box of the step.
         let who = row.node.map_or("fault".to_owned(), |node| node.to_string());
         let words = format!("{who} · {}\n{}", row.when, row.words);
         let _ = writeln!(out, "    s{} [label = {}]", row.step, quoted(&words));
@@ -31,13 +31,14 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
             let _ = writeln!(out, "    s{earlier} -> s{} [style = dotted]", row.step);
         }
 
-        // A solid edge is the message that caused the step. If the step of the sender is not shown, an earlier step of
-        // the sender stands for it.
-        if let Some((sender, kind)) = senders.sender(row.origin).filter(|_| is_message(row.origin))
-            && let Some(sent) = rows.iter().rfind(|earlier| {
-                earlier.node == shown.trace.steps[sender].node && earlier.step <= sender
-            })
-        {
+        // Draw a solid edge for the message that caused the step. If the step that sent it is not shown, start the edge
+        // at the last shown step of the sender before it.
+        let Some((sender, kind)) = senders.sender(row.origin) else { continue };
+        if !matches!(steps[row.origin].cause, TraceCause::Message { .. }) {
+            continue;
+        }
+        let mut of_sender = rows.iter().filter(|earlier| earlier.node == steps[sender].node);
+        if let Some(sent) = of_sender.rfind(|earlier| earlier.step <= sender) {
             let _ = writeln!(out, "    s{} -> s{} [label = {}]", sent.step, row.step, quoted(kind));
         }
     }

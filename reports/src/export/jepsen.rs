@@ -101,13 +101,13 @@ fn levels(shown: &Shown<'_>, index: usize) -> Option<Value> {
     (!names.is_empty()).then_some(Value::List(names))
 }
 
-/// The events in the order of the run.
+/// Returns the events in the order of the run.
 fn events(shown: &Shown<'_>) -> Vec<Event> {
-    let all: BTreeMap<String, &TraceOperation> =
-        tree(shown.trace.operations.iter().map(|operation| (operation.id.to_string(), operation)));
-    let clients =
-        shown.trace.operations.iter().map(|operation| operation.id.client.index() as u64 + 1).max();
-    let clients = clients.unwrap_or(1);
+    let operations = &shown.trace.operations;
+    let by_id: BTreeMap<String, &TraceOperation> =
+        tree(operations.iter().map(|operation| (operation.id.to_string(), operation)));
+    let last_client = operations.iter().map(|operation| operation.id.client.index()).max();
+    let clients = last_client.unwrap_or(0) as u64 + 1;
 
     // Each client starts as the process with its own number.
     let mut processes: BTreeMap<usize, u64> = BTreeMap::new();
@@ -121,46 +121,54 @@ fn events(shown: &Shown<'_>) -> Vec<Event> {
                 _ => continue,
             };
             let id = text.split(' ').next().unwrap_or_default();
-            let Some(operation) = all.get(id) else { continue };
+            let Some(operation) = by_id.get(id) else { continue };
             let client = operation.id.client.index();
             let process = processes.entry(client).or_insert(client as u64);
-
-            // An operation whose condition was not met has changed nothing, so for Jepsen it has failed.
-            let recorded = shown.trace.details.recorded.get(&operation.id);
-            let is_idle = recorded
-                .map_or_else(|| has_changed_nothing(operation), |recorded| recorded.is_mismatch);
-            let is = match (is_end, operation.done) {
-                (false, _) => "invoke",
-                (true, Some(true)) if !is_idle => "ok",
-                (true, Some(_)) => "fail",
-                (true, None) => "info",
-            };
-            let (f, value) = match recorded {
-                Some(recorded) => {
-                    (recorded.name.to_owned(), Value::of(&recorded.values[usize::from(is == "ok")]))
-                }
-                None => name_and_value(operation, is == "ok"),
-            };
-
-            let is_mismatch = is == "fail" && f == "cas" && is_idle;
-            let is_final = recorded.is_some_and(|recorded| recorded.is_final);
-            events.push(Event {
-                is,
-                f,
-                value,
-                process: *process,
-                at: step.at,
-                is_mismatch,
-                is_final,
-            });
+            let event = event_of(shown, operation, is_end, *process, step.at);
 
             // An operation with an unknown result may still be running, so its client continues as a new process.
-            if is == "info" {
+            if event.is == "info" {
                 *process += clients;
             }
+            events.push(event);
         }
     }
     events
+}
+
+/// Returns the event for the start or the end of an operation.
+fn event_of(
+    shown: &Shown<'_>,
+    operation: &TraceOperation,
+    is_end: bool,
+    process: u64,
+    at: results::Time,
+) -> Event {
+    // An operation whose condition was not met has changed nothing, so for Jepsen it has failed.
+    let recorded = shown.trace.details.recorded.get(&operation.id);
+    let is_idle = match recorded {
+        Some(recorded) => recorded.is_mismatch,
+        None => has_changed_nothing(operation),
+    };
+    let is = match (is_end, operation.done) {
+        (false, _) => "invoke",
+        (true, Some(true)) if !is_idle => "ok",
+        (true, Some(_)) => "fail",
+        (true, None) => "info",
+    };
+
+    // Jepsen calls the name `f`. A recorded operation has two values: without its result, and with it.
+    let is_ok = is == "ok";
+    let (f, value) = match recorded {
+        Some(recorded) => {
+            (recorded.name.to_owned(), Value::of(&recorded.values[usize::from(is_ok)]))
+        }
+        None => name_and_value(operation, is_ok),
+    };
+
+    let is_mismatch = is == "fail" && f == "cas" && is_idle;
+    let is_final = recorded.is_some_and(|recorded| recorded.is_final);
+    Event { is, f, value, process, at, is_mismatch, is_final }
 }
 
 /// Whether the reply says that a condition was not met, so that the operation has changed nothing: a swap that found
@@ -173,7 +181,8 @@ fn has_changed_nothing(operation: &TraceOperation) -> bool {
     }
 }
 
-/// The name and the value of an operation in Jepsen's form. The value includes the result if the operation `is_ok`.
+/// Returns the name and the value of an operation in Jepsen's form. The value includes the result if the operation
+/// `is_ok`.
 fn name_and_value(operation: &TraceOperation, is_ok: bool) -> (String, Value) {
     let words: Vec<&str> = operation.op.split(' ').collect();
     let pair = |key: &str, value: Value| Value::List(vec![Value::word(key), value]);

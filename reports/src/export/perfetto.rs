@@ -31,30 +31,21 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
         lives.advance(step);
         events.extend(fault_event(step, &mut open));
 
-        // Each step of a node is a short slice. The first one also names the process.
+        // Show each step of a node as a short slice (`X`). The first one also names the process.
         let Some(node) = step.node else { continue };
         let pid = process(node);
         if known.insert(node) {
             events.push(named(pid, &node.to_string()));
         }
-        events.push(
-            json!({ "ph": "X", "cat": "step", "name": steps::caused(&step.cause), "pid": pid,
-                "tid": STEPS, "ts": micros(step.at), "dur": 1, "args": { "step": step.number,
-                            "did": step.effects.iter().map(steps::show).collect::<Vec<_>>() } }),
-        );
+        let did: Vec<_> = step.effects.iter().map(steps::show).collect();
+        events.push(json!({
+            "ph": "X", "cat": "step", "name": steps::caused(&step.cause), "pid": pid,
+            "tid": STEPS, "ts": micros(step.at), "dur": 1,
+            "args": { "step": step.number, "did": did }
+        }));
 
-        // Each message from another node is a flow.
-        let sent = senders.sender(place).map(|(sender, _)| &shown.trace.steps[sender]);
-        if let Some(sent) = sent
-            && let Some(from) = sent.node.filter(|from| *from != node)
-        {
-            let flow = |ph: &str, pid: u32, at: f64| {
-                // The tools of Chrome connect the end of a flow with the slice of the same category at that time.
-                json!({ "ph": ph, "cat": "step", "name": "message", "id": step.event, "bp": "e",
-                        "pid": pid, "tid": STEPS, "ts": at })
-            };
-            events.push(flow("s", process(from), micros(sent.at)));
-            events.push(flow("f", pid, micros(step.at)));
+        if let Some((sender, _)) = senders.sender(place) {
+            add_flow(&mut events, &shown.trace.steps[sender], step);
         }
 
         role(&mut events, &mut roles, node, &lives, step.at);
@@ -73,6 +64,21 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
     json!({ "traceEvents": events, "displayTimeUnit": "ms", "otherData": { "title": title } })
         .to_string()
         + "\n"
+}
+
+/// Adds the start (`s`) and the end (`f`) of the arrow for a message between two different nodes.
+fn add_flow(events: &mut Vec<Value>, sent: &TraceStep, received: &TraceStep) {
+    let (Some(from), Some(to)) = (sent.node, received.node) else { return };
+    if from == to {
+        return;
+    }
+    for (phase, node, at) in [("s", from, sent.at), ("f", to, received.at)] {
+        // The tools of Chrome connect the end of a flow with the slice of the same category at that time.
+        events.push(json!({
+            "ph": phase, "cat": "step", "name": "message", "id": received.event, "bp": "e",
+            "pid": process(node), "tid": STEPS, "ts": micros(at)
+        }));
+    }
 }
 
 /// The event of a step in which a fault starts or heals. It updates the faults that are `open`.

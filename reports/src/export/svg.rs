@@ -27,39 +27,41 @@ struct Line {
 
 /// Draws all messages of a small run, or else the important steps of the run.
 pub(super) fn write(shown: &Shown<'_>) -> String {
-    let mut lines = Vec::new();
-
-    // A small run has an arrow to each receiver of a message.
-    if let Some(Diagram { lanes, rows, .. }) = Diagram::of(shown.outcome, shown.trace) {
-        for row in rows {
-            let words = format!("{}\n{}", row.event, row.label()).trim().to_owned();
-            let arrows = row
-                .to
-                .iter()
-                .filter_map(|(to, arrives)| Some((row.node?, *to, *arrives)))
-                .collect();
-            lines.push(Line {
-                when: row.at.short(),
-                node: row.node,
-                words,
-                arrows,
-                kind: row.kind.into(),
-            });
-        }
-        return draw(shown, &Vec::from_iter(lanes.iter().map(|(node, _)| *node)), &lines);
+    match Diagram::of(shown.outcome, shown.trace) {
+        Some(diagram) => draw_small_run(shown, diagram),
+        None => draw_important_steps(shown),
     }
+}
 
-    // Any other run has at most one arrow in a row: the message that the node sends, or else the one that it receives.
-    let Tale { columns, rows } = Tale::of(shown);
+/// Draws a small run, with an arrow to each receiver of a message.
+fn draw_small_run(shown: &Shown<'_>, Diagram { lanes, rows, .. }: Diagram) -> String {
+    let mut lines = Vec::new();
     for row in rows {
-        let mut message = None;
-        if let Some(node) = row.node {
-            let sent = row.arrow.filter(|(to, _)| columns.contains(to));
-            let received = row.received.map(|(from, kind)| (from, node, kind.to_owned()));
-            message = sent.map(|(to, kind)| (node, to, kind)).or(received);
-        }
-        let (arrows, kind) =
-            message.map(|(from, to, kind)| (vec![(from, to, true)], kind)).unwrap_or_default();
+        let words = format!("{}\n{}", row.event, row.label()).trim().to_owned();
+        let arrows = match row.node {
+            Some(from) => row.to.iter().map(|(to, arrives)| (from, *to, *arrives)).collect(),
+            None => Vec::new(),
+        };
+        let kind = row.kind.into();
+        lines.push(Line { when: row.at.short(), node: row.node, words, arrows, kind });
+    }
+    draw(shown, &Vec::from_iter(lanes.iter().map(|(node, _)| *node)), &lines)
+}
+
+/// Draws the important steps, each with at most one arrow: the message that it sends, or else the one that it receives.
+fn draw_important_steps(shown: &Shown<'_>) -> String {
+    let Tale { columns, rows } = Tale::of(shown);
+    let mut lines = Vec::new();
+    for row in rows {
+        let sent = row.arrow.filter(|(to, _)| columns.contains(to));
+        let arrives = true;
+        let (arrows, kind) = match (row.node, sent, row.received) {
+            (Some(node), Some((to, kind)), _) => (vec![(node, to, arrives)], kind),
+            (Some(node), None, Some((from, kind))) => {
+                (vec![(from, node, arrives)], kind.to_owned())
+            }
+            _ => (Vec::new(), String::new()),
+        };
         lines.push(Line { when: row.when, node: row.node, words: row.words, arrows, kind });
     }
     draw(shown, &columns, &lines)

@@ -4,7 +4,7 @@ use super::hex;
 use results::json::outcome::{Finding, NoEffect, Outcome};
 use results::outcome;
 
-/// The result of one run in the form of the output.
+/// Returns the result of one run in the form of the output.
 pub(super) fn run(outcome: &outcome::Outcome, judgement: &results::judge::Judgement) -> Outcome {
     // Convert the lists first. A time appears twice: as an exact string, and in nanoseconds.
     let findings = outcome.findings.iter().map(|finding| Finding {

@@ -304,7 +304,7 @@ impl Columns {
     ) {
         let step = &trace.steps[place];
 
-        // Each kind of cause has a number. `detail` refers to the kind of the message, or to the fault.
+        // Encode the cause as its number in `web/src/run/format.ts`. `detail` is the kind of the message, or the fault.
         let (cause, detail, says) = match &step.cause {
             TraceCause::Boot => (0, 0, ""),
             TraceCause::Message { kind, text, .. } => (1, self.kind(kind), text.as_str()),
@@ -319,12 +319,15 @@ impl Columns {
             TraceCause::Fault { .. } => (9, fault.unwrap_or_default(), ""),
         };
 
-        // Messages and timers have Rust's debug text, which is turned into plain words.
+        // Store the texts, and keep their numbers; 0 means no text. Messages, timers and some states have Rust's debug
+        // text, so turn that into plain words first.
         let is_debug = matches!(step.cause, TraceCause::Message { .. } | TraceCause::Timer { .. });
-        let says = match in_words {
-            true if is_debug => self.text(&plain(says)),
-            true => self.text(says),
-            false => 0,
+        let says = if !in_words {
+            0
+        } else if is_debug {
+            self.text(&plain(says))
+        } else {
+            self.text(says)
         };
 
         let count = self.effects((trace, place), lanes, in_words);
@@ -334,6 +337,7 @@ impl Columns {
             _ => 0,
         };
 
+        // Append the step to each column. A fault has no lane, which is -1.
         let steps = &mut self.steps;
         steps.lane.push(step.node.map_or(-1, |node| lanes.of(node) as i64));
         steps.cause.push(cause);
@@ -397,25 +401,7 @@ impl Columns {
     /// Adds the operations of clients during the steps that are shown.
     fn operations(&mut self, trace: &Trace, lanes: &Lanes, shown: &Range<usize>) {
         let all = &trace.operations;
-        let time = |place: usize| trace.steps.get(place).map(|step| step.at);
-
-        // Skip the operations that returned before the first shown step, and those that start after the last.
-        let from = match shown.start {
-            0 => 0,
-            start => {
-                let from = time(start).unwrap_or_default();
-                all.iter()
-                    .position(|operation| operation.returned.is_none_or(|at| at >= from))
-                    .unwrap_or(all.len())
-            }
-        };
-        let until = match shown.end == trace.steps.len() {
-            true => all.len(),
-            false => {
-                let until = time(shown.end.saturating_sub(1)).unwrap_or_default();
-                all.partition_point(|operation| operation.invoked <= until).max(from)
-            }
-        };
+        let Range { start: from, end: until } = Self::operations_during(trace, shown);
 
         // The start of an operation is stored relative to that of the previous one, and its other times relative to its
         // start.
@@ -443,6 +429,27 @@ impl Columns {
         }
 
         self.operations.left = (from, all.len() - until);
+    }
+
+    /// Returns the places of the operations without those that end before the shown steps, or start after them.
+    fn operations_during(trace: &Trace, shown: &Range<usize>) -> Range<usize> {
+        let all = &trace.operations;
+        let time = |place: usize| trace.steps.get(place).map(|step| step.at).unwrap_or_default();
+
+        let mut from = 0;
+        if shown.start > 0 {
+            let start = time(shown.start);
+            let first_open =
+                all.iter().position(|operation| operation.returned.is_none_or(|at| at >= start));
+            from = first_open.unwrap_or(all.len());
+        }
+
+        let mut until = all.len();
+        if shown.end != trace.steps.len() {
+            let end = time(shown.end.saturating_sub(1));
+            until = all.partition_point(|operation| operation.invoked <= end).max(from);
+        }
+        from..until
     }
 
     /// The places of operations among those that are shown.

@@ -97,7 +97,7 @@ struct Other<'a> {
 }
 
 impl<'a> Failure<'a> {
-    /// The story of a violation. None for real servers, whose logs say more than their packets.
+    /// Returns the story of a violation. None for real servers, whose logs say more than their packets.
     pub fn of(
         violation: &SeedViolation,
         outcome: &'a Outcome,
@@ -150,7 +150,7 @@ impl<'a> Failure<'a> {
 }
 
 impl Step {
-    /// A step of the story, with the state of the lanes after it.
+    /// Returns a step of the story, with the state of the lanes after it.
     fn of(step: &outline::Step, outline: &Outline<'_>, lanes: &Lanes) -> Step {
         let Outline { acts, columns, .. } = outline;
         let lanes_with = |has: fn(Life) -> bool| {

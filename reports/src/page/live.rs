@@ -184,27 +184,28 @@ impl Timer {
     }
 }
 
-/// All timers of nodes, in the order of their start.
+/// Returns all timers of nodes, in the order of their start.
 fn timers(trace: &Trace) -> Vec<Timer> {
     let mut found: Vec<Timer> = Vec::new();
-    let mut pending = BTreeMap::new();
+    // For each lane and name, the place in `found` of the timer that is still set.
+    let mut pending = BTreeMap::<(usize, &str), usize>::new();
     for (place, step) in trace.steps.iter().enumerate() {
         let Some(node) = step.node.filter(|node| !node.is_client()) else { continue };
         let lane = node.index();
         let at = step.at.0;
 
         // A restart ends all timers of the node.
-        let mut stop = |timer: usize| found[timer].end = found[timer].end.min(at);
         if step.cause == TraceCause::Boot {
-            pending.range((lane, "")..(lane + 1, "")).for_each(|(_, timer)| stop(*timer));
+            for (_, &timer) in pending.range((lane, "")..(lane + 1, "")) {
+                found[timer].end = found[timer].end.min(at);
+            }
         }
 
         // Setting or cancelling a timer ends the pending one of that name.
         for (_, name, lasts) in trace.details.timers_of(place) {
             let name = name.as_str();
             if let Some(timer) = pending.remove(&(lane, name)) {
-                let timer: &mut Timer = &mut found[timer];
-                timer.end = timer.end.min(at);
+                found[timer].end = found[timer].end.min(at);
             }
             if let Some(lasts) = lasts {
                 let until = at.saturating_add(lasts.0);

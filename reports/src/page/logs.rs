@@ -34,11 +34,11 @@ struct Cell {
 }
 
 impl Logs {
-    /// The logs after the step at this place. None if all are empty.
+    /// Returns the logs after the step at this place. None if all are empty.
     pub fn after(place: usize, outline: &Outline<'_>, lanes: &Lanes) -> Option<Logs> {
         let details = &outline.acts.trace.details;
 
-        // A protocol that shows no log gets one that is made of its decisions.
+        // Take the last log that each node has shown. If the protocol shows none, make one of the node's decisions.
         let mut logs = Vec::new();
         for node in outline.columns.iter().filter(|node| !node.is_client()) {
             let log = match details.logs.get(node) {
@@ -51,26 +51,33 @@ impl Logs {
             logs.push((*node, log));
         }
 
-        // Each log has its last entries, so a missing one in the highest columns is really missing.
+        // Make columns of the highest indexes only. The trace keeps the end of each log, so a gap there is a real one.
         let indexes: BTreeSet<u64> =
             tree(logs.iter().flat_map(|(_, log)| log).map(|entry| entry.index));
         let mut columns = Vec::from_iter(indexes);
         columns.drain(..columns.len().saturating_sub(LogEntry::KEPT));
 
-        // An entry that is not in the log may be in the snapshot of the node.
+        // Fill a row for each node. An entry that is not in its log may be in its snapshot.
         let mut rows = Vec::new();
         for (node, log) in logs {
             let snapshot = end_of_snapshot(outline, node, place);
-            let cell = |index: &u64| match log.iter().find(|entry| entry.index == *index) {
-                Some(entry) => {
-                    Some(Cell { label: entry.label.clone(), is_committed: entry.is_committed })
-                }
-                None => (Some(*index) <= snapshot)
-                    .then(|| Cell { label: SNAPSHOT.to_owned(), is_committed: true }),
-            };
-            rows.push(Row { lane: lanes.of(node), cells: columns.iter().map(cell).collect() });
+            let mut cells = Vec::new();
+            for &index in &columns {
+                let is_in_snapshot = snapshot.is_some_and(|end| index <= end);
+                cells.push(match log.iter().find(|entry| entry.index == index) {
+                    Some(entry) => {
+                        Some(Cell { label: entry.label.clone(), is_committed: entry.is_committed })
+                    }
+                    None if is_in_snapshot => {
+                        Some(Cell { label: SNAPSHOT.to_owned(), is_committed: true })
+                    }
+                    None => None,
+                });
+            }
+            rows.push(Row { lane: lanes.of(node), cells });
         }
 
+        // Explain the labels of the cells.
         let mut about = match details.log_label {
             "" => "each cell has the value that the node has decided".to_owned(),
             label => format!("each cell has its {label}"),

@@ -56,7 +56,7 @@ impl Texts {
     }
 }
 
-/// Splits a text into its template and its numbers.
+/// Splits a text into its template and its numbers. In the template, a placeholder stands for each number.
 fn take_apart(text: &str) -> (String, Vec<i64>) {
     let mut shape = String::with_capacity(text.len());
     let mut numbers = Vec::new();
@@ -64,26 +64,25 @@ fn take_apart(text: &str) -> (String, Vec<i64>) {
     let mut before = ' ';
 
     while let Some(next) = rest.chars().next() {
+        // Take out a number that starts here. Leading zeros would be lost, and digits after a letter belong to a name.
         let digits = rest.bytes().take(DIGITS + 1).take_while(u8::is_ascii_digit).count();
-        // Leading zeros would be lost, and digits after a letter belong to a name.
-        let is_number = (1..=DIGITS).contains(&digits)
-            && (next != '0' || digits == 1)
-            && !before.is_alphanumeric();
-
-        match rest[..digits].parse::<i64>() {
-            Ok(number) if is_number => {
-                shape.push(NUMBER);
-                numbers.push(number);
-                (rest, before) = (&rest[digits..], '0');
-            }
-            _ => {
-                // A text that contains the placeholder itself gets a replacement character.
-                shape.push(if next == NUMBER { char::REPLACEMENT_CHARACTER } else { next });
-                // The number starts after its leading zeros.
-                let is_leading = next == '0' && !before.is_alphanumeric();
-                (rest, before) = (&rest[next.len_utf8()..], if is_leading { ' ' } else { next });
-            }
+        let is_in_name = before.is_alphanumeric();
+        let has_leading_zero = next == '0' && digits != 1;
+        let is_number = (1..=DIGITS).contains(&digits) && !has_leading_zero && !is_in_name;
+        if is_number && let Ok(number) = rest[..digits].parse::<i64>() {
+            shape.push(NUMBER);
+            numbers.push(number);
+            rest = &rest[digits..];
+            before = '0';
+            continue;
         }
+
+        // Copy any other character, but replace the placeholder itself.
+        shape.push(if next == NUMBER { char::REPLACEMENT_CHARACTER } else { next });
+        rest = &rest[next.len_utf8()..];
+
+        // Treat a leading zero like a space, so that a number can start behind it.
+        before = if next == '0' && !is_in_name { ' ' } else { next };
     }
     (shape, numbers)
 }

@@ -30,32 +30,40 @@ pub(super) fn text(diagram: &Diagram, layout: Layout) -> String {
         out += &format!("{:TIME$}{}\n", "", heads.trim_end());
     }
 
-    // A row has its event, and then its message. Only its first line shows the time, and only the first line of the
-    // message has the arrows.
     for row in &diagram.rows {
-        let mut time = layout.colour.paint(DIM, &format!("{:>1$}  ", row.at.short(), TIME - 2));
-        let parts = [(row.event.clone(), false), (sends(row, lanes.is_empty()), true)];
-        for (words, is_message) in parts.into_iter().filter(|(words, _)| !words.is_empty()) {
-            for (place, line) in wrap(&words, room.saturating_sub(2)).iter().enumerate() {
-                let indent = if place == 0 { "" } else { "  " };
-                out += &format!(
-                    "{time}{}{indent}{line}\n",
-                    draw(&lanes, row, is_message && place == 0)
-                );
-                time = " ".repeat(TIME);
-            }
-        }
+        out += &draw_row(row, &lanes, room, layout);
     }
 
-    // The notes give the names of the nodes, and explain the signs.
-    let names = Vec::from_iter(
-        diagram.lanes.iter().filter_map(|(node, name)| Some(format!("{node}: {}", name.as_ref()?))),
-    );
-    let notes =
-        [names.join("; "), if lanes.is_empty() { String::new() } else { LEGEND.to_owned() }];
-    let notes = notes.iter().filter(|note| !note.is_empty());
-    for line in notes.flat_map(|note| wrap(note, layout.width - 2)) {
-        out += &format!("  {}\n", layout.colour.paint(DIM, &line));
+    // Add the names of the nodes, and the meaning of the signs.
+    let mut names = Vec::new();
+    for (node, name) in &diagram.lanes {
+        if let Some(name) = name {
+            names.push(format!("{node}: {name}"));
+        }
+    }
+    let legend = if lanes.is_empty() { "" } else { LEGEND };
+    for note in [&names.join("; "), legend].into_iter().filter(|note| !note.is_empty()) {
+        for line in wrap(note, layout.width - 2) {
+            out += &format!("  {}\n", layout.colour.paint(DIM, &line));
+        }
+    }
+    out
+}
+
+/// Draws the event of a row, and then its message, with `room` characters for the words.
+fn draw_row(row: &Row, lanes: &[NodeId], room: usize, layout: Layout) -> String {
+    let mut out = String::new();
+    let mut time = layout.colour.paint(DIM, &format!("{:>1$}  ", row.at.short(), TIME - 2));
+    let parts = [(row.event.clone(), false), (sends(row, lanes.is_empty()), true)];
+    for (words, is_message) in parts.into_iter().filter(|(words, _)| !words.is_empty()) {
+        for (place, line) in wrap(&words, room.saturating_sub(2)).iter().enumerate() {
+            let indent = if place == 0 { "" } else { "  " };
+            let has_arrows = is_message && place == 0;
+            out += &format!("{time}{}{indent}{line}\n", draw(lanes, row, has_arrows));
+
+            // Only the first line of a row shows the time.
+            time = " ".repeat(TIME);
+        }
     }
     out
 }

@@ -71,7 +71,7 @@ impl Row {
 }
 
 impl Diagram {
-    /// The diagram of a run. None if the run is not small.
+    /// Returns the diagram of a run. None if the run is not small.
     pub fn of(outcome: &Outcome, trace: &Trace) -> Option<Diagram> {
         let sequence = trace.details.sequence.as_ref()?;
 
@@ -86,13 +86,14 @@ impl Diagram {
             nodes.iter().map(|node| (*node, trace.details.names.get(node).cloned())).collect();
         let mut diagram = Diagram { lanes, rows: Vec::new(), election: 0 };
 
-        // Each shown step gives its rows. The arrows are ordered by the step that sends them.
+        // Add the rows of each shown step.
         let late = late_from(trace, &sequence.arrows);
         let mut lives = Lives::default();
         let mut arrows = sequence.arrows.as_slice();
         for (place, step) in trace.steps.iter().enumerate() {
-            let own;
-            (own, arrows) = arrows.split_at(arrows.partition_point(|arrow| arrow.sent == place));
+            // Split off the messages that this step sends. The arrows are ordered by their sending step.
+            let (own, later) = arrows.split_at(arrows.partition_point(|arrow| arrow.sent == place));
+            arrows = later;
             let is_shown =
                 diagram.rows.len() <= MOST && sequence.steps.binary_search(&place).is_ok();
             let rows = if is_shown {
@@ -118,11 +119,9 @@ impl Diagram {
             }
         }
 
-        // The rows of the nodes show when a doubt ends.
-        for event in crate::steps::fault_sentences::other_highlights(trace)
-            .filter(|event| !event.kind.contains("doubt"))
-            .take(MOST)
-        {
+        // Insert the events that the checks have highlighted. Skip doubts, because the rows of the nodes show them.
+        let highlights = crate::steps::fault_sentences::other_highlights(trace);
+        for event in highlights.filter(|event| !event.kind.contains("doubt")).take(MOST) {
             diagram.insert(event.at, event.text.clone());
         }
 
@@ -206,7 +205,7 @@ fn late_from(trace: &Trace, arrows: &[Arrow]) -> Span {
     (*median * LATE).min((fastest * LATE).max(fastest + SLOW))
 }
 
-/// The rows of one step, which sends these messages. The first row has its event.
+/// Returns the rows of one step, which sends these messages. The first row has its event.
 fn of_step(
     outcome: &Outcome,
     trace: &Trace,
@@ -235,14 +234,15 @@ fn of_step(
 
     // A step without a node is a fault.
     let Some(node) = step.node else {
-        // The restart has its own row.
-        let ends_crash =
-            matches!(&step.cause, TraceCause::Fault { kind, phase: "heals", .. } if is_crash(kind));
+        // Skip the end of a crash, because the restart has its own row.
+        if matches!(&step.cause, TraceCause::Fault { kind, phase: "heals", .. } if is_crash(kind)) {
+            return Vec::new();
+        }
         let event = Explainer::new(trace).fault(place, lives);
-        return Vec::from_iter((!ends_crash).then(|| Row { event, ..Row::default() }));
+        return vec![Row { event, ..Row::default() }];
     };
 
-    // A step that has more to say than its messages is no routine. It needs a row even if it sends nothing.
+    // Collect what the node does besides sending. If there is anything, the step needs a row even without a message.
     let mut says = if node.is_client() {
         of_client(outcome, trace, place, lives)
     } else {
@@ -258,8 +258,11 @@ fn of_step(
         let name = if text == "()" { String::new() } else { format!(" ({})", plain(text)) };
         says.insert(0, format!("times out{name}"));
     }
-    if let Some(first) = rows.first_mut().filter(|_| !says.is_empty()) {
-        (first.event, first.is_routine) = (format!("{node} {}", join(&says)), is_routine);
+    if !says.is_empty()
+        && let Some(first) = rows.first_mut()
+    {
+        first.event = format!("{node} {}", join(&says));
+        first.is_routine = is_routine;
     }
     rows
 }
@@ -301,7 +304,7 @@ fn of_client(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> V
     says
 }
 
-/// What the node does in the step at this place, as clauses without their subject.
+/// Returns what the node does in the step at this place, as clauses without their subject.
 fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec<String> {
     let step = &trace.steps[place];
     let wording = trace.details.wording;
@@ -356,7 +359,7 @@ fn of_node(outcome: &Outcome, trace: &Trace, place: usize, lives: &Lives) -> Vec
     says
 }
 
-/// The clause for a role that a node claims in the step at this place. It depends on the role before the step.
+/// Returns the clause for a role that a node claims in the step at this place. It depends on the role before the step.
 fn change_of_role(
     outcome: &Outcome,
     trace: &Trace,
@@ -390,9 +393,13 @@ fn change_of_role(
 
         // A leader that steps down names the higher epoch that is the reason.
         Fact::Follows { epoch } if was_leader => {
-            let higher = wording.of_epoch(epoch).filter(|_| epoch > before.epoch);
-            let why = higher.map(|epoch| format!(", because it has heard of {epoch}"));
-            Some(format!("is no longer the {}{}", wording.leader, why.unwrap_or_default()))
+            let leader = wording.leader;
+            Some(match wording.of_epoch(epoch) {
+                Some(higher) if epoch > before.epoch => {
+                    format!("is no longer the {leader}, because it has heard of {higher}")
+                }
+                _ => format!("is no longer the {leader}"),
+            })
         }
         _ => None,
     }

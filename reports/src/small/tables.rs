@@ -69,7 +69,7 @@ pub(crate) fn states(run: &SmallRun) -> Vec<Table> {
     all
 }
 
-/// One table for all contenders whose runs are small: their operations and elections.
+/// Returns one table for all contenders whose runs are small: their operations and elections.
 pub(crate) fn compared(compared: &Compared) -> Vec<Table> {
     let mut rows = Vec::new();
     let mut notes = Vec::new();
@@ -93,14 +93,12 @@ pub(crate) fn compared(compared: &Compared) -> Vec<Table> {
         }
     }
 
+    if rows.is_empty() {
+        return Vec::new();
+    }
     notes.push(LEGEND.to_owned());
     let heads = &["cause", "messages", "syncs", "delays", "result; messages by kind"];
-    Vec::from_iter((!rows.is_empty()).then_some(Table {
-        title: "Cost by cause, in a typical run",
-        heads,
-        rows,
-        notes,
-    }))
+    vec![Table { title: "Cost by cause, in a typical run", heads, rows, notes }]
 }
 
 /// The row of operations or of an election in a comparison, with the result in its last cell. Other costs have no row,
@@ -293,11 +291,12 @@ fn endings(endings: &[Ending], subject: &str) -> Option<String> {
     Some(format!("The runs differ in the {subject}: {}.", ways.join("; ")))
 }
 
-/// The table of the messages and syncs of each cause, with their total.
+/// Returns the table of the messages and syncs of each cause, with their total.
 fn costs(run: &SmallRun) -> Table {
+    // Add a row for each operation, and for each other cause that has sent or synced anything.
     let has_work = |cost: &&Cost| {
-        matches!(cost.cause, Cause::Operations(_))
-            || !(cost.messages.is_empty() && cost.syncs.is_empty())
+        let is_operation = matches!(cost.cause, Cause::Operations(_));
+        is_operation || !cost.messages.is_empty() || !cost.syncs.is_empty()
     };
     let mut rows = Vec::new();
     for cost in &run.costs {
@@ -316,14 +315,15 @@ fn costs(run: &SmallRun) -> Table {
 
     // Explain shared work and the work beside an election only if the table has such rows.
     let mut notes = vec![LEGEND.to_owned()];
-    if run.costs.iter().any(|cost| matches!(&cost.cause, Cause::Operations(all) if all.len() > 1)) {
+    let is_shared = |cost: &Cost| matches!(&cost.cause, Cause::Operations(all) if all.len() > 1);
+    if run.costs.iter().any(is_shared) {
         notes.push(
             "In its row and in the measures, each operation takes an equal part of shared work."
                 .into(),
         );
     }
-    if run.costs.iter().filter(has_work).any(|cost| matches!(cost.cause, Cause::BesideElection(_)))
-    {
+    let is_beside_election = |cost: &Cost| matches!(cost.cause, Cause::BesideElection(_));
+    if run.costs.iter().filter(has_work).any(is_beside_election) {
         notes.push("Beside an election: other work that it causes, such as acknowledgements or a first entry.".into());
     }
     Table { title: "Cost by cause", heads: &COSTS, rows, notes }
@@ -333,7 +333,7 @@ fn sum(counts: &[(String, u64)]) -> u64 {
     counts.iter().map(|(_, count)| count).sum()
 }
 
-/// The cells of a cost: its cause, its messages, its syncs, its delays, and the kinds of its messages.
+/// Returns the cells of a cost: its cause, its messages, its syncs, its delays, and the kinds of its messages.
 fn cost_row(run: &SmallRun, cost: &Cost) -> Vec<String> {
     // Only a single operation and an election have a number of delays.
     let (cause, delays) = match &cost.cause {
@@ -408,17 +408,19 @@ pub(crate) fn markdown(tables: &[Table]) -> String {
     out
 }
 
-/// The tables for a terminal. The title stands in the place of the first head.
+/// Returns the tables for a terminal. The title stands in the place of the first head.
 pub(crate) fn text(tables: &[Table], layout: Layout) -> String {
     let mut out = String::new();
     for table in tables.iter().filter(|table| !table.rows.is_empty()) {
         // Indent the rows, and put the heads above them.
         let mut rows = table.rows.clone();
-        rows.iter_mut().for_each(|row| row[0] = format!("  {}", whole(&row[0])));
+        for row in &mut rows {
+            row[0] = format!("  {}", whole(&row[0]));
+        }
         rows.insert(0, table.heads.iter().map(|head| (*head).to_owned()).collect());
         rows[0][0] = table.title.to_owned();
 
-        // A heading spans the table, so it does not widen its column. The last column takes the rest of the line.
+        // Measure each column but the last, which takes the rest of the line. Skip headings, which span the table.
         let is_heading = |row: &Vec<String>| row[1..].iter().all(String::is_empty);
         let widest = |column: usize| {
             rows.iter().filter(|row| !is_heading(row)).map(|row| width(&row[column])).max()
@@ -428,9 +430,10 @@ pub(crate) fn text(tables: &[Table], layout: Layout) -> String {
         out.push('\n');
         for (place, row) in rows.iter().enumerate() {
             let style = if place == 0 { NAME } else { anstyle::Style::new() };
-            let lines = match is_heading(row) {
-                true => vec![row[0].clone()],
-                false => lines(row, table.heads, &widths, layout),
+            let lines = if is_heading(row) {
+                vec![row[0].clone()]
+            } else {
+                lines(row, table.heads, &widths, layout)
             };
             for line in lines {
                 out += &format!("{}\n", layout.colour.paint(style, line.trim_end()));

@@ -156,11 +156,11 @@ impl<'a> Acts<'a> {
         self.senders.before(node, place).find_map(|step| self.trace.steps[step].state.as_deref())
     }
 
-    /// The messages that leave a node in the step at this place.
+    /// Returns the messages that leave a node in the step at this place, with what has become of each.
     pub fn sent_in_step(&self, place: usize) -> Vec<Delivery<'a>> {
         let mut all = self.messages(place);
 
-        // Exact matches come first. What remains was changed by a Byzantine sender.
+        // Assign each receipt to an equal message. If there is none, a Byzantine sender has changed the message.
         let mut changed = Vec::new();
         for &receipt in &self.receipts[place] {
             let step = &self.trace.steps[receipt];
@@ -174,19 +174,8 @@ impl<'a> Acts<'a> {
             }
         }
 
-        // A changed message belongs to the one on its link that is most alike: of the same kind, with the fewest
-        // receipts.
         for receipt in changed {
-            let step = &self.trace.steps[receipt];
-            let kind =
-                if let TraceCause::Message { kind, .. } = step.cause { Some(kind) } else { None };
-            let on_link = all.iter_mut().filter(|sent| Some(sent.to) == step.node);
-            let nearest = on_link.min_by_key(|sent| (Some(sent.kind) != kind, sent.receipts.len()));
-            if let Some(sent) = nearest {
-                sent.receipts.push(receipt);
-                sent.forged = sent.forged.or(kind.map(|_| receipt));
-                self.add_troubles(sent, step.event);
-            }
+            self.assign_changed_receipt(&mut all, receipt);
         }
 
         // A loss belongs to the first message on its link that is still missing.
@@ -198,19 +187,39 @@ impl<'a> Acts<'a> {
             }
         }
 
-        // A delayed message can still be on its way when the run ends.
+        // Mark the delayed messages that are still on their way when the run ends.
         for &(event, to) in &self.trace.details.listed_troubles {
-            if sending_step(self.trace, event) == Some(place)
-                && !all.iter().any(|sent| sent.to == to && sent.is_listed)
-                && let Some(sent) = all.iter_mut().find(|sent| sent.to == to && sent.is_missing())
-            {
+            let is_sent_here = sending_step(self.trace, event) == Some(place);
+            let is_marked = all.iter().any(|sent| sent.to == to && sent.is_listed);
+            if !is_sent_here || is_marked {
+                continue;
+            }
+            if let Some(sent) = all.iter_mut().find(|sent| sent.to == to && sent.is_missing()) {
                 self.add_troubles(sent, event);
             }
         }
         all
     }
 
-    /// The messages of a step, before anything is known of their way.
+    /// Assigns a changed message to the most similar one on its link: of the same kind, with the fewest receipts.
+    fn assign_changed_receipt(&self, all: &mut [Delivery<'a>], receipt: usize) {
+        let step = &self.trace.steps[receipt];
+        let kind = match step.cause {
+            TraceCause::Message { kind, .. } => Some(kind),
+            _ => None,
+        };
+        let on_link = all.iter_mut().filter(|sent| Some(sent.to) == step.node);
+        let nearest = on_link.min_by_key(|sent| (Some(sent.kind) != kind, sent.receipts.len()));
+        let Some(sent) = nearest else { return };
+
+        sent.receipts.push(receipt);
+        if kind.is_some() && sent.forged.is_none() {
+            sent.forged = Some(receipt);
+        }
+        self.add_troubles(sent, step.event);
+    }
+
+    /// Returns the messages of a step, before anything is known of their way.
     fn messages(&self, place: usize) -> Vec<Delivery<'a>> {
         let step = &self.trace.steps[place];
         let peers = || self.senders.nodes().filter(|node| Some(*node) != step.node).collect();

@@ -16,9 +16,8 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
 
     // Each round writes one token, and continues with the text behind it.
     while let Some(first) = rest.chars().next() {
-        let word =
-            &rest[..rest.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len())];
-        let after = &rest[word.len()..];
+        let end_of_word = rest.find(|c: char| !c.is_alphanumeric() && c != '_');
+        let (word, after) = rest.split_at(end_of_word.unwrap_or(rest.len()));
         let in_fields = open.last().is_some_and(|(_, has_fields)| *has_fields);
 
         rest = match first {
@@ -31,7 +30,7 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
 
             // `Vote { ` becomes `vote (`.
             _ if is_type(word) && after.starts_with(" { ") => {
-                // A field often has the name of its type.
+                // Leave out the name of the type if it only repeats the name of its field.
                 let name = spaced(word) + " ";
                 let is_repeated =
                     out.strip_suffix(&name).is_some_and(|rest| rest.ends_with([' ', '(']));
@@ -42,7 +41,9 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
 
             // A tuple loses its brackets, and `Some` also its name.
             _ if is_type(word) && after.starts_with('(') => {
-                out.extend((word != "Some").then(|| spaced(word) + " "));
+                if word != "Some" {
+                    out += &(spaced(word) + " ");
+                }
                 open.push(("", false));
                 &after[1..]
             }
@@ -54,14 +55,17 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
 
             // A field loses its colon. A flag loses its value: `granted`, or `not granted`.
             _ if in_fields && !word.is_empty() && after.starts_with(": ") => {
-                let (before, behind, after) =
-                    match (after.strip_prefix(": true"), after.strip_prefix(": false")) {
-                        (Some(after), _) => ("", "", after),
-                        (_, Some(after)) => ("not ", "", after),
-                        _ => ("", " ", &after[2..]),
-                    };
-                out += &format!("{before}{}{behind}", spaced(word));
-                after
+                let name = spaced(word);
+                if let Some(after) = after.strip_prefix(": true") {
+                    out += &name;
+                    after
+                } else if let Some(after) = after.strip_prefix(": false") {
+                    out += &format!("not {name}");
+                    after
+                } else {
+                    out += &format!("{name} ");
+                    &after[2..]
+                }
             }
 
             // Any other word is copied.

@@ -40,22 +40,29 @@ impl<'a> Senders<'a> {
         steps[..steps.partition_point(|step| *step < place)].iter().rev().copied()
     }
 
-    /// The place of the step whose work a step continues: a finished disk sync continues what an earlier step began.
-    /// So does a client that gets a result from its library. Any other step begins its own work.
+    /// Returns the place of the step whose work a step continues. A finished disk sync continues what an earlier step
+    /// began. So does a client that gets a result from its library. Any other step begins its own work.
     pub(crate) fn origin(&self, place: usize) -> usize {
         let step = &self.trace.steps[place];
-        if step.cause == TraceCause::Client {
-            let is_library = |maker: &usize| {
-                matches!(self.trace.steps[*maker].cause, TraceCause::Message { .. })
-            };
-            return self.maker(place).filter(is_library).unwrap_or(place);
+        match (&step.cause, step.node) {
+            (TraceCause::Client, _) => {
+                let is_library = |maker: &usize| {
+                    matches!(self.trace.steps[*maker].cause, TraceCause::Message { .. })
+                };
+                self.maker(place).filter(is_library).unwrap_or(place)
+            }
+            (TraceCause::Synced, Some(node)) => self.origin_of_sync(node, place),
+            _ => place,
         }
+    }
 
-        let (TraceCause::Synced, Some(node)) = (&step.cause, step.node) else { return place };
+    /// Returns the place of the step that has asked for the sync that ends at `place`.
+    fn origin_of_sync(&self, node: NodeId, place: usize) -> usize {
+        // Use the recorded origin of an effect. A claim matters more than the messages that have waited with it.
         if let Some(origins) = self.origins.get(&place) {
-            // A claim matters more than the messages that have waited with it.
+            let effects = &self.trace.steps[place].effects;
             let claim =
-                step.effects.iter().rposition(|effect| matches!(effect, TraceEffect::Claim { .. }));
+                effects.iter().rposition(|effect| matches!(effect, TraceEffect::Claim { .. }));
             if let Some(origin) = claim.and_then(|claim| origins.get(claim)).or(origins.first()) {
                 return *origin;
             }

@@ -40,7 +40,7 @@ impl<'a> Explainer<'a> {
         Explainer { trace, wording: trace.details.wording }
     }
 
-    /// All that happened in a row of a story. `lives` is the state of the nodes before it.
+    /// Returns all that happened in a row of a story. `lives` is the state of the nodes before it.
     pub(crate) fn row(&self, row: &Row, lives: &Lives) -> String {
         let step = &row.whole;
         let Some(node) = step.node else { return self.fault(row.step, lives) };
@@ -59,10 +59,12 @@ impl<'a> Explainer<'a> {
         says.extend(crate::small::rows::reason(self.trace, row.origin).cloned());
         says.extend(writes(step, row.places.len() > 1));
 
-        // Of many claims, only the first three are named.
+        // Name only the first three claims, unless just one more would follow.
         let mut claims = self.claims(row, Length::Full, &|_| true);
-        if let more @ 2.. = claims.len().saturating_sub(3) {
-            claims.splice(3.., [format!("does {more} other things")]);
+        let more = claims.len().saturating_sub(3);
+        if more >= 2 {
+            claims.truncate(3);
+            claims.push(format!("does {more} other things"));
         }
         says.extend(claims);
 
@@ -96,15 +98,12 @@ impl<'a> Explainer<'a> {
         length: Length,
         is_wanted: &dyn Fn(&Fact) -> bool,
     ) -> Vec<String> {
-        // A node that restarts claims its old work again. Much of it is no news.
+        // A node that restarts claims its old work again. If that is much, keep only its role and its snapshot.
         let is_old = row.whole.cause == TraceCause::Boot && facts(&row.whole).count() > 4;
-        let is_news = |fact: &Fact| {
-            use Fact::{Campaigns, Follows, Leads, Recovers};
-            !is_old
-                || matches!(
-                    fact,
-                    Campaigns { .. } | Leads { .. } | Follows { .. } | Recovers { .. }
-                )
+        let is_news = |fact: &Fact| match fact {
+            Fact::Campaigns { .. } | Fact::Leads { .. } | Fact::Follows { .. } => true,
+            Fact::Recovers { .. } => true,
+            _ => !is_old,
         };
 
         // A row can have several steps. The one that names the voters explains a new leader.
@@ -121,52 +120,57 @@ impl<'a> Explainer<'a> {
         claims
     }
 
-    /// In a reduced run: which messages of a step are lost or forged, and the state before and after a restart.
+    /// In a reduced run, says which messages of a row are lost or forged, and what a restart has changed.
     fn evidence(&self, row: &Row) -> String {
+        if !self.trace.details.is_reduced {
+            return String::new();
+        }
+        let parts =
+            [self.describe_losses(row), self.describe_forgery(row), self.describe_restart(row)];
+        parts.into_iter().flatten().collect()
+    }
+
+    /// Names the nodes that have missed a message of the row, unless a crash has lost it.
+    fn describe_losses(&self, row: &Row) -> Option<String> {
+        let mut missed = Vec::new();
+        for loss in self.trace.lost.iter().filter(|loss| loss.why != "crash") {
+            if self.trace.maker(loss.event).is_some_and(|sender| row.places.contains(&sender)) {
+                missed.push(loss.to);
+            }
+        }
+        missed.compact_sort_by(Ord::cmp);
+        missed.dedup();
+        (!missed.is_empty()).then(|| format!("; not all of it reaches {}", names(&missed)))
+    }
+
+    /// Quotes the first message that has arrived in another form than the node of the row has sent it.
+    fn describe_forgery(&self, row: &Row) -> Option<String> {
         let trace = self.trace;
-        let step = &row.whole;
-        let maker = |event| trace.maker(event).filter(|maker| row.places.contains(maker));
-
-        let mut out = String::new();
-        if !trace.details.is_reduced {
-            return out;
-        }
-
-        // Name the nodes that have missed a message, unless a crash has lost it.
-        let lost =
-            trace.lost.iter().filter(|loss| loss.why != "crash" && maker(loss.event).is_some());
-        let mut lost = Vec::from_iter(lost.map(|loss| loss.to));
-        lost.compact_sort_by(Ord::cmp);
-        lost.dedup();
-        if !lost.is_empty() {
-            out += &format!("; not all of it reaches {}", names(&lost));
-        }
-
-        // Quote the first message that has arrived in another form than this node has sent it.
         let is_changed = |later: &&TraceStep| {
-            matches!(later.cause, TraceCause::Message { from, .. } if Some(from) == step.node)
-                && maker(later.event).is_some_and(|maker| {
-                    !crate::story::causal_past::sends(&trace.steps[maker], later)
-                })
+            let TraceCause::Message { from, .. } = later.cause else { return false };
+            let Some(sender) = trace.maker(later.event) else { return false };
+            let is_from_row = Some(from) == row.whole.node && row.places.contains(&sender);
+            is_from_row && !crate::story::causal_past::sends(&trace.steps[sender], later)
         };
-        if let Some(TraceStep { node: Some(to), cause: got, .. }) =
-            trace.steps[row.step..].iter().find(is_changed)
-        {
-            out += &format!("; changed or added on the way: {to} {}", cause(got));
+        let receipt = trace.steps[row.step..].iter().find(is_changed)?;
+        Some(format!("; changed or added on the way: {} {}", receipt.node?, cause(&receipt.cause)))
+    }
+
+    /// Shows the state before and after a restart, unless the run has too many restarts.
+    fn describe_restart(&self, row: &Row) -> Option<String> {
+        let steps = &self.trace.steps;
+        let step = &row.whole;
+        let is_restart = |step: &&TraceStep| step.cause == TraceCause::Boot && step.at.0 > 0;
+        if step.cause != TraceCause::Boot || steps.iter().filter(is_restart).count() > RESTARTS {
+            return None;
         }
 
-        // Show what a restart has changed, unless the run has too many restarts.
-        let is_restart = |step: &&TraceStep| step.cause == TraceCause::Boot && step.at.0 > 0;
         let mut earlier =
-            trace.steps[..row.origin].iter().rev().filter(|earlier| earlier.node == step.node);
-        if let (TraceCause::Boot, Some(now)) = (&step.cause, &step.state)
-            && trace.steps.iter().filter(is_restart).count() <= RESTARTS
-            && let Some(before) = earlier.find_map(|earlier| earlier.state.as_ref())
-        {
-            let [before, now] = [before, now].map(|state| cut(&plain(state), 2 * QUOTED));
-            out += &format!("\nbefore the crash: {before}\nnow: {now}");
-        }
-        out
+            steps[..row.origin].iter().rev().filter(|earlier| earlier.node == step.node);
+        let before = earlier.find_map(|earlier| earlier.state.as_ref())?;
+        let now = step.state.as_ref()?;
+        let [before, now] = [before, now].map(|state| cut(&plain(state), 2 * QUOTED));
+        Some(format!("\nbefore the crash: {before}\nnow: {now}"))
     }
 
     pub(crate) fn fault(&self, place: usize, lives: &Lives) -> String {
@@ -210,7 +214,7 @@ impl<'a> Explainer<'a> {
         })
     }
 
-    /// What a node claims in the step at this place.
+    /// Returns what a node claims in the step at this place.
     pub(crate) fn fact(&self, fact: &Fact, step: usize) -> Option<String> {
         let Wording { slot: place, follower, .. } = self.wording;
         Some(match fact {
@@ -323,8 +327,9 @@ fn writes(step: &TraceStep, has_synced: bool) -> Option<String> {
     Some(format!("writes `{first}`{more} {sync}"))
 }
 
-/// The first few different messages and answers of a step, and the one with the `wanted` receiver and kind.
+/// Describes the first few different messages and answers of a step, and the one with the `wanted` receiver and kind.
 fn all_sent(step: &TraceStep, wanted: Option<(NodeId, &str)>) -> Vec<String> {
+    // Each entry has the kind, the text and the receivers of a message.
     let mut all: Vec<(&str, &str, Vec<NodeId>)> = Vec::new();
     let mut more = 0;
     for effect in &step.effects {
@@ -334,27 +339,39 @@ fn all_sent(step: &TraceStep, wanted: Option<(NodeId, &str)>) -> Vec<String> {
             _ => continue,
         };
 
-        // Two messages are listed, and up to four if they are the wanted one. Equal messages share their entry.
-        let has_room = all.len() < 2
-            || all.len() < 4
-                && wanted.is_some_and(|main| main.1 == kind && to.is_none_or(|to| to == main.0));
-        match (has_room, all.iter_mut().find(|known| (known.0, known.1) == (kind, text))) {
-            (_, Some(known)) => known.2.extend(to.filter(|to| !known.2.contains(to))),
-            (true, None) => all.push((kind, text, Vec::from_iter(to))),
-            _ => more += 1,
+        // Add the receiver to the entry of an equal message, if there is one.
+        let equal = all.iter_mut().find(|(k, t, _)| *k == kind && t == text);
+        if let Some((.., receivers)) = equal {
+            receivers.extend(to.filter(|to| !receivers.contains(to)));
+            continue;
+        }
+
+        // List two messages, and up to four if they are the wanted one. Only count the rest.
+        let is_wanted = wanted.is_some_and(|(wanted_to, wanted_kind)| {
+            wanted_kind == kind && to.is_none_or(|to| to == wanted_to)
+        });
+        let limit = if is_wanted { 4 } else { 2 };
+        if all.len() < limit {
+            all.push((kind, text, Vec::from_iter(to)));
+        } else {
+            more += 1;
         }
     }
 
     // Each entry becomes "sends vote to n2 and n3 (term 4)".
-    let words = |(kind, text, to): (&str, &str, Vec<NodeId>)| {
-        let to = match to.len() {
+    let mut clauses = Vec::new();
+    for (kind, text, receivers) in all {
+        let to = match receivers.len() {
             0 => "all".to_owned(),
-            1..=NAMED => names(&to),
+            1..=NAMED => names(&receivers),
             many => format!("{many} nodes"),
         };
-        format!("sends {kind} to {to}{}", in_brackets(&quote(kind, text)))
-    };
-    all.into_iter().map(words).chain((more > 0).then(|| format!("sends {more} more"))).collect()
+        clauses.push(format!("sends {kind} to {to}{}", in_brackets(&quote(kind, text))));
+    }
+    if more > 0 {
+        clauses.push(format!("sends {more} more"));
+    }
+    clauses
 }
 
 pub(crate) fn in_brackets(text: &str) -> String {

@@ -74,7 +74,7 @@ impl<'a> Captions<'a> {
         Captions { acts, explainer: Explainer::new(acts.trace), why, quoted: Vec::new() }
     }
 
-    /// The caption of the next row, and its arrows. `lives` is the state of the nodes before it.
+    /// Returns the caption of the next row, and its arrows. `lives` is the state of the nodes before it.
     pub fn next(&mut self, row: &Row, lives: &Lives) -> (String, Vec<Arrow>) {
         let Some(node) = row.whole.node else { return (self.fault(row, lives), Vec::new()) };
 
@@ -103,23 +103,24 @@ impl<'a> Captions<'a> {
         results.extend(self.claims(row));
         results.extend(self.slow_sync(row));
 
-        // If a message is the only result, its content is needed. Otherwise it must fit.
+        // Compute how many words are left for the messages. If they are the only result, they have no limit.
         let has_result = results.iter().any(|clause| clause.need == Need::Always);
         let needed = cause.iter().chain(&results).filter(|clause| clause.need == Need::Always);
         let used = FRAME + needed.map(Clause::words).sum::<usize>();
         let room = if has_result { most.saturating_sub(used) } else { usize::MAX };
         let (sends, arrows) = self.sends(node, row, room);
 
-        // In the last step, an answer that leaves before a transaction is decided is also named before that.
-        match is_last && answers_first(row) {
-            true => drop(results.splice(first_claim..first_claim, sends)),
-            false => results.extend(sends),
-        }
+        // Add the messages after the claims. In the last step, an answer that leaves before its transaction is decided
+        // goes before them.
+        let place = if is_last && answers_first(row) { first_claim } else { results.len() };
+        results.splice(place..place, sends);
 
-        results.extend(self.timers(row).filter(|_| is_last && !results.is_empty()));
+        if is_last && !results.is_empty() {
+            results.extend(self.timers(row));
+        }
         results.extend(self.changes(node, row));
 
-        // A caption says at least one result, or that there is none.
+        // Make sure that the caption keeps its most needed result, or says that there is none.
         match results.iter_mut().min_by_key(|clause| clause.need) {
             Some(main) => main.need = Need::Always,
             None => results.extend(self.inaction(row).map(|text| Need::Always.clause(text))),
@@ -182,7 +183,7 @@ impl<'a> Captions<'a> {
         })
     }
 
-    /// The protocol's own reason, the facts, and the operations of a client.
+    /// Returns the clauses for the protocol's own reason, the facts, and the operations of a client.
     fn claims(&self, row: &Row) -> Vec<Clause> {
         let mut clauses =
             Vec::from_iter(lost_files(&row.whole).map(|text| Need::Always.clause(text)));
@@ -207,14 +208,15 @@ impl<'a> Captions<'a> {
             _ => is_boot,
         };
 
-        // The claim that the violation mentions is the main one.
+        // Add the other facts. Always show the last one that the violation mentions, or else the first.
         let main = self.explainer.claims(row, Length::Short, &|fact| !is_routine(fact));
         let first = main.iter().rposition(|text| share_a_word(text, self.why)).unwrap_or(0);
         for (place, text) in main.into_iter().enumerate() {
-            clauses.push(if place == first { Need::Always } else { Need::High }.clause(text));
+            let need = if place == first { Need::Always } else { Need::High };
+            clauses.push(need.clause(text));
         }
 
-        // A change of the state says more than routine.
+        // Fall back on the routine facts, unless a change of the state says more.
         if clauses.is_empty() && row.whole.state.is_none() {
             let routine = self.explainer.claims(row, Length::Short, &is_routine);
             clauses.extend(routine.into_iter().map(|text| Need::Low.clause(text)));
@@ -285,75 +287,82 @@ impl<'a> Captions<'a> {
         })
     }
 
-    /// The parts of the state that have changed. Those that the violation mentions come first.
+    /// Returns clauses for the parts of the state that have changed. Those that the violation mentions come first.
     fn changes(&self, node: NodeId, row: &Row) -> Vec<Clause> {
-        let (Some(before), Some(after)) =
-            (self.acts.state_before(node, row.origin), &row.whole.state)
-        else {
-            return Vec::new();
-        };
-        let is_boot = row.whole.cause == TraceCause::Boot;
-        let has_other_result = facts(&row.whole)
-            .any(|fact| !matches!(fact, Fact::Follows { .. } | Fact::Ends { .. }))
-            || row.whole.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
-        let is_last = row.step == self.acts.end;
+        let step = &row.whole;
+        let Some(before) = self.acts.state_before(node, row.origin) else { return Vec::new() };
+        let Some(after) = &step.state else { return Vec::new() };
 
-        let fields = state_fields::compare(before, after);
-        let mut changes = Vec::from_iter(
-            fields.into_iter().filter(Field::has_changed).map(|field| field.change()),
-        );
+        // Describe each changed field. Sort the mentioned ones first, then the short ones.
+        let changed = state_fields::compare(before, after).into_iter().filter(Field::has_changed);
+        let mut changes = Vec::from_iter(changed.map(|field| field.change()));
         changes.compact_sort_by_key(|text| (!share_a_word(text, self.why), width(text) > QUOTED));
 
-        // After a restart, or if the step has no other result, the changes are the news. Otherwise only a change that
-        // the violation mentions can get a clause.
+        // The changes are the news of the step after a restart, or if it neither claims nor writes anything notable.
+        let is_boot = step.cause == TraceCause::Boot;
+        let is_routine = |fact: &Fact| matches!(fact, Fact::Follows { .. } | Fact::Ends { .. });
+        let writes = step.effects.iter().any(|effect| matches!(effect, TraceEffect::Write { .. }));
+        let has_other_result = writes || !facts(step).all(is_routine);
+        let are_news = is_boot || !has_other_result;
+        let has_facts = facts(step).next().is_some();
+
         let mut clauses = Vec::new();
         for text in changes {
-            let is_violated = is_last && share_a_word(&text, self.why) && width(&text) <= QUOTED;
-            let need = match clauses.is_empty() {
-                true if is_boot || is_violated && !has_other_result => Need::Always,
-                _ if width(&text) > QUOTED && !clauses.is_empty() => continue,
-                _ if is_boot || !has_other_result => Need::High,
-                _ if is_violated && facts(&row.whole).next().is_none() => Need::High,
-                _ => continue,
-            };
+            // Only the first clause may be long.
+            let is_first = clauses.is_empty();
+            let is_long = width(&text) > QUOTED;
+            if is_long && !is_first {
+                continue;
+            }
+
+            // Skip a change that is no news, unless the violation mentions it and the step has no fact to show.
+            let is_violated =
+                row.step == self.acts.end && !is_long && share_a_word(&text, self.why);
+            let is_only_clue = is_violated && !has_facts;
+            if !are_news && !is_only_clue {
+                continue;
+            }
+
+            let is_main = is_first && are_news && (is_boot || is_violated);
+            let need = if is_main { Need::Always } else { Need::High };
             clauses.push(Clause { need, text: cut(&text, 2 * QUOTED), is_change: true });
         }
         clauses
     }
 
-    /// What a node does in an act without a result.
+    /// Says what a node does in an act without a result.
     fn inaction(&self, row: &Row) -> Option<String> {
-        let trace = self.acts.trace;
-        let timers = trace.details.timers_of(row.origin);
-        let set = timers.iter().rev().find_map(|(_, name, length)| Some((name, (*length)?)));
-
-        // Foreign code may show its work only in its log.
+        // Quote the last log line, because foreign code may show its work only there.
         for effect in row.whole.effects.iter().rev() {
             if let TraceEffect::Log { text } = effect {
                 return Some(format!("logs `{}`", cut(text, 2 * QUOTED)));
             }
         }
+        match row.whole.cause {
+            TraceCause::Boot | TraceCause::Killed => return None,
+            TraceCause::Client | TraceCause::Answer { .. } => return Some("waits".to_owned()),
+            _ => {}
+        }
 
-        // Its effects may wait for a sync that does not end in time.
-        let may_wait = trace
-            .details
-            .causes
-            .as_ref()
-            .is_some_and(|causes| causes.held.contains_key(&row.origin));
-
-        Some(match (&row.whole.cause, set) {
-            (TraceCause::Boot | TraceCause::Killed, _) => return None,
-            (TraceCause::Client | TraceCause::Answer { .. }, _) => "waits".to_owned(),
-            (_, Some((name, length))) => {
-                format!(
-                    "only sets a timer ({}, {})",
-                    cut(&plain(name), QUOTED),
-                    crate::words::brief(length)
-                )
+        // Name the last timer that the node sets. A timer without a length is a cancelled one.
+        let details = &self.acts.trace.details;
+        let timers = details.timers_of(row.origin);
+        for (_, name, length) in timers.iter().rev() {
+            if let Some(length) = *length {
+                let name = cut(&plain(name), QUOTED);
+                let length = crate::words::brief(length);
+                return Some(format!("only sets a timer ({name}, {length})"));
             }
-            _ if may_wait || row.whole.effects.len() > timers.len() => return None,
-            _ => "sends nothing".to_owned(),
-        })
+        }
+
+        // Say nothing if the node has other effects, or if they may wait for a sync that does not end in time.
+        let may_wait =
+            details.causes.as_ref().is_some_and(|causes| causes.held.contains_key(&row.origin));
+        let has_other_effects = row.whole.effects.len() > timers.len();
+        if may_wait || has_other_effects {
+            return None;
+        }
+        Some("sends nothing".to_owned())
     }
 }
 

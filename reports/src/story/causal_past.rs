@@ -111,7 +111,7 @@ pub(crate) fn relevant_steps(trace: &Trace, violation: &SeedViolation) -> Releva
     }
 }
 
-/// The steps that explain a violation, from the acts up to it. The choice knows nothing of planted bugs.
+/// Returns the steps that explain a violation, from the acts up to it. The choice knows nothing of planted bugs.
 pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> RelevantSteps {
     let Acts { trace, end, .. } = *acts;
     if let Some(until) = trace.details.ordered_until {
@@ -125,26 +125,26 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
 
     // Weigh what the violation is about.
     let is_own_step = is_own_step(violation, &trace.steps[end]);
-    past.violation(end, is_own_step);
-    past.forgotten(end, &named, &violation.why);
-    past.operations(&involved(trace, violation));
-    past.transactions(&violation.why);
-    past.last_acts(&named, is_own_step);
-    past.last_news(&named);
-    past.roles(&named);
+    past.weigh_violation(end, is_own_step);
+    past.weigh_forgotten(end, &named, &violation.why);
+    past.weigh_operations(&involved(trace, violation));
+    past.weigh_transactions(&violation.why);
+    past.weigh_last_acts(&named, is_own_step);
+    past.weigh_last_news(&named);
+    past.weigh_roles(&named);
 
     // Weigh what has gone wrong around it.
-    past.faults();
+    past.weigh_faults();
     past.concerns_needed();
-    past.losses();
+    past.weigh_losses();
     past.forget_early_roles();
 
     // A reduced run has little that plays no part.
     if trace.details.is_reduced {
-        past.victims();
-        past.retries();
-        past.last_changes(&named);
-        past.changes();
+        past.weigh_victims();
+        past.weigh_retries();
+        past.weigh_last_changes(&named);
+        past.weigh_changes();
     }
 
     past.pick(&named)
@@ -328,7 +328,7 @@ impl<'a> Past<'a> {
         true
     }
 
-    fn violation(&mut self, end: usize, is_exact: bool) {
+    fn weigh_violation(&mut self, end: usize, is_exact: bool) {
         if let TraceCause::Fault { hit, .. } = &self.step(end).cause {
             self.about.extend(hit);
         }
@@ -344,9 +344,9 @@ impl<'a> Past<'a> {
 
         for rival in self.rivals(end) {
             self.chain(rival, Weight::Chain);
-            self.votes(rival);
+            self.weigh_votes(rival);
         }
-        self.votes(end);
+        self.weigh_votes(end);
     }
 
     /// Earlier steps with a fact that contradicts a fact of this step.
@@ -370,7 +370,7 @@ impl<'a> Past<'a> {
 
     /// Messages that a restarted node sent before its crash to the nodes that the violation names: the node may have
     /// forgotten them. A message of a kind that the violation names, such as a vote, is preferred to the last one.
-    fn forgotten(&mut self, end: usize, named: &[NodeId], why: &str) {
+    fn weigh_forgotten(&mut self, end: usize, named: &[NodeId], why: &str) {
         let (TraceCause::Boot, Some(node)) = (&self.step(end).cause, self.step(end).node) else {
             return;
         };
@@ -394,38 +394,41 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// The operations that the violation names: when they started and ended, and which nodes answered them.
-    fn operations(&mut self, requests: &[String]) {
+    /// Weighs the steps in which the requests of the violation start and end, and those in which nodes answer them.
+    fn weigh_operations(&mut self, requests: &[String]) {
         if requests.is_empty() {
             return;
         }
 
-        // A large conflict would fill the story, and leave no room for the faults.
+        // Of a large conflict, keep only the first request. All would leave no room for the faults.
         let requests = if requests.len() > MAX_ROWS { &requests[..1] } else { requests };
 
         let mut answering = Vec::new();
         for place in 0..=self.end {
             let step = self.step(place);
 
-            // Find out whether the step starts or ends one of the requests, and whether it sends one or its answer.
+            // Find out whether the step starts or ends one of the requests, and point its arrow at such a message.
             let is_named = |text: &str| requests.iter().any(|request| is_of(text, request));
-            let client_acts = step.effects.iter().any(|effect| match effect {
-                TraceEffect::Invoke { text } | TraceEffect::Return { text, .. } => is_named(text),
-                _ => false,
-            });
-            let asks = step.effects.iter().find_map(|effect| match effect {
-                TraceEffect::Ask { to, text } if is_named(text) => {
-                    Some((*to, "request".to_owned()))
+            let mut client_acts = false;
+            let mut messages = Vec::new();
+            for effect in &step.effects {
+                match effect {
+                    TraceEffect::Invoke { text } | TraceEffect::Return { text, .. } => {
+                        client_acts |= is_named(text)
+                    }
+                    TraceEffect::Ask { to, text } if is_named(text) => {
+                        messages.push((*to, "request"))
+                    }
+                    TraceEffect::Reply { client, text } if is_named(text) => {
+                        messages.push((*client, "answer"))
+                    }
+                    _ => {}
                 }
-                TraceEffect::Reply { client, text } if is_named(text) => {
-                    Some((*client, "answer".to_owned()))
-                }
-                _ => None,
-            });
-            let replies = asks.is_some() && step.node.is_some_and(|node| !node.is_client());
-            if let Some((to, kind)) = asks {
-                self.point(place, to, &kind);
             }
+            if let Some(&(to, kind)) = messages.first() {
+                self.point(place, to, kind);
+            }
+            let replies = !messages.is_empty() && step.node.is_some_and(|node| !node.is_client());
 
             // The start and the end of a request weigh most, then an answer, and a refusal least.
             if client_acts {
@@ -440,9 +443,11 @@ impl<'a> Past<'a> {
             }
         }
 
-        // A story about clients alone would show no crash and no lost write.
+        // Add the answering nodes to a story about clients alone, or it would show no crash and no lost write.
         if self.about.iter().all(|node| node.is_client()) {
-            answering.into_iter().for_each(|node| self.concerns(node));
+            for node in answering {
+                self.concerns(node);
+            }
         }
     }
 
@@ -476,7 +481,7 @@ impl<'a> Past<'a> {
     }
 
     /// The last restarts at which nodes missed some of their files.
-    fn losses(&mut self) {
+    fn weigh_losses(&mut self) {
         let has_lost = |place: &usize| {
             let step = self.step(*place);
             step.effects.iter().any(|effect| matches!(effect, TraceEffect::File { lost: true, .. }))
@@ -487,7 +492,7 @@ impl<'a> Past<'a> {
     }
 
     /// Elections and other changes of roles that could influence the violation.
-    fn roles(&mut self, named: &[NodeId]) {
+    fn weigh_roles(&mut self, named: &[NodeId]) {
         for node in named {
             self.concerns(*node);
         }

@@ -147,7 +147,7 @@ impl Trail {
         out
     }
 
-    /// The place and the id of each fault that may have met the value. The most likely cause is first.
+    /// Returns the place and the id of each fault that may have met the value. The most likely cause is first.
     fn faults<'a>(&self, trace: &'a Trace, steps: usize) -> Vec<(usize, &'a String)> {
         let mut found = Vec::new();
         let steps = trace.steps[..steps].iter().take_while(|step| step.at <= self.to + SILENT_WORK);
@@ -156,25 +156,23 @@ impl Trail {
             let Some(known) = FaultKind::named(kind) else { continue };
 
             if *phase == "strikes" && (known.lasts() || self.is_near(step.at)) {
-                // Faults of clocks, minor faults, late faults and those at other nodes are less likely causes.
+                // Rank a fault that starts. Faults of clocks, minor faults, late faults and those at other nodes are
+                // less likely causes.
+                let is_of_clock = known.disturbs() == Disturbs::Clock;
+                let is_minor = !fault_sentences::is_major(kind);
+                let is_late = step.at > self.to + LATE_ERROR;
                 let is_elsewhere =
                     !hit.is_empty() && !self.lines.iter().any(|(_, node)| hit.contains(node));
-                let rank = (
-                    known.disturbs() == Disturbs::Clock,
-                    !fault_sentences::is_major(kind),
-                    step.at > self.to + LATE_ERROR,
-                    is_elsewhere,
-                    self.distance(step.at),
-                );
+                let rank = (is_of_clock, is_minor, is_late, is_elsewhere, self.distance(step.at));
                 found.push((rank, place, id));
             } else if step.at < self.from {
-                // The first line can already be about an error that this fault has caused.
+                // Drop a fault that has ended before the first log line with the value. Keep a recent major one,
+                // because that line can be about an error that it has caused, but rank it like a late one.
                 let is_recent =
                     fault_sentences::is_major(kind) && self.from <= step.at + LATE_ERROR;
                 found.retain(|(.., other)| *other != id || is_recent);
-                // If it stays, it ranks like a fault that came late.
-                for (rank, ..) in found.iter_mut().filter(|(.., other)| *other == id) {
-                    rank.2 = true;
+                for ((_, _, is_late, ..), _, other) in &mut found {
+                    *is_late |= *other == id;
                 }
             }
         }

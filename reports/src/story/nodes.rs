@@ -31,7 +31,7 @@ pub(crate) struct States {
 }
 
 impl States {
-    /// The states of the nodes at a violation, or what each of them waits for if the cluster has stalled.
+    /// Returns the states of the nodes at a violation, or what each of them waits for if the cluster has stalled.
     pub fn of(violation: &SeedViolation, outline: &Outline<'_>, words: Words) -> States {
         let trace = outline.acts.trace;
 
@@ -39,25 +39,32 @@ impl States {
         let is_blamed = |blame: &TraceBlame| stored_text::quotes(&violation.why, &blame.sentence);
         let is_of_history =
             violation.property == "serializable" || trace.blame.iter().any(is_blamed);
-        let stalled = violation.at.filter(|_| violation.step.is_none() && !is_of_history);
+        let is_stall = violation.step.is_none() && !is_of_history;
+        let stalled = if is_stall { violation.at } else { None };
         let title = if stalled.is_some() {
             "What each node waits for"
         } else {
             "The nodes at the violation"
         };
 
-        // Foreign code has no states and timers that explain anything.
+        // List nothing for foreign code, whose states and timers explain nothing, or if there is nothing to show.
         let mut rows: Vec<(NodeId, String)> = Vec::new();
-        if trace.details.causes.is_none() || stalled.is_none() && !trace.is_showing() {
+        let is_foreign = trace.details.causes.is_none();
+        let has_content = stalled.is_some() || trace.is_showing();
+        if is_foreign || !has_content {
             return States { title, rows };
         }
 
-        // A stall is described at its time, and any other violation after its step.
-        let until = stalled
-            .map_or(outline.acts.end + 1, |at| trace.steps.partition_point(|step| step.at <= at));
+        // Replay the steps up to the time of a stall, or up to the step of any other violation.
+        let until = match stalled {
+            Some(at) => trace.steps.partition_point(|step| step.at <= at),
+            None => outline.acts.end + 1,
+        };
         let steps = &trace.steps[..until];
         let mut lives = Lives::default();
-        steps.iter().for_each(|step| lives.advance(step));
+        for step in steps {
+            lives.advance(step);
+        }
 
         let most = match (words, stalled) {
             (Words::Sentences, _) => MOST_NODES,
@@ -65,22 +72,21 @@ impl States {
             (Words::Captions, Some(_)) => FEW_STALLED_NODES,
         };
         for node in shown(violation, outline, &lives, most) {
+            if lives.of(node).is_down {
+                rows.push((node, "is down".to_owned()));
+                continue;
+            }
+
+            // Show the parts of the state that have changed. In a stall, add the timers and the last messages.
             let own = steps.iter().filter(|step| step.node == Some(node));
             let states = Vec::from_iter(own.filter_map(|step| step.state.as_ref()));
-
-            // A row has the parts of the state that have changed. In a stall, it also has the timers and the last
-            // messages.
             let mut parts = Vec::new();
             if let (Some(start), Some(state)) = (states.first(), states.last()) {
                 parts.push(cut(&state_fields::without_constants(state, start), STATE));
             }
-
-            match stalled {
-                _ if lives.of(node).is_down => parts = vec!["is down".to_owned()],
-                Some(at) => {
-                    parts.extend([timers(trace, until, node), traffic(steps, node, at, words)])
-                }
-                None => {}
+            if let Some(at) = stalled {
+                parts.push(timers(trace, until, node));
+                parts.push(traffic(steps, node, at, words));
             }
 
             if !parts.is_empty() {
@@ -160,7 +166,7 @@ fn timers(trace: &Trace, until: usize, node: NodeId) -> String {
     }
 }
 
-/// The last message of each kind that a node has sent and received shortly before this time.
+/// Returns the last message of each kind that a node has sent and received shortly before this time.
 fn traffic(steps: &[TraceStep], node: NodeId, at: Time, words: Words) -> String {
     let mut sent = Last::default();
     let mut received = Last::default();
@@ -191,14 +197,14 @@ fn traffic(steps: &[TraceStep], node: NodeId, at: Time, words: Words) -> String 
         }
     }
 
-    match sent.kinds.is_empty() && received.kinds.is_empty() {
-        true => format!("no messages in the last {RECENT}"),
-        false => format!(
-            "in the last {RECENT}, it sent {}; it received {}",
-            sent.text(words),
-            received.text(words)
-        ),
+    if sent.kinds.is_empty() && received.kinds.is_empty() {
+        return format!("no messages in the last {RECENT}");
     }
+    format!(
+        "in the last {RECENT}, it sent {}; it received {}",
+        sent.text(words),
+        received.text(words)
+    )
 }
 
 /// One message of each kind.

@@ -17,6 +17,7 @@ use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Time};
 use std::borrow::Cow;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// The maximum numbers of events and of log lines, and the length of one.
@@ -58,41 +59,51 @@ fn distance(focus: Time, at: Time) -> u64 {
     if at < focus { (focus.0 - at.0).saturating_mul(4) } else { at.0 - focus.0 }
 }
 
-/// The events that are shown, the number of all, and the time of the likely cause.
+/// Chooses the events of the timeline. Returns them, the number of all events, and the time of the likely cause.
 fn chosen(violation: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     let end = violation.at.unwrap_or(Time::NEVER);
     let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= end)];
     let mut rows = all_rows(violation, trace, steps, end);
     let all_events = rows.len();
 
-    // The first log line with a value of the violation is the best clue to the time of the cause.
+    // Find the time of the cause. The best clue is the trail: the log lines with a value that the violation names.
     let likely = likely_cause(violation, trace, &rows, steps, end);
     let trail = Trail::of(violation, trace, &lines_of_servers(trace, steps.len()));
     let focus = trail.as_ref().map_or(likely, |trail| trail.from);
 
-    // Events far from the log lines of the value would only hide the cause. If no event is near them, the cause
-    // came later, so all events stay.
+    // Drop the events far from the trail, which would only hide the cause. If no event is near it, the cause came
+    // later, so ignore the trail.
     let is_met =
         |trail: &Trail| rows.iter().any(|row| row.weight != Minor && trail.is_near(row.at));
     let trail = trail.filter(is_met);
     if let Some(trail) = &trail {
         rows = near_trail(rows, trail, end);
     }
-    let distance = |at| trail.as_ref().map_or(distance(focus, at), |trail| trail.distance(at));
-    rows.compact_sort_by_key(|row| (row.weight, distance(row.at), !row.at.0));
 
-    // Later faults at other nodes must not hide what has happened to the node that the violation is about.
-    let is_about_node = ["nodes-recover", "no-panic"].contains(&&*violation.property);
-    let node = stored_text::words(&violation.why).next().filter(|_| is_about_node);
-    let own =
-        rows.iter_mut().filter(|row| row.text.split([' ', ',']).any(|word| Some(word) == node));
-    own.take(MAX_EVENTS / 2).for_each(|row| row.weight = Named);
+    // Sort the events by their weight, then by their distance from the cause, then the latest first.
+    let distance = |at| trail.as_ref().map_or(distance(focus, at), |trail| trail.distance(at));
+    rows.compact_sort_by_key(|row| (row.weight, distance(row.at), Reverse(row.at)));
+    promote_events_of_failed_node(violation, &mut rows);
 
     // Keep the most important events and a few minor ones, in the order of time.
     rows.compact_sort_by_key(|row| row.weight);
-    rows.truncate(MAX_EVENTS.min(rows.partition_point(|row| row.weight < Minor) + MAX_MINOR));
+    let important = rows.partition_point(|row| row.weight < Minor);
+    rows.truncate(MAX_EVENTS.min(important + MAX_MINOR));
     rows.compact_sort_by_key(|row| row.at);
     (rows, all_events, focus)
+}
+
+/// Raises the weight of the events of a node that has panicked or not recovered, so that later faults at other nodes
+/// do not hide them.
+fn promote_events_of_failed_node(violation: &SeedViolation, rows: &mut [Row]) {
+    if !["nodes-recover", "no-panic"].contains(&violation.property.as_str()) {
+        return;
+    }
+    let Some(node) = stored_text::words(&violation.why).next() else { return };
+    let own = rows.iter_mut().filter(|row| row.text.split([' ', ',']).any(|word| word == node));
+    for row in own.take(MAX_EVENTS / 2) {
+        row.weight = Named;
+    }
 }
 
 /// All events of these steps that a story could show. `end` is the time of the violation.
@@ -169,49 +180,18 @@ fn folded<'a>(all: impl Iterator<Item = (Time, &'a String)>) -> impl Iterator<It
     })
 }
 
-/// The timeline of a violation: the chosen events, with the most telling log lines between them.
+/// Writes the timeline of a violation: the chosen events, with the most telling log lines between them.
 pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let (mut rows, all_events, focus) = chosen(violation, trace);
     let until = trace.steps.partition_point(|step| step.at <= violation.at.unwrap_or(Time::NEVER));
-    let mut lines = lines_of_servers(trace, until);
+    let lines = lines_of_servers(trace, until);
     let all_lines = lines.len();
 
-    // A line is named if it belongs to the trail of a value. Without a trail, it must have a number of the violation.
-    let values = rare_numbers(violation, trace, &lines);
+    // The trail has the log lines with a value that the violation names. Its summary comes first.
     let trail = Trail::of(violation, trace, &lines);
-    let neighbours = trail.as_ref().map_or(Vec::new(), |trail| trail.neighbours(&lines));
-    let is_named = |(at, node, text): &Line<'_>| match &trail {
-        Some(trail) => {
-            let is_same = |line: &Line<'_>| (line.0, line.1, &*line.2) == (*at, *node, &**text);
-            trail.has(text) || trail.has_other(text) || neighbours.iter().any(is_same)
-        }
-        None => values.iter().any(|value| has_value(text, value)),
-    };
-
-    if let Some(trail) = &trail {
-        // Each attempt of a test quotes the value again.
-        let repeats = |line: &Line<'_>| {
-            violation.property == "eventually"
-                && trace.details.tester == Some(line.1)
-                && !trail.is_near(line.0)
-        };
-        lines.retain(|line| !repeats(line));
-
-        // Beside the named lines, keep only the errors from the first event to the end of the trail.
-        let first = rows.first().map_or(Time::NEVER, |row| row.at);
-        let is_covered = |at: Time| trail.is_near(at) || (first..trail.from).contains(&at);
-        lines.retain(|line @ (at, _, text)| {
-            is_named(line) || is_covered(*at) && logs::weight(text) == logs::Weight::Error
-        });
-    }
-
-    // Of the remaining lines, prefer those near the likely cause.
-    let distance =
-        |at| trail.as_ref().map_or(distance(focus, at), |trail| trail.distance_to_ends(at));
-    let mut log = log_lines(&lines, (&rows, trace.details.tester), &is_named, &distance);
-
-    // The heading counts the events and the log lines before they are merged by their time.
+    let mut log = choose_log_lines(violation, trace, lines, &rows, trail.as_ref(), focus);
     let mut out = trail.map_or(String::new(), |trail| trail.text(trace, until, layout));
+
     out += &format!(
         "\n{} {} of {} events, and {} of {} log lines\n",
         layout.colour.paint(NAME, "How it happened:"),
@@ -220,6 +200,8 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
         log.len(),
         count(all_lines as u64),
     );
+
+    // Merge the events and the log lines by their time.
     let has_left_out = rows.len() < all_events;
     log.append(&mut rows);
     log.compact_sort_by_key(|row| row.at);
@@ -230,6 +212,46 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
         out += "  The cause can be among the other events. `shrink` finds the faults that this failure needs.\n";
     }
     out
+}
+
+/// Chooses the log lines that stand between the events. `focus` is the time of the likely cause.
+fn choose_log_lines(
+    violation: &SeedViolation,
+    trace: &Trace,
+    mut lines: Vec<Line<'_>>,
+    events: &[Row],
+    trail: Option<&Trail>,
+    focus: Time,
+) -> Vec<Row> {
+    let tester = trace.details.tester;
+
+    // Without a trail, prefer the lines that have a number of the violation, and those near the likely cause.
+    let Some(trail) = trail else {
+        let values = rare_numbers(violation, trace, &lines);
+        let is_named = |(_, _, text): &Line<'_>| values.iter().any(|value| has_value(text, value));
+        return log_lines(&lines, (events, tester), &is_named, &|at| distance(focus, at));
+    };
+
+    // Otherwise, prefer the lines of the trail and their neighbours.
+    let neighbours = trail.neighbours(&lines);
+    let is_named = |line: &Line<'_>| {
+        let (_, _, text) = line;
+        trail.has(text) || trail.has_other(text) || neighbours.iter().any(|other| other == line)
+    };
+
+    // Drop the later attempts of a test, because each quotes the value again.
+    if violation.property == "eventually" {
+        lines.retain(|(at, node, _)| tester != Some(*node) || trail.is_near(*at));
+    }
+
+    // Of the other lines, keep only the errors from the first event to the end of the trail.
+    let first = events.first().map_or(Time::NEVER, |event| event.at);
+    lines.retain(|line| {
+        let (at, _, text) = line;
+        let is_covered = trail.is_near(*at) || (first..trail.from).contains(at);
+        is_named(line) || (is_covered && logs::weight(text) == logs::Weight::Error)
+    });
+    log_lines(&lines, (events, tester), &is_named, &|at| trail.distance_to_ends(at))
 }
 
 /// The numbers of a violation of the history that are rare enough to find its log lines.
@@ -258,7 +280,8 @@ fn with_own_paths(text: &str) -> String {
     text
 }
 
-/// The events of the step at this place: a fault, a restart, a new leader, a lost file, or one of the `requests`.
+/// Returns the events of the step at this place: a fault, a restart, a new leader, a lost file, or one of the
+/// `requests`.
 fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
     let step = &trace.steps[place];
     let row = |text, weight| Row { at: step.at, text, weight };
@@ -275,26 +298,34 @@ fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
         return vec![row(text, weight)];
     }
 
-    // A step of a node gives a row for each of these effects.
     let Some(node) = step.node else { return Vec::new() };
-    let of_request = |text: &str, verb: &str| {
-        requests
-            .iter()
-            .find_map(|id| Some(row(format!("{id} {verb} {}", cut(rest(text, id)?, 60)), Named)))
-    };
-    let event = |effect: &TraceEffect| match effect {
-        TraceEffect::Claim { fact: Fact::Leads { .. } } => {
-            Some(row(format!("{node} becomes the leader"), Usual))
-        }
-        TraceEffect::File { text, lost: true } => Some(row(format!("{node} {text}"), Usual)),
-        TraceEffect::Invoke { text } => of_request(text, "starts:"),
-        TraceEffect::Return { text, .. } => of_request(text, "ends:"),
-        _ => None,
-    };
+    let mut rows = Vec::new();
+    if step.cause == TraceCause::Boot && step.at > Time::ZERO {
+        rows.push(row(format!("{node} restarts"), Usual));
+    }
 
-    let restarts = step.cause == TraceCause::Boot && step.at > Time::ZERO;
-    let restart = restarts.then(|| row(format!("{node} restarts"), Usual));
-    restart.into_iter().chain(step.effects.iter().filter_map(event)).collect()
+    // Add a row for each notable effect. A request gets one only if it is among the `requests`.
+    for effect in &step.effects {
+        let event = match effect {
+            TraceEffect::Claim { fact: Fact::Leads { .. } } => {
+                Some((format!("{node} becomes the leader"), Usual))
+            }
+            TraceEffect::File { text, lost: true } => Some((format!("{node} {text}"), Usual)),
+            TraceEffect::Invoke { text } => describe_request(requests, text, "starts:"),
+            TraceEffect::Return { text, .. } => describe_request(requests, text, "ends:"),
+            _ => None,
+        };
+        rows.extend(event.map(|(text, weight)| row(text, weight)));
+    }
+    rows
+}
+
+/// Returns the words and the weight for the start or the end of a request, if it is one of the `requests`.
+fn describe_request(requests: &[String], text: &str, verb: &str) -> Option<(String, Weight)> {
+    requests.iter().find_map(|id| {
+        let operation = cut(rest(text, id)?, 60);
+        Some((format!("{id} {verb} {operation}"), Named))
+    })
 }
 
 fn last_grant(steps: &[TraceStep], client: NodeId) -> Option<Row> {
@@ -331,7 +362,7 @@ pub(super) fn is_event(line: &str) -> bool {
     !line.starts_with(['(', ' ']) || line.trim_start().starts_with(|c: char| c.is_ascii_digit())
 }
 
-/// The lines that are shown between these events.
+/// Chooses the log lines that are shown between these events. It prefers those that the violation names.
 fn log_lines(
     all: &[Line<'_>],
     (events, tester): (&[Row], Option<NodeId>),
@@ -342,23 +373,24 @@ fn log_lines(
     // space between two events.
     let mut ranked = Vec::new();
     let mut alike = BTreeMap::<String, u64>::new();
-    for (place, (at, _, text)) in all.iter().enumerate().filter(|(_, line)| is_event(&line.2)) {
+    for (place, line) in all.iter().enumerate() {
+        let (at, _, text) = line;
+        if !is_event(text) {
+            continue;
+        }
         let gap = events.partition_point(|event| event.at < *at);
         let weight = logs::weight(text);
-        let is_unnamed = !is_named(&all[place]);
-        let is_shown = events.iter().any(|event| {
-            event.text.split_once(" | ").is_some_and(|(_, quoted)| quoted.starts_with(&**text))
-        });
+        let is_unnamed = !is_named(line);
 
-        // Plain lines before the first event are about the start.
+        // Skip expected lines, those that an event quotes, and the plain ones about the start before the first event.
         let is_banner =
             gap == 0 && weight == logs::Weight::Plain && is_unnamed && !events.is_empty();
-        if weight != logs::Weight::Expected && !is_banner && !is_shown {
+        if weight != logs::Weight::Expected && !is_banner && !is_quoted(text, events) {
             *alike.entry(shape(text)).or_default() += 1;
             ranked.push(((is_unnamed, weight, distance(*at)), place, gap));
         }
     }
-    ranked.compact_sort_by_key(|(rank, place, _)| (*rank, !*place));
+    ranked.compact_sort_by_key(|(rank, place, _)| (*rank, Reverse(*place)));
 
     // Take the best lines within the limits: in all, for the tests, and for each gap.
     let mut in_gap = vec![0; events.len() + 1];
@@ -367,17 +399,16 @@ fn log_lines(
     for ((is_unnamed, ..), place, gap) in ranked {
         let (at, node, text) = &all[place];
         let is_of_test = tester == Some(*node);
-        if chosen.len() == MAX_LOG_LINES
-            || is_of_test && of_tests == MAX_OF_TESTS
-            || is_unnamed && in_gap[gap] >= MAX_IN_A_ROW
-        {
+        let are_tests_full = is_of_test && of_tests == MAX_OF_TESTS;
+        let is_gap_full = is_unnamed && in_gap[gap] >= MAX_IN_A_ROW;
+        if chosen.len() == MAX_LOG_LINES || are_tests_full || is_gap_full {
             continue;
         }
 
-        // Of the unnamed lines with one shape, only the first is shown, with the number of the rest.
-        let more = match (alike.remove(&shape(text)), is_unnamed) {
-            (None, true) => continue,
-            (Some(many @ 3..), true) => format!(" (and {} like it)", count(many - 1)),
+        // Of the unnamed lines that are alike, show only the first, with the number of the rest.
+        let more = match alike.remove(&shape(text)) {
+            None if is_unnamed => continue,
+            Some(many @ 3..) if is_unnamed => format!(" (and {} like it)", count(many - 1)),
             _ => String::new(),
         };
 
@@ -387,6 +418,12 @@ fn log_lines(
         chosen.insert(place, Row { at: *at, text, weight: Usual });
     }
     chosen.into_values().collect()
+}
+
+/// Whether one of the events already quotes this log line.
+fn is_quoted(text: &str, events: &[Row]) -> bool {
+    let mut quotes = events.iter().filter_map(|event| event.text.split_once(" | "));
+    quotes.any(|(_, quoted)| quoted.starts_with(text))
 }
 
 /// The words of a log line without its numbers. Lines with the same shape say the same.

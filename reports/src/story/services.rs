@@ -33,37 +33,57 @@ pub(super) fn text(violation: &SeedViolation, trace: &Trace, layout: Layout) -> 
     // Collect the facts of each node. All of them have started at time zero.
     let mut blocks = Vec::new();
     for node in first_boots.filter_map(|step| step.node).filter(|node| !node.is_client()) {
-        let own = Vec::from_iter(lines.iter().filter(|line| line.1 == node));
+        // Say if the node is down, and which of its connections are silent. Most nodes have a dead connection after a
+        // crash, so list those only for a named node, or after a failed test, which can concern any node.
+        let is_named = named.contains(&node);
         let mut facts = Vec::from_iter(down(steps, node));
-        // Most nodes have a dead connection after a crash. A failed test can concern any of them.
-        if named.contains(&node) || trace.details.tester.is_some() {
+        if is_named || trace.details.tester.is_some() {
             facts.extend(silences(trace, steps, node, at));
         }
 
+        let own_lines = Vec::from_iter(lines.iter().filter(|(_, writer, _)| *writer == node));
         let is_service = trace.details.tester != Some(node);
-        facts.extend(stack_trace(&own).filter(|_| is_service));
+        if is_service {
+            facts.extend(stack_trace(&own_lines));
+        }
 
-        // Threads and last lines exist for every server, so they do not make a node stand out.
-        let is_plain = facts.is_empty();
+        // Add the threads and the last lines. Every server has them, so they do not make a node stand out.
+        let stands_out = !facts.is_empty();
         if trace.is_of_servers && is_service {
-            let threads = trace.details.threads.iter().filter(|thread| thread.0 == node).take(MOST);
-            let unquoted = threads.filter(|thread| !stored_text::quotes(&violation.why, &thread.1));
-            facts.extend(unquoted.map(|thread| format!("at the end of the run, {}", thread.1)));
-            facts.extend(last_lines(&own));
+            facts.extend(describe_threads(violation, trace, node));
+            facts.extend(last_lines(&own_lines));
         }
 
         if !facts.is_empty() {
-            blocks.push(((!named.contains(&node), is_plain), node, facts));
+            blocks.push(Block { node, facts, is_named, stands_out });
         }
     }
+    write_blocks(blocks, layout)
+}
+
+/// What is known about one node.
+struct Block {
+    node: NodeId,
+    facts: Vec<String>,
+    is_named: bool,
+    stands_out: bool,
+}
+
+/// Says what the first threads of a node do at the end of the run, unless the violation quotes that already.
+fn describe_threads(violation: &SeedViolation, trace: &Trace, node: NodeId) -> Vec<String> {
+    let threads = trace.details.threads.iter().filter(|(owner, _)| *owner == node).take(MOST);
+    let unquoted = threads.filter(|(_, text)| !stored_text::quotes(&violation.why, text));
+    unquoted.map(|(_, text)| format!("at the end of the run, {text}")).collect()
+}
+
+/// Lists the nodes that the violation names first, then those that stand out.
+fn write_blocks(mut blocks: Vec<Block>, layout: Layout) -> String {
     if blocks.is_empty() {
         return String::new();
     }
-
-    // The nodes that the violation names come first, then those that stand out.
-    blocks.compact_sort_by_key(|block| block.0);
+    blocks.compact_sort_by_key(|block| (!block.is_named, !block.stands_out));
     let mut out = format!("\n{}\n", layout.colour.paint(NAME, "The nodes at this time"));
-    for (_, node, facts) in blocks.iter().take(MOST_NODES) {
+    for Block { node, facts, .. } in blocks.iter().take(MOST_NODES) {
         out += &format!("  {node}\n");
         for fact in facts {
             out += &format!("    {}\n", wrap(fact, layout.width - 6).join("\n      "));

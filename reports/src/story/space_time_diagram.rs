@@ -45,20 +45,15 @@ pub(crate) fn draw(outline: &Outline<'_>, property: &str, words: Words, layout: 
             Some(event) => event.label.clone(),
             None => trace.steps[step.row.step].at.short(),
         };
+        let label = if when == last { "" } else { &when };
         let text = if words == Words::Captions { &step.caption } else { &step.detail };
         let below = diagram.lifelines(&step.lives);
-        diagram.write(
-            if when == last { "" } else { &when },
-            &diagram.row(step),
-            &below,
-            text,
-            Style::new(),
-        );
+        diagram.write(label, &diagram.row(step), &below, text, Style::new());
         last = when;
 
         // Mark the rows at which the difference and the violation occur.
-        if let Some(difference) =
-            outline.difference.as_ref().filter(|found| found.index == Some(index))
+        if let Some(difference) = &outline.difference
+            && difference.index == Some(index)
         {
             diagram.write("", &below, &below, &format!("^ {}", difference.text), WARN);
         }

@@ -14,9 +14,10 @@ pub(super) fn of<'a>(summary: &'a Summary, violation: &SeedViolation) -> Vec<&'a
     summary.causes.iter().filter(is_its).collect()
 }
 
-/// For each fingerprint with known causes: a heading, and the seeds of each cause.
+/// Returns, for each fingerprint with known causes: a heading, and the seeds of each cause.
 pub(super) fn text(summary: &Summary, layout: Layout) -> String {
     let mut out = String::new();
+    // A fingerprint groups the failures of one kind. Skip a group without known causes.
     for group in super::violations::fingerprints(summary) {
         let causes = of(summary, group[0]);
         if causes.is_empty() || summary.seeds.run == 1 {
@@ -33,7 +34,7 @@ pub(super) fn text(summary: &Summary, layout: Layout) -> String {
 
         // A cause reads "seeds 3 and 8: in the first, `error` (also in 2 of 90 passed runs)".
         for cause in &causes {
-            // Ids and times can differ between its runs.
+            // Say that the error is that of the first run, because its ids and times can differ in the others.
             let example =
                 if cause.sign.is_some() && cause.seeds.len() > 1 { "in the first, " } else { "" };
             let mut text = format!(
@@ -50,11 +51,12 @@ pub(super) fn text(summary: &Summary, layout: Layout) -> String {
             }
             out += &format!("  {}\n", wrap(&text, layout.width - 4).join("\n    "));
 
-            // Of several causes, each gets the command that replays its first seed.
-            if let Some(first) = group.iter().find(|violation| {
-                violation.seed == cause.seeds[0] && causes.len() > 1 && !violation.replay.is_empty()
-            }) {
-                out += &format!("    {}\n", first.replay);
+            // If there are several causes, add the command that replays the first seed of each.
+            if causes.len() > 1 {
+                let mut replayable = group.iter().filter(|violation| !violation.replay.is_empty());
+                if let Some(first) = replayable.find(|violation| violation.seed == cause.seeds[0]) {
+                    out += &format!("    {}\n", first.replay);
+                }
             }
         }
     }

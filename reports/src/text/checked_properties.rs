@@ -37,7 +37,7 @@ const PARTS: [(&str, &str); 4] = [
     ("p999", "99.9 % of the values are at most this large"),
 ];
 
-/// All sections that have something to say.
+/// Returns all sections that have something to say.
 pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section> {
     // Divide the properties into the user's own rules, the promises of the protocol, and the rest.
     let tallies = summary
@@ -93,38 +93,38 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
     sections
 }
 
-/// One row for each property that a user of the protocol knows or that failed; one for all others.
+/// Returns one row for each property that a user of the protocol knows or that failed, and common rows for the rest.
 fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally]) -> Vec<Row> {
     let mut rows = Vec::new();
     let mut held = Vec::new();
     let mut open = Vec::new();
     for tally in promised {
         let runs = Runs::of(summary, tally);
-        let about = meaning(tally, summary, details);
 
-        // Internal properties that never failed are collected for one common row.
-        if !is_seen(tally) && runs.held + runs.not_judged == runs.all && !details.verbose {
-            if runs.is_open() { &mut open } else { &mut held }.push((*tally, runs));
+        // Set aside the internal properties that never failed, for the common rows.
+        let has_never_failed = runs.held + runs.not_judged == runs.all;
+        if has_never_failed && !is_seen(tally) && !details.verbose {
+            let group = if runs.is_open() { &mut open } else { &mut held };
+            group.push((*tally, runs));
             continue;
         }
 
         // If some runs were not covered or not judged, the row says so in place of the meaning.
         let (result, style) = result(&runs);
-        let about = match runs.not_judged {
-            _ if runs.unpromised > 0 && runs.broken == 0 => {
-                format!(
-                    "failed in {}, under faults that the promise does not cover",
-                    counted(runs.unpromised, "run")
-                )
-            }
-            0 => about,
-            _ if runs.is_open() => format!("not judged: {}", tally.why_not),
-            some => not_judged_in(some, tally),
+        let about = if runs.unpromised > 0 && runs.broken == 0 {
+            let failed = counted(runs.unpromised, "run");
+            format!("failed in {failed}, under faults that the promise does not cover")
+        } else if runs.not_judged == 0 {
+            meaning(tally, summary, details)
+        } else if runs.is_open() {
+            format!("not judged: {}", tally.why_not)
+        } else {
+            not_judged_in(runs.not_judged, tally)
         };
         rows.push(Row { cells: [tally.property.clone(), about, result], style });
     }
 
-    // What failed comes first, then what users of the protocol know.
+    // Sort the failures first, then the warnings, then what held. The common rows come last.
     rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
     rows.extend([open, held].iter().filter_map(|rules| together(summary, details, rules)));
     rows
@@ -265,7 +265,7 @@ fn general(property: &str) -> Option<&'static str> {
     })
 }
 
-/// What a property means, with the numbers that belong to it.
+/// Returns what a property means, with the numbers that belong to it.
 fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> String {
     // The general description of a property takes precedence over that of the protocol, with two exceptions.
     let about = (details.about)(&tally.property);
@@ -307,29 +307,23 @@ pub(crate) fn measured(expectation: &Expectation) -> String {
     }
 }
 
-/// A requirement, what was measured, and whether it was met. `run` is the number of runs.
+/// Returns the row of a requirement: what was measured, and whether it was met. `run` is the number of runs.
 pub(super) fn expected(expectation: &Expectation, run: u64) -> Row {
-    let measured = measured(expectation);
-    let kind = stored_text::measured(&expectation.measured);
-    let missed_in =
-        expectation.missed_by.map(|seed| format!(" (fails in seed {seed})")).unwrap_or_default();
-    let needs_more = match expectation.needs {
-        Some(needs) => format!("needs {} runs", count(needs)),
-        None => "needs more seeds".to_owned(),
-    };
-    let in_runs = || of_runs(expectation.seeds.min(run), run);
-
+    let in_runs = of_runs(expectation.seeds.min(run), run);
     let (about, result) = match (expectation.scope.as_str(), expectation.met) {
         // A requirement of `--strict` is met or not.
         ("strict", Some(false)) => (expectation.measured.clone(), "no".to_owned()),
         ("strict", _) => (String::new(), "yes".to_owned()),
 
         // A property is meant to fail.
-        ("breaks", Some(true)) => {
-            ("is meant to fail".to_owned(), format!("failed in {}", in_runs()))
+        ("breaks", met) => {
+            let result = match met {
+                Some(true) => format!("failed in {in_runs}"),
+                Some(false) => "never failed".to_owned(),
+                None => needs_more(expectation),
+            };
+            ("is meant to fail".to_owned(), result)
         }
-        ("breaks", Some(false)) => ("is meant to fail".to_owned(), "never failed".to_owned()),
-        ("breaks", None) => ("is meant to fail".to_owned(), needs_more),
 
         // A property must hold in each run.
         ("holds", Some(false)) if expectation.seeds == 0 && expectation.missed_by.is_none() => {
@@ -341,27 +335,11 @@ pub(super) fn expected(expectation: &Expectation, run: u64) -> Row {
                 "" => "must hold in each run".to_owned(),
                 partly => format!("must hold in each run; {partly}"),
             };
-            (about, format!("{}{missed_in}", in_runs()))
+            (about, format!("{in_runs}{}", missed_in(expectation)))
         }
 
-        // All other requirements are limits on measures. A limit may still be without a verdict.
-        (_, None) if expectation.needs.is_none() => (measured, "not judged".to_owned()),
-        (_, None) => (measured, needs_more),
-
-        // A wait that never ended has no count of runs.
-        ("each" | "all", Some(met)) if kind == Measured::OpenWait => {
-            (measured, if met { "yes".to_owned() } else { format!("no{missed_in}") })
-        }
-
-        // The limit applies to each run, or to all runs together.
-        ("each", _) => (
-            if kind == Measured::Runs { measured } else { format!("{measured} in each run") },
-            format!("{}{missed_in}", in_runs()),
-        ),
-        ("all", Some(true)) => (format!("{measured} in all runs together"), "yes".to_owned()),
-        ("all", _) => (format!("{measured} in all runs together"), "no".to_owned()),
-        (_, Some(true)) => (measured, "yes".to_owned()),
-        _ => (measured, format!("no{missed_in}")),
+        // All other requirements are limits on measures.
+        _ => describe_limit(expectation, &in_runs),
     };
 
     let style = match expectation.met {
@@ -370,6 +348,44 @@ pub(super) fn expected(expectation: &Expectation, run: u64) -> Row {
         None => WARN,
     };
     Row { cells: [expectation.text.clone(), about.trim_start().to_owned(), result], style }
+}
+
+/// Returns what was measured for a limit, and its result. `in_runs` says in how many runs it was met.
+fn describe_limit(expectation: &Expectation, in_runs: &str) -> (String, String) {
+    let measured = measured(expectation);
+    let Some(met) = expectation.met else {
+        let result = match expectation.needs {
+            Some(_) => needs_more(expectation),
+            None => "not judged".to_owned(),
+        };
+        return (measured, result);
+    };
+
+    let kind = stored_text::measured(&expectation.measured);
+    let missed_in = missed_in(expectation);
+    let answer = if met { "yes".to_owned() } else { format!("no{missed_in}") };
+    match expectation.scope.as_str() {
+        // A wait that never ended has no count of runs.
+        "each" | "all" if kind == Measured::OpenWait => (measured, answer),
+        "each" if kind == Measured::Runs => (measured, format!("{in_runs}{missed_in}")),
+        "each" => (format!("{measured} in each run"), format!("{in_runs}{missed_in}")),
+        "all" if met => (format!("{measured} in all runs together"), answer),
+        "all" => (format!("{measured} in all runs together"), "no".to_owned()),
+        _ => (measured, answer),
+    }
+}
+
+/// Names the seed that has missed a requirement, if there is one.
+fn missed_in(expectation: &Expectation) -> String {
+    expectation.missed_by.map(|seed| format!(" (fails in seed {seed})")).unwrap_or_default()
+}
+
+/// Says how many runs a requirement needs for a verdict.
+fn needs_more(expectation: &Expectation) -> String {
+    match expectation.needs {
+        Some(needs) => format!("needs {} runs", count(needs)),
+        None => "needs more seeds".to_owned(),
+    }
 }
 
 /// The meaning of `p99` and the like, where a requirement uses them.

@@ -53,7 +53,7 @@ pub(super) fn remarks(summary: &Summary, planted: &[String]) -> Vec<String> {
     all
 }
 
-/// The verdict on what protocols or variants have in common or not.
+/// Returns the verdict on what protocols or variants have in common or not.
 pub(super) fn between(
     scenario: &str,
     contenders: &[String],
@@ -113,18 +113,22 @@ pub(crate) fn verdict(
     while before + width(&name) >= layout.width {
         let fitting = cut(&name, layout.width - before).chars().count() - 1;
         let end = name.char_indices().nth(fitting.max(1)).map_or(name.len(), |(at, _)| at);
-        let rest = name.split_off(name[..end].rfind('@').filter(|at| *at > 0).unwrap_or(end));
+        let last_at_sign = name[..end].rfind('@').filter(|at| *at > 0);
+        let rest = name.split_off(last_at_sign.unwrap_or(end));
         out += &format!("{}\n{:INDENT$}", layout.colour.paint(NAME, &name), "");
-        (name, before) = (rest, INDENT);
+        name = rest;
+        before = INDENT;
     }
 
-    // The result is wrapped behind a word that is as long as what stands before it.
+    // Write as much of the result as fits behind the name. To find out, wrap it behind a dummy word of dashes that is
+    // as long as the line so far, and then remove that word.
     let start = "-".repeat(before + width(&name) + 1);
     let mut text = wrap(&format!("{start} {result}"), layout.width).into_iter();
     let first = text.next().unwrap_or_default();
     let end = first.get(start.len()..).unwrap_or_default();
     out += &format!("{}:{end}\n", layout.colour.paint(NAME, &name));
 
+    // Write the rest of the result below.
     let rest = text.collect::<Vec<_>>().join(" ");
     if !rest.is_empty() {
         lines(&mut out, &rest, layout);
@@ -139,7 +143,7 @@ pub(crate) fn lines(out: &mut String, text: &str, layout: Layout) {
     }
 }
 
-/// What a scenario shows that is meant to show a violation, and why that says nothing against the protocol.
+/// Returns what a scenario shows that is meant to show a violation, and why that says nothing against the protocol.
 fn lesson(summary: &Summary, meant: &[&Expectation], planted: &[String]) -> String {
     if meant.is_empty() {
         return String::new();

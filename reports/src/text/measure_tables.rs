@@ -91,42 +91,25 @@ fn by_site(summary: &Summary, layout: Layout) -> String {
     crate::small::tables::text(&crate::text::site_latency::tables(&summary.latencies), layout)
 }
 
-/// Two tables: one of the measures with many samples in a run, and one of those with a single number in each run.
+/// Returns two tables: one of the measures with many samples in a run, and one of those with one number in each run.
 fn table_of(summary: &Summary, wanted: Vec<Shown<'_>>, layout: Layout) -> String {
-    // A few values have no percentiles.
-    let is_small =
-        summary.small.is_some() && (summary.listed.is_some() || summary.most_clients() == 0);
-    let (shown, of_runs): (Vec<_>, Vec<_>) = wanted.into_iter().partition(|(_, meaning)| {
-        !is_small && meaning.is_none_or(|declared| declared.measure.distribution)
-    });
+    // Divide the measures between the tables. A small run has too few values for percentiles.
+    let has_no_random_load = summary.listed.is_some() || summary.most_clients() == 0;
+    let is_small = summary.small.is_some() && has_no_random_load;
+    let (distributions, of_runs): (Vec<_>, Vec<_>) =
+        wanted.into_iter().partition(|(_, meaning)| {
+            !is_small && meaning.is_none_or(|declared| declared.measure.distribution)
+        });
 
-    // The first table has the percentiles of all runs together.
-    let mut lines = Vec::new();
-    let room = layout.width - 4 * NUMBER;
-    if !shown.is_empty() {
-        let heads = ["median", "90 % ≤", "99 % ≤", "longest"];
-        let heads = heads.map(|head| format!("{head:>NUMBER$}")).concat();
-        let title = layout.colour.paint(NAME, &pad(&cut("Measured in all runs", room - 1), room));
-        lines.push(format!("{title}{}", layout.colour.paint(DIM, &heads)));
-    }
-    for (measure, meaning) in shown {
-        let MeasureSummary { name, p50, p90, p99, max, .. } = measure;
-        let mut values = [p50, p90, p99, max].map(|value| aligned(&bound(measure, *value)));
-        if measure.samples <= 2 {
-            values[1..3].fill(aligned(""));
-        }
-        let about = meaning.and_then(|declared| declared.label).unwrap_or_default();
-        lines.extend(labelled(name, about, layout, &values.concat()));
-        lines.extend(never_ended(measure, layout));
-    }
-
+    // Write the first table, and below it the cost of an operation.
+    let mut lines = percentiles(distributions, layout);
     let per_operation = per_operation(summary);
     if !per_operation.is_empty() && summary.chosen.is_empty() && summary.small.is_none() {
         let text = format!("Cost of each successful operation: {per_operation}.");
         lines.extend(wrap(&text, layout.width - 2).iter().map(|line| format!("  {line}")));
     }
 
-    // The second table comes first if it shows any harm.
+    // Write the second table. Put it first if it shows any harm.
     let mut numbers = numbers_of_runs(&of_runs, layout);
     let is_harm = |(measure, meaning): &Shown<'_>| {
         measure.max > 0
@@ -140,6 +123,31 @@ fn table_of(summary: &Summary, wanted: Vec<Shown<'_>>, layout: Layout) -> String
     }
     lines.extend(numbers);
     lines.iter().map(|line| format!("{}\n", line.trim_end())).collect()
+}
+
+/// Returns the lines of a table with the percentiles of all runs together.
+fn percentiles(measures: Vec<Shown<'_>>, layout: Layout) -> Vec<String> {
+    let mut lines = Vec::new();
+    let room = layout.width - 4 * NUMBER;
+    if !measures.is_empty() {
+        let heads = ["median", "90 % ≤", "99 % ≤", "longest"];
+        let heads = heads.map(|head| format!("{head:>NUMBER$}")).concat();
+        let title = layout.colour.paint(NAME, &pad(&cut("Measured in all runs", room - 1), room));
+        lines.push(format!("{title}{}", layout.colour.paint(DIM, &heads)));
+    }
+
+    for (measure, meaning) in measures {
+        let MeasureSummary { name, p50, p90, p99, max, .. } = measure;
+        let mut values = [p50, p90, p99, max].map(|value| aligned(&bound(measure, *value)));
+        // Leave p90 and p99 empty if there are too few samples for them.
+        if measure.samples <= 2 {
+            values[1..3].fill(aligned(""));
+        }
+        let about = meaning.and_then(|declared| declared.label).unwrap_or_default();
+        lines.extend(labelled(name, about, layout, &values.concat()));
+        lines.extend(never_ended(measure, layout));
+    }
+    lines
 }
 
 fn never_ended(measure: &MeasureSummary, layout: Layout) -> Option<String> {

@@ -163,12 +163,10 @@ fn seeds_of(summary: &Summary, property: &str) -> BTreeSet<u64> {
     )
 }
 
-/// What held beside the first property that failed; none when nothing failed or nothing else is promised.
+/// Says what held beside the first property that failed. Returns None if nothing failed or nothing else is promised.
 pub(crate) fn held(summary: &Summary) -> Option<String> {
     let groups = fingerprints(summary);
     let first = groups.first()?[0];
-    let seeds_of = |property: &str| seeds_of(summary, property);
-    let known = seeds_of(&first.property);
 
     // Sort the other promises: those that were never judged, those that held, and those that get a sentence.
     let mut always_held = 0;
@@ -182,28 +180,14 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
         }
         if runs.is_open() {
             open.push(tally.property.clone());
-            continue;
-        }
-        if runs.held + runs.not_judged == runs.all {
+        } else if runs.held + runs.not_judged == runs.all {
             always_held += 1;
             if runs.held < summary.seeds.run {
                 runs_of_all = "all runs with a verdict on them".to_owned();
             }
-            continue;
+        } else {
+            parts.push(describe_other_failure(summary, &tally.property, &runs, &first.property));
         }
-
-        // The sentence reads "durability failed in 3 of 100 runs (the same seeds)."
-        let seeds = seeds_of(&tally.property);
-        let shared = match seeds.intersection(&known).count() {
-            0 => String::new(),
-            _ if seeds == known => " (the same seeds)".to_owned(),
-            n => format!(" ({n} of the same seeds)"),
-        };
-        let (verb, some) = match runs.broken + runs.unpromised {
-            0 => ("is undecided", runs.unknown),
-            failed => ("failed", failed),
-        };
-        parts.push(format!("{} {verb} in {}{shared}.", tally.property, of_runs(some, runs.all)));
     }
 
     // The number of the promises that held comes first, and those without a verdict come last.
@@ -216,6 +200,22 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
         parts.push(format!("Not judged: {}.", join(&open)));
     }
     (!parts.is_empty()).then(|| parts.join(" "))
+}
+
+/// Compares a property with the `first` that failed: "durability failed in 3 of 100 runs (the same seeds)."
+fn describe_other_failure(summary: &Summary, property: &str, runs: &Runs, first: &str) -> String {
+    let seeds = seeds_of(summary, property);
+    let seeds_of_first = seeds_of(summary, first);
+    let shared = match seeds.intersection(&seeds_of_first).count() {
+        0 => String::new(),
+        _ if seeds == seeds_of_first => " (the same seeds)".to_owned(),
+        n => format!(" ({n} of the same seeds)"),
+    };
+    let (verb, some) = match runs.broken + runs.unpromised {
+        0 => ("is undecided", runs.unknown),
+        failed => ("failed", failed),
+    };
+    format!("{property} {verb} in {}{shared}.", of_runs(some, runs.all))
 }
 
 /// The properties that clients can see and that held in all runs, promised or not. A story leaves open whether a

@@ -64,7 +64,7 @@ const OUTAGE_FROM: Span = Span::millis(100);
 /// An outage is also this many times as long as the median latency.
 const OUTAGE_FACTOR: u64 = 5;
 
-/// All events of a run, in the order of time. With `details`, attempts to become the leader and what happens to
+/// Returns all events of a run, in the order of time. With `details`, attempts to become the leader and what happens to
 /// transactions are events, too.
 pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Event> {
     let mut collector = Collector {
@@ -100,10 +100,10 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
     for event in crate::steps::fault_sentences::other_highlights(trace) {
         collector.add_subject(event.at, event.kind, event.text.clone());
     }
-    collector.outages(outcome);
-    collector.decisions();
-    collector.no_leader(outcome);
-    collector.violations(outcome);
+    collector.add_outages(outcome);
+    collector.add_decisions();
+    collector.add_no_leader(outcome);
+    collector.add_violations(outcome);
 
     let mut events = collector.events;
     events.compact_sort_by_key(|event| (event.at, event.place));
@@ -171,31 +171,15 @@ impl Collector<'_> {
         let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause else { return };
         match *phase {
             "strikes" => {
-                let mut words =
-                    format!("fault {id}: {}", fault_sentences::occurs(self.trace, place));
+                let occurs = fault_sentences::occurs(self.trace, place);
+                let words = format!("fault {id}: {occurs}{}", self.describe_victims(kind, hit));
 
-                // Say if the fault hits a leader or the holder of the lock: "fault 2: n1 crashes; n1 was the leader".
-                let leads = |node: &&NodeId| self.lives.of(**node).role == Role::Leader;
-                let leaders: Vec<String> =
-                    hit.iter().filter(leads).map(NodeId::to_string).collect();
-                if !leaders.is_empty() && leaders.len() < hit.len().max(2) {
-                    let verb = if is_crash(kind) { "was" } else { "is" };
-                    words += &match leaders.as_slice() {
-                        [leader] => {
-                            format!("; {leader} {verb} the {}", self.trace.details.wording.leader)
-                        }
-                        _ => format!("; {} lead", join(&leaders)),
-                    };
-                }
-                if let [client] = hit[..]
-                    && let Some((since, token)) = self.holders.get(&client)
-                {
-                    words +=
-                        &format!("; it holds the lock with token {token} since {}", since.short());
+                // A crash ends the hold on a lock.
+                if is_crash(kind) {
+                    self.holders.retain(|holder, _| !hit.contains(holder));
                 }
 
-                // A crash ends the hold on a lock. Only a fault that is not confined to clients can cause an outage.
-                self.holders.retain(|holder, _| !(is_crash(kind) && hit.contains(holder)));
+                // Remember the fault as a possible cause of an outage, unless it hits only clients.
                 if hit.is_empty() || hit.iter().any(|node| !node.is_client()) {
                     self.faults_of_nodes.push(self.events.len());
                 }
@@ -209,6 +193,28 @@ impl Collector<'_> {
             }
             _ => {}
         }
+    }
+
+    /// Says if a fault hits a leader or the holder of the lock, as in "; n1 was the leader".
+    fn describe_victims(&self, kind: &str, hit: &[NodeId]) -> String {
+        let leads = |node: &&NodeId| self.lives.of(**node).role == Role::Leader;
+        let leaders: Vec<String> = hit.iter().filter(leads).map(NodeId::to_string).collect();
+        let mut words = match leaders.as_slice() {
+            [] => String::new(),
+            [leader] => {
+                let verb = if is_crash(kind) { "was" } else { "is" };
+                format!("; {leader} {verb} the {}", self.trace.details.wording.leader)
+            }
+            _ if leaders.len() == hit.len() => String::new(),
+            _ => format!("; {} lead", join(&leaders)),
+        };
+
+        if let [client] = hit
+            && let Some((since, token)) = self.holders.get(client)
+        {
+            words += &format!("; it holds the lock with token {token} since {}", since.short());
+        }
+        words
     }
 
     /// Who takes and loses a lock, and what is undone.
@@ -265,8 +271,8 @@ impl Collector<'_> {
         }
     }
 
-    /// The weight and the words of a fact that a node claims at this place. None if the fact is no news. `before` is
-    /// the state of the node before the step.
+    /// Returns the weight and the words of a fact that a node claims at this place. None if the fact is no news.
+    /// `before` is the state of the node before the step.
     fn clause(
         &mut self,
         fact: &Fact,
@@ -276,20 +282,25 @@ impl Collector<'_> {
     ) -> Option<(u8, String)> {
         let wording = self.trace.details.wording;
         match fact {
-            // Without epochs, the same node as the leader again is no news.
+            // Report a change of the leader. Without epochs, the same node as the leader again is no news.
             Fact::Leads { epoch } if (before.role, before.epoch) != (Role::Leader, *epoch) => {
-                let is_new = self.announced.replace(node) != Some(node) || wording.epoch.is_some();
-                is_new.then(|| (LEADER, self.explainer.leads(*epoch, place)))
+                let previous = self.announced.replace(node);
+                if previous == Some(node) && wording.epoch.is_none() {
+                    return None;
+                }
+                Some((LEADER, self.explainer.leads(*epoch, place)))
             }
             Fact::Follows { .. } if before.role == Role::Leader => {
-                self.announced.take_if(|leader| *leader == node);
+                if self.announced == Some(node) {
+                    self.announced = None;
+                }
                 Some((CONSEQUENCE, format!("is no longer the {}", wording.leader)))
             }
             Fact::Transfers { to, .. } => {
                 Some((CONSEQUENCE, format!("transfers its leadership to {}", NodeId(*to))))
             }
 
-            // Campaigns and transactions are too many for a short report.
+            // Report campaigns and transactions only with `details`, because they are too many for a short report.
             Fact::Campaigns { epoch } if self.details => {
                 Some((DETAIL, self.campaign(node, *epoch, &self.trace.steps[place])))
             }
@@ -311,17 +322,18 @@ impl Collector<'_> {
                 );
                 Some((CONSEQUENCE, log))
             }
-            // A node that stays out of the epoch of the others does this all the time.
+            // Skip the snapshots of a candidate. While it stays out of the epoch of the others, it installs many.
             Fact::Installs { slot, .. } if before.role != Role::Candidate => {
                 Some((DETAIL, format!("installs a snapshot up to {} {slot}", wording.slot)))
             }
 
-            // Only the first node that knows a configuration reports it.
+            // Report a configuration at the first node that knows it, unless a check reports such changes itself.
             Fact::Reconfigures { slot, members }
-                if !self.reported.contains("changes of the members")
-                    && self.changed.insert(*slot) =>
+                if !self.reported.contains("changes of the members") =>
             {
-                Some((CONSEQUENCE, format!("knows a new configuration with {members} members")))
+                let is_first = self.changed.insert(*slot);
+                let words = format!("knows a new configuration with {members} members");
+                is_first.then_some((CONSEQUENCE, words))
             }
             _ => None,
         }
@@ -377,33 +389,23 @@ impl Collector<'_> {
         }
     }
 
-    /// The start of the cluster and its longest outage, if they took unusually long. The times are the measured ones.
-    fn outages(&mut self, outcome: &Outcome) {
+    /// Adds the start of the cluster and its longest outage, if they took unusually long. The times are measured ones.
+    fn add_outages(&mut self, outcome: &Outcome) {
         let end = self.trace.steps.last().map_or(Time::ZERO, |step| step.at);
 
-        // A wait is unusual if it is long, both in itself and in relation to the median latency.
-        let mut latencies = outcome.samples.get("latency").map_or(Vec::new(), |all| all.0.clone());
-        latencies.compact_sort_by(Ord::cmp);
-        let usual = latencies.get(latencies.len() / 2).filter(|_| answers(outcome) > 0);
-        let usual = usual.copied().unwrap_or(0);
-        let unusual = |measure: &str| {
-            let waited = Span(*outcome.samples.get(measure)?.0.first()?);
-            let is_unusual = waited >= OUTAGE_FROM && waited.0 / OUTAGE_FACTOR >= usual;
-            is_unusual.then(|| (waited, outcome.waits_ended.get(measure).copied()))
-        };
-        // A slow start matters less if the run also has an outage.
-
-        let outage = unusual("unavailable");
-        if let Some((waited, Some(at))) = unusual("start-up") {
+        // Report a slow start. It matters less if the run also has an outage.
+        let outage = Self::unusual_wait(outcome, "unavailable");
+        if let Some((waited, Some(at))) = Self::unusual_wait(outcome, "start-up") {
             let waited = brief(waited);
             let weight = if outage.is_some() { CONSEQUENCE } else { OUTAGE };
             self.add(at, weight, format!("clients receive their first answer, after {waited}"));
         }
 
-        // Reads can go on while no write succeeds.
-        let of_writes = unusual("write-outage")
-            .filter(|(waited, _)| outage.is_none_or(|(any, _)| any * 2 < *waited));
-        if let Some((waited, ended)) = of_writes.filter(|_| !self.faults_of_nodes.is_empty()) {
+        // Report an outage of writes alone, if it follows a fault and is more than twice as long as that of all requests.
+        if let Some((waited, ended)) = Self::unusual_wait(outcome, "write-outage")
+            && outage.is_none_or(|(of_all, _)| of_all * 2 < waited)
+            && !self.faults_of_nodes.is_empty()
+        {
             let words = match ended {
                 Some(_) => format!("writes succeed again, after {} without any", brief(waited)),
                 None => format!("the run ends; no write has succeeded for {}", brief(waited)),
@@ -412,12 +414,31 @@ impl Collector<'_> {
         }
 
         if let Some((waited, ended)) = outage {
-            self.longest_outage(outcome, waited, ended, end);
+            self.add_longest_outage(outcome, waited, ended, end);
         }
     }
 
+    /// Returns the length and the end of a wait, if it is long both in itself and in relation to the median latency.
+    fn unusual_wait(outcome: &Outcome, measure: &str) -> Option<(Span, Option<Time>)> {
+        let waited = Span(*outcome.samples.get(measure)?.0.first()?);
+
+        let mut latencies = outcome.samples.get("latency").map_or(Vec::new(), |all| all.0.clone());
+        latencies.compact_sort_by(Ord::cmp);
+        let median = latencies.get(latencies.len() / 2).copied().unwrap_or(0);
+        let usual = if answers(outcome) > 0 { median } else { 0 };
+
+        let is_unusual = waited >= OUTAGE_FROM && waited.0 / OUTAGE_FACTOR >= usual;
+        is_unusual.then(|| (waited, outcome.waits_ended.get(measure).copied()))
+    }
+
     /// Adds the end of the longest outage. If it never `ended`, the event is at the `end` of the run.
-    fn longest_outage(&mut self, outcome: &Outcome, waited: Span, ended: Option<Time>, end: Time) {
+    fn add_longest_outage(
+        &mut self,
+        outcome: &Outcome,
+        waited: Span,
+        ended: Option<Time>,
+        end: Time,
+    ) {
         // The fault that is nearest to the start of the outage counts as its cause.
         let start = ended.unwrap_or(end).0.saturating_sub(waited.0);
         let distance = |place: &&usize| self.events[**place].at.0.abs_diff(start);
@@ -475,7 +496,7 @@ impl Collector<'_> {
     }
 
     /// The first election of a run in which no election succeeds.
-    fn no_leader(&mut self, outcome: &Outcome) {
+    fn add_no_leader(&mut self, outcome: &Outcome) {
         let has = |step: &&TraceStep, event: fn(&Fact) -> bool| facts(step).any(event);
         let mut steps = self.trace.steps.iter();
         let is_led = steps.any(|step| has(&step, |fact| matches!(fact, Fact::Leads { .. })));
@@ -491,9 +512,9 @@ impl Collector<'_> {
         }
     }
 
-    /// The first decision of each node, where there are few.
-    fn decisions(&mut self) {
-        // Only a run with a single slot and few deciding nodes gets these events.
+    /// Adds the first decision of each node, if the run has a single slot and few deciding nodes.
+    fn add_decisions(&mut self) {
+        // Collect the time and the value of each first decision.
         let mut first: VecMap<NodeId, (Time, u64)> = VecMap::new();
         let mut slots = VecSet::new();
         for step in &self.trace.steps {
@@ -514,10 +535,11 @@ impl Collector<'_> {
         let details = &self.trace.details;
         let slot = details.wording.slot;
         let is_small = details.sequence.is_some();
-        let all_agree = first.values().all(|a| first.values().all(|b| a.1 == b.1));
+        let values = VecSet::from_iter(first.values().map(|(_, value)| *value));
         for (node, (at, value)) in first {
-            // The tables of a small run have the requests. A hash adds nothing.
-            let words = if is_small && all_agree && u32::try_from(value).is_err() {
+            // Leave out a hash on which all agree in a small run, because its tables show the request.
+            let is_hash = u32::try_from(value).is_err();
+            let words = if is_small && values.len() == 1 && is_hash {
                 format!("{node} commits its first {slot}")
             } else {
                 format!("{node} decides value {}", crate::steps::sentences::short_hash(value))
@@ -527,7 +549,7 @@ impl Collector<'_> {
     }
 
     /// What failed: in a run that passed, this was expected or is not promised.
-    fn violations(&mut self, outcome: &Outcome) {
+    fn add_violations(&mut self, outcome: &Outcome) {
         let end = self.trace.steps.last().map_or(Time::ZERO, |step| step.at);
         let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
         for finding in broken {

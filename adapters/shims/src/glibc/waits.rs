@@ -71,9 +71,11 @@ pub(super) unsafe fn futex(
     // SAFETY: The word of a futex is aligned, is accessed only atomically, and outlives the wait. The time can be null.
     let (word, time) = unsafe { (AtomicU32::from_ptr(word), time.as_ref()) };
 
-    // Locks and channels change the word before they wake a thread.
+    // Wait in virtual time until the word changes. Locks and channels change it before they wake a thread.
+    let deadline = time.map(|time| from.saturating_add(duration(time)));
     let has_changed = || word.load(Ordering::Relaxed) != expected;
-    if wait(time.map(|time| from.saturating_add(duration(time))), Some(&has_changed)) {
+    let was_woken = wait(deadline, Some(&has_changed));
+    if was_woken {
         return Some(0);
     }
     set_errno(libc::ETIMEDOUT);

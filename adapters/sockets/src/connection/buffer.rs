@@ -150,7 +150,8 @@ impl Connection {
             // also waits if too many are unacknowledged, or if the window is full.
             let is_small = has_nagle && count < MSS && !outgoing.is_closed;
             let acknowledged = outgoing.sent - outgoing.unacknowledged.len() as u32;
-            let must_wait = is_small && acknowledged < buffer.up_to_small
+            let is_held_by_nagle = is_small && acknowledged < buffer.up_to_small;
+            let must_wait = is_held_by_nagle
                 || outgoing.unacknowledged.len() >= UNACKNOWLEDGED
                 || outgoing.unread + count > buffer.capacity().clamp(3 * REPORTED, WINDOW);
             if must_wait && !everything {

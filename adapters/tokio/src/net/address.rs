@@ -126,7 +126,8 @@ pub(super) fn seen_by(socket: SocketAddr, address: SocketAddr) -> SocketAddr {
     }
 }
 
-/// The way from a socket that is bound to `local` to an address. The address of a group leads to no single machine.
+/// Returns the machine and the route from a socket that is bound to `local` to an address. The address of a group
+/// leads to no single machine.
 pub(super) fn route(local: IpAddr, to: IpAddr) -> io::Result<(Option<NodeId>, Route)> {
     let (own, nodes) = kernel::with(|kernel| (kernel.id, kernel.nodes))?;
     let bound = Some(local.to_canonical()).filter(|ip| !ip.is_unspecified() && !is_group(*ip));
@@ -138,6 +139,7 @@ pub(super) fn route(local: IpAddr, to: IpAddr) -> io::Result<(Option<NodeId>, Ro
     };
     let to = if to.is_unspecified() { bound.unwrap_or(loopback) } else { to };
 
+    // Find the machine that has the address.
     let unreachable = || {
         let why = format!("no simulated machine has the address {to}");
         io::Error::new(ErrorKind::HostUnreachable, why)
@@ -151,12 +153,19 @@ pub(super) fn route(local: IpAddr, to: IpAddr) -> io::Result<(Option<NodeId>, Ro
 
     // Both addresses must be of one family, and a loopback address reaches no other machine.
     let from = bound.unwrap_or(if to.is_loopback() { loopback } else { ip_of(own).into() });
-    let kind = match machine {
-        _ if from.is_ipv4() != to.is_ipv4() => ErrorKind::NetworkUnreachable,
-        Some(other) if other != own && from.is_loopback() => ErrorKind::InvalidInput,
-        _ => return Ok((machine, Route { from, to })),
+    let refuse = |kind| {
+        Err(io::Error::new(
+            kind,
+            format!("a socket on {from} cannot reach {to}; bind it to 0.0.0.0"),
+        ))
     };
-    Err(io::Error::new(kind, format!("a socket on {from} cannot reach {to}; bind it to 0.0.0.0")))
+    if from.is_ipv4() != to.is_ipv4() {
+        return refuse(ErrorKind::NetworkUnreachable);
+    }
+    if from.is_loopback() && machine.is_some_and(|machine| machine != own) {
+        return refuse(ErrorKind::InvalidInput);
+    }
+    Ok((machine, Route { from, to }))
 }
 
 /// The route, unless it follows from the two machines.

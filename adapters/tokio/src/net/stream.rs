@@ -198,24 +198,29 @@ impl TcpStream {
         buf: &mut ReadBuf<'_>,
         reading: Reading,
     ) -> Poll<io::Result<usize>> {
-        // A stream has no boundaries between messages: a read can end anywhere.
-        let split = (self.splits_reads && kernel.rng.below(8) == 0).then(|| kernel.rng.bits());
+        // Cut one read in eight short at a random byte, because a stream has no boundaries between messages.
+        let is_split = self.splits_reads && kernel.rng.below(8) == 0;
+        let split = if is_split { Some(kernel.rng.bits()) } else { None };
+
         self.with(kernel, |connection, wire| {
             let Ok(bytes) = ready!(connection.poll_peek(waker)) else {
-                return Poll::Ready(
-                    connection.take_error().map_or(Ok(0), |error| Err(error.into())),
-                );
+                return Poll::Ready(match connection.take_error() {
+                    Some(error) => Err(error.into()),
+                    None => Ok(0),
+                });
             };
 
             let most = bytes.len().min(buf.remaining());
-            let count = split
-                .and_then(|draw| draw.checked_rem(most as u64))
-                .map_or(most, |n| n as usize + 1);
+            let count = match split {
+                Some(draw) if most > 0 => (draw % most as u64) as usize + 1,
+                _ => most,
+            };
             buf.put_slice(&bytes[..count]);
 
-            // A short read tells tokio that nothing more is ready.
+            // Mark the socket as not readable if the read took all bytes and left room in `buf`, as tokio does.
             if reading == Reading::Poll && count == bytes.len() && buf.remaining() > 0 {
-                connection.waiters()[0].is_ready = false;
+                let [readers, ..] = connection.waiters();
+                readers.is_ready = false;
             }
             connection.consume(if reading == Reading::Peek { 0 } else { count }, wire);
             Poll::Ready(Ok(count))

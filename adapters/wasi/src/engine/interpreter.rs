@@ -131,7 +131,8 @@ impl Interpreted {
                 // The module has called the host. If the call must wait, the module stays suspended in it.
                 ResumableCall::HostTrap(suspended) => {
                     let (memory, state) = self.memory.data_and_store_mut(&mut self.store);
-                    match self.host.call(state.call.0, state.call.1, memory) {
+                    let (function, arguments) = state.call;
+                    match self.host.call(function, arguments, memory) {
                         Ok(errno) => {
                             suspended.resume(&mut self.store, &[Val::I32(errno)], &mut [])?
                         }

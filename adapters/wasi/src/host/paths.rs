@@ -94,7 +94,9 @@ impl Host {
         // A directory cannot be opened for writing, and a file not as a directory.
         let target = if self.disk.files.is_directory(id) {
             // Some libraries ask for all rights when they open a directory as such.
-            if how & (CREATE | TRUNCATE) != 0 || (rights & MAY_WRITE != 0 && !wants_directory) {
+            let changes_file = how & (CREATE | TRUNCATE) != 0;
+            let wants_to_write = rights & MAY_WRITE != 0 && !wants_directory;
+            if changes_file || wants_to_write {
                 return Err(Errno::IsDirectory.into());
             }
             Target::Directory(Directory { id, path: path.text, is_preopened: false, listed: None })
@@ -178,29 +180,34 @@ impl Host {
         cookie: u64,
         count_at: u64,
     ) -> Outcome {
+        // Check the buffer before the call has any effect. The root must list `/tmp`, so create that first.
         memory.get(buffer.at, buffer.length)?;
         let directory = self.descriptors.directory(number)?;
         if directory.path.is_empty() {
             self.disk.provide_tmp();
         }
 
-        // A listing continues after the last name. By number, it would skip entries if the process removes some.
+        // Find the first entry. Continue a listing after its last name, because a number would skip entries if the
+        // process has removed some.
         let entries: Vec<_> = self.disk.files.list(directory.id)?.collect();
         let first = match &directory.listed {
             Some((next, last)) if *next == cookie => {
-                entries.partition_point(|entry| entry.0 <= &**last)
+                entries.partition_point(|(name, _)| *name <= last.as_str())
             }
             _ => cookie.min(entries.len() as u64) as usize,
         };
         self.work.add(entries.len() as u64 * ENTRY_WORK)?;
 
-        // Each entry is a header and its name. The last one may be cut off, so only a whole one counts as listed.
-        let entries = entries[first..].iter().take(buffer.length.div_ceil(ENTRY_HEADER) as usize);
-        let entries: Vec<_> = entries.map(|(name, id)| (name.to_string(), *id)).collect();
+        // Write each entry as a header and its name. The last one may be cut off, so only a whole one counts as listed.
+        let most = buffer.length.div_ceil(ENTRY_HEADER) as usize;
+        let fitting = entries[first..].iter().take(most);
+        let fitting: Vec<_> = fitting.map(|(name, id)| (name.to_string(), *id)).collect();
         let mut bytes = Vec::new();
-        for (index, (name, id)) in (1..).zip(entries) {
+        for (index, (name, id)) in (1..).zip(fitting) {
             let next = cookie.saturating_add(index);
-            let header = [next, self.disk.inode(id), self.file_type(id) << 32 | name.len() as u64];
+            let inode = self.disk.inode(id);
+            let type_and_length = self.file_type(id) << 32 | name.len() as u64;
+            let header = [next, inode, type_and_length];
             bytes.extend(header.iter().flat_map(|field| field.to_le_bytes()).chain(name.bytes()));
             if bytes.len() as u64 <= buffer.length {
                 self.descriptors.directory(number)?.listed = Some((next, name));

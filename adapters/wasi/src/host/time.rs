@@ -108,7 +108,8 @@ impl Host {
         memory.get(events_at, count * EVENT_SIZE)?;
         self.work.add(count * (SUBSCRIPTION_SIZE + EVENT_SIZE))?;
 
-        // A subscription that is ready or invalid gives an event.
+        // Make an event of each subscription that is ready or invalid. A subscription has its user data at byte 0, its
+        // kind at 8, and its details at 16. An event has the user data, the kind above the error, a size, and flags.
         let mut events = Vec::new();
         let mut soonest = u64::MAX;
         for at in (0..count).map(|index| subscriptions_at + index * SUBSCRIPTION_SIZE) {

@@ -33,10 +33,11 @@ impl Host {
             // Fill the buffers from the file, one after the other. A read at an offset does not move the position.
             Target::File { id, position } => {
                 let file = self.disk.files.read(*id)?;
-                let mut rest = &file[offset.unwrap_or(*position).min(file.len() as u64) as usize..];
+                let start = offset.unwrap_or(*position).min(file.len() as u64) as usize;
+                let mut rest = &file[start..];
                 for buffer in buffers {
-                    let part;
-                    (part, rest) = rest.split_at(rest.len().min(buffer.length as usize));
+                    let (part, later) = rest.split_at(rest.len().min(buffer.length as usize));
+                    rest = later;
                     memory.put(buffer.at, part)?;
                     count += part.len() as u64;
                 }

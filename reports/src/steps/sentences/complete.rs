@@ -12,7 +12,7 @@ use results::trace::{TraceCause, TraceEffect};
 const LONGEST: usize = 400;
 
 impl Explainer<'_> {
-    /// The sentence of a row in which no effect is left out, with the new state of the node below it.
+    /// Returns the sentence of a row in which no effect is left out, with the new state of the node below it.
     pub(super) fn complete(&self, node: NodeId, row: &Row, lives: &Lives) -> String {
         let step = &self.trace.steps[row.step];
         let mut says = Vec::from_iter(match step.cause {
@@ -49,9 +49,10 @@ impl Explainer<'_> {
             });
         }
 
-        let state = step.state.as_ref().filter(|state| !state.is_empty());
-        let state = state
-            .map_or(String::new(), |state| format!("\nstate: {}", cut(&plain(state), LONGEST)));
+        let state = match &step.state {
+            Some(state) if !state.is_empty() => format!("\nstate: {}", cut(&plain(state), LONGEST)),
+            _ => String::new(),
+        };
         format!("{node} {}{state}", join(&says))
     }
 }

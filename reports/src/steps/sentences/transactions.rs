@@ -4,7 +4,7 @@ use super::in_brackets;
 use results::Fact;
 use results::trace::Wording;
 
-/// What a node does to a transaction.
+/// Returns what a node does to a transaction.
 pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
     let name = |number: &u64| format!("{} {}", wording.transaction, results::fact::Number(*number));
     let named = |step: &u32| {

@@ -39,7 +39,7 @@ pub(crate) enum Fate {
 }
 
 impl Captions<'_> {
-    /// The message that has caused a row. Its content stands here, unless an earlier caption has quoted it.
+    /// Returns the message that has caused a row. Its content stands here, unless an earlier caption has quoted it.
     pub(super) fn receipt(&self, node: NodeId, row: &Row) -> Option<String> {
         let step = &self.acts.trace.steps[row.origin];
         let sent = self.acts.received(row.places[0]);
@@ -56,9 +56,11 @@ impl Captions<'_> {
             TraceCause::Message { from, kind, text } => {
                 let whose = if *from == node { "its own".to_owned() } else { format!("{from}'s") };
                 let is_last = row.step == self.acts.end;
-                match self.is_quoted(*from, kind, text) && how.is_empty() && !is_last {
-                    true => format!("gets {whose} {kind}"),
-                    false => format!("gets {whose} {how}{kind}{}", content(kind, text)),
+                let omits_content = self.is_quoted(*from, kind, text) && how.is_empty() && !is_last;
+                if omits_content {
+                    format!("gets {whose} {kind}")
+                } else {
+                    format!("gets {whose} {how}{kind}{}", content(kind, text))
                 }
             }
             TraceCause::Request { text, .. } => {
@@ -96,8 +98,8 @@ impl Captions<'_> {
         (format!("{node} sends {}", join(&parts)), arrows)
     }
 
-    /// A clause for each different message of a row, and the arrows of the main one. That one has its content if
-    /// there is `room` for its words.
+    /// Returns a clause for each different message of a row, and the arrows of the main one. That one has its content
+    /// if there is `room` for its words.
     pub(super) fn sends(
         &mut self,
         node: NodeId,
@@ -108,59 +110,58 @@ impl Captions<'_> {
             Some(_) => self.acts.sent_in_step(row.step),
             None => self.acts.sent(row.places[0]),
         };
-        let is_chosen = |sent: &Delivery<'_>| {
-            row.arrow.as_ref().is_some_and(|(to, kind)| *to == sent.to && kind == sent.kind)
-        };
 
-        // A model sends itself messages to learn of its syncs.
+        // Drop the messages that a model sends to itself to learn of its syncs, unless the story follows one.
         let is_foreign = self.acts.trace.details.causes.is_none();
-        all.retain(|sent| sent.to != node || is_chosen(sent) || is_foreign);
+        all.retain(|sent| sent.to != node || Self::is_followed(row, sent) || is_foreign);
 
         // Equal messages to several receivers form a group, which gets one clause.
         let mut groups: Vec<Vec<Delivery<'_>>> = Vec::new();
         for sent in all {
-            match groups
-                .iter_mut()
-                .find(|group| (group[0].kind, group[0].text) == (sent.kind, sent.text))
-            {
+            let is_equal =
+                |other: &Delivery<'_>| other.kind == sent.kind && other.text == sent.text;
+            match groups.iter_mut().find(|group| is_equal(&group[0])) {
                 Some(group) => group.push(sent),
                 None => groups.push(vec![sent]),
             }
         }
 
-        // The main message is the one that the story follows. Otherwise it is the first that changes its
-        // receiver, or the longest.
-        let changes = |receipt: &usize| self.acts.trace.steps[*receipt].state.is_some();
-        let rank = |sent: &Delivery<'_>| {
-            let weight =
-                if sent.receipts.iter().any(changes) { usize::MAX } else { sent.text.len() };
-            (
-                is_chosen(sent),
-                sent.is_listed,
-                sent.forged.is_some(),
-                !sent.receipts.is_empty(),
-                weight,
-            )
-        };
-        let Some(main) =
-            (0..groups.len()).rev().max_by_key(|place| groups[*place].iter().map(rank).max())
-        else {
+        // If the node sends nothing, draw the message that it receives.
+        let Some(main) = self.choose_main_group(row, &groups) else {
             return (Vec::new(), self.incoming(node, row));
         };
-
         let clauses = self.clauses_of_groups(node, row, &groups, main, room);
 
-        let arrow = |sent: &Delivery<'_>| Arrow {
-            from: node,
-            to: sent.to,
-            kind: sent.kind,
-            fate: self.fate(sent),
-        };
-        (clauses, groups[main].iter().filter(|sent| sent.to != node).map(arrow).collect())
+        let mut arrows = Vec::new();
+        for sent in groups[main].iter().filter(|sent| sent.to != node) {
+            arrows.push(Arrow { from: node, to: sent.to, kind: sent.kind, fate: self.fate(sent) });
+        }
+        (clauses, arrows)
     }
 
-    /// The clauses for groups of equal messages. The `main` group and the disturbed ones always get one. Any other
-    /// group gets one only if it is of another kind than the main one.
+    /// Whether this is the message of the row that the story follows.
+    fn is_followed(row: &Row, sent: &Delivery<'_>) -> bool {
+        row.arrow.as_ref().is_some_and(|(to, kind)| *to == sent.to && kind == sent.kind)
+    }
+
+    /// Returns the place of the group with the main message. That is the one that the story follows, or else a
+    /// disturbed one, the first that changes its receiver, or the longest.
+    fn choose_main_group(&self, row: &Row, groups: &[Vec<Delivery<'_>>]) -> Option<usize> {
+        let changes = |receipt: &usize| self.acts.trace.steps[*receipt].state.is_some();
+        let rank = |sent: &Delivery<'_>| {
+            let is_forged = sent.forged.is_some();
+            let has_arrived = !sent.receipts.is_empty();
+            let weight =
+                if sent.receipts.iter().any(changes) { usize::MAX } else { sent.text.len() };
+            (Self::is_followed(row, sent), sent.is_listed, is_forged, has_arrived, weight)
+        };
+
+        // Search backwards, so that the first of equal groups wins.
+        (0..groups.len()).rev().max_by_key(|place| groups[*place].iter().map(rank).max())
+    }
+
+    /// Returns the clauses for groups of equal messages. The `main` group and the disturbed ones always get one. Any
+    /// other group gets one only if it is of another kind than the main one.
     fn clauses_of_groups(
         &mut self,
         node: NodeId,
@@ -183,12 +184,13 @@ impl Captions<'_> {
             } else if is_needed {
                 clauses.push(Need::Always.clause(self.send(node, row, group, "")));
             } else if is_other_kind && row.step == self.acts.end {
-                // Each kind of message may be the violation.
+                // In the last step, name each kind of message once, because any of them may be the violation.
                 if groups[..place].iter().all(|earlier| earlier[0].kind != kind) {
                     clauses.push(Need::Always.clause(self.send(node, row, group, "")));
                 }
             } else if is_other_kind {
-                clauses.push(if kind == ANSWER { Need::High } else { Need::Low }.clause(whole));
+                let need = if kind == ANSWER { Need::High } else { Need::Low };
+                clauses.push(need.clause(whole));
             }
         }
         clauses
@@ -281,23 +283,20 @@ impl Captions<'_> {
             Fate::Late => late.unwrap_or_else(|| "lost, and sent again".to_owned()),
             Fate::Twice => late.map_or("duplicated".to_owned(), |late| late + ", duplicated"),
 
-            // A Byzantine sender has replaced the message, or has sent a false one beside it.
-            Fate::Changed => {
-                let TraceCause::Message { kind, text, .. } =
-                    &self.acts.trace.steps[sent.forged?].cause
-                else {
-                    return None;
-                };
-                let false_kind =
-                    if *kind == sent.kind { String::new() } else { format!("{kind} ") };
-                let is_added = sent
-                    .receipts
-                    .iter()
-                    .any(|place| sent.arrives_in(&self.acts.trace.steps[*place]));
-                let how = if is_added { "with a false" } else { "forged as" };
-                format!("{how} {false_kind}{}", cut(&quote(kind, text), QUOTED))
-            }
+            Fate::Changed => self.describe_forgery(sent)?,
         })
+    }
+
+    /// Says whether a Byzantine sender has replaced a message or has sent a false one beside it, and quotes that one.
+    fn describe_forgery(&self, sent: &Delivery<'_>) -> Option<String> {
+        let steps = &self.acts.trace.steps;
+        let TraceCause::Message { kind, text, .. } = &steps[sent.forged?].cause else {
+            return None;
+        };
+        let false_kind = if *kind == sent.kind { String::new() } else { format!("{kind} ") };
+        let is_added = sent.receipts.iter().any(|place| sent.arrives_in(&steps[*place]));
+        let how = if is_added { "with a false" } else { "forged as" };
+        Some(format!("{how} {false_kind}{}", cut(&quote(kind, text), QUOTED)))
     }
 
     fn fate(&self, sent: &Delivery<'_>) -> Fate {

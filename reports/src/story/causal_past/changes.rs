@@ -8,21 +8,14 @@ use results::{Fact, NodeId, Time};
 const LAST_CHANGES: usize = 2;
 
 impl Past<'_> {
-    /// How the node to blame has reached its state, and what it did with the messages of the important acts. A node
-    /// that wrongly ignores a message leaves no other trace.
-    pub(super) fn last_changes(&mut self, named: &[NodeId]) {
-        let suspects = named.iter().copied().chain(self.step(self.end).node);
-        let Some(node) = suspects.into_iter().find(|node| !node.is_client()) else { return };
+    /// Weighs the steps that show how the node to blame has reached its state, and what it did with the messages of
+    /// the important acts. A node that wrongly ignores a message leaves no other trace.
+    pub(super) fn weigh_last_changes(&mut self, named: &[NodeId]) {
+        let mut suspects = named.iter().copied().chain(self.step(self.end).node);
+        let Some(node) = suspects.find(|node| !node.is_client()) else { return };
 
-        // Add the steps in which the node has received the messages of important acts.
-        let important = self.weights.iter().filter(|(_, weight)| **weight <= Weight::Role);
-        let sent = important.flat_map(|(act, _)| self.acts.sent(*act));
-        let from_others =
-            sent.filter(|sent| sent.to == node && self.step(sent.act).node != Some(node));
-        for receipt in Vec::from_iter(from_others.flat_map(|sent| sent.receipts)) {
-            if receipt <= self.end {
-                self.weigh(receipt, Weight::Receipt);
-            }
+        for receipt in self.important_receipts(node) {
+            self.weigh(receipt, Weight::Receipt);
         }
 
         // Add its last changes.
@@ -30,21 +23,35 @@ impl Past<'_> {
             self.before(node, self.acts.of_step(self.end)).filter(|act| self.is_change(*act));
         let mut last = Vec::from_iter(changes.take(LAST_CHANGES));
 
-        // A node that drops or replaces its log has the most to get wrong.
+        // Add the last step in which it drops or replaces its log, because much can go wrong there.
         let replaces = |fact: &Fact| {
             matches!(fact, Fact::Installs { .. } | Fact::Truncates { .. } | Fact::Compacts { .. })
         };
-        last.extend(
-            self.before(node, self.end).find(|place| facts(self.step(*place)).any(replaces)),
-        );
+        let replacement =
+            self.before(node, self.end).find(|place| facts(self.step(*place)).any(replaces));
+        last.extend(replacement);
 
         for act in last {
             self.weigh(act, Weight::Struck);
         }
     }
 
+    /// Returns the steps up to the violation in which a node receives a message from an important act of another node.
+    fn important_receipts(&self, node: NodeId) -> Vec<usize> {
+        let mut receipts = Vec::new();
+        for (act, _) in self.weights.iter().filter(|(_, weight)| **weight <= Weight::Role) {
+            for sent in self.acts.sent(*act) {
+                if sent.to == node && self.step(sent.act).node != Some(node) {
+                    receipts.extend(sent.receipts);
+                }
+            }
+        }
+        receipts.retain(|receipt| *receipt <= self.end);
+        receipts
+    }
+
     /// The changes of the nodes that the story is about. They fill the room that more important steps have left.
-    pub(super) fn changes(&mut self) {
+    pub(super) fn weigh_changes(&mut self) {
         for place in 0..=self.end {
             let is_about = self.step(place).node.is_some_and(|node| self.about.contains(&node));
             let is_own = self.acts.peer(place) == self.step(place).node;

@@ -50,6 +50,7 @@ impl Past<'_> {
         let most = MAX_ROWS.max(chosen.len() + MIN_ACTS);
 
         for &(weight, act) in ranked {
+            // Skip the act if the rows for its weight are used up. A smaller weight is more important.
             let room = match weight {
                 Weight::Besides => 0,
                 Weight::Receipt | Weight::Change => FILLED_ROWS,
@@ -59,35 +60,39 @@ impl Past<'_> {
                 continue;
             }
 
-            // Many elections would leave no room for what they have led to.
-            let campaigns = |act: &usize| {
-                facts(&self.acts.whole(*act)).any(|fact| matches!(fact, Fact::Campaigns { .. }))
-            };
-            if weight >= Weight::Role
-                && campaigns(&act)
-                && chosen.iter().copied().filter(campaigns).count() >= MAX_ELECTIONS
-            {
-                continue;
+            // Limit the elections, because many would leave no room for what they have led to.
+            let is_election = weight >= Weight::Role && self.is_campaign(act);
+            if is_election {
+                let elections = chosen.iter().filter(|known| self.is_campaign(**known)).count();
+                if elections >= MAX_ELECTIONS {
+                    continue;
+                }
             }
 
-            // Unless an act is among the most important, it must add something to the story.
-            let is_repeat = |known: &usize| *known != self.end && self.is_repeat(*known, act);
-            if weight <= Weight::Subject
-                || !chosen.iter().any(is_repeat)
-                    && !self.is_shown_by(act, &chosen)
-                    && !self.is_routine(act)
-            {
+            let is_essential = weight <= Weight::Subject;
+            if is_essential || self.adds_to_story(act, &chosen) {
                 chosen.push(act);
             }
         }
 
-        // Without its end, a cut would seem to last until the violation.
+        // Add the end of each chosen fault. Without it, a cut would seem to last until the violation.
         let ends = Vec::from_iter(chosen.iter().filter_map(|place| self.end_of_fault(*place)));
         chosen.extend(ends);
 
         chosen.compact_sort_by(Ord::cmp);
         chosen.dedup();
         chosen
+    }
+
+    /// Whether a node starts an election in this act.
+    fn is_campaign(&self, act: usize) -> bool {
+        facts(&self.acts.whole(act)).any(|fact| matches!(fact, Fact::Campaigns { .. }))
+    }
+
+    /// Whether an act is no routine, and shows something that the chosen ones do not.
+    fn adds_to_story(&self, act: usize, chosen: &[usize]) -> bool {
+        let is_repeat = chosen.iter().any(|&known| known != self.end && self.is_repeat(known, act));
+        !is_repeat && !self.is_shown_by(act, chosen) && !self.is_routine(act)
     }
 
     /// Whether a client only sends a request, which the row of its receiver quotes.

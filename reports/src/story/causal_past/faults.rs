@@ -53,22 +53,17 @@ impl Past<'_> {
         all
     }
 
-    /// What the faults have met: the last change of a node before its crash, and a few messages of each kind of harm.
-    pub(super) fn victims(&mut self) {
+    /// Weighs what the faults have met: the last change of a node before its crash, and a few messages of each kind of
+    /// harm.
+    pub(super) fn weigh_victims(&mut self) {
+        // The harmed messages, in groups that are sorted by the name of the harm.
         let mut harmed: Vec<(&str, Vec<Delivery<'_>>)> = Vec::new();
         for place in 0..=self.end {
-            if let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &self.step(place).cause
-                && crate::steps::node_states::is_crash(kind)
-            {
-                for node in hit {
-                    let last = self.before(*node, place).find(|act| self.is_change(*act));
-                    last.into_iter().for_each(|act| self.weigh(act, Weight::Role));
-                }
-            }
+            self.weigh_changes_before_crash(place);
 
-            // Group the harmed messages by their harm. Those that the scenario lists are shown anyway.
             for sent in self.acts.sent_in_step(place) {
                 let harm = match (sent.forged, sent.loss, sent.troubles.first()) {
+                    // The messages that the scenario lists are shown anyway.
                     _ if sent.is_listed => continue,
                     (Some(receipt), ..) if receipt <= self.end => "forged",
                     (_, Some(lost), _) if self.is_change(sent.act) => lost.why,
@@ -82,30 +77,53 @@ impl Past<'_> {
             }
         }
 
-        for (_, mut all) in harmed {
-            // A message that has changed its receiver has done more harm than one that was ignored.
-            let has_changed = |sent: &Delivery<'_>| {
-                sent.receipts.iter().any(|act| *act <= self.end && self.is_change(*act))
-            };
-            if all.iter().any(has_changed) {
-                all.retain(has_changed);
+        for (_, messages) in harmed {
+            self.weigh_harmed_messages(messages);
+        }
+    }
+
+    /// If the step at this place is a crash, weighs the last change of each node that it hits.
+    fn weigh_changes_before_crash(&mut self, place: usize) {
+        let TraceCause::Fault { kind, phase: "strikes", hit, .. } = &self.step(place).cause else {
+            return;
+        };
+        if !crate::steps::node_states::is_crash(kind) {
+            return;
+        }
+        for node in hit {
+            let last_change = self.before(*node, place).find(|act| self.is_change(*act));
+            if let Some(act) = last_change {
+                self.weigh(act, Weight::Role);
             }
+        }
+    }
 
-            // Keep the first message of the group, and the last few.
-            all.dedup_by_key(|sent| sent.act);
-            all.drain(1..(all.len() + 1).saturating_sub(MAX_VICTIMS).max(1));
+    /// Weighs a few of the messages that have met the same harm.
+    fn weigh_harmed_messages(&mut self, mut all: Vec<Delivery<'_>>) {
+        // Prefer the messages that have changed their receiver. They have done more harm than those that were ignored.
+        let has_changed = |sent: &Delivery<'_>| {
+            sent.receipts.iter().any(|act| *act <= self.end && self.is_change(*act))
+        };
+        if all.iter().any(has_changed) {
+            all.retain(has_changed);
+        }
 
-            for sent in all {
-                let weight = if sent.forged.is_some() { Weight::Chain } else { Weight::Role };
-                self.point(sent.act, sent.to, sent.kind);
-                self.weigh(sent.act, weight);
-                sent.forged.into_iter().for_each(|receipt| self.weigh(receipt, weight));
+        // Keep the first message of the group, and the last few.
+        all.dedup_by_key(|sent| sent.act);
+        all.drain(1..(all.len() + 1).saturating_sub(MAX_VICTIMS).max(1));
+
+        for sent in all {
+            let weight = if sent.forged.is_some() { Weight::Chain } else { Weight::Role };
+            self.point(sent.act, sent.to, sent.kind);
+            self.weigh(sent.act, weight);
+            if let Some(receipt) = sent.forged {
+                self.weigh(receipt, weight);
             }
         }
     }
 
     /// For the last disturbed messages: the first timeout after which one of its ends tries again.
-    pub(super) fn retries(&mut self) {
+    pub(super) fn weigh_retries(&mut self) {
         for sent in self.acts.listed().into_iter().rev().take(MAX_RETRIES) {
             let Some(from) = self.step(sent.act).node else { continue };
             let is_retry = |act: &usize| {
@@ -130,8 +148,8 @@ impl Past<'_> {
         }
     }
 
-    /// Faults that hit the nodes of the story, the restarts after them, and the ends of the faults.
-    pub(super) fn faults(&mut self) {
+    /// Weighs the faults that hit the nodes of the story, the restarts after them, and the ends of the faults.
+    pub(super) fn weigh_faults(&mut self) {
         let mut injected = 0;
         let mut major = 0;
         let mut restarts = 0;
@@ -141,21 +159,23 @@ impl Past<'_> {
             let step = self.step(place);
             match &step.cause {
                 TraceCause::Fault { kind, phase, hit, .. } => {
+                    // Skip a fault at other nodes. One that names no node hits the whole cluster.
                     let everywhere = hit.is_empty() && *phase != "idle";
                     if !everywhere && !hit.iter().any(|node| self.about.contains(node)) {
                         continue;
                     }
+                    if *phase != "strikes" {
+                        self.weigh(place, Weight::Besides);
+                        continue;
+                    }
 
                     // The last major faults weigh most. Beyond its limit, a fault is only background.
-                    if *phase == "strikes"
-                        && crate::steps::fault_sentences::is_major(kind)
-                        && major < MAX_MAJOR
-                    {
+                    if crate::steps::fault_sentences::is_major(kind) && major < MAX_MAJOR {
                         major += 1;
                         self.weigh(place, Weight::Loss);
                     }
-                    injected += usize::from(*phase == "strikes");
-                    let counts = *phase == "strikes" && injected <= MAX_FAULTS;
+                    injected += 1;
+                    let counts = injected <= MAX_FAULTS;
                     self.weigh(place, if counts { Weight::Struck } else { Weight::Besides });
                 }
 

@@ -17,7 +17,7 @@ pub(crate) struct Event {
     pub received: Option<(NodeId, &'static str)>,
 }
 
-/// All steps before `until`, and the first different ones from then on.
+/// Returns all steps before `until`, and the first different ones from then on.
 pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
     let mut rows = Vec::new();
     let mut number = 0;
@@ -25,33 +25,46 @@ pub(super) fn steps(trace: &Trace, until: Time) -> RelevantSteps {
     for (place, step) in trace.steps.iter().enumerate() {
         // Steps at the same time belong to one numbered event, and so does a restart that follows at once.
         let before = &trace.steps[place.saturating_sub(1)];
-        number += u32::from(step.at != before.at && !restarts_at_once(before, step));
-        let label = match step.at {
-            // The step of the node that gets a request shows it.
-            _ if step.cause == TraceCause::Client => continue,
-            Time::ZERO => "start".to_owned(),
-            at if at < until => number.to_string(),
-            _ => {
-                // After the exact order, list only the first different steps in which a node does more than set timers.
-                let is_refusal = trace.details.refusals.contains(&place);
-                let acts =
-                    step.effects.iter().any(|effect| !matches!(effect, TraceEffect::Timer { .. }));
-                let signature = (step.node, &step.cause, &step.effects);
-                if later.len() == MAX_LATER || is_refusal || !acts || later.contains(&signature) {
-                    continue;
-                }
-                later.push(signature);
-                "later".to_owned()
+        if step.at != before.at && !restarts_at_once(before, step) {
+            number += 1_u32;
+        }
+
+        // Skip the step of a client, because the node that gets its request shows it.
+        if step.cause == TraceCause::Client {
+            continue;
+        }
+
+        let label = if step.at == Time::ZERO {
+            "start".to_owned()
+        } else if step.at < until {
+            number.to_string()
+        } else {
+            // After the exact order, list only the first different steps in which a node does more than set timers.
+            let is_refusal = trace.details.refusals.contains(&place);
+            let only_sets_timers =
+                step.effects.iter().all(|effect| matches!(effect, TraceEffect::Timer { .. }));
+            let signature = (step.node, &step.cause, &step.effects);
+            let is_repeat = later.contains(&signature);
+            if later.len() == MAX_LATER || is_refusal || only_sets_timers || is_repeat {
+                continue;
             }
+            later.push(signature);
+            "later".to_owned()
         };
 
         rows.push(row(place, step, label));
     }
 
     // Each node that acts or has sent a shown message gets a column.
-    let senders = rows.iter().filter_map(|row| Some(row.event.as_ref()?.received?.0));
-    let mut columns =
-        Vec::from_iter(rows.iter().filter_map(|row| trace.steps[row.step].node).chain(senders));
+    let mut columns = Vec::new();
+    for row in &rows {
+        columns.extend(trace.steps[row.step].node);
+        if let Some(event) = &row.event
+            && let Some((sender, _)) = event.received
+        {
+            columns.push(sender);
+        }
+    }
     columns.compact_sort_by(Ord::cmp);
     columns.dedup();
     RelevantSteps { rows, columns }

@@ -73,8 +73,8 @@ pub(super) fn contradict(fact: &Fact, other: &Fact, by_two: bool) -> bool {
     }
 }
 
-/// The requests that a violation names, as `c1#5` or as `c1's put x 2`. The latter means those that the checker blames,
-/// or else the last such request before the violation.
+/// Returns the requests that a violation names, as `c1#5` or as `c1's put x 2`. The latter means those that the checker
+/// blames, or else the last such request before the violation.
 pub(crate) fn involved(trace: &Trace, violation: &SeedViolation) -> Vec<String> {
     let mut found = stored_text::requests(&violation.why);
     let until = violation.at.unwrap_or(Time::NEVER);

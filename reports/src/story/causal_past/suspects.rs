@@ -18,19 +18,16 @@ const MAX_SUSPECTS: usize = 2;
 const MAX_CAUSES: usize = 3;
 
 impl Past<'_> {
-    /// The last message from each voter of a new leader, if its protocol names them. For another step: the last ones of
-    /// the kind that caused it, which it may have counted. The story only quotes them.
-    pub(super) fn votes(&mut self, place: usize) {
+    /// Weighs the last message from each voter of a new leader, if its protocol names them. For another step, it weighs
+    /// the last messages of the kind that caused it, which the node may have counted. The story only quotes them.
+    pub(super) fn weigh_votes(&mut self, place: usize) {
         let origin = self.origin(place);
-        let (Some(node), TraceCause::Message { kind, .. }) =
-            (self.step(place).node, &self.step(origin).cause)
-        else {
-            return;
-        };
+        let Some(node) = self.step(place).node else { return };
+        let TraceCause::Message { kind, .. } = &self.step(origin).cause else { return };
         let voters = self.trace.details.voters.get(&place);
         let recent = Vec::from_iter(self.before(node, origin + 1).take(MAX_RECENT));
 
-        // If the state shows which messages were counted, the others play no part.
+        // Without a list of voters, find out whether the node's state changes with each message that it counts.
         let is_counted = |earlier: &usize| {
             let cause = &self.step(*earlier).cause;
             let is_alike =
@@ -39,7 +36,7 @@ impl Past<'_> {
         };
         let shows_counts = voters.is_none() && recent.iter().any(is_counted);
 
-        // The same message may have been counted before.
+        // Add an earlier copy of the same message, because the node may have counted it twice.
         let is_same = |earlier: &&usize| {
             **earlier < origin && self.step(**earlier).cause == self.step(origin).cause
         };
@@ -51,16 +48,15 @@ impl Past<'_> {
         let mut senders = Vec::new();
         for earlier in recent {
             let step = self.step(earlier);
-            if let TraceCause::Message { from, kind: its_kind, .. } = &step.cause
-                && its_kind == kind
-                && voters.is_none_or(|voters| voters.contains(from))
-                && (!shows_counts || earlier == origin || self.is_change(earlier))
-                && !senders.contains(from)
-                && let Some((vote, _)) = self.sender(earlier)
-            {
-                senders.push(*from);
-                self.point(vote, node, kind);
-                self.weigh(vote, Weight::Role);
+            if let TraceCause::Message { from, kind: its_kind, .. } = &step.cause {
+                let is_vote = its_kind == kind && voters.is_none_or(|voters| voters.contains(from));
+                let is_ignored = shows_counts && earlier != origin && !self.is_change(earlier);
+                let is_wanted = is_vote && !is_ignored && !senders.contains(from);
+                if is_wanted && let Some((vote, _)) = self.sender(earlier) {
+                    senders.push(*from);
+                    self.point(vote, node, kind);
+                    self.weigh(vote, Weight::Role);
+                }
             }
             if facts(step).any(|fact| matches!(fact, Fact::Campaigns { .. })) {
                 return self.weigh(earlier, Weight::Chain);
@@ -68,37 +64,36 @@ impl Past<'_> {
         }
     }
 
-    /// If the violation is about a state, and not about its own step: how its nodes got there, and what they have
-    /// been doing since.
-    pub(super) fn last_acts(&mut self, named: &[NodeId], is_own_step: bool) {
+    /// If the violation is about a state, and not about its own step, weighs how its nodes got there, and what they
+    /// have been doing since.
+    pub(super) fn weigh_last_acts(&mut self, named: &[NodeId], is_own_step: bool) {
+        // A turning point is a step that starts a node or claims something.
+        let is_turn = |step: &results::trace::TraceStep| {
+            step.cause == TraceCause::Boot || facts(step).next().is_some()
+        };
+
+        // Stop if the violating step is one, because it explains itself, unless a timer has caused it.
         let end = self.step(self.end);
-        let is_timer = matches!(end.cause, TraceCause::Timer { .. });
-        // A step that claims something or starts a node explains itself, unless a timer has caused it.
-        if is_own_step
-            && !is_timer
-            && (facts(end).next().is_some() || end.cause == TraceCause::Boot)
-        {
+        let has_clear_cause = is_own_step && !matches!(end.cause, TraceCause::Timer { .. });
+        if has_clear_cause && is_turn(end) {
             return;
         }
 
         // A violation that names no node is about the cluster, and so about the nodes that clients have asked last.
-        let nodes = match named.is_empty() && !is_own_step {
-            true => self.last_asked(),
-            false => Vec::from_iter(named.iter().copied().filter(|node| !node.is_client())),
+        let nodes = if named.is_empty() && !is_own_step {
+            self.last_asked()
+        } else {
+            Vec::from_iter(named.iter().copied().filter(|node| !node.is_client()))
         };
 
+        // Add the last turning point of each node, and the causes of its last steps.
+        let most_causes = if has_clear_cause { 1 } else { MAX_CAUSES };
         for node in nodes.into_iter().take(MAX_SUSPECTS) {
-            // The last restart or claim shows how the node has got into its state.
-            let is_turn = |place: &usize| {
-                self.step(*place).cause == TraceCause::Boot
-                    || facts(self.step(*place)).next().is_some()
-            };
-            let turn = self.before(node, self.end).find(is_turn);
+            let turn = self.before(node, self.end).find(|place| is_turn(self.step(*place)));
             if let Some(place) = turn {
                 self.weigh(place, Weight::Chain);
             }
-
-            self.last_causes(node, if is_own_step && !is_timer { 1 } else { MAX_CAUSES });
+            self.weigh_last_causes(node, most_causes);
         }
     }
 
@@ -120,7 +115,7 @@ impl Past<'_> {
     }
 
     /// Adds the last act of a node for at most this many kinds of cause. They show the loop in which it is stuck.
-    fn last_causes(&mut self, node: NodeId, most: usize) {
+    fn weigh_last_causes(&mut self, node: NodeId, most: usize) {
         let mut causes = Vec::new();
         for place in Vec::from_iter(self.before(node, self.end).take(MAX_RECENT)) {
             let cause = match &self.step(place).cause {
@@ -145,7 +140,7 @@ impl Past<'_> {
 
     /// What the first node of a violation should have known: the last message from the second node, or before a
     /// restart its last write.
-    pub(super) fn last_news(&mut self, named: &[NodeId]) {
+    pub(super) fn weigh_last_news(&mut self, named: &[NodeId]) {
         let (Some(node), end) =
             (named.first().filter(|node| !node.is_client()), self.step(self.end))
         else {
@@ -168,7 +163,7 @@ impl Past<'_> {
         }
     }
 
-    fn next_crash(&mut self, node: NodeId, after: usize) {
+    fn weigh_next_crash(&mut self, node: NodeId, after: usize) {
         let crashes = |place: &usize| {
             matches!(&self.step(*place).cause, TraceCause::Fault { kind, phase: "strikes", hit, .. }
                 if crate::steps::node_states::is_crash(kind) && hit.contains(&node))
@@ -178,50 +173,51 @@ impl Past<'_> {
         }
     }
 
-    /// What nodes did with the transactions that the violation names, or else with that of its step.
-    pub(super) fn transactions(&mut self, why: &str) {
-        let words = Vec::from_iter(stored_text::words(why));
-        let is_named =
-            |number: &u64| *number >> 32 > 0 && words.contains(&&*Number(*number).to_string());
-
-        // A node that restarts claims its old work again.
-        let steps = &self.trace.steps;
-        let claims = |place: usize| {
-            facts(&steps[place]).filter(move |_| steps[place].cause != TraceCause::Boot)
-        };
-        let of = |place: usize| claims(place).filter_map(transaction_of);
-
-        // Take the transactions that the violation names by their number.
-        let mut wanted: BTreeSet<_> = tree((0..=self.end).flat_map(of));
-        // Each transaction that shrinking has kept plays a part.
-        if !self.trace.details.is_reduced || wanted.len() > MAX_KEPT {
-            wanted.retain(is_named);
-        }
-
-        // It may also name a transaction by the number that its node has given it.
-        for (place, step) in steps[..=self.end].iter().enumerate() {
-            for fact in claims(place) {
-                if let (
-                    Fact::Does { transaction, local, .. }
-                    | Fact::Undoes { transaction, local, .. }
-                    | Fact::Declines { transaction, local, .. },
-                    Some(node),
-                ) = (fact, step.node)
-                    && stored_text::quotes(why, &format!("transaction {local} of {node} "))
-                {
-                    wanted.insert(*transaction);
-                    self.next_crash(node, place);
-                }
+    /// Weighs what nodes did with the transactions that the violation names, or else with that of its step.
+    pub(super) fn weigh_transactions(&mut self, why: &str) {
+        // List the facts about transactions. Skip restarts, in which a node claims its old work again.
+        let mut claims = Vec::new();
+        for (place, step) in self.trace.steps[..=self.end].iter().enumerate() {
+            if step.cause != TraceCause::Boot {
+                claims.extend(facts(step).map(|fact| (place, fact)));
             }
         }
 
-        if wanted.is_empty() {
-            wanted.extend(of(self.end).take(1));
+        // Take all transactions of a reduced run if they are few. Otherwise take those that the violation names.
+        let mut wanted: BTreeSet<_> =
+            tree(claims.iter().filter_map(|(_, fact)| transaction_of(fact)));
+        if !self.trace.details.is_reduced || wanted.len() > MAX_KEPT {
+            let words = Vec::from_iter(stored_text::words(why));
+            // Ignore small numbers, which could mean anything in the text.
+            wanted.retain(|number| *number >> 32 > 0);
+            wanted.retain(|number| words.contains(&Number(*number).to_string().as_str()));
         }
 
-        // Each step of these transactions is part of the subject.
-        let is_wanted = |place: &usize| of(*place).any(|transaction| wanted.contains(&transaction));
-        for place in Vec::from_iter((0..=self.end).filter(is_wanted)) {
+        // Add those that it names by the number that their node has given them.
+        for &(place, fact) in &claims {
+            let Some(node) = self.step(place).node else { continue };
+            let (Fact::Does { transaction, local, .. }
+            | Fact::Undoes { transaction, local, .. }
+            | Fact::Declines { transaction, local, .. }) = fact
+            else {
+                continue;
+            };
+            if stored_text::quotes(why, &format!("transaction {local} of {node} ")) {
+                wanted.insert(*transaction);
+                self.weigh_next_crash(node, place);
+            }
+        }
+
+        // Fall back on the first transaction of the violating step.
+        if wanted.is_empty() {
+            let mut last_claims = claims.iter().filter(|(place, _)| *place == self.end);
+            wanted.extend(last_claims.find_map(|(_, fact)| transaction_of(fact)));
+        }
+
+        // Weigh each step of these transactions once.
+        claims.retain(|(_, fact)| transaction_of(fact).is_some_and(|id| wanted.contains(&id)));
+        claims.dedup_by_key(|(place, _)| *place);
+        for (place, _) in claims {
             self.weigh(place, Weight::Subject);
         }
     }
