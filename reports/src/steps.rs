@@ -76,11 +76,15 @@ pub fn states_before(trace: &Trace, place: usize, nodes: u32, layout: Layout) ->
     let mut states = vec![None; nodes as usize];
     for step in &trace.steps[..place] {
         lives.advance(step);
-        if let Some(state) = step.node.and_then(|node| states.get_mut(node.0 as usize)) {
-            *state = step.state.as_ref().or(*state);
+        if let Some(node) = step.node
+            && let Some(state) = &step.state
+            && node.0 < nodes
+        {
+            states[node.0 as usize] = Some(state);
         }
     }
 
+    // Describe each node. Only its first line shows its name.
     let heading = format!("The nodes before step {}", trace.steps[place].number);
     let mut out = layout.colour.paint(NAME, &heading) + "\n";
     for (node, state) in (0..).map(NodeId).zip(states) {

@@ -97,7 +97,7 @@ fn on_new_thread(
         let _ = running.send(STEP.with(Arc::clone));
         IS_TRACING.set(trace.as_ref().is_some_and(|trace| !trace.is_outline()));
 
-        // With the shims, the seed of the job decides the keys of the hash maps of this thread.
+        // Seed the hash maps of this thread from the job. The first `RandomState` draws their keys through the shims.
         if has_shims() {
             shims::print_with(print);
             let answers =
@@ -115,10 +115,11 @@ fn on_new_thread(
         let thread = std::thread::Builder::new().stack_size(STACK).spawn_scoped(scope, run);
         let thread = thread.expect("a thread for the run");
 
-        // The run sends its current step once. The channel closes when the run ends.
+        // Watch the run until it ends and so closes the channel. Its only message shares its current step.
         let step = ended.recv().unwrap_or_default();
         while let Err(RecvTimeoutError::Timeout) = ended.recv_timeout(POLL) {
-            is_stopped.fetch_or(!go_on(Time(now.load(Relaxed))), Relaxed);
+            let must_stop = !go_on(Time(now.load(Relaxed)));
+            is_stopped.fetch_or(must_stop, Relaxed);
             watchdog.look(step.load(Relaxed));
         }
         thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))

@@ -250,8 +250,8 @@ impl<A: App> Protocol for Tokio<A> {
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let promises = A::promises(options.config);
 
-        // Choose the faults under which `finishes` is promised: those of the app, and those that all its promises cover.
-        // A promise with fewer kinds than the app's own would take these from the random faults.
+        // Choose the faults under which `finishes` is promised: those of the app, and those that all its promises
+        // cover. A promise with fewer kinds than the app's own would take these from the random faults.
         let mut faults = [&FaultKind::ALL[..], &[FaultKind::IoError]].concat();
         faults.retain(|kind| {
             let is_promised = if promises.is_empty() {

@@ -134,23 +134,17 @@ pub fn limits(result: &Exploration) -> Vec<String> {
         }
     }
 
+    // Collect the properties that have failed. The headline already names the first violation.
     let witnesses_of = |shows| {
         let witnesses = result.witnesses.iter().filter(|witness| witness.shows == shows);
         Vec::from_iter(witnesses.map(|witness| witness.name.clone()))
     };
-
-    // For two bounds, the usual reason why they have no effect is known.
-    let idle = Vec::from_iter(result.idle_bounds.iter().map(|name| match name.as_str() {
-        "duplicates" => {
-            format!("{name} (ordered links have none; try `--set explore.ordered=false`)")
-        }
-        "operations" => format!("{name} (no node took a request; try more timeouts)"),
-        _ => name.clone(),
-    }));
+    let also_violated = Vec::from_iter(witnesses_of(Shows::Violation).into_iter().skip(1));
+    let idle = Vec::from_iter(result.idle_bounds.iter().map(|name| explain_idle_bound(name)));
 
     // Each list of names becomes one line, such as "Bounds without an effect: crashes."
     for (label, names) in [
-        ("Also violated", witnesses_of(Shows::Violation).get(1..).unwrap_or_default()),
+        ("Also violated", &also_violated),
         ("Failed, but not promised here", &witnesses_of(Shows::Unpromised)),
         ("Failed on the way to a goal; raise the bounds to see how", &result.fails_beyond),
         ("Faults of the scenario that only `run` tries", &result.untried),
@@ -161,10 +155,21 @@ pub fn limits(result: &Exploration) -> Vec<String> {
         }
     }
 
-    all.extend(
-        crate::text::without_effect(&result.summary).iter().map(|text| format!("Warning: {text}.")),
-    );
+    for text in crate::text::without_effect(&result.summary) {
+        all.push(format!("Warning: {text}."));
+    }
     all
+}
+
+/// Returns the name of a bound that had no effect, with the usual reason if that is known.
+fn explain_idle_bound(name: &str) -> String {
+    match name {
+        "duplicates" => {
+            format!("{name} (ordered links have none; try `--set explore.ordered=false`)")
+        }
+        "operations" => format!("{name} (no node took a request; try more timeouts)"),
+        _ => name.to_owned(),
+    }
 }
 
 /// Where the search is only a sample.

@@ -33,12 +33,6 @@ pub(super) fn whole(compared: &Compared, detail: Detail) -> output::Compared {
     let rows = overview.tables.iter().take(1).flat_map(|table| &table.rows);
     let shown = Vec::from_iter(rows.map(|row| row.measure.clone()).filter(|name| !name.is_empty()));
 
-    let declared = |own_measure: &OwnMeasure| output::Declared {
-        measure: main_value(own_measure),
-        first: own_measure.is_first,
-        question: own_measure.question.map(|(question, better)| (question.to_owned(), better)),
-        headline: own_measure.headline.clone(),
-    };
     let apart = |found: &Difference| difference(found, &names, &own, &shown);
     let answer = phrases(&overview.sentences.join(" "), &names);
 
@@ -100,6 +94,16 @@ fn meaning(own: &[OwnMeasure], measure: &str) -> output::Meaning {
     meaning.better =
         declared.filter(|_| !measure.ends_with(".count")).and_then(measure_ranking::better);
     meaning
+}
+
+/// Returns what a protocol declares about one of its own measures, in the form of the output.
+fn declared(measure: &OwnMeasure) -> output::Declared {
+    output::Declared {
+        measure: main_value(measure),
+        first: measure.is_first,
+        question: measure.question.map(|(question, better)| (question.to_owned(), better)),
+        headline: measure.headline.clone(),
+    }
 }
 
 /// Finds the best and the worst contenders in a measure. Both lists are empty unless they clearly differ.

@@ -33,10 +33,13 @@ pub(super) fn of(table: &Table, without: Without) -> (Table, String) {
         // Replace the notes by a footnote mark such as `[1]`. Equal notes share their number.
         let note = std::mem::take(&mut cell.notes).join(", ");
         if !note.is_empty() {
-            let place = notes.iter().position(|known| *known == note).unwrap_or(notes.len());
-            if place == notes.len() {
-                notes.push(note);
-            }
+            let place = match notes.iter().position(|known| *known == note) {
+                Some(place) => place,
+                None => {
+                    notes.push(note);
+                    notes.len() - 1
+                }
+            };
             cell.text += &format!("[{}]", place + 1);
         }
     }

@@ -163,21 +163,8 @@ fn suite_of_histories(all: &[Checked], unread: &[(String, String)]) -> String {
         with(Verdict::NotJudged),
     );
 
-    // Only a broken history has its whole report in the case.
-    let judged = all.iter().map(|history| {
-        let why = escaped(&format!("{}: {}", checked::word(history.verdict), history.why));
-        let result = match history.verdict {
-            Verdict::Holds => String::new(),
-            Verdict::Unknown => error(&why),
-            Verdict::NotJudged => format!("<skipped message=\"{why}\"/>"),
-            Verdict::Broken => {
-                let story = escaped(&checked::text(history, Colour::Never, WIDTH));
-                format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", history.level)
-            }
-        };
-        (&history.file, result)
-    });
-
+    // Write a case for each history, and then one for each unread file.
+    let judged = all.iter().map(|history| (&history.file, result_of_history(history)));
     let unread = unread.iter().map(|(file, why)| (file, error(&escaped(why))));
     for (file, result) in judged.chain(unread) {
         let file = escaped(file);
@@ -185,6 +172,20 @@ fn suite_of_histories(all: &[Checked], unread: &[(String, String)]) -> String {
             writeln!(out, "    <testcase classname=\"check\" name=\"{file}\">{result}</testcase>");
     }
     out + "  </testsuite>\n"
+}
+
+/// Returns the content of a history's case. Only a broken history has its whole report there.
+fn result_of_history(history: &Checked) -> String {
+    let why = escaped(&format!("{}: {}", checked::word(history.verdict), history.why));
+    match history.verdict {
+        Verdict::Holds => String::new(),
+        Verdict::Unknown => error(&why),
+        Verdict::NotJudged => format!("<skipped message=\"{why}\"/>"),
+        Verdict::Broken => {
+            let story = escaped(&checked::text(history, Colour::Never, WIDTH));
+            format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", history.level)
+        }
+    }
 }
 
 /// A case that could not run. Some services show only the message, and others only the body.

@@ -153,13 +153,19 @@ impl Step {
     /// Returns a step of the story, with the state of the lanes after it.
     fn of(step: &outline::Step, outline: &Outline<'_>, lanes: &Lanes) -> Step {
         let Outline { acts, columns, .. } = outline;
-        let lanes_with = |has: fn(Life) -> bool| {
-            columns
-                .iter()
-                .filter(|node| has(step.lives.of(**node)))
-                .map(|node| lanes.of(*node))
-                .collect()
-        };
+
+        // List the lanes that are down after the step, and those that lead.
+        let mut down = Vec::new();
+        let mut leaders = Vec::new();
+        for &node in columns {
+            let Life { is_down, role, .. } = step.lives.of(node);
+            if is_down {
+                down.push(lanes.of(node));
+            }
+            if role == Role::Leader {
+                leaders.push(lanes.of(node));
+            }
+        }
 
         // An arrow needs a column at both ends.
         let mut arrows = Vec::new();
@@ -180,8 +186,8 @@ impl Step {
             caption: step.caption.clone(),
             detail: step.detail.clone(),
             arrows,
-            down: lanes_with(|life| life.is_down),
-            leaders: lanes_with(|life| life.role == Role::Leader),
+            down,
+            leaders,
             node: Node::of(step, acts, lanes),
             logs: Logs::after(step.row.step, outline, lanes),
         }

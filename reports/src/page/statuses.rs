@@ -53,7 +53,12 @@ impl<'a> Statuses<'a> {
             });
         }
 
-        // The writes come from the facts that clients claim.
+        all.add_writes(trace, lanes);
+        all
+    }
+
+    /// Adds the writes that clients claim to have made, or that were refused.
+    fn add_writes(&mut self, trace: &Trace, lanes: &Lanes) {
         for step in &trace.steps {
             let Some(client) = step.node.filter(|node| node.is_client()) else { continue };
             for fact in facts(step) {
@@ -61,10 +66,9 @@ impl<'a> Statuses<'a> {
                     let is_made = matches!(fact, Fact::Writes { .. });
                     let lane = lanes.of(client);
                     let at = rounded(step.at);
-                    all.writes.push((lane, at, token.to_string(), is_made));
+                    self.writes.push((lane, at, token.to_string(), is_made));
                 }
             }
         }
-        all
     }
 }

@@ -118,7 +118,8 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
         return ordered::steps(trace, until);
     }
 
-    // Find the causal past. Each call below then gives a weight to some of the acts.
+    // Find the causal past: the acts that could influence the violation. Each call below then gives some of them a
+    // weight, which decides whether the story shows them.
     let named = stored_text::nodes(&violation.why);
     let mut past = Past::new(acts);
     past.look_back(end, &named, violation.step.is_some());
@@ -133,13 +134,13 @@ pub(crate) fn relevant_acts(acts: &Acts<'_>, violation: &SeedViolation) -> Relev
     past.weigh_last_news(&named);
     past.weigh_roles(&named);
 
-    // Weigh what has gone wrong around it.
+    // Weigh the faults around it, and give their nodes a column.
     past.weigh_faults();
-    past.concerns_needed();
+    past.add_needed_columns();
     past.weigh_losses();
     past.forget_early_roles();
 
-    // A reduced run has little that plays no part.
+    // In a reduced run, almost everything plays a part, so also weigh harmed messages and changes of state.
     if trace.details.is_reduced {
         past.weigh_victims();
         past.weigh_retries();

@@ -44,22 +44,25 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
         .properties
         .iter()
         .filter(|tally| !is_meant(summary, &tally.property) && summary.applies(tally));
-    let (own, tallies): (Vec<_>, Vec<_>) =
-        tallies.partition(|tally| tally.promised && tally.rule.is_some());
-    let (promised, mut others): (Vec<_>, Vec<_>) =
-        tallies.into_iter().partition(|tally| tally.promised);
-    others.compact_sort_by_key(|tally| !is_general(&tally.property));
+    let (promised, mut unpromised): (Vec<_>, Vec<_>) = tallies.partition(|tally| tally.promised);
+    let (rules, promised): (Vec<_>, Vec<_>) =
+        promised.into_iter().partition(|tally| tally.rule.is_some());
 
-    // Make the rows. Among the properties, those that have failed come first.
-    let mut own = Vec::from_iter(own.iter().map(|tally| rule(summary, tally)));
+    // Make the rows of the rules: the failures first, then the warnings, then what held.
+    let mut own = Vec::from_iter(rules.iter().map(|tally| rule(summary, tally)));
     own.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
     let promise_rows = promises(summary, details, &promised);
+
+    // Make the rows of what is not promised: the warnings first, and within each style the general properties.
+    unpromised.compact_sort_by_key(|tally| !is_general(&tally.property));
     let mut others =
-        Vec::from_iter(others.iter().filter_map(|tally| beyond(summary, details, tally)));
+        Vec::from_iter(unpromised.iter().filter_map(|tally| beyond(summary, details, tally)));
     others.compact_sort_by_key(|row| row.style != WARN);
+
     let run = summary.seeds.run;
     let required = summary.expectations.iter().map(|expectation| expected(expectation, run));
 
+    // Put the rows under their headings, and drop the sections that stay empty.
     let protocol = match summary.protocol.as_str() {
         "" => "the protocol",
         "program" => "the program",

@@ -64,6 +64,7 @@ pub(super) fn between(
     let judgement = Judgement::between(expectations);
     let found = judgement.verdict;
 
+    // Choose the sentence. A failure blames the comparison only if more than a requirement of `--strict` was missed.
     let only_strict_failed = expectations
         .iter()
         .all(|expectation| expectation.met != Some(false) || expectation.scope == "strict");
@@ -80,7 +81,8 @@ pub(super) fn between(
     };
 
     let mut out = verdict(word(found), scenario, &result, layout);
-    // A comparison that only needs more runs passes `--strict`.
+
+    // Suggest `--strict` only if it would fail. A comparison that only needs more runs passes it.
     if found == Verdict::NotJudged && judgement.claims.iter().any(Claim::withholds) {
         lines(&mut out, USE_STRICT, layout);
     }

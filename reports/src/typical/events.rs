@@ -401,7 +401,7 @@ impl Collector<'_> {
             self.add(at, weight, format!("clients receive their first answer, after {waited}"));
         }
 
-        // Report an outage of writes alone, if it follows a fault and is more than twice as long as that of all requests.
+        // Report an outage of writes alone, if a fault has hit a node and it is over twice as long as any other.
         if let Some((waited, ended)) = Self::unusual_wait(outcome, "write-outage")
             && outage.is_none_or(|(of_all, _)| of_all * 2 < waited)
             && !self.faults_of_nodes.is_empty()

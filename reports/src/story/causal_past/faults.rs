@@ -142,7 +142,7 @@ impl Past<'_> {
     }
 
     /// Gives the nodes of these steps a column.
-    pub(super) fn concerns_needed(&mut self) {
+    pub(super) fn add_needed_columns(&mut self) {
         for place in self.needed() {
             self.step(place).node.into_iter().for_each(|node| self.concerns(node));
         }

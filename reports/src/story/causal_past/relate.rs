@@ -101,12 +101,14 @@ pub(crate) fn involved(trace: &Trace, violation: &SeedViolation) -> Vec<String> 
 
             match named.iter_mut().find(|(known, _)| *known == phrase) {
                 Some((_, last)) if !is_blamed(last) => *last = request,
+                // The earlier request is blamed. Add this one only if it is blamed too.
                 Some(_) if !is_blamed(request) => {}
                 _ => named.push((phrase, request)),
             }
         }
     }
 
+    // Add them to those that it names by their id.
     for (_, request) in named {
         if !found.iter().any(|known| known == request) {
             found.push(request.to_owned());
