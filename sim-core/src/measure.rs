@@ -276,6 +276,7 @@ impl Measures {
         let at = step.at;
         let starts = step.phase == FaultPhase::Strikes;
 
+        // Show the fault to the measures that need each start and end.
         self.clients.fault(step);
         match step.phase {
             FaultPhase::Strikes => self.beats.strikes(step.id, step.kind, at),
@@ -300,12 +301,12 @@ impl Measures {
         self.write_outages.see_faults(&self.faults, &changes, at);
         self.elections.see_fault();
 
-        // Large clusters have neither leaders nor a log.
+        // Update the measures of leaders and of the log, unless the cluster has neither, as large ones do.
         if self.elections.has_any() || self.catch_up.decided > 0 {
             let servers = &self.slots.servers(self.nodes);
             self.leaders.see_faults((&self.faults, &changes), servers, at);
-            let cluster = (&servers[..], self.leaders.leader());
-            self.catch_up.see_faults((&self.faults, &changes), cluster, (step.hit, at));
+            let leader = self.leaders.leader();
+            self.catch_up.see_faults((&self.faults, &changes), (servers, leader), (step.hit, at));
         }
     }
 
@@ -456,16 +457,17 @@ impl Measures {
 
     /// Writes the measures into an outcome. `end` is the end of the run.
     pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
+        // Count the clients as unserved only if they have waited for more than half of the time since all faults healed.
         // A short wait proves nothing: the last written operation may be a transaction that aborts.
-        let is_unserved =
-            !self.recovered() && self.wanting(end) > Span(end.since(self.healed).0 / 2);
+        let long_wait = Span(end.since(self.healed).0 / 2);
+        let is_unserved = !self.recovered() && self.wanting(end) > long_wait;
         self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);
 
         // Add the plain counts. The share of the busiest node is in thousandths.
-        let most = self.counts.handled.most();
+        let most_handled = self.counts.handled.most();
         let counts = &self.counts;
         let clients = &self.clients;
-        let busiest = (most * 1_000).checked_div(counts.messages).unwrap_or(0);
+        let busiest = (most_handled * 1_000).checked_div(counts.messages).unwrap_or(0);
         let numbers = [
             ("commits-after-heal", counts.commits_after_heal),
             ("commits-by-deposed", counts.commits_by_deposed),
@@ -486,7 +488,8 @@ impl Measures {
         self.clients.add_latencies(end, outcome);
         outcome.requests = self.clients.take_requests(end);
         self.add_outages(end, outcome);
-        self.leaders.finish((end, &self.outages), self.catch_up.decided > 0, outcome);
+        let has_decided = self.catch_up.decided > 0;
+        self.leaders.finish((end, &self.outages), has_decided, outcome);
         self.elections.finish(end, outcome);
         self.outages.finish((end, is_unserved), (&self.faults, self.healed), outcome);
         self.catch_up.finish(end, outcome);
@@ -514,18 +517,19 @@ impl<P: Process> Observer<P> for Measures {
     /// Measures one step of a node.
     #[inline]
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        // Note the size of the cluster, and that the sender of a message is alive.
         match step.cause {
             Cause::Boot => self.nodes = nodes.len(),
             Cause::Message { from, .. } if from != step.node => self.leaders.hears(from, step.at),
             _ => {}
         }
 
-        // A fault of a disk has an effect only if the node uses the disk while the fault lasts.
-        if self.disks.has_any()
-            && (step.kinds.any_of(Kinds::WRITES.and(Kinds::SYNCS))
-                || matches!(step.cause, Cause::Synced))
-        {
-            self.disks.uses(step.node);
+        // Note that the node uses its disk, because only then does a fault of the disk have an effect.
+        if self.disks.has_any() {
+            let writes_or_syncs = step.kinds.any_of(Kinds::WRITES.and(Kinds::SYNCS));
+            if writes_or_syncs || matches!(step.cause, Cause::Synced) {
+                self.disks.uses(step.node);
+            }
         }
 
         for effect in step.effects {
@@ -576,27 +580,30 @@ impl<P: Process> Observer<P> for Measures {
 
     /// Measures one step of a client.
     fn client(&mut self, step: &ClientStep<'_, P>) {
-        if let (Some((from, id)), ClientCause::Answer(Answer::Done(_) | Answer::Expired)) =
-            (step.answered, step.cause)
+        // Note which node has answered. A refusal does not count as an answer.
+        if let Some((from, id)) = step.answered
+            && matches!(step.cause, ClientCause::Answer(Answer::Done(_) | Answer::Expired))
         {
             self.answers(from, id, step.at);
         }
 
         for effect in step.effects {
             match effect {
-                // A request to a system outside the cluster, such as a database, is no service of the cluster.
+                // Start to measure an operation, unless it asks a system outside the cluster, such as a database.
                 ClientEffect::Invoke { id, .. } if asks_a_client(step.effects, *id) => {}
                 ClientEffect::Invoke { id, op } => {
                     self.invokes(*id, step.at, P::Service::is_read(op))
                 }
 
+                // Count each request that the client sends for an operation.
                 ClientEffect::Ask { request, to } => {
                     let has_session = P::Service::session(&request.op).is_some();
-                    self.asks((request.id, *to), step.at, has_session, step.answered.is_some());
+                    let follows_answer = step.answered.is_some();
+                    self.asks((request.id, *to), step.at, has_session, follows_answer);
                 }
 
+                // Record how an operation ended. A failure without an answer is a read that the client has given up.
                 ClientEffect::Return { id, ending } => {
-                    // A read that is given up has had no effect, so it ends as a failure.
                     let is_silent = step.answered.is_none() && !is_foreign::<P>();
                     let (ending, fate) = match ending {
                         Ending::Ok(reply) => (Ending::Ok(()), self.fate::<P::Service>(reply)),

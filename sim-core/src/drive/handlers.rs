@@ -176,16 +176,20 @@ impl<P: Process> Handlers for Numbered<P> {
     fn call(&mut self, call: &Call, rng: &mut Rng, outputs: &mut Vec<Output>) -> u32 {
         // Prepare the context. An earlier call that panicked can have left effects in it.
         let ctx = &mut *self.ctx;
-        (ctx.id, ctx.now, ctx.wall, ctx.rng, ctx.request_seal) =
-            (call.node, call.clock, call.clock, rng.clone(), None);
+        ctx.id = call.node;
+        ctx.now = call.clock;
+        ctx.wall = call.clock;
+        ctx.rng = rng.clone();
+        ctx.request_seal = None;
         ctx.effects.clear();
 
+        // Run the handler. It collects its effects in the context.
         let process = self.step(call);
         *rng = self.ctx.rng.clone();
 
         // Translate each effect into an output, with numbers in the place of the protocol's values.
         for effect in self.ctx.effects.drain(..) {
-            outputs.push(match effect {
+            let output = match effect {
                 Effect::Send { to, message } => {
                     let goes_ahead_of_disk = process.goes_ahead_of_disk(&message);
                     Output::Send { to, message: self.messages.number(message), goes_ahead_of_disk }
@@ -223,7 +227,8 @@ impl<P: Process> Handlers for Numbered<P> {
                 Effect::Claim(claim) if claim.group == 0 => Output::Claim(claim.fact),
                 Effect::Propose { op, .. } => Output::Propose { hash: stable_hash(&op) },
                 Effect::Reply { .. } | Effect::Claim(_) | Effect::Foreign(_) => continue,
-            });
+            };
+            outputs.push(output);
         }
 
         self.processes.number(process)

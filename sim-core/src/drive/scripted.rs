@@ -102,7 +102,7 @@ fn interpret_lines(script: &str, create: &Create<'_>) -> Result<String, String> 
         if words[0] == "cluster" {
             let new = Stage::new(&words[1..], create).map_err(failed)?;
             let stage = stage.insert(new);
-            output.push_str(&stage.0.take_output());
+            output.push_str(&stage.cluster.take_output());
             continue;
         }
         let Some(stage) = stage.as_mut() else {
@@ -113,8 +113,9 @@ fn interpret_lines(script: &str, create: &Create<'_>) -> Result<String, String> 
 
         // Take the output even of a quiet command, so that it does not appear under the next one.
         let is_quiet = words[0] == "quietly";
-        stage.command(&words[usize::from(is_quiet)..]).map_err(failed)?;
-        let text = stage.0.take_output();
+        let words = if is_quiet { &words[1..] } else { &words[..] };
+        stage.command(words).map_err(failed)?;
+        let text = stage.cluster.take_output();
         if !is_quiet {
             output.push_str(&text);
         }
@@ -133,7 +134,9 @@ fn without_comment(line: &str) -> &str {
 }
 
 /// Executes the commands of a script. Nothing here depends on the protocol's type, so it is compiled once.
-struct Stage(Box<dyn Cluster>);
+struct Stage {
+    cluster: Box<dyn Cluster>,
+}
 
 /// Maximum number of messages that one command delivers.
 const MOST: u32 = 10_000;
@@ -145,7 +148,8 @@ impl Stage {
             return Err("a cluster needs 1 to 99 nodes, for example `cluster 3`".into());
         };
         let options = words[1..].iter().map(|word| word.replacen('=', " = ", 1));
-        Ok(Stage(create(nodes, &options.collect::<Vec<_>>().join("\n"))?))
+        let cluster = create(nodes, &options.collect::<Vec<_>>().join("\n"))?;
+        Ok(Stage { cluster })
     }
 
     fn command(&mut self, words: &[&str]) -> Result<(), String> {
@@ -164,13 +168,13 @@ impl Stage {
             ["deliver", rest @ ..] => return self.fire(self.message(rest)?),
             ["drop", "all"] => self.drop_all(None),
             ["drop", "all", node] => self.drop_all(Some(self.node(node)?)),
-            ["double", rest @ ..] => self.0.double(self.message(rest)?),
-            ["drop", rest @ ..] => self.0.discard(self.message(rest)?),
+            ["double", rest @ ..] => self.cluster.double(self.message(rest)?),
+            ["drop", rest @ ..] => self.cluster.discard(self.message(rest)?),
             ["cut", sides @ ..] => return self.cut(&sides.join(" ")),
-            ["heal"] => self.0.heal(),
+            ["heal"] => self.cluster.heal(),
             ["lie", node, lie] => return self.lie(node, lie, &[]),
             ["lie", node, lie, "to", to @ ..] => return self.lie(node, lie, to),
-            ["honest"] => self.0.honest(),
+            ["honest"] => self.cluster.honest(),
             _ => return Err(NO_SUCH.into()),
         }
         Ok(())
@@ -178,7 +182,7 @@ impl Stage {
 
     fn lie(&mut self, node: &str, lie: &str, to: &[&str]) -> Result<(), String> {
         const COMMON: [&str; 4] = ["silence", "equivocate", "replay", "false-reply"];
-        let own = self.0.lies();
+        let own = self.cluster.lies();
         let how = match lie {
             "silence" => Lie::Silence,
             "equivocate" => Lie::Equivocate,
@@ -195,7 +199,7 @@ impl Stage {
 
         let node = self.node(node)?;
         let to = self.list(to)?;
-        self.0.lie(node, how, &to);
+        self.cluster.lie(node, how, &to);
         Ok(())
     }
 
@@ -205,58 +209,55 @@ impl Stage {
             // Timers and clocks.
             ["elect", nodes @ ..] => return self.elect(&self.list(nodes)?),
             ["clock", node, way @ ("on" | "back"), span] => {
-                self.0.clock_jump(self.node(node)?, span.parse()?, *way == "back");
+                self.cluster.clock_jump(self.node(node)?, span.parse()?, *way == "back");
             }
-            ["wait", span] => self.0.wait(span.parse()?),
+            ["wait", span] => self.cluster.wait(span.parse()?),
             ["fire", node, rest @ ..] => {
                 let number = self.timer(self.node(node)?, rest.first().copied())?;
-                self.0.ring(number);
+                self.cluster.ring(number);
             }
 
             // The end of one sync can start the next, so look again after each.
             ["sync", "all"] => {
-                while let Some(number) = self.0.next_sync(None) {
+                while let Some(number) = self.cluster.next_sync(None) {
                     self.fire(number)?;
                 }
             }
-            ["sync", node, rest @ ..] if matches!(rest, [] | ["once"]) => {
+            ["sync", node] => {
                 let node = self.node(node)?;
-                let mut next = self.0.next_sync(Some(node));
-                if next.is_none() {
-                    return Err(format!("{node} has nothing to sync"));
-                }
-                while let Some(number) = next {
+                self.finish_sync(node)?;
+                while let Some(number) = self.cluster.next_sync(Some(node)) {
                     self.fire(number)?;
-                    next = if rest.is_empty() { self.0.next_sync(Some(node)) } else { None };
                 }
             }
+            ["sync", node, "once"] => self.finish_sync(self.node(node)?)?,
 
             // Requests of clients.
             ["ask", node, op @ ..] => return self.ask(self.node(node)?, &op.join(" ")),
-            ["again", node, name] => return self.0.request_again(self.node(node)?, name),
+            ["again", node, name] => return self.cluster.request_again(self.node(node)?, name),
 
             // Crashes and restarts.
             ["crash", node] => return self.crash(node, "synced"),
             ["crash", node, disk] => return self.crash(node, disk),
             ["boot", node] => {
                 let node = self.node(node)?;
-                if self.0.is_up(node) {
+                if self.cluster.is_up(node) {
                     return Err(format!("{node} is already running; `crash` it first"));
                 }
-                self.0.boot(node);
+                self.cluster.boot(node);
             }
 
             // Simulation and output.
-            ["run", span] => self.0.run(span.parse()?),
-            ["show", "timers"] => self.0.show_timers(),
+            ["run", span] => self.cluster.run(span.parse()?),
+            ["show", "timers"] => self.cluster.show_timers(),
             ["state", nodes @ ..] => {
                 for node in self.list_or_all(nodes)? {
-                    self.0.print_state(node);
+                    self.cluster.print_state(node);
                 }
             }
             ["disk", nodes @ ..] => {
                 for node in self.list_or_all(nodes)? {
-                    self.0.print_disk(node);
+                    self.cluster.print_disk(node);
                 }
             }
             _ => return Err(NO_SUCH.into()),
@@ -264,10 +265,19 @@ impl Stage {
         Ok(())
     }
 
+    /// Lets the disk of a node finish its next sync. Fails if there is none.
+    fn finish_sync(&mut self, node: NodeId) -> Result<(), String> {
+        let Some(number) = self.cluster.next_sync(Some(node)) else {
+            return Err(format!("{node} has nothing to sync"));
+        };
+        self.fire(number)?;
+        Ok(())
+    }
+
     fn node(&self, word: &str) -> Result<NodeId, String> {
         let number = word.strip_prefix('n').and_then(|digits| digits.parse::<u32>().ok());
         match number {
-            Some(n) if n >= 1 && n <= self.0.nodes() => Ok(NodeId(n - 1)),
+            Some(n) if n >= 1 && n <= self.cluster.nodes() => Ok(NodeId(n - 1)),
             _ => Err(format!("this cluster has no node `{word}`; nodes are n1, n2 and so on")),
         }
     }
@@ -278,19 +288,19 @@ impl Stage {
 
     fn list_or_all(&self, words: &[&str]) -> Result<Vec<NodeId>, String> {
         match words {
-            [] => Ok((0..self.0.nodes()).map(NodeId).collect()),
+            [] => Ok((0..self.cluster.nodes()).map(NodeId).collect()),
             words => self.list(words),
         }
     }
 
     fn fire(&mut self, number: u64) -> Result<(), String> {
-        match self.0.fire(number) {
+        match self.cluster.fire(number) {
             true => Ok(()),
             false => Err("this event is no longer pending".into()),
         }
     }
 
-    /// The arrival of the oldest message that matches these words; with `last`, of the newest.
+    /// Returns the event number of the oldest message in flight that matches these words; with `last`, of the newest.
     fn message(&self, words: &[&str]) -> Result<u64, String> {
         let [to, rest @ ..] = words else {
             return Err("name the receiver, for example `n3`".into());
@@ -310,16 +320,16 @@ impl Stage {
                     from = Some(self.node(sender)?);
                 }
                 "last" => newest = true,
-                name if self.0.kinds().contains(&name) => kind = Some(name),
+                name if self.cluster.kinds().contains(&name) => kind = Some(name),
                 unknown => {
-                    let kinds = self.0.kinds().join(", ");
+                    let kinds = self.cluster.kinds().join(", ");
                     return Err(format!("unknown kind of message `{unknown}`; kinds are: {kinds}"));
                 }
             }
         }
 
         // Events are numbered in the order of their creation, so the lowest number is the oldest message.
-        let matching = self.0.messages().into_iter().filter(|message| {
+        let matching = self.cluster.messages().into_iter().filter(|message| {
             message.to == to
                 && from.is_none_or(|from| from == message.from)
                 && kind.is_none_or(|kind| kind == message.kind)
@@ -332,16 +342,16 @@ impl Stage {
     /// Delivers messages until none is left between these nodes, or between all nodes if the list is empty.
     fn deliver_all(&mut self, among: &[NodeId]) -> Result<(), String> {
         for _ in 0..MOST {
-            let Some(number) = self.0.next_delivery(among) else { return Ok(()) };
+            let Some(number) = self.cluster.next_delivery(among) else { return Ok(()) };
             self.fire(number)?;
         }
         Err(format!("stopped after {MOST} events, because messages keep causing new messages"))
     }
 
     fn drop_all(&mut self, to: Option<NodeId>) {
-        for message in self.0.messages() {
+        for message in self.cluster.messages() {
             if to.is_none_or(|to| to == message.to) {
-                self.0.discard(message.number);
+                self.cluster.discard(message.number);
             }
         }
     }
@@ -354,9 +364,9 @@ impl Stage {
         let among = if rest.is_empty() { &[] } else { among };
         let election = self.timer(*candidate, Some("election"));
         let number = election.or_else(|_| self.timer(*candidate, None))?;
-        self.0.ring(number);
+        self.cluster.ring(number);
         self.deliver_all(among)?;
-        match self.0.leader() == Some(*candidate) {
+        match self.cluster.leader() == Some(*candidate) {
             true => Ok(()),
             false => Err(format!(
                 "{candidate} did not become the leader; a `wait` before this line may help"
@@ -366,7 +376,7 @@ impl Stage {
 
     /// The earliest timer of a node whose name contains this text.
     fn timer(&self, node: NodeId, name: Option<&str>) -> Result<u64, String> {
-        let timers = self.0.timers(node).into_iter();
+        let timers = self.cluster.timers(node).into_iter();
         let fits = timers.filter(|(_, _, shown)| name.is_none_or(|name| shown.contains(name)));
         let found = fits.map(|(at, number, _)| (at, number)).min();
         found.map(|(_, number)| number).ok_or_else(|| format!("{node} has no such timer set"))
@@ -377,7 +387,7 @@ impl Stage {
         let Some(client @ 1..) = client.parse::<u32>().ok() else {
             return Err("clients are c1, c2 and so on".into());
         };
-        self.0.request(node, op, NodeId::client(client - 1))
+        self.cluster.request(node, op, NodeId::client(client - 1))
     }
 
     fn cut(&mut self, text: &str) -> Result<(), String> {
@@ -389,7 +399,7 @@ impl Stage {
         if sides.len() < 2 || sides.iter().any(Vec::is_empty) {
             return Err("write `cut n3 | n1 n2`, or `cut n3 > n1` for one direction".into());
         }
-        self.0.cut(sides, one_way);
+        self.cluster.cut(sides, one_way);
         Ok(())
     }
 
@@ -406,7 +416,7 @@ impl Stage {
                 ));
             }
         };
-        self.0.crash(node, disk);
+        self.cluster.crash(node, disk);
         Ok(())
     }
 }

@@ -79,19 +79,24 @@ impl FileSystem {
 
     /// Undoes all that is not on the disk, and describes the losses. `syncing` has the files whose sync was running.
     fn lose_power(&mut self, syncing: &[FileId]) {
-        // The changes of names that are still in the journal are lost. Describe equal ones only once.
-        let mut known = VecSet::new();
+        // Drop the changes of names that are still in the journal. Describe equal ones only once.
+        let mut described = VecSet::new();
         let mut losses = Vec::new();
         for relink in without_temporary_files(std::mem::take(&mut self.journal)) {
             let is_on_disk = relink.directories().all(|id| !self.attributes(id).is_in_memory);
-            if is_on_disk && known.insert(relink.change.to_string()) {
+            if !is_on_disk {
+                continue;
+            }
+            let is_new = described.insert(relink.change.to_string());
+            if is_new {
                 losses.push(self.describe(&relink, syncing));
             }
         }
-        (self.inodes, self.committed) = (Vec::new(), self.clock + 1);
+        self.inodes = Vec::new();
+        self.committed = self.clock + 1;
         let in_memory = self.lose_names();
 
-        // Each remaining file returns to the content on the disk.
+        // Reset each remaining file to the content on the disk, and describe what it loses and why.
         for id in Vec::from_iter(self.files.keys().copied()) {
             let Some(loss) = self.files.get_mut(&id).and_then(|file| file.lose_unsynced()) else {
                 continue;
@@ -106,12 +111,11 @@ impl FileSystem {
             let path = self.path(id);
             let age = self.age(loss.since);
             let s = if loss.bytes == 1 { "" } else { "s" };
-            losses.push(match loss.is_truncation {
-                true => format!("the truncation of `{path}` ({age}; {why})"),
-                false => format!(
-                    "unsynced writes to `{path}` ({} byte{s}, up to {age}; {why})",
-                    loss.bytes
-                ),
+            losses.push(if loss.is_truncation {
+                format!("the truncation of `{path}` ({age}; {why})")
+            } else {
+                let bytes = loss.bytes;
+                format!("unsynced writes to `{path}` ({bytes} byte{s}, up to {age}; {why})")
             });
         }
 
@@ -123,35 +127,43 @@ impl FileSystem {
 
     /// Keeps only what has a stored name. Describes one of the names that were only in memory.
     fn lose_names(&mut self) -> Option<String> {
-        // Each directory returns to its stored names. One that is only in memory has none.
+        // Reset each directory to its stored names. One that is only in memory has none.
         let mut in_memory = None;
         for (id, directory) in &mut self.directories {
             if self.attributes.get(id).is_some_and(|attributes| attributes.is_in_memory) {
-                let path = self
-                    .paths
-                    .get(id)
-                    .map(|path| &**path)
-                    .filter(|path| *path != "shm")
-                    .unwrap_or("dev/shm");
-                let words =
-                    |name| format!("`{name}` and all else in `/{path}`, which is only memory");
-                in_memory = in_memory.or(directory.visible.keys().next().map(words));
+                let path = match self.paths.get(id).map(|path| &**path) {
+                    None | Some("shm") => "dev/shm",
+                    Some(path) => path,
+                };
+                if let (None, Some(name)) = (&in_memory, directory.visible.keys().next()) {
+                    in_memory =
+                        Some(format!("`{name}` and all else in `/{path}`, which is only memory"));
+                }
                 directory.durable.clear();
             }
             directory.visible.clone_from(&directory.durable);
         }
 
-        // Forget all that has lost its name, and count the names of the other files again.
+        self.forget_unnamed();
+        in_memory
+    }
+
+    /// Forgets all that has lost its name, and counts the names of the other files again.
+    fn forget_unnamed(&mut self) {
         let named = self.name_all();
         self.directories.retain(|id, _| named.contains(id));
         self.files.retain(|id, _| named.contains(id));
         self.paths.retain(|id, _| named.contains(id));
         self.attributes.retain(|id, _| named.contains(id));
-        self.files.values_mut().for_each(|file| file.links = 0);
-        for id in self.directories.values().flat_map(|directory| directory.visible.values()) {
-            self.files.get_mut(id).into_iter().for_each(|file| file.links += 1);
+
+        for file in self.files.values_mut() {
+            file.links = 0;
         }
-        in_memory
+        for id in self.directories.values().flat_map(|directory| directory.visible.values()) {
+            if let Some(file) = self.files.get_mut(id) {
+                file.links += 1;
+            }
+        }
     }
 
     fn age(&self, since: Time) -> String {

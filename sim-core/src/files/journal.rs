@@ -45,22 +45,26 @@ impl FileSystem {
         adds: Option<(Name, FileId)>,
         change: Change,
     ) {
-        let named =
+        // Look up the files concerned: the one that loses a name, the one that gets a name, and the one that had this
+        // name so far.
+        let look_up =
             |(directory, name): &Name| self.directories.get(directory)?.visible.get(name).copied();
-        let old = removes.as_ref().and_then(named);
-        let new = adds.as_ref().map(|(_, id)| *id);
-        let replaced = adds.as_ref().and_then(|(name, _)| named(name));
-        let moves_directory = old.is_some_and(|id| self.is_directory(id));
+        let removed = removes.as_ref().and_then(look_up);
+        let added = adds.as_ref().map(|(_, id)| *id);
+        let replaced = adds.as_ref().and_then(|(name, _)| look_up(name));
+        let moves_directory = removed.is_some_and(|id| self.is_directory(id));
 
-        // Update the number of names of each file that the change concerns.
+        // Update the number of names of each of these files.
         let stamp = self.stamp();
-        for (id, links) in [(new, 1), (old, -1), (replaced, -1)] {
+        for (id, difference) in [(added, 1), (removed, -1), (replaced, -1)] {
             if let Some(file) = id.and_then(|id| self.files.get_mut(&id)) {
-                (file.links, file.touched) =
-                    (file.links.saturating_add_signed(links), stamp.number);
+                file.links = file.links.saturating_add_signed(difference);
+                file.touched = stamp.number;
             }
         }
-        if let Some(id) = replaced.and(new) {
+
+        // Log a flush for a file that replaces another one, because ext4 writes its data early.
+        if let (Some(id), Some(_)) = (added, replaced) {
             self.log_inode(id, InodeChange::Flush);
         }
 

@@ -71,53 +71,62 @@ fn require<T: Tree>(holds: bool, or_else: ErrorKind) -> Result<(), T::Error> {
     if holds { Ok(()) } else { Err(T::error(or_else)) }
 }
 
+/// Splits a path into a stack of its names, with the first one on top.
+fn stack_of_names(path: &str) -> Vec<String> {
+    Vec::from_iter(path.rsplit('/').filter(|name| !name.is_empty()).map(String::from))
+}
+
 /// Walks a path from the root. `follows` says whether a link at its end is followed too.
 pub fn resolve<T: Tree>(tree: &T, text: &str, follows: bool) -> Result<Found<T::Entry>, T::Error> {
     require::<T>(!text.is_empty(), NotFound)?;
     let has_slash = text.ends_with('/');
-
-    // `rest` is a stack of the names that are still to walk, with the next one on top.
-    let names = |path: &str| {
-        Vec::from_iter(path.rsplit('/').filter(|name| !name.is_empty()).map(String::from))
-    };
-    let mut rest = names(text);
+    let mut rest = stack_of_names(text);
     let name = rest.first().cloned().unwrap_or_default();
 
-    // `walked` has each directory on the way, with the length of its path.
+    // Walk the names one by one. `walked` has each directory on the way, with the length of its path.
     let mut walked = vec![(0, tree.root()?)];
     let mut path = String::new();
     let mut links = 0;
     while let Some(next) = rest.pop() {
-        let (_, parent) = walked.last().expect("the root stays");
+        let (parent_length, parent) = walked.last().expect("the root stays");
         require::<T>(tree.can_enter(parent), NotADirectory)?;
         let fits = next.len() <= LONGEST_NAME || bytes_of(&next).len() <= LONGEST_NAME;
         require::<T>(fits, InvalidFilename)?;
 
-        match next.as_str() {
-            "." => {}
-            ".." => walked.truncate(1.max(walked.len() - 1)),
-            _ => {
-                let is_on_disk = T::is_on_disk(parent);
-                path = format!("{path}/{next}");
-                let entry = tree.child(parent, &path)?;
-                match (entry.as_ref().and_then(|entry| tree.leads_to(entry)), entry) {
-                    // A link is replaced by the names of its target. An absolute target starts at the root again.
-                    (Some(target), _) if follows || has_slash || !rest.is_empty() => {
-                        links += 1;
-                        require::<T>(links <= MOST_LINKS, TooManyLinks)?;
-                        walked.truncate(if target.starts_with('/') { 1 } else { walked.len() });
-                        rest.extend(names(&target));
-                    }
-                    (_, Some(entry)) => walked.push((path.len(), entry)),
-                    // Only the last name may be missing, because the caller may want to create it.
-                    _ if rest.is_empty() => {
-                        return Ok(Found { path, entry: None, is_on_disk, name, has_slash });
-                    }
-                    _ => return Err(T::error(NotFound)),
-                }
-            }
+        // Stay for `.`, and go up for `..`, but not above the root.
+        if next == "." {
+            continue;
         }
-        path.truncate(walked.last().map_or(0, |(length, _)| *length));
+        if next == ".." {
+            walked.truncate(1.max(walked.len() - 1));
+            path.truncate(walked.last().map_or(0, |(length, _)| *length));
+            continue;
+        }
+
+        // Look up the name. Only the last one may be missing, because the caller may want to create it.
+        let is_on_disk = T::is_on_disk(parent);
+        let is_last = rest.is_empty();
+        path = format!("{path}/{next}");
+        let Some(entry) = tree.child(parent, &path)? else {
+            require::<T>(is_last, NotFound)?;
+            return Ok(Found { path, entry: None, is_on_disk, name, has_slash });
+        };
+
+        // Replace a link by the names of its target. An absolute target starts at the root again.
+        let may_follow = follows || has_slash || !is_last;
+        match tree.leads_to(&entry) {
+            Some(target) if may_follow => {
+                links += 1;
+                require::<T>(links <= MOST_LINKS, TooManyLinks)?;
+                path.truncate(*parent_length);
+                if target.starts_with('/') {
+                    walked.truncate(1);
+                    path.clear();
+                }
+                rest.extend(stack_of_names(&target));
+            }
+            _ => walked.push((path.len(), entry)),
+        }
     }
 
     // The path exists. With a slash at its end, it must be a directory.

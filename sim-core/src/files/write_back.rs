@@ -31,8 +31,10 @@ impl FileSystem {
         }
     }
 
-    /// Any file system may store a change early. We do that with the oldest ones if they take too much memory.
+    /// Counts the memory that a change takes, and stores the oldest changes if all of them take too much. Any file
+    /// system may store a change early.
     pub(super) fn count_memory(&mut self, bytes: usize) {
+        // Check only now and then, because the check looks at all files.
         self.uncounted += bytes;
         if self.uncounted < MOST_PAST / 8 {
             return;
@@ -44,23 +46,28 @@ impl FileSystem {
             self.files.values().filter(|file| !file.takes_space()).map(Content::used).sum();
         let waiting = self.uncommitted();
         if removed > MOST_PAST as u64 || waiting.len() > MOST_UNCOMMITTED {
-            self.commit(waiting.get(waiting.len() / 2).map_or(0, |stamp| stamp.number + 1));
+            let middle = waiting.get(waiting.len() / 2);
+            self.commit(middle.map_or(0, |stamp| stamp.number + 1));
         }
+        self.store_excess_writes();
+    }
 
-        // The files with unsynced writes share the limit equally.
+    /// Stores the oldest unsynced writes of each file that has more than its equal share of the limit.
+    fn store_excess_writes(&mut self) {
         let dirty = Vec::from_iter(
             self.files.iter().filter(|(_, file)| file.is_dirty()).map(|(id, _)| *id),
         );
         for id in &dirty {
-            let Some(until) =
-                self.files.get(id).and_then(|file| file.excess(MOST_PAST / dirty.len()))
-            else {
+            let share = MOST_PAST / dirty.len();
+            let Some(until) = self.files.get(id).and_then(|file| file.excess(share)) else {
                 continue;
             };
             if self.rules == DiskRules::Ext4 {
                 self.commit(until);
             }
-            self.files.get_mut(id).into_iter().for_each(|file| file.store_until(until));
+            if let Some(file) = self.files.get_mut(id) {
+                file.store_until(until);
+            }
         }
     }
 

@@ -42,13 +42,15 @@ impl dyn Cluster + '_ {
         let PlannedFault { id, fault, name, lasts, .. } = faults.get(index).clone();
         let mut rng = Rng::named(faults.key, u64::from(id.fault) << 32 | u64::from(id.nth));
 
-        // Find the targets. If one is absent, the fault looks again when a role changes.
+        // Find the targets, in groups such as the sides of a cut. If one is absent, look again when a role changes.
         faults.trigger_node = faults.trigger_nodes.get(&index).copied();
         let mut hit = match self.view().find(&fault, &mut rng) {
             Ok(hit) => hit,
             Err(Miss::Absent) => return self.env().faults.untargeted.push(index),
             Err(Miss::Immune(why)) => return self.cancel(index, why),
         };
+
+        // Keep only the nodes with an election timer, because the others cannot time out.
         if let Fault::Timeout { .. } = fault {
             hit[0].retain(|node| self.election_timer(*node).is_some());
             if hit[0].is_empty() {
@@ -56,16 +58,17 @@ impl dyn Cluster + '_ {
             }
         }
 
-        // A node can be in several groups, but the fault affects it once.
+        // List each target once, although it can be in several groups.
         let mut targets = hit.concat();
         targets.compact_sort_by(Ord::cmp);
         targets.dedup();
 
-        // Later faults can refer to these targets by name. For a cut, the name means the first side.
+        // Remember the targets under the fault's name, for later faults. For a cut, the name means the first side.
         if let (Some(name), Some(first)) = (name, hit.first()) {
             self.env().faults.names.insert(name, first.clone());
         }
 
+        // Inject the fault, unless it would change nothing.
         if let Some(why) = changes_nothing(&fault, &hit) {
             return self.cancel(index, why);
         }
@@ -73,7 +76,8 @@ impl dyn Cluster + '_ {
         let number = self.env().faults.started;
         let words = self.inject((id, number), &fault, &hit, &targets, &mut rng);
 
-        // A fault that lasts stays active until it heals. The lives show then which targets have crashed or restarted.
+        // Keep a lasting fault active until it heals. Note the life (the count of starts and crashes) of each target,
+        // to see then whether it has crashed or restarted.
         if fault.kind().lasts() {
             let hit = targets.iter().map(|node| (*node, self.view().life(*node))).collect();
             let is_permanent = lasts == Lasts::Forever;
@@ -85,7 +89,9 @@ impl dyn Cluster + '_ {
 
         // A restart comes last, so that observers see the fault before the first step of the node.
         if let Fault::Restart { .. } = fault {
-            targets.iter().for_each(|node| self.restart(*node));
+            for node in &targets {
+                self.restart(*node);
+            }
         }
     }
 
@@ -99,11 +105,11 @@ impl dyn Cluster + '_ {
         rng: &mut Rng,
     ) -> String {
         let kind = fault.kind();
-        let crashes = fault.kind().is_crash();
+        let crashes = kind.is_crash();
         let servers = || targets.iter().filter(|node| !node.is_client());
 
-        // A crash loses the messages that wait at a node. If only the process ends, its operating system still closes
-        // the connections.
+        // Drop the messages that wait at a crashing node. If only the process ends, let its operating system close the
+        // connections.
         if crashes {
             servers().for_each(|node| self.lose_inbox(*node));
         }
@@ -118,7 +124,8 @@ impl dyn Cluster + '_ {
         }
 
         // Count the fault once. Faults on single messages are counted for each message instead.
-        if !matches!(kind.disturbs(), Disturbs::Messages | Disturbs::Honesty) {
+        let is_per_message = matches!(kind.disturbs(), Disturbs::Messages | Disturbs::Honesty);
+        if !is_per_message {
             let env = self.env();
             env.fired.count(kind, env.now);
         }
@@ -223,6 +230,7 @@ impl dyn Cluster + '_ {
 
     /// Heals a fault, if it is still active.
     pub fn heal(&mut self, number: u64) {
+        // Remove the fault from the active ones.
         let env = self.env();
         let Some(place) = env.faults.active.iter().position(|active| active.number == number)
         else {
@@ -230,14 +238,15 @@ impl dyn Cluster + '_ {
         };
         let active = env.faults.active.remove(place);
         let PlannedFault { id, fault, .. } = env.faults.get(active.index).clone();
+        // Report a fault that has affected no message.
         if env.is_unfelt(number) {
             env.faults.had_no_effect(active.index, UNFELT);
         }
 
-        // A crash or a pause has already ended for a process that has crashed or restarted since.
-        let targets: Vec<NodeId> = active.hit.iter().map(|hit| hit.0).collect();
+        // Find the targets that have not crashed or restarted since. For the others, a crash or a pause has ended.
+        let targets: Vec<NodeId> = active.hit.iter().map(|(node, _)| *node).collect();
         let same_life = active.hit.iter().filter(|(node, life)| self.view().life(*node) == *life);
-        let same_life: Vec<NodeId> = same_life.map(|hit| hit.0).collect();
+        let same_life: Vec<NodeId> = same_life.map(|(node, _)| *node).collect();
 
         self.undo_fault(&fault, number, &targets, &same_life);
         let words = format!("healed: {}", active.words);
@@ -256,9 +265,13 @@ impl dyn Cluster + '_ {
                     }
                 }
             }
-            Fault::FullDisk { .. } => targets.iter().for_each(|node| self.sync(*node, false)),
-            // The current sync restarts at the normal speed of the disk.
-            Fault::SlowDisk { .. } => targets.iter().for_each(|node| self.sync(*node, true)),
+            // Sync what a full disk has refused. On a slow disk, restart the running sync at normal speed.
+            Fault::FullDisk { .. } | Fault::SlowDisk { .. } => {
+                let restart = matches!(fault, Fault::SlowDisk { .. });
+                for node in &targets {
+                    self.sync(*node, restart);
+                }
+            }
             Fault::Cut { .. } | Fault::Hold { .. } => self.send_stalled(),
             _ => {}
         }
@@ -275,11 +288,16 @@ impl dyn Cluster + '_ {
 
             // Return to normal speed.
             Fault::SlowNode { .. } | Fault::SlowDisk { .. } => {
-                self.each(targets, |machine| (*machine.slow, machine.disk.slow) = (1, 1));
-                // Other faults may still slow these nodes down.
+                self.each(targets, |machine| {
+                    *machine.slow = 1;
+                    machine.disk.slow = 1;
+                });
+
+                // Apply the remaining faults again, because they may still slow these nodes down.
                 for Active { index, hit, .. } in self.env().faults.active.clone() {
                     let remaining = self.env().faults.get(index).fault.clone();
-                    self.slow_down(&remaining, &hit.iter().map(|hit| hit.0).collect::<Vec<_>>());
+                    let nodes: Vec<NodeId> = hit.iter().map(|(node, _)| *node).collect();
+                    self.slow_down(&remaining, &nodes);
                 }
             }
 
@@ -287,7 +305,7 @@ impl dyn Cluster + '_ {
             Fault::FullDisk { .. } => self.each(targets, |machine| machine.disk.full -= 1),
             Fault::LyingSync { .. } => self.each(targets, |machine| machine.disk.lying -= 1),
             Fault::IoError { .. } => self.each(targets, |machine| {
-                machine.system.io_errors.retain(|error| error.0 != number)
+                machine.system.io_errors.retain(|(of_fault, _)| *of_fault != number)
             }),
             Fault::ClockDrift { ppm, .. } => self.change_rates(targets, -i64::from(*ppm)),
 

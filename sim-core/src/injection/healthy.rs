@@ -33,42 +33,42 @@ impl View<'_> {
             })
     }
 
-    /// The largest group that was found in which no fault affects any link. Each node starts a group and takes in
-    /// the others in their order.
+    /// Returns the largest group found in which no fault affects any link. `runs` says whether a client is running.
     fn connected(&self, nodes: &[NodeId], runs: &dyn Fn(u32) -> bool) -> Vec<NodeId> {
-        let network = &self.env.network;
-        let is_well =
-            |from: NodeId, to: NodeId| network.is_well(network.address(from), network.address(to));
-
-        // A group is useful only if a running client reaches all of its nodes, or if there are no clients.
-        let count = self.env.settings.clients;
-        let is_served = |group: &[NodeId]| {
-            let mut clients = (0..count).filter(|client| {
-                runs(*client)
-                    && self.runs(NodeId::client(*client))
-                    && group.iter().all(|node| is_well(*node, NodeId::client(*client)))
-            });
-            count == 0 || clients.next().is_some()
-        };
-
-        // Comparing all pairs would take too long in a large cluster.
+        // Take all nodes or none in a large cluster, because comparing all pairs would take too long.
         if nodes.len() > COMPARED {
-            let is_whole = network.is_healed();
-            return if is_whole { nodes.to_vec() } else { Vec::new() };
+            return if self.env.network.is_healed() { nodes.to_vec() } else { Vec::new() };
         }
 
+        // Let each node start a group and take in the others in their order.
         let mut largest: Vec<NodeId> = Vec::new();
         for first in nodes {
             let mut group = vec![*first];
             for candidate in nodes.iter().filter(|candidate| *candidate != first) {
-                if group.iter().all(|member| is_well(*member, *candidate)) {
+                if self.all_reach(&group, *candidate) {
                     group.push(*candidate);
                 }
             }
-            if group.len() > largest.len() && is_served(&group) {
+            if group.len() > largest.len() && self.can_serve(&group, runs) {
                 largest = group;
             }
         }
         largest
+    }
+
+    /// Whether a running client reaches all nodes of a group, or there are no clients.
+    fn can_serve(&self, group: &[NodeId], runs: &dyn Fn(u32) -> bool) -> bool {
+        let clients = self.env.settings.clients;
+        let is_served = |index: u32| {
+            let client = NodeId::client(index);
+            runs(index) && self.runs(client) && self.all_reach(group, client)
+        };
+        clients == 0 || (0..clients).any(is_served)
+    }
+
+    /// Whether no fault affects the link between any node of a group and `to`.
+    fn all_reach(&self, group: &[NodeId], to: NodeId) -> bool {
+        let network = &self.env.network;
+        group.iter().all(|from| network.is_well(network.address(*from), network.address(to)))
     }
 }

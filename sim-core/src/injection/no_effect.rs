@@ -39,25 +39,29 @@ impl Environment {
     }
 }
 
-/// Why a fault that has found its targets changes nothing. None if it can have an effect.
+/// Returns why a fault that has found its targets changes nothing, or none if it can have an effect.
 pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> {
     const SAME_CLOCK: &str = "it does not change the clock";
+    // The ranks of the reasons.
+    const SIDES: i32 = 0;
+    const RATE: i32 = 1;
+    const SIZE: i32 = 2;
 
-    // Check each argument of the fault. Each reason has a rank: first the sides, then the rate, then the size.
+    // Find each argument that makes the fault harmless. `arguments` needs a mutable fault, so use a copy.
     let mut fault = fault.clone();
     let reasons = fault.arguments().into_iter().filter_map(|argument| match argument.value {
         ArgumentValue::Sides(sides) | ArgumentValue::Links(Links::Between(sides)) => {
-            (!separates(sides, hit)).then_some((0, "its sides have no link between them"))
+            (!separates(sides, hit)).then_some((SIDES, "its sides have no link between them"))
         }
         ArgumentValue::Rate(rate, _) | ArgumentValue::Share(rate, _) => {
-            (*rate == Chance::NEVER).then_some((1, "its rate is 0 %"))
+            (*rate == Chance::NEVER).then_some((RATE, "its rate is 0 %"))
         }
-        ArgumentValue::Time(by, _) => (by.to == Span::ZERO).then_some((2, "it adds no delay")),
+        ArgumentValue::Time(by, _) => (by.to == Span::ZERO).then_some((SIZE, "it adds no delay")),
         ArgumentValue::Factor(factor, _) => {
-            (*factor <= 1).then_some((2, "a factor of 1 changes nothing"))
+            (*factor <= 1).then_some((SIZE, "a factor of 1 changes nothing"))
         }
-        ArgumentValue::Jump(Span(by), _) => (*by == 0).then_some((2, SAME_CLOCK)),
-        ArgumentValue::Drift(ppm) => (*ppm == 0).then_some((2, SAME_CLOCK)),
+        ArgumentValue::Jump(Span(by), _) => (*by == 0).then_some((SIZE, SAME_CLOCK)),
+        ArgumentValue::Drift(ppm) => (*ppm == 0).then_some((SIZE, SAME_CLOCK)),
 
         // These arguments cannot make a fault harmless.
         ArgumentValue::One(_)

@@ -61,7 +61,7 @@ impl Pattern {
         }
     }
 
-    /// How often the event occurs in a step.
+    /// Counts how often the event occurs in a step.
     pub fn count<P: Process>(self, cause: &Cause<'_, P>, effects: &[Effect<P>]) -> u32 {
         // Only the adapter of foreign code knows whether the step has reached a crash point.
         if const { is_foreign::<P>() }
@@ -70,14 +70,17 @@ impl Pattern {
             return (hooks::<P>().is_at_crash_point)(fault).into();
         }
 
-        // The cause of the step can be the event, and so can each of its effects.
-        let mut count = u32::from(match cause {
+        // Check whether the cause of the step is the event.
+        let is_cause = match cause {
             Cause::Message { message, .. } => self == Pattern::Receives(kind_of::<P>(message)),
             Cause::Boot => self == Pattern::Boots,
             _ => false,
-        });
+        };
+
+        // Add each effect that is the event. Foreign code (a real program) has its own effects for syncs and logs.
+        let mut count = u32::from(is_cause);
         for effect in effects {
-            count += u32::from(match (self, effect) {
+            let is_event = match (self, effect) {
                 (Pattern::Fact(event), Effect::Claim(claim)) => claim.fact.event() == event,
                 (Pattern::Sends(kind), Effect::Send { message, .. }) => {
                     kind_of::<P>(message) == kind
@@ -87,10 +90,12 @@ impl Pattern {
                     matches!(**effect, ForeignEffect::File(Change::Sync { .. }))
                 }
                 (Pattern::Logs(fault), Effect::Foreign(effect)) if const { is_foreign::<P>() } => {
-                    matches!(&**effect, ForeignEffect::Log(line) if (hooks::<P>().is_awaited)(fault, line))
+                    let ForeignEffect::Log(line) = &**effect else { continue };
+                    (hooks::<P>().is_awaited)(fault, line)
                 }
                 _ => false,
-            });
+            };
+            count += u32::from(is_event);
         }
 
         count
@@ -296,21 +301,23 @@ impl Schedule {
         })
     }
 
-    /// Counts events for the faults that wait. Those that have seen enough stop waiting.
+    /// Counts the events of a step for the faults that wait, and returns those that have seen enough, each with its
+    /// delay. `bits` has the kinds of event that the step may contain.
     fn take_due(
         &mut self,
         node: NodeId,
         bits: u64,
         count: &dyn Fn(&Self, &Moment, Pattern) -> u32,
     ) -> Vec<(u32, Span)> {
-        // Count the new events for each watch, and take out the faults that have seen enough.
+        // Count the new events for each watch (the faults that wait for the same event), and take out the faults that
+        // have seen enough.
         let mut fired = Vec::new();
         for place in 0..self.waiting.len() {
             let watch = &self.waiting[place];
             if watch.pattern.bit() & bits == 0 {
                 continue;
             }
-            let new = self.moment(watch).map_or(0, |on| count(self, on, watch.pattern));
+            let new = self.moment(watch).map_or(0, |moment| count(self, moment, watch.pattern));
             if new == 0 {
                 continue;
             }
@@ -333,7 +340,8 @@ impl Schedule {
         let mut due = Vec::new();
         for &Trigger { fault, .. } in &fired {
             self.trigger_nodes.insert(fault, node);
-            due.push((fault, self.get(fault).on.as_ref().map_or(Span::ZERO, |on| on.after)));
+            let delay = self.get(fault).on.as_ref().map_or(Span::ZERO, |moment| moment.after);
+            due.push((fault, delay));
         }
         due
     }

@@ -160,48 +160,47 @@ impl View<'_> {
         let mut hit: Hit = Vec::new();
         let mut taken: Vec<NodeId> = Vec::new();
         for group in &sides.groups {
-            let found = match group.contains(&Target::Rest) {
-                true => Vec::new(),
-                false => self.find_side(group, &taken, rng)?,
-            };
+            let has_rest = group.contains(&Target::Rest);
+            let found = if has_rest { Vec::new() } else { self.find_side(group, &taken, rng)? };
             taken.extend(&found);
             hit.push(found);
         }
 
         // Then fill in the sides with `rest`.
-        let is_taken = self.env.network.addresses(&taken);
-        for place in 0..hit.len() {
-            let group = &sides.groups[place];
+        for (place, group) in sides.groups.iter().enumerate() {
             if !group.contains(&Target::Rest) {
                 continue;
             }
 
+            // Find the targets beside `rest`. `rest` already has all nodes that no side names, so a random node can
+            // only mean one that is on another side, too: a bridge.
             let mut found: Vec<NodeId> = Vec::new();
             for target in group.iter().filter(|target| **target != Target::Rest) {
-                // `rest` already has all nodes that no side names. Beside it, a random node can only mean one that is
-                // on another side, too: a bridge.
                 match self.drawn_before(target, sides, &hit) {
                     Some(bridge) => found.push(bridge),
                     None => found.extend(self.find_side(&vec![target.clone()], &taken, rng)?),
                 }
             }
 
-            // Add the nodes that no other side has.
-            let all = (0..self.count() as u32).map(NodeId);
-            found.extend(all.filter(|node| !is_taken.has(node.index())));
-
-            // The rest of a cut between sites is the other sites, with their clients.
-            if sides.groups.iter().flatten().any(|target| matches!(target, Target::Site(_))) {
-                let clients = (0..self.env.settings.clients).map(NodeId::client);
-                found.extend(clients.filter(|client| !taken.contains(client)));
-            }
-
+            self.add_rest(sides, &taken, &mut found);
             found.compact_sort_by(Ord::cmp);
             found.dedup();
             hit[place] = found;
         }
 
         Some(hit)
+    }
+
+    /// Adds the nodes that are not `taken` to one side of a cut. A cut between sites also adds the other clients.
+    fn add_rest(&self, sides: &Sides, taken: &[NodeId], side: &mut Vec<NodeId>) {
+        let is_taken = self.env.network.addresses(taken);
+        let all = (0..self.count() as u32).map(NodeId);
+        side.extend(all.filter(|node| !is_taken.has(node.index())));
+
+        if sides.groups.iter().flatten().any(|target| matches!(target, Target::Site(_))) {
+            let clients = (0..self.env.settings.clients).map(NodeId::client);
+            side.extend(clients.filter(|client| !taken.contains(client)));
+        }
     }
 
     /// One end of some links. The clients at a site share its lines.
@@ -262,61 +261,81 @@ impl View<'_> {
         node.index() < count
     }
 
-    /// The nodes of a list of targets. Random targets are drawn from the nodes that are not in `taken`.
+    /// Finds the nodes of a list of targets, or returns none if one is absent. `taken` has the nodes on the other sides
+    /// of a cut, from which no random target is drawn.
     pub(super) fn find_group(
         &self,
         targets: &Targets,
         taken: &[NodeId],
         rng: &mut Rng,
     ) -> Option<Vec<NodeId>> {
-        let count = self.count();
+        let network = &self.env.network;
+        let taken = network.addresses(taken);
         let mut found: Vec<NodeId> = Vec::new();
-        let is_taken = self.env.network.addresses(taken);
-        let is_taken = |node: &NodeId| is_taken.has(self.env.network.address(*node));
 
         for target in targets {
-            // `free` nodes are neither on another side nor in this list already.
-            let is_found = self.env.network.addresses(&found);
-            let all = (0..count as u32).map(NodeId);
-            let free = |node: &NodeId| !is_taken(node) && !is_found.has(node.index());
-            let in_role = |node: &NodeId, role: Role| self.nodes.has_role(node.0, role);
-
-            let new = match target {
-                Target::Node(node) => self.is_known(*node).then_some(*node).into_iter().collect(),
-                Target::The(role) => vec![self.nodes.the(*role)?],
-                Target::A(role) => {
-                    let candidates: Vec<NodeId> =
-                        all.filter(|n| in_role(n, *role) && free(n)).collect();
-                    rng.choose(&candidates, 1)
-                }
-                Target::Every(role) => all.filter(|node| in_role(node, *role)).collect(),
-                Target::Random => {
-                    let candidates: Vec<NodeId> =
-                        all.filter(|n| self.is_up(*n) && free(n)).collect();
-                    rng.choose(&candidates, 1)
-                }
-                Target::All => all.collect(),
-                Target::Rest => all.filter(free).collect(),
-                Target::Clients => (0..self.env.settings.clients).map(NodeId::client).collect(),
-                Target::Majority => rng.choose(&all.collect::<Vec<_>>(), count / 2 + 1),
-                Target::Minority => rng.choose(&all.collect::<Vec<_>>(), (count - 1) / 2),
-                Target::Doer => vec![self.env.faults.trigger_node?],
-                Target::Named(name) => self.env.faults.names.get(name)?.clone(),
-                Target::Site(site) => self.env.faults.topology.as_ref()?.at(site, count as u32, 0),
-            };
-
-            // The whole list is absent if one of its targets is.
-            if new.is_empty() {
+            let listed = network.addresses(&found);
+            let is_free =
+                |node: &NodeId| !taken.has(network.address(*node)) && !listed.has(node.index());
+            let nodes = self.find_target(target, &is_free, rng)?;
+            if nodes.is_empty() {
                 return None;
             }
 
-            // A site can contain a node that the list has already named.
-            let is_new = |node: &NodeId| !is_found.has(self.env.network.address(*node));
-            let new = new.into_iter().filter(is_new);
-            found.extend(new.filter(|node| !is_taken(node) || is_bridge(target)));
+            // Skip a node that the list has already, and one on another side unless it may be on both.
+            for node in nodes {
+                let address = network.address(node);
+                let may_join = !taken.has(address) || is_bridge(target);
+                if may_join && !listed.has(address) {
+                    found.push(node);
+                }
+            }
         }
 
         Some(found)
+    }
+
+    /// Finds the nodes that one target means. A single random node, and `rest`, are chosen from the free nodes.
+    fn find_target(
+        &self,
+        target: &Target,
+        is_free: &dyn Fn(&NodeId) -> bool,
+        rng: &mut Rng,
+    ) -> Option<Vec<NodeId>> {
+        let count = self.count();
+        let all = (0..count as u32).map(NodeId);
+        let has_role = |node: &NodeId, role: Role| self.nodes.has_role(node.0, role);
+
+        Some(match target {
+            // These targets name their nodes directly, or by their role.
+            Target::Node(node) if self.is_known(*node) => vec![*node],
+            Target::Node(_) => Vec::new(),
+            Target::The(role) => vec![self.nodes.the(*role)?],
+            Target::Every(role) => all.filter(|node| has_role(node, *role)).collect(),
+            Target::All => all.collect(),
+            Target::Rest => all.filter(is_free).collect(),
+            Target::Clients => (0..self.env.settings.clients).map(NodeId::client).collect(),
+
+            // These targets are drawn at random.
+            Target::A(role) => {
+                let candidates = all.filter(|node| has_role(node, *role) && is_free(node));
+                rng.choose(&candidates.collect::<Vec<_>>(), 1)
+            }
+            Target::Random => {
+                let candidates = all.filter(|node| self.is_up(*node) && is_free(node));
+                rng.choose(&candidates.collect::<Vec<_>>(), 1)
+            }
+            Target::Majority => rng.choose(&all.collect::<Vec<_>>(), count / 2 + 1),
+            Target::Minority => rng.choose(&all.collect::<Vec<_>>(), (count - 1) / 2),
+
+            // The schedule knows the node that triggered the fault, the targets of earlier faults, and the sites.
+            Target::Doer => vec![self.env.faults.trigger_node?],
+            Target::Named(name) => self.env.faults.names.get(name)?.clone(),
+            Target::Site(site) => {
+                let clients = 0;
+                self.env.faults.topology.as_ref()?.at(site, count as u32, clients)
+            }
+        })
     }
 }
 

@@ -66,22 +66,32 @@ impl CatchUp {
         let is_present =
             |node| faults.is_running(node) && !is_cut_off(node, servers, faults.cuts().iter());
 
-        // The stopwatch of a node runs only while the node is up and connected.
+        // Stop the stopwatch of a node that is away again, and continue it once the node is up and connected.
         for (node, lag) in &mut self.returned {
             match (is_present(*node), lag.since) {
-                (true, None) => (lag.since, lag.goal) = (Some(at), self.decided),
-                (false, Some(_)) => (lag.spent, lag.since) = (lag.read(at), None),
+                (true, None) => {
+                    lag.since = Some(at);
+                    lag.goal = self.decided;
+                }
+                (false, Some(_)) => {
+                    lag.spent = lag.read(at);
+                    lag.since = None;
+                }
                 _ => {}
             }
         }
 
-        // A node is back if it has resumed, or if a cut has healed that kept it from the leader or from the cluster.
+        // Find the nodes that are back: they have resumed, or a cut has healed that kept them from the leader or from
+        // the cluster.
         let mut back = changes.resumed.clone();
         if let Some(healed) = &changes.healed_cut {
-            back.extend(hit.iter().filter(|node| {
-                leader.is_some_and(|leader| healed.separates(**node, leader))
-                    || is_cut_off(**node, servers, faults.cuts().iter().chain([healed]))
-            }));
+            for &node in hit {
+                let lacked_leader = leader.is_some_and(|leader| healed.separates(node, leader));
+                let earlier_cuts = faults.cuts().iter().chain([healed]);
+                if lacked_leader || is_cut_off(node, servers, earlier_cuts) {
+                    back.push(node);
+                }
+            }
         }
 
         // Start a stopwatch for each of these nodes that has missed a decision.

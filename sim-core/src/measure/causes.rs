@@ -12,8 +12,10 @@ const MOST_NODES: usize = 128;
 impl Measures {
     /// Describes a wait of the clients as an outage: its likely cause, and how it ended.
     pub(super) fn explain(&self, measure: &'static str, wait: &Wait) -> Outage {
+        // Look at the faults that were active in the middle of the wait.
         let at = Time(wait.until.0 - wait.length.0 / 2);
         let past = self.faults.at(at);
+
         let mut outage = Outage::default();
         outage.measure = measure;
         outage.length = wait.length;
@@ -44,17 +46,22 @@ impl Measures {
             End::ByItself
         };
 
-        // If a small cluster was divided, list the distinct groups of nodes that a running node could reach.
         if past.is_divided() && self.nodes <= MOST_NODES {
-            let all = || (0..self.nodes as u32).map(NodeId);
-            let groups = outage.groups.insert(Vec::new());
-            for node in all().filter(|node| past.reaches(*node, *node)) {
-                let group = Vec::from_iter(all().filter(|peer| past.reaches(node, *peer)));
-                if !groups.contains(&group) {
-                    groups.push(group);
-                }
-            }
+            outage.groups = Some(distinct_groups(self.nodes, &|from, to| past.reaches(from, to)));
         }
         outage
     }
+}
+
+/// Lists the distinct groups of nodes that a running node can reach. A node runs if it reaches itself.
+fn distinct_groups(nodes: usize, reaches: &dyn Fn(NodeId, NodeId) -> bool) -> Vec<Vec<NodeId>> {
+    let all = || (0..nodes as u32).map(NodeId);
+    let mut groups = Vec::new();
+    for node in all().filter(|node| reaches(*node, *node)) {
+        let group = Vec::from_iter(all().filter(|peer| reaches(node, *peer)));
+        if !groups.contains(&group) {
+            groups.push(group);
+        }
+    }
+    groups
 }

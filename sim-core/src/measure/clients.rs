@@ -111,8 +111,7 @@ impl ClientSide {
         }
     }
 
-    /// Returns whether the operation only reads. None if it was not open. Any reply shows that the cluster is
-    /// alive, also one that is no success.
+    /// Records the end of an operation. Returns whether it only reads, or none if it was not open.
     pub fn returns(
         &mut self,
         id: RequestId,
@@ -123,26 +122,7 @@ impl ClientSide {
         let (since, _, is_read) = self.open.remove(&id)?;
         self.requests.calls.push(Call::new(id.client, is_read, since..at, fate));
 
-        // The client waited from the healing on, and in vain.
-        let in_vain = since <= self.healed && at > self.healed && *ending != Ending::Ok(());
-        if in_vain {
-            self.asked_since = Some(self.healed);
-        }
-        if since > self.healed || in_vain {
-            self.answered_last = at;
-        }
-
-        // A write fails only with an answer, such as an abort. A read also fails if all nodes refuse it.
-        let is_answered = *ending == Ending::Ok(()) || *ending == Ending::Fail && !is_read;
-        let kind = &mut self.kinds[usize::from(is_read)];
-        kind.is_served |= is_answered && since > self.healed;
-        if !is_answered && at > self.healed {
-            kind.in_vain = Some((kind.in_vain.map_or(since, |(first, _)| first.min(since)), at));
-        }
-        if *ending == Ending::Ok(()) {
-            self.waiting_since = Some(at);
-            self.is_served_again |= since > self.healed;
-        }
+        self.track_recovery(since, at, ending, is_read);
 
         // Count the operation by its ending. A reply can also report a failure.
         match ending {
@@ -164,6 +144,35 @@ impl ClientSide {
             self.waiting_since = None;
         }
         Some(is_read)
+    }
+
+    /// Records what the end of an operation shows about the service after all faults have healed. Any reply shows that
+    /// the cluster is alive, also one that is no success.
+    fn track_recovery(&mut self, since: Time, at: Time, ending: &Ending<()>, is_read: bool) {
+        let has_reply = *ending == Ending::Ok(());
+        let started_after_heal = since > self.healed;
+        let ended_after_heal = at > self.healed;
+
+        // Count an older operation that gets no reply as if it had started when the faults healed.
+        let waited_in_vain = !started_after_heal && ended_after_heal && !has_reply;
+        if waited_in_vain {
+            self.asked_since = Some(self.healed);
+        }
+        if started_after_heal || waited_in_vain {
+            self.answered_last = at;
+        }
+
+        // A write fails only with an answer, such as an abort. A read also fails if all nodes refuse it.
+        let is_answered = has_reply || (*ending == Ending::Fail && !is_read);
+        let kind = &mut self.kinds[usize::from(is_read)];
+        kind.is_served |= is_answered && started_after_heal;
+        if !is_answered && ended_after_heal {
+            kind.in_vain = Some((kind.in_vain.map_or(since, |(first, _)| first.min(since)), at));
+        }
+        if has_reply {
+            self.waiting_since = Some(at);
+            self.is_served_again |= started_after_heal;
+        }
     }
 
     /// How long clients have waited for any read, or for any write. None if they got one, or wanted none.

@@ -74,6 +74,18 @@ struct Absence {
 }
 
 impl Leader {
+    /// Since when it counts as lost, if `successor` replaces it: since it was absent, cut off from the successor, or
+    /// stalled. An absence in which it only handed over does not count.
+    fn lost_since(&self, successor: NodeId, now: Time, cluster: &Cluster<'_>) -> Option<Time> {
+        let hands_over = self.absence.is_some_and(|absence| absence.is_voluntary);
+        let absent_since = if hands_over { None } else { self.absent_since(now) };
+
+        let is_between =
+            |cut: &&Cut| cut.since >= self.term.elected && cut.separates(self.node, successor);
+        let apart_since = cluster.faults.cuts().iter().find(is_between).map(|cut| cut.since);
+        absent_since.or(apart_since).or(self.stalled_since(cluster))
+    }
+
     fn new(node: NodeId, term: Term, now: Time, outages: &Outages) -> Leader {
         let start = (now, outages.waited(now).unwrap_or_default());
         Leader { node, term, absence: None, paused_since: None, heard: now, committed: now, start }
@@ -168,31 +180,27 @@ impl Leaders {
         at: Time,
         (cluster, servers): (&Cluster<'_>, &[NodeId]),
     ) {
-        let faults = cluster.faults;
+        // Add the node to those that believe that they lead.
         let term = Term { epoch, elected: at, inherited: cluster.decided, cut_off_since: None };
         self.count_until(at);
         self.believers.insert(node, term);
 
         if let Some(old) = self.leader.filter(|old| old.node != node) {
-            // The cluster keeps a working leader if a minority elects another one, or if old votes arrive late.
-            let is_minority = || is_cut_off(node, servers, faults.cuts().iter());
+            // Keep a working leader if old votes arrive late, or if a minority elects another one.
+            let is_minority = || is_cut_off(node, servers, cluster.faults.cuts().iter());
             if !old.is_absent() && (epoch <= old.term.epoch || is_minority()) {
                 return;
             }
-
-            // The old leader counts as lost since it was absent, cut off from the new one, or stalled.
-            let is_between =
-                |cut: &&Cut| cut.since >= old.term.elected && cut.separates(old.node, node);
-            let apart_since = faults.cuts().iter().find(is_between).map(|cut| cut.since);
-            let hands_over = old.absence.is_some_and(|absence| absence.is_voluntary);
-            let absent_since = old.absent_since(at).filter(|_| !hands_over);
-            if let Some(since) = absent_since.or(apart_since).or(old.stalled_since(cluster)) {
+            if let Some(since) = old.lost_since(node, at, cluster) {
                 self.lose(since);
             }
         }
 
+        // End the time without a leader.
         self.first_elected.get_or_insert(at);
-        self.vacancies.extend(self.vacant_since.take().map(|since| (since, at)));
+        if let Some(since) = self.vacant_since.take() {
+            self.vacancies.push((since, at));
+        }
         self.leader = Some(Leader::new(node, term, at, cluster.outages));
     }
 
@@ -331,8 +339,9 @@ impl Leaders {
             self.lose(since);
         }
         let idle = self.leader.map_or(Span::ZERO, |leader| leader.idle(end, outages));
-        let lost_since = self.lost_since.filter(|_| has_decided).map(|since| since + idle);
+        let lost_since = if has_decided { self.lost_since.map(|since| since + idle) } else { None };
 
+        // Write the samples of each measure, and the wait that is still open.
         let elections = self.vacancies.iter().map(|(from, to)| (*to - *from).0).collect();
         for (name, samples, open_since) in [
             ("election-time", elections, self.vacant_since),

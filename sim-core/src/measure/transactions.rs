@@ -53,9 +53,10 @@ impl Transactions {
                 if votes.iter().all(|(node, _)| *node != me) {
                     votes.push((me, yes));
                 }
-                match yes {
-                    true => _ = self.doubts.entry((me, transaction)).or_insert(at),
-                    false => self.stop_waiting((me, transaction), at),
+                if yes {
+                    self.doubts.entry((me, transaction)).or_insert(at);
+                } else {
+                    self.stop_waiting((me, transaction), at);
                 }
             }
 
@@ -65,8 +66,8 @@ impl Transactions {
                 self.stop_waiting((me, transaction), at);
                 if let Some(since) = self.doubts.remove(&(me, transaction)) {
                     self.in_doubt.push((since, at));
-                    self.longest_doubt =
-                        self.longest_doubt.max(Some((at - since, (me, transaction), at, commits)));
+                    let doubt = (at - since, (me, transaction), at, commits);
+                    self.longest_doubt = self.longest_doubt.max(Some(doubt));
                 }
             }
 
@@ -76,7 +77,7 @@ impl Transactions {
             }
             Fact::Acquires { transaction } => self.stop_waiting((me, transaction), at),
 
-            // The node that returned the data may not know the outcome of the transaction, but it is known here.
+            // Count a dirty read if a node returns data of a transaction whose outcome no node has decided.
             Fact::Shows { transaction } => {
                 let is_open = self.seen.get(&transaction).is_none_or(Option::is_none);
                 self.dirty_reads += u64::from(is_open);

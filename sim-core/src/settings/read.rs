@@ -203,7 +203,10 @@ impl JsonSchema for Delay {
         let mut forms = vec![range.clone()];
         let mut parts = Vec::new();
         for (place, (about, keys)) in curves.iter().enumerate() {
-            forms.extend((place > 0).then(|| table(about, keys)));
+            let is_uniform = place == 0;
+            if !is_uniform {
+                forms.push(table(about, keys));
+            }
             parts.push(table(about, &[&[weight], &keys[..]].concat()));
         }
 

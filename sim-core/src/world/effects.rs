@@ -1,5 +1,6 @@
 //! Carries out the effects that nodes request: the sync barrier, timers and messages.
 
+use super::clients::CLIENT_MESSAGE_SIZE;
 use super::{Event, Stalled, World, copy};
 use crate::context::{Context, Effect, Kinds, Target};
 use crate::fact::Fact;
@@ -47,7 +48,7 @@ impl<P: Process> World<P> {
         effects: &mut Vec<Effect<P>>,
         observer: &mut dyn Observer<P>,
     ) {
-        // After a sync was requested, whatever leaves the node waits until the disk has the earlier writes.
+        // Hold back what leaves the node after a sync was requested, until the disk has the earlier writes.
         let mut kinds = Kinds::of(effects);
         let waits = kinds.any_of(Kinds::SYNCS) || self.nodes.list[machine as usize].is_holding();
         if waits && !matches!(cause, Cause::Synced) {
@@ -55,21 +56,22 @@ impl<P: Process> World<P> {
             kinds = Kinds::of(effects);
         }
 
-        // Start the faults that wait for the moment just before one of these effects. `handle` has already counted the
-        // receipt of the message.
-        let count = |pattern| match pattern {
-            Pattern::Receives(_) => 0,
-            _ => pattern.count(&cause, effects),
-        };
+        // Find out which kinds of event in this step a fault waits for, as a set of bits.
         let faults = &self.env.faults;
         let awaited = if faults.is_waiting() { faults.awaited_in(&cause, effects) } else { 0 };
         let may_trigger = awaited != 0;
-        if may_trigger
-            && self.start_faults_before(machine, awaited, &count, observer)
-            && self.nodes.process(machine).is_none()
-        {
-            // The node crashed before its effects left it.
-            return effects.clear();
+
+        // Start the faults that must occur just before one of the effects, and drop the effects if the node crashes.
+        // `handle` has already counted the receipt of the message.
+        if may_trigger {
+            let count = |pattern| match pattern {
+                Pattern::Receives(_) => 0,
+                _ => pattern.count(&cause, effects),
+            };
+            let has_started = self.start_faults_before(machine, awaited, &count, observer);
+            if has_started && self.nodes.process(machine).is_none() {
+                return effects.clear();
+            }
         }
 
         // Observers see the step before its effects happen, but with the roles that it claims.
@@ -93,11 +95,13 @@ impl<P: Process> World<P> {
         // Schedule the faults that wait for an event of this step, or for a node to take a role.
         if (may_trigger || self.env.faults.roles_changed) && self.env.faults.is_waiting() {
             let count = |pattern: Pattern| pattern.count(&step.cause, effects);
+            let before = false;
             let due =
-                self.env.faults.triggered_by_node(&self.nodes, machine, false, awaited, &count);
+                self.env.faults.triggered_by_node(&self.nodes, machine, before, awaited, &count);
             self.schedule_faults(due);
         }
 
+        // Carry out the effects.
         if !effects.is_empty() {
             for effect in effects.drain(..) {
                 self.apply(machine, effect, leaves, observer);
@@ -115,6 +119,7 @@ impl<P: Process> World<P> {
         leaves: Time,
         observer: &mut dyn Observer<P>,
     ) {
+        // Take the longer paths for a real program that answers a client, and for a cluster with Byzantine nodes.
         if const { is_foreign::<P>() } && to.is_client() {
             return self.send_foreign(NodeId(machine), to, message, leaves, observer);
         }
@@ -129,8 +134,8 @@ impl<P: Process> World<P> {
             return self.push(at, Event::Message { from, to: to.0, message });
         }
 
-        // If only the delay is random, the message goes straight into the queue. This shortcut skips `kind_of`, which
-        // is code of users: that code must run equally often, whatever the run records.
+        // Put the message straight into the queue if only its delay is random. Some protocols rule this shortcut out,
+        // because it skips their `kind_of`, which must run equally often whatever the run records.
         let source = self.env.network.address(from);
         let target = self.env.network.address(to);
         if const { !describes_later::<P>() }
@@ -171,7 +176,8 @@ impl<P: Process> World<P> {
             process.as_ref().is_some_and(|process| process.goes_ahead_of_disk(message))
         };
 
-        // Filter the list in place. Effects are large, and most of them need not move.
+        // Filter the list in place, because effects are large and most of them need not move. `ready` counts those that
+        // happen now, and `written` the writes to the disk so far.
         let mut written = extras.disk.written();
         let mut ready = 0;
         for place in 0..effects.len() {
@@ -297,7 +303,9 @@ impl<P: Process> World<P> {
             Effect::Send { to: Target::One(to), message } => {
                 let off = P::cuts_power(&message);
                 self.send(machine, to, message, leaves, observer);
-                if let Some(off) = off.filter(|_| to != self.nodes.identity(machine)) {
+                if let Some(off) = off
+                    && to != self.nodes.identity(machine)
+                {
                     super::Observed(self, observer).cluster().cut_power(to, off);
                 }
             }
@@ -310,14 +318,15 @@ impl<P: Process> World<P> {
             Effect::Reply { id, mut answer } => {
                 // A Byzantine node may change, delay or drop its answer.
                 let mut leaves = leaves;
-                if !self.env.liars.is_empty()
-                    && !self.alter_answer(machine, id, &mut answer, &mut leaves)
-                {
-                    return;
+                if !self.env.liars.is_empty() {
+                    let is_sent = self.alter_answer(machine, id, &mut answer, &mut leaves);
+                    if !is_sent {
+                        return;
+                    }
                 }
                 let from = self.nodes.identity(machine);
                 let event = Event::Answer { client: id.client.index() as u32, from, id, answer };
-                self.transmit(from, id.client, event, 64, leaves, observer);
+                self.transmit(from, id.client, event, CLIENT_MESSAGE_SIZE, leaves, observer);
             }
 
             // The node gives the duration on its own clock, but the queue uses true time.

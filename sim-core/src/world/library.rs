@@ -130,7 +130,11 @@ impl<P: Process> World<P> {
                 (hooks::<P>().on_call)(&mut library.process, to, request, &mut ctx);
                 Cause::Request(request)
             }
-            Event::Timer { timer, .. } if std::mem::take(&mut library.alarm(*timer).expired) => {
+            Event::Timer { timer, .. } => {
+                let is_expired = std::mem::take(&mut library.alarm(*timer).expired);
+                if !is_expired {
+                    return;
+                }
                 library.process.on_timer(*timer, &mut ctx);
                 Cause::Timer(*timer)
             }
@@ -182,7 +186,9 @@ impl<P: Process> World<P> {
                         self.push(now + after, Event::Timer { node: client.0, timer });
                     }
                 }
-                Effect::CancelTimer { timer } => drop(library.alarm(timer).set(Time::NEVER)),
+                Effect::CancelTimer { timer } => {
+                    library.alarm(timer).set(Time::NEVER);
+                }
                 Effect::Foreign(effect) => self.apply_foreign(client.0, *effect),
 
                 // A library has no peers and no disk, and its claims prove nothing about the nodes.

@@ -12,7 +12,7 @@ use crate::process::{Data, NodeId, Process, Reply};
 use crate::random::Rng;
 use crate::seal::Liar;
 use crate::service::{Answer, RequestId, Service};
-use crate::time::Time;
+use crate::time::{Chance, Time};
 use std::mem::discriminant;
 
 /// Number of old messages that the world keeps, for all Byzantine nodes together, to send them again.
@@ -35,7 +35,7 @@ impl<P: Process> Memory<P> {
         Memory { senders: Vec::new(), sent: Vec::new(), by_kind: Vec::new(), replies: Vec::new() }
     }
 
-    /// What one lie turns a message into; none if it leaves the message unchanged.
+    /// Applies one lie to a message. Returns the messages to send instead, or none if it stays unchanged.
     fn alter(
         &mut self,
         behaviour: &mut Behaviour,
@@ -45,50 +45,46 @@ impl<P: Process> Memory<P> {
     ) -> Option<Vec<P::Message>> {
         let Behaviour { lie, rng, rate, key, machine, .. } = behaviour;
         match lie {
+            // Let the message name the random stream, so that the draws are the same for all of its receivers.
             Lie::Equivocate => {
-                // The message names the random stream, so the draws are the same for all of its receivers.
-                let rng = &mut Rng::named(*key, stable_hash(message));
-
-                // If the protocol can build a rival of the message, one side of the cluster gets the rival.
-                if const { P::BYZANTINE.rival.is_some() }
-                    && let (Some(rival_of), Some(sender)) = (P::BYZANTINE.rival, sender)
-                    && let Some(rival) = rival_of(sender, message)
-                {
-                    return (rng.chance(*rate) && gets_rival(id, to, nodes, rng))
-                        .then(|| vec![rival]);
-                }
-
-                // Otherwise each receiver gets a wrong message with a probability of one half.
-                let is_deceived = rng.chance(*rate) && rng.bits() >> (to.index() % 64) & 1 == 1;
-                let mut liar = Liar { id, nodes, rng };
-                is_deceived.then(|| any_lie::<P>(message, to, &mut liar).unwrap_or_default())
+                let mut liar = Liar { id, nodes, rng: &mut Rng::named(*key, stable_hash(message)) };
+                equivocate(sender, message, to, *rate, &mut liar)
             }
 
-            // The other lies draw for each message and receiver.
+            // The other lies draw for each message and receiver whether they apply.
             _ if !rng.chance(*rate) => None,
             Lie::Silence => Some(Vec::new()),
             Lie::Replay => {
                 let old = self.recall(*machine, message, rng)?;
                 Some(vec![copy(message), old])
             }
-
             Lie::Forge(None) => any_lie::<P>(message, to, &mut Liar { id, nodes, rng }),
-            Lie::Forge(Some(name)) => {
-                let mut liar = Liar { id, nodes, rng };
-                let forged = P::lie(name, message, to, &mut liar);
-                // Some lies combine the message with an earlier one of the same kind.
-                if const { P::MIXING_LIES > 0 } && forged.is_none() && mixes::<P>(name) {
-                    let kind = P::kind(message);
-                    self.by_kind.resize_with(self.by_kind.len().max(kind + 1), Vec::new);
-                    let earlier = another(&mut self.by_kind[kind], message)?;
-                    return P::lie_with(name, message, &earlier, to, &mut liar);
-                }
-                forged
-            }
+            Lie::Forge(Some(name)) => self.forge(name, message, to, &mut Liar { id, nodes, rng }),
 
             // The callers handle delays and false replies.
             Lie::Dawdle(_) | Lie::FalseReply => None,
         }
+    }
+
+    /// Applies the protocol's lie with this name to a message.
+    #[inline(always)]
+    fn forge(
+        &mut self,
+        name: &str,
+        message: &P::Message,
+        to: NodeId,
+        liar: &mut Liar<'_>,
+    ) -> Option<Vec<P::Message>> {
+        let forged = P::lie(name, message, to, liar);
+
+        // Some lies combine the message with an earlier one of the same kind.
+        if const { P::MIXING_LIES > 0 } && forged.is_none() && mixes::<P>(name) {
+            let kind = P::kind(message);
+            self.by_kind.resize_with(self.by_kind.len().max(kind + 1), Vec::new);
+            let earlier = another(&mut self.by_kind[kind], message)?;
+            return P::lie_with(name, message, &earlier, to, liar);
+        }
+        forged
     }
 
     /// Returns a random old message of a machine, and remembers the new one.
@@ -107,6 +103,29 @@ impl<P: Process> Memory<P> {
         }
         old
     }
+}
+
+/// Sends different receivers different messages. Returns what `to` gets instead, or none if it gets the true one.
+#[inline(always)]
+fn equivocate<P: Process>(
+    sender: Option<&P>,
+    message: &P::Message,
+    to: NodeId,
+    rate: Chance,
+    liar: &mut Liar<'_>,
+) -> Option<Vec<P::Message>> {
+    // If the protocol can build a rival of the message, one side of the cluster gets the rival.
+    if const { P::BYZANTINE.rival.is_some() }
+        && let (Some(rival_of), Some(sender)) = (P::BYZANTINE.rival, sender)
+        && let Some(rival) = rival_of(sender, message)
+    {
+        let is_deceived = liar.rng.chance(rate) && gets_rival(liar.id, to, liar.nodes, liar.rng);
+        return if is_deceived { Some(vec![rival]) } else { None };
+    }
+
+    // Otherwise one random bit for each receiver decides whether it gets a wrong message.
+    let is_deceived = liar.rng.chance(rate) && liar.rng.bits() >> (to.index() % 64) & 1 == 1;
+    if is_deceived { Some(any_lie::<P>(message, to, liar).unwrap_or_default()) } else { None }
 }
 
 /// Divides the other nodes into two random sides, neither of them empty.
@@ -169,7 +188,7 @@ impl<P: Process> World<P> {
 
         // Messages of a node to itself are never changed, and stay on the same machine.
         if to != me {
-            // A machine with a twin exchanges messages with only some of the nodes.
+            // A machine with a twin (a second machine with its identity) reaches only some of the nodes.
             if !self.env.is_in_touch(machine, me, to) {
                 return;
             }
@@ -218,7 +237,7 @@ impl<P: Process> World<P> {
         answer: &mut Answer<Reply<P>>,
         leaves: &mut Time,
     ) -> bool {
-        // A machine with a twin exchanges messages with only some of the clients.
+        // A machine with a twin (a second machine with its identity) reaches only some of the clients.
         if !self.env.is_in_touch(machine, self.nodes.identity(machine), id.client) {
             return false;
         }
@@ -228,21 +247,26 @@ impl<P: Process> World<P> {
         self.env.misbehave(machine, id.client, &mut |behaviour| {
             let Behaviour { lie, kinds, rng, rate, .. } = behaviour;
             match (lie, &mut *answer) {
+                // Falsify the reply.
                 (Lie::FalseReply, Answer::Done(reply)) if rng.chance(*rate) => {
                     *reply = P::Service::falsify(reply, rng);
                 }
-                // A behaviour that is limited to some kinds of message leaves answers alone.
+
+                // Leave the answer alone if the behaviour is limited to some kinds of message.
                 _ if !kinds.is_empty() => return false,
-                // A lie that mixes messages replaces the reply with an earlier one of the same variant.
+
+                // Replace the reply with an earlier one of the same variant, for a lie that mixes messages.
                 (Lie::Forge(Some(name)), Answer::Done(reply))
                     if const { P::MIXING_LIES > 0 } && mixes::<P>(name) =>
                 {
-                    let old = another(&mut self.memory.replies, reply);
-                    match old.filter(|old| discriminant(old) == discriminant(reply)) {
-                        Some(old) if rng.chance(*rate) => *reply = old,
-                        _ => return false,
+                    let Some(old) = another(&mut self.memory.replies, reply) else { return false };
+                    if discriminant(&old) != discriminant(reply) || !rng.chance(*rate) {
+                        return false;
                     }
+                    *reply = old;
                 }
+
+                // Drop the answer, or delay it if the behaviour is a delay.
                 (Lie::Silence, _) if rng.chance(*rate) => is_sent = false,
                 _ => return behaviour.delay(leaves),
             }

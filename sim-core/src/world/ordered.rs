@@ -14,6 +14,19 @@ use crate::{NodeId, Process, Rng, Time};
 
 type Found<P> = Option<(u64, Event<P>)>;
 
+/// Whether a client accepts an answer in some turn of the order. `returns` has one bit for each client.
+fn has_returned(order: &Order, client: u32) -> bool {
+    order
+        .turns
+        .iter()
+        .any(|turn| turn.returns.checked_shr(client).is_some_and(|bits| bits & 1 == 1))
+}
+
+/// Whether a client sends its request in some turn of the order.
+fn has_asked(order: &Order, client: u32) -> bool {
+    order.turns.iter().any(|turn| turn.event == Happening::Request { client })
+}
+
 impl<P: Process> World<P> {
     /// Runs these events in a world that has not started, and in which handling an event takes no time. The world
     /// plays the clients. Returns false at the first event that cannot happen.
@@ -32,24 +45,29 @@ impl<P: Process> World<P> {
             let is_repeated =
                 order.turns[..place].iter().any(|earlier| earlier.event == turn.event);
             self.env.now = time_after(place + 1, count);
-            if turn.node.0 >= count || self.take_turn(order, turn, is_repeated, observer).is_none()
-            {
+            if turn.node.0 >= count {
                 return false;
             }
+            let Some(()) = self.take_turn(order, turn, is_repeated, observer) else { return false };
 
-            // If the turn says so, end all syncs of the node, including those that start meanwhile.
-            while turn.syncs
-                && let Some((id, Event::Synced { node, sync })) = self.take_event(
-                    false,
-                    &|event| matches!(event, Event::Synced { node, .. } if *node == turn.node.0),
-                )
-            {
-                self.synced(node, sync, id, observer);
+            if turn.syncs {
+                self.finish_syncs(turn.node, observer);
             }
             self.answer_clients(turn.returns, observer);
         }
 
         true
+    }
+
+    /// Ends all syncs of a node, including those that start meanwhile.
+    #[inline(always)]
+    fn finish_syncs(&mut self, of: NodeId, observer: &mut dyn Observer<P>) {
+        let is_own =
+            |event: &Event<P>| matches!(event, Event::Synced { node, .. } if *node == of.0);
+        let stays = false;
+        while let Some((id, Event::Synced { node, sync })) = self.take_event(stays, &is_own) {
+            self.synced(node, sync, id, observer);
+        }
     }
 
     /// Lets the event of one turn happen. Returns none if it cannot happen.
@@ -95,7 +113,8 @@ impl<P: Process> World<P> {
             }
         };
 
-        self.handle(machine, id, &event, observer).then_some(())
+        let is_handled = self.handle(machine, id, &event, observer);
+        is_handled.then_some(())
     }
 
     /// Lets the running timer with this hash expire, and takes its event from the queue.
@@ -144,7 +163,8 @@ impl<P: Process> World<P> {
         {
             let mut liar =
                 Liar { id: sender, nodes: self.env.settings.nodes, rng: &mut Rng::at(*draws) };
-            *message = copy(P::lie(name, message, receiver, &mut liar)?.get(*part)?);
+            let forged = P::lie(name, message, receiver, &mut liar)?;
+            *message = copy(forged.get(*part)?);
             let words = format!("make {sender} send a wrong message to {receiver}: {name}");
             self.announce(FaultKind::Forge, sender, &words, observer);
         }
@@ -211,30 +231,31 @@ impl<P: Process> World<P> {
     ) -> Option<u32> {
         let now = self.env.now;
         let Some(round) = round else {
+            // Show the observers an empty step of any running node.
             let (machine, _) = self.nodes.live().next()?;
-            self.release(machine, 0, Cause::Synced, now, &mut Vec::new(), observer);
+            let no_event = 0;
+            self.release(machine, no_event, Cause::Synced, now, &mut Vec::new(), observer);
             return None;
         };
 
         let mut first = None;
         for client in 0..self.clients.len() as u32 {
-            // A client has its answer if a reply is in its inbox, or if it accepted one during the order.
+            // Skip a client that has its answer: a reply is in its inbox, or it accepted one during the order.
             let inbox = &mut self.clients[client as usize].inbox;
             inbox.retain(|(_, event)| match event {
                 Event::Answer { answer: Answer::Done(_), id, .. } => id.number == 1,
                 _ => false,
             });
-            let returns =
-                |turn: &Turn| turn.returns.checked_shr(client).is_some_and(|bits| bits & 1 == 1);
-            if inbox.is_empty() && !order.turns.iter().any(returns) {
-                // Observers see the call of an operation only with its first request.
-                let has_asked = round > 0
-                    || order.turns.iter().any(|turn| turn.event == Happening::Request { client });
-                let to = NodeId(round % self.env.settings.nodes);
-                let event = self.ask_once(order, (client, to), has_asked, observer)?;
-                self.push(now, event);
-                first = first.or(Some(client));
+            if !inbox.is_empty() || has_returned(order, client) {
+                continue;
             }
+
+            // Ask the node of this round. Observers see the call of an operation only with its first request.
+            let is_repeated = round > 0 || has_asked(order, client);
+            let to = NodeId(round % self.env.settings.nodes);
+            let event = self.ask_once(order, (client, to), is_repeated, observer)?;
+            self.push(now, event);
+            first = first.or(Some(client));
         }
         first
     }

@@ -33,6 +33,19 @@ struct Scatter {
 }
 
 impl Scatter {
+    /// Draws the progress of the disk for these unsynced edits.
+    fn draw(edits: &[(u64, &Edit)], rng: &mut Rng) -> Scatter {
+        let key = rng.bits();
+        let whole = rng.index(edits.len() + 1);
+        let unit = [SECTOR, PAGE][rng.index(2)];
+
+        // Leave one hole among complete writes in half of all cases. It is hard to notice, and chance alone would
+        // rarely make it.
+        let has_hole = key.is_multiple_of(2);
+        let hole = if has_hole { edits.get(whole).map(|(_, edit)| edit.range()) } else { None };
+        Scatter { key, unit, edits: edits.len(), whole, hole }
+    }
+
     /// How many of the edits have reached the part with this offset.
     fn edits_at(&self, offset: usize) -> usize {
         let part = offset / self.unit;
@@ -89,47 +102,41 @@ impl Content {
     pub fn tear(&mut self, uncommitted: Option<u64>, rng: &mut Rng) {
         let edits = Vec::from_iter(self.unsynced.iter().map(|(stamp, edit)| (stamp.number, edit)));
 
-        // In order, the disk gets the first `whole` edits and the beginning of the next one. Otherwise each sector, or
-        // each page, is written at a moment of its own.
+        // Draw how the disk was writing. In order, it gets the first `whole` edits and the beginning of the next one.
+        // Out of order, `scatter` says how many edits each sector or page gets.
         let is_in_order = rng.below(2) == 0;
-        let key = rng.bits();
-        let whole = rng.index(edits.len() + 1);
-        let unit = [SECTOR, PAGE][rng.index(2)];
+        let scatter = Scatter::draw(&edits, rng);
+        let reached = if is_in_order { scatter.whole + 1 } else { usize::MAX };
 
-        // One hole among complete writes is hard to notice, and chance alone would rarely make it.
-        let hole = edits.get(whole).map(|(_, edit)| edit.range()).filter(|_| key.is_multiple_of(2));
-        let scatter = Scatter { key, unit, edits: edits.len(), whole, hole };
-
-        let mut freed = usize::MAX;
-        let reached = if is_in_order { whole + 1 } else { usize::MAX };
+        // Store the edits one by one. No write reaches the disk at or behind the offset `lost_from`.
+        let mut lost_from = usize::MAX;
         for (place, (number, edit)) in edits.iter().enumerate().take(reached) {
-            let is_last = is_in_order && place == whole;
+            let is_interrupted = is_in_order && place == scatter.whole;
             let can_grow = uncommitted.is_none_or(|first| *number < first);
 
-            // Other edits than writes are atomic. If one is lost, so is all that later writes put behind its start.
+            // Apply any other edit than a write completely or not at all. If it is lost, so is all that later writes
+            // put behind its start.
             let Edit::Write(start, bytes) = edit else {
-                if can_grow && !is_last {
+                if can_grow && !is_interrupted {
                     edit.apply(&mut self.durable);
                 } else {
-                    freed = freed.min(edit.range().start);
+                    lost_from = lost_from.min(edit.range().start);
                 }
                 continue;
             };
 
-            // The last write breaks off. Inside the file it ends with a sector, and beyond it on ext4 with a page.
-            let mut end = start + if is_last { rng.index(bytes.len()) } else { bytes.len() };
-            if is_last && end < self.durable.len() {
-                end -= end % SECTOR;
-            } else if is_last && uncommitted.is_some() {
-                end -= end % PAGE;
+            // Find the end of the write, and extend the file to it.
+            let mut end = start + bytes.len();
+            if is_interrupted {
+                end = self.round_torn_end(start + rng.index(bytes.len()), uncommitted.is_some());
             }
             if can_grow && end > self.durable.len().max(*start) {
                 self.durable.resize(end);
             }
 
-            // Store the write sector by sector.
+            // Store the write sector by sector. If the file cannot grow, only its existing pages take bytes.
             let mut at = *start;
-            let end = end.min(self.durable.len()).min(freed);
+            let end = end.min(self.durable.len()).min(lost_from);
             while at < end {
                 let next = end.min((at + 1).next_multiple_of(SECTOR));
                 let has_arrived = is_in_order || place < scatter.edits_at(at);
@@ -141,36 +148,56 @@ impl Content {
         }
     }
 
-    /// Forgets what is not on the disk. None if that changes nothing.
+    /// Rounds down the end of an interrupted write: inside the file to a sector, and beyond it on ext4 to a page.
+    fn round_torn_end(&self, end: usize, is_ext4: bool) -> usize {
+        if end < self.durable.len() {
+            end - end % SECTOR
+        } else if is_ext4 {
+            end - end % PAGE
+        } else {
+            end
+        }
+    }
+
+    /// Forgets what is not on the disk, and returns what was lost. Returns none if that changes nothing.
     pub fn lose_unsynced(&mut self) -> Option<Loss> {
         self.show_damage();
 
-        // The loss dates from the oldest write whose sync has failed, or else from the oldest unsynced edit.
-        let failed_since =
-            self.failed_since.take().filter(|_| !std::mem::take(&mut self.failed).is_empty());
-        let since = failed_since
-            .or(std::mem::take(&mut self.unsynced).first().map(|(stamp, _)| stamp.at))?;
+        // Date the loss from the oldest write whose sync has failed, or else from the oldest unsynced edit.
+        let failed_since = self.forget_failed_writes();
+        let unsynced_since = std::mem::take(&mut self.unsynced).first().map(|(stamp, _)| stamp.at);
+        let since = failed_since.or(unsynced_since)?;
 
-        // Count the bytes that differ between the memory and the disk.
+        let bytes = self.count_unstored_bytes();
+        let is_truncation = self.visible.len() < self.durable.len();
+        self.visible.clone_from(&self.durable);
+        if bytes == 0 {
+            return None;
+        }
+        Some(Loss { bytes, since, is_truncation, has_sync_failed: failed_since.is_some() })
+    }
+
+    /// Forgets the writes whose sync has failed. Returns the time of the oldest one, if any was left.
+    fn forget_failed_writes(&mut self) -> Option<Time> {
+        let since = self.failed_since.take()?;
+        let failed = std::mem::take(&mut self.failed);
+        if failed.is_empty() { None } else { Some(since) }
+    }
+
+    /// Counts the bytes that differ between the memory and the disk.
+    fn count_unstored_bytes(&self) -> usize {
         let common = self.visible.len().min(self.durable.len());
         let mut bytes = self.visible.len().abs_diff(self.durable.len());
         for page in self.visible.pages_with(&self.durable) {
             let start = common.min(page * PAGE);
-            let [new, old] = [&self.visible, &self.durable]
-                .map(|content| &content[start..common.min(start + PAGE)]);
+            let end = common.min(start + PAGE);
+            let new = &self.visible[start..end];
+            let old = &self.durable[start..end];
             if new != old {
                 bytes += new.iter().zip(old).filter(|(new, old)| new != old).count();
             }
         }
-
-        let is_truncation = self.visible.len() < self.durable.len();
-        self.visible.clone_from(&self.durable);
-        (bytes > 0).then_some(Loss {
-            bytes,
-            since,
-            is_truncation,
-            has_sync_failed: failed_since.is_some(),
-        })
+        bytes
     }
 
     /// The offset of a random stored byte outside of the holes.
