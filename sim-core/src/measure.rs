@@ -457,8 +457,8 @@ impl Measures {
 
     /// Writes the measures into an outcome. `end` is the end of the run.
     pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
-        // Count the clients as unserved only if they have waited for more than half of the time since all faults healed.
-        // A short wait proves nothing: the last written operation may be a transaction that aborts.
+        // Count the clients as unserved only if they have waited for more than half of the time since all faults
+        // healed. A short wait proves nothing: the last written operation may be a transaction that aborts.
         let long_wait = Span(end.since(self.healed).0 / 2);
         let is_unserved = !self.recovered() && self.wanting(end) > long_wait;
         self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);

@@ -28,7 +28,7 @@ impl dyn Cluster + '_ {
 
     /// Starts a planned fault. If it has no target, it waits for one.
     pub fn start_fault(&mut self, index: u32) {
-        // No fault starts in a time without faults, or after all faults have healed.
+        // Cancel the fault in a time without faults, and after all faults have healed.
         let env = self.env();
         if env.now < env.faults.quiet_until {
             return self.cancel(index, "a test had asked for a time without faults");
@@ -38,7 +38,7 @@ impl dyn Cluster + '_ {
             return self.cancel(index, TOO_LATE);
         }
 
-        // Each fault has its own random numbers, so removing one fault leaves the others unchanged.
+        // Give the fault its own random numbers, so that removing one fault leaves the others unchanged.
         let PlannedFault { id, fault, name, lasts, .. } = faults.get(index).clone();
         let mut rng = Rng::named(faults.key, u64::from(id.fault) << 32 | u64::from(id.nth));
 
@@ -87,7 +87,7 @@ impl dyn Cluster + '_ {
             }
         }
 
-        // A restart comes last, so that observers see the fault before the first step of the node.
+        // Restart nodes last, so that observers see the fault before the first step of the node.
         if let Fault::Restart { .. } = fault {
             for node in &targets {
                 self.restart(*node);
@@ -111,16 +111,22 @@ impl dyn Cluster + '_ {
         // Drop the messages that wait at a crashing node. If only the process ends, let its operating system close the
         // connections.
         if crashes {
-            servers().for_each(|node| self.lose_inbox(*node));
+            for node in servers() {
+                self.lose_inbox(*node);
+            }
         }
         if let Fault::Crash { disk: DiskLoss::Kept, .. } | Fault::Kill { .. } = fault {
-            targets.iter().for_each(|node| self.kill(*node));
+            for node in targets {
+                self.kill(*node);
+            }
         }
 
         // Apply the fault. Some protocols count a node with a damaged disk as Byzantine.
         self.apply_fault(fault, number, hit, targets, rng);
         if kind.hurts_disks() && self.makes_liars(kind) {
-            servers().for_each(|node| self.becomes_liar(*node, kind));
+            for node in servers() {
+                self.becomes_liar(*node, kind);
+            }
         }
 
         // Count the fault once. Faults on single messages are counted for each message instead.
@@ -130,7 +136,7 @@ impl dyn Cluster + '_ {
             env.fired.count(kind, env.now);
         }
 
-        // Observers see the fault first, and then the messages that it loses.
+        // Report the fault before breaking the streams, so that observers see it before the messages that it loses.
         if let Fault::Cut { sides } = fault {
             let at = self.env().now;
             self.observe_partition(&Partition { at, id, sides: hit, is_one_way: sides.one_way });
@@ -238,6 +244,7 @@ impl dyn Cluster + '_ {
         };
         let active = env.faults.active.remove(place);
         let PlannedFault { id, fault, .. } = env.faults.get(active.index).clone();
+
         // Report a fault that has affected no message.
         if env.is_unfelt(number) {
             env.faults.had_no_effect(active.index, UNFELT);
@@ -255,7 +262,9 @@ impl dyn Cluster + '_ {
         // After observers have seen the fault heal, continue the work that it had stopped.
         match fault {
             Fault::Crash { .. } | Fault::Kill { .. } => {
-                same_life.iter().for_each(|node| self.restart(*node))
+                for node in same_life {
+                    self.restart(node);
+                }
             }
             Fault::Pause { .. } => {
                 for node in same_life {

@@ -42,6 +42,7 @@ impl Environment {
 /// Returns why a fault that has found its targets changes nothing, or none if it can have an effect.
 pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> {
     const SAME_CLOCK: &str = "it does not change the clock";
+
     // The ranks of the reasons.
     const SIDES: i32 = 0;
     const RATE: i32 = 1;

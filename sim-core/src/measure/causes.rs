@@ -46,6 +46,7 @@ impl Measures {
             End::ByItself
         };
 
+        // If a small cluster was divided, list its parts.
         if past.is_divided() && self.nodes <= MOST_NODES {
             outage.groups = Some(distinct_groups(self.nodes, &|from, to| past.reaches(from, to)));
         }

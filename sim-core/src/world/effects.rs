@@ -74,7 +74,7 @@ impl<P: Process> World<P> {
             }
         }
 
-        // Observers see the step before its effects happen, but with the roles that it claims.
+        // Show the step to the observers, with the roles that it claims but before its effects happen.
         self.env.steps += 1;
         if kinds.any_of(Kinds::CLAIMS) {
             self.update_roles(machine, effects);
@@ -299,7 +299,7 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) {
         match effect {
-            // A protocol can declare that a message also cuts the power of its receiver.
+            // Send the message. Also cut the power of its receiver, if the protocol declares that the message does so.
             Effect::Send { to: Target::One(to), message } => {
                 let off = P::cuts_power(&message);
                 self.send(machine, to, message, leaves, observer);
@@ -313,7 +313,7 @@ impl<P: Process> World<P> {
                 self.broadcast(machine, message, leaves, observer);
             }
 
-            // Requests of a script have no client in the world.
+            // Drop the answer to a script's request, which has no client in the world. Send any other.
             Effect::Reply { id, .. } if id.client.index() >= self.clients.len() => {}
             Effect::Reply { id, mut answer } => {
                 // A Byzantine node may change, delay or drop its answer.
@@ -329,7 +329,7 @@ impl<P: Process> World<P> {
                 self.transmit(from, id.client, event, CLIENT_MESSAGE_SIZE, leaves, observer);
             }
 
-            // The node gives the duration on its own clock, but the queue uses true time.
+            // Convert the duration from the node's clock to true time, which the queue uses.
             Effect::SetTimer { timer, after } => {
                 let extras = self.nodes.list[machine as usize].extras.as_ref();
                 let after = extras.map_or(after, |extras| extras.clock.true_span(after));
@@ -469,7 +469,7 @@ impl<P: Process> World<P> {
             });
         }
 
-        // The network decides when the message arrives. A lost message also takes a number, by which observers know it.
+        // Let the network decide when the message arrives. Give a lost one a number too, by which observers know it.
         let kind = match &event {
             Event::Message { message, .. } => Some(kind_of::<P>(message)),
             _ => None,
