@@ -167,7 +167,8 @@ impl Books {
         [truth, FinalVerdict::new(RUNS_ONCE, verdict, &why)]
     }
 
-    /// The verdicts for a last read that no choice of the unknown transfers explains.
+    /// Returns the verdicts of `told-the-truth` and `runs-once` for a last read of the balances that no choice of the
+    /// unknown transfers explains.
     fn explain(&self, last: &Audit, unknown: usize) -> [FinalVerdict; 2] {
         // Show the balances that the acknowledged transfers lead to.
         let expected = self.acknowledged(last.balances.len(), last.called);
@@ -184,27 +185,27 @@ impl Books {
 
         // If a single transfer explains the difference, name it. `runs-once` fails only if that transfer took effect
         // twice.
-        let mut once =
+        let mut runs_once =
             FinalVerdict::new(RUNS_ONCE, Verdict::NotJudged, "the final balances were wrong");
         let suspect = self.only_suspect(last);
-        if let Some((Transfer { id, money, fate, .. }, is_again)) = suspect {
+        if let Some((Transfer { id, money, fate, .. }, is_extra)) = suspect {
             let from = money.from as i64 + self.first_account;
             let to = money.to as i64 + self.first_account;
             let mistake = match fate {
                 Fate::Refused => "took effect, although it was refused",
-                _ if is_again => "took effect twice",
+                _ if is_extra => "took effect twice",
                 _ => "had no effect, although it was acknowledged",
             };
             why +=
                 &format!("\nThey fit if `transfer {from} {to} {}` ({id}) {mistake}.", money.amount);
-            if is_again && *fate != Fate::Refused {
-                once = FinalVerdict::new(RUNS_ONCE, Verdict::Broken, &why);
+            if is_extra && *fate != Fate::Refused {
+                runs_once = FinalVerdict::new(RUNS_ONCE, Verdict::Broken, &why);
             }
         }
 
         let mut truth = FinalVerdict::new(TOLD_THE_TRUTH, Verdict::Broken, &why);
         truth.suspect = suspect.map(|(transfer, _)| transfer.id);
-        [truth, once]
+        [truth, runs_once]
     }
 
     /// The transfer that explains a wrong read, if it took effect once more (true) or once less. None if several do.

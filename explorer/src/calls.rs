@@ -81,36 +81,41 @@ impl Calls {
         }
     }
 
-    /// The different results of a call. At a start, `process` is the number of earlier starts.
+    /// Returns the different results of a call, from the cache if it is known. At a start, the `process` of the call is
+    /// the number of earlier starts.
     pub fn results(&mut self, call: &Call) -> Rc<[Called]> {
         if let Some(known) = self.known.get(call) {
             return known.clone();
         }
 
-        // All states get the same numbers, so that their timers are equal.
-        let (mut all, recurring) = self.sample(call, Rng::at(0));
-        if all.len() > FEW && recurring < FEW {
-            // So many results mean a draw from a large range, as for an identifier. A node must not draw the same one
-            // twice, so each state gets its own numbers.
-            let name = match call.input {
-                Input::Boot { .. } => call.process.into(),
-                _ => self.handlers.hash(Sort::Process, call.process),
-            };
-            all.clear();
-            let drawn = self.sample(call, Rng::named(name, call.node.0.into())).0;
-
-            // Keep one result of each shape, and those with the extreme times of a timer.
-            let extremes = if self.is_timely { extremes(&drawn) } else { Vec::new() };
-            for called in drawn {
-                if extremes.contains(&called.number)
-                    || !all.iter().any(|known| known.has_shape_of(&called))
-                {
-                    all.push(called);
-                }
-            }
+        // Sample with the same random numbers in all states, so that their timers are equal. Many results that rarely
+        // recur mean a draw from a large range, as for an identifier.
+        let (mut results, recurring) = self.sample(call, Rng::at(0));
+        if results.len() > FEW && recurring < FEW {
+            results = self.sample_large_range(call);
         }
 
-        self.known.entry(call.clone()).or_insert(all.into()).clone()
+        self.known.entry(call.clone()).or_insert(results.into()).clone()
+    }
+
+    /// Samples a call with random numbers of its own, because a node must not draw the same identifier twice.
+    fn sample_large_range(&mut self, call: &Call) -> Vec<Called> {
+        let stream = match call.input {
+            Input::Boot { .. } => call.process.into(),
+            _ => self.handlers.hash(Sort::Process, call.process),
+        };
+        let (drawn, _) = self.sample(call, Rng::named(stream, call.node.0.into()));
+
+        // Keep one result of each shape, and those with the extreme times of a timer.
+        let extremes = if self.is_timely { extremes(&drawn) } else { Vec::new() };
+        let mut kept: Vec<Called> = Vec::new();
+        for called in drawn {
+            let is_extreme = extremes.contains(&called.number);
+            if is_extreme || !kept.iter().any(|known| known.has_shape_of(&called)) {
+                kept.push(called);
+            }
+        }
+        kept
     }
 
     /// The different results with these random numbers, and how many of them occur several times.
@@ -154,7 +159,7 @@ impl Calls {
         (Called { number: self.count, draws, process, outputs, times }, rng.position() != draws)
     }
 
-    /// The different messages into which these lies can turn one.
+    /// Lists the different messages into which these lies can turn one, each with the way to forge it again.
     pub fn forgeries(
         &mut self,
         lies: &[&str],
@@ -180,8 +185,8 @@ impl Calls {
             }
 
             // Keep each message that is new and differs from the true one.
-            for (draws, forged) in results {
-                for (part, forged) in forged.into_iter().enumerate() {
+            for (draws, messages) in results {
+                for (part, forged) in messages.into_iter().enumerate() {
                     if forged != message && all.iter().all(|(known, _)| *known != forged) {
                         all.push((forged, Forgery { name: (*name).to_owned(), draws, part }));
                     }

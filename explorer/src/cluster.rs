@@ -30,6 +30,12 @@ fn has(state: &[u32], unit: u32) -> bool {
 pub(crate) struct Edge(u32);
 
 impl Edge {
+    /// Packs the number of a move, 1 if its answers are lost, and whether its message can arrive again.
+    #[inline]
+    fn new(number: u32, loses: u32, stays: bool) -> Edge {
+        Edge(number << 2 | loses << 1 | u32::from(stays))
+    }
+
     pub fn number(self) -> usize {
         (self.0 >> 2) as usize
     }
@@ -191,34 +197,38 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
         let tables = self.tables;
         let state = self.state;
         let is_timely = tables.scope.is_timely;
+
+        // Note whether the arrival lets other messages or time proceed, and whether the message can arrive again.
         let frees_link = arrives.is_some_and(|place| is_timely || self.is_ordered(state[place]));
         let stays = arrives.is_none() && matches!(event, Event::Message(_) | Event::Lie(_));
 
         for number in tables.moves_of(state[NODES + node as usize], event)? {
             let step = &tables.moves[number as usize];
 
-            // An event without an effect only takes possibilities away.
+            // Skip an event without an effect, because it only takes possibilities away.
             let may_repeat = cost == OPERATION && has(state, DUPLICATE);
             let is_useless = step.is_idle
                 && !frees_link
                 && !may_repeat
                 && tables.model.uses(Reduction::IdleEvents);
 
-            // In a timely search, a timer waits for its turn. A node that stops in a sync needs a crash to follow.
+            // Also skip a timer that is not due yet in a timely search, and a stop in a sync if no crash can follow.
             let is_early = is_timely
                 && event == Event::Timeout
                 && tables.nodes[step.next].clock > self.horizon();
-            if is_useless || is_early || step.stops && !has(&[state[LEFT] - cost], CRASH) {
+            let is_stuck = step.stops && !has(&[state[LEFT] - cost], CRASH);
+            if is_useless || is_early || is_stuck {
                 continue;
             }
 
             self.build_next(node, event, step, cost, arrives)?;
 
-            // A client that may ask again can miss an answer, which gives a second successor.
-            let may_lose = step.notes[0] != step.notes[1] && has(self.next, DUPLICATE);
+            // Report the successor. Report a second one in which the answers are lost, if the client may ask again.
+            let [with_answers, without_answers] = step.notes;
+            let may_lose = with_answers != without_answers && has(self.next, DUPLICATE);
             for loses in 0..1 + u32::from(may_lose) {
                 self.next[SEEN] = tables.seen_after(state[SEEN], step.notes[loses as usize])?;
-                (self.found)(self.next, Edge(number << 2 | loses << 1 | u32::from(stays)));
+                (self.found)(self.next, Edge::new(number, loses, stays));
             }
         }
         Ok(())
@@ -236,14 +246,16 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
     ) -> Result<(), Missing> {
         let tables = self.tables;
         let state = self.state;
-        let at = NODES + node as usize;
-        let flight = NODES + tables.model.nodes as usize;
+
+        // A state lists the bounds that are left, what the checkers have seen, the nodes, and the messages in flight.
+        let node_place = NODES + node as usize;
+        let first_message = NODES + tables.model.nodes as usize;
 
         // The event uses up its bound, and changes one node.
         self.next.clear();
         self.next.extend_from_slice(state);
         self.next[LEFT] = state[LEFT] - cost;
-        self.next[at] = step.next;
+        self.next[node_place] = step.next;
 
         // Remove the message that has arrived, and those that a crash loses.
         if let Some(place) = arrives {
@@ -253,20 +265,23 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
             self.lose_messages_of(node);
         }
 
-        // Time passes only if all messages in flight are for nodes that are down. These messages are then lost.
+        // Drop all messages when time passes in a timely search. It passes only if they are for nodes that are down.
         if tables.scope.is_timely
             && event == Event::Timeout
-            && tables.nodes[step.next].clock > tables.nodes[state[at]].clock
+            && tables.nodes[step.next].clock > tables.nodes[state[node_place]].clock
         {
-            self.next.truncate(flight);
+            self.next.truncate(first_message);
         }
 
-        // Add the sent messages. Keeping them sorted makes equal states equal lists.
+        // Add the sent messages, except those for a node that stays down. Keep them sorted, so that equal states are
+        // equal lists.
         for &letter in &step.sent {
-            if !tables.scope.stays_down || !self.is_down(link(letter).1) {
+            let (_, receiver) = link(letter);
+            let is_lost = tables.scope.stays_down && self.is_down(receiver);
+            if !is_lost {
                 let rank = self.rank(letter);
-                let place = self.next[flight..].partition_point(|other| *other <= rank);
-                self.next.insert(flight + place, letter);
+                let place = self.next[first_message..].partition_point(|other| *other <= rank);
+                self.next.insert(first_message + place, letter);
             }
         }
 

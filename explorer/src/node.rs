@@ -125,14 +125,9 @@ impl Node {
         let mut times = called.times.iter();
         for output in &called.outputs {
             match (output, &mut self.disk) {
-                // A timer replaces an earlier one of the same name.
-                (&Output::SetTimer { timer: name, after }, _) => {
-                    self.cancel(name);
+                (&Output::SetTimer { timer, after }, _) => {
                     let times = *times.next().expect("one for each timer");
-                    let after = if self.timing == Timing::Ends { times[0] } else { after };
-                    self.timers
-                        .iter_mut()
-                        .for_each(|all| all.push(Timer { name, times, end: self.clock + after }));
+                    self.set_timer(timer, after, times);
                 }
                 (Output::CancelTimer { timer }, _) => self.cancel(*timer),
 
@@ -148,23 +143,38 @@ impl Node {
                 (Output::Send { goes_ahead_of_disk: true, .. } | Output::Propose { .. }, _) => {
                     leaving.push(output)
                 }
-                _ => leaving.extend(self.process.map(|_| output)),
+                _ if self.process.is_some() => leaving.push(output),
+                _ => {}
             }
         }
 
-        if let Some(all) = &mut self.timers {
-            // The timers of one step start together, so the shorter one counts as the earlier one.
-            let is_new = |running: &Timer| {
-                called.outputs.iter().any(
-                    |output| matches!(output, Output::SetTimer { timer, .. } if *timer == running.name),
-                )
-            };
-            all.sort_by_key(|timer| is_new(timer).then_some(timer.times[0]));
-            all.retain(|_| self.process.is_some());
-        }
-
+        self.sort_timers(&called.outputs);
         self.time_by(self.timing);
         leaving
+    }
+
+    /// Sets a timer, and replaces an earlier one of the same name. `times` are its shortest and longest durations.
+    fn set_timer(&mut self, name: u32, after: Span, times: [Span; 2]) {
+        self.cancel(name);
+        let [shortest, _] = times;
+        let after = if self.timing == Timing::Ends { shortest } else { after };
+        if let Some(timers) = &mut self.timers {
+            timers.push(Timer { name, times, end: self.clock + after });
+        }
+    }
+
+    /// Sorts the timers that a step has set by their lengths, because they start together. A stopped node has none.
+    fn sort_timers(&mut self, outputs: &[Output]) {
+        let Some(timers) = &mut self.timers else { return };
+        if self.process.is_none() {
+            return timers.clear();
+        }
+        let is_new = |name: u32| {
+            outputs
+                .iter()
+                .any(|output| matches!(output, Output::SetTimer { timer, .. } if *timer == name))
+        };
+        timers.sort_by_key(|timer| is_new(timer.name).then_some(timer.times[0]));
     }
 }
 

@@ -302,25 +302,30 @@ impl Search {
 
         // Walk from state to state. The first steps only start the nodes, so they do not count.
         while tree.origins.len() as u32 <= length + known.tables.model.nodes {
-            let mut all = Vec::new();
-            let found = |state: &[u32], edge| all.push((state.to_vec(), edge));
+            let mut options = Vec::new();
+            let found = |state: &[u32], edge| options.push((state.to_vec(), edge));
             let successors =
                 Successors { tables: &known.tables, state: &state, next: &mut Vec::new(), found };
-            match successors.all() {
-                // Complete the tables, and try the same state again.
-                Err(missing) => known.tables.add(missing, calls),
-                Ok(()) if all.is_empty() => break,
-                Ok(()) => {
-                    // Prefer events that cost nothing. Otherwise most orders would use up their bounds at once.
-                    let is_free = |(next, _): &(Vec<u32>, Edge)| next[LEFT] == state[LEFT];
-                    if rng.below(2) == 0 && all.iter().any(is_free) {
-                        all.retain(is_free);
-                    }
-                    let (next, edge) = all.swap_remove(rng.index(all.len()));
-                    tree.add(&next, (tree.origins.len() as u32 - 1, edge));
-                    state = next;
-                }
+
+            // If the tables lack an entry, add it and try the same state again.
+            if let Err(missing) = successors.all() {
+                known.tables.add(missing, calls);
+                continue;
             }
+            if options.is_empty() {
+                break;
+            }
+
+            // Prefer events that cost nothing. Otherwise most orders would use up their bounds at once.
+            let is_free = |(next, _): &(Vec<u32>, Edge)| next[LEFT] == state[LEFT];
+            let prefers_free = rng.below(2) == 0;
+            if prefers_free && options.iter().any(is_free) {
+                options.retain(is_free);
+            }
+            let (next, edge) = options.swap_remove(rng.index(options.len()));
+            let parent = tree.origins.len() as u32 - 1;
+            tree.add(&next, (parent, edge));
+            state = next;
         }
 
         let mut order = known.order(&tree, tree.origins[tree.origins.len() - 1]);
@@ -333,7 +338,7 @@ impl Search {
         self.calls.has_drawn
     }
 
-    /// Searches all states within these bounds.
+    /// Searches all states within these bounds. Returns the figures of the search, and why it ended early, if it did.
     pub fn stage(&mut self, bounds: Bounds, watch: &mut dyn Watch) -> (Stage, Option<Ended>) {
         let nodes = self.known.tables.model.nodes;
         let mut stage = Stage::default();
@@ -352,7 +357,7 @@ impl Search {
                 break;
             }
 
-            // The first levels start the nodes.
+            // Do not count the first levels, because they only start the nodes.
             stage.depth = depth.saturating_sub(nodes);
 
             // After each batch, the caller judges the new orders and may stop the search.
@@ -365,9 +370,11 @@ impl Search {
                 if let Some(place) = watch.judge(&orders) {
                     return (stage, Some(Ended::Fails(orders[place].clone())));
                 }
-                let is_full = (stage.states > 4_000_000_000)
-                    .then(|| "it has reached 4 billion states".to_owned());
-                if let Some(why) = watch.stops(&stage).or(is_full) {
+                if let Some(why) = watch.stops(&stage) {
+                    return (stage, Some(Ended::Stopped(why)));
+                }
+                if stage.states > 4_000_000_000 {
+                    let why = "it has reached 4 billion states".to_owned();
                     return (stage, Some(Ended::Stopped(why)));
                 }
             }
@@ -390,9 +397,13 @@ impl Search {
         let expanded = batch.par_iter().map(|chunk| {
             let mut new = States::NONE;
             let mut next = Vec::new();
-            let lacking = Vec::from_iter(
-                chunk.iter().filter(|state| known.expand(*state, &mut next, &mut new).is_err()),
-            );
+            let mut lacking = Vec::new();
+            for state in chunk.iter() {
+                let result = known.expand(state, &mut next, &mut new);
+                if result.is_err() {
+                    lacking.push(state);
+                }
+            }
             (new, lacking)
         });
 
@@ -408,21 +419,22 @@ impl Search {
             }
 
             for (state, (hash, origin)) in new.iter() {
+                // Add a state that was not visited yet, and note which bounds the search has used.
                 let is_new = known.visited[hash as usize % SHARDS].insert(hash);
                 if is_new {
                     tree.add(state, origin);
                     known.spent |= state[LEFT] ^ tree.left;
                 }
 
-                // The checkers see an order if it shows them something new, or is one of the first samples.
+                // Pass an order to the checkers if it shows them something new, or is one of the first samples.
+                let (_, edge) = origin;
                 let is_early = tree.origins.len() as u64 <= known.tables.model.samples;
-                if is_new && (known.adds_combination(state) || is_early)
-                    || known.is_unjudged(state, origin.1)
-                {
-                    orders.push(known.judged(state, known.order(tree, origin), origin.1, watch));
+                let is_sample = is_new && (known.adds_combination(state) || is_early);
+                if is_sample || known.is_unjudged(state, edge) {
+                    orders.push(known.judged(state, known.order(tree, origin), edge, watch));
                 }
 
-                // A normal run continues from the state, to look for a dead end.
+                // Also pass an order that continues from the state as a normal run, to look for a dead end.
                 if is_new && let Some(turn) = known.continuation(state, &mut next) {
                     let mut order = known.order(tree, origin);
                     order.turns.push(turn);

@@ -43,36 +43,49 @@ pub(crate) struct Seen {
     notes: BTreeSet<(Note, u32)>,
 }
 
+/// Whether a set with one bit for each client contains this client.
+fn has_client(set: u32, client: u32) -> bool {
+    set >> client & 1 == 1
+}
+
 impl Seen {
     /// Records a claim, a proposal, a call or a reply. `matching` nodes must give a client the same reply.
     pub fn add(&mut self, note: Note, matching: u32) {
+        // Each note is stored with the set of requests that had returned before it, if that matters.
         match note {
-            Note::Claim(..) => _ = self.notes.insert((note, 0)),
-            Note::Proposal { .. } => _ = self.notes.insert((note, self.returned)),
-
-            // A call remembers which requests had returned before it. A repeated call adds nothing.
-            Note::Call { client } if self.called >> client & 1 == 0 => {
-                self.called |= 1 << client;
+            Note::Claim(..) => {
+                self.notes.insert((note, 0));
+            }
+            Note::Proposal { .. } => {
                 self.notes.insert((note, self.returned));
             }
 
-            // A request returns with enough equal replies. After that, it does not matter which nodes sent them.
+            // A repeated call adds nothing, and neither does a reply that no client waits for.
+            Note::Call { client } if !has_client(self.called, client) => {
+                self.called |= 1 << client;
+                self.notes.insert((note, self.returned));
+            }
             Note::Reply { client, reply, .. }
-                if (self.called & !self.returned) >> client & 1 == 1 =>
+                if has_client(self.called & !self.returned, client) =>
             {
                 self.notes.insert((note, 0));
-                let reply_in = |(note, _): &(Note, u32)| match *note {
-                    Note::Reply { client: to, reply, .. } if to == client => Some(reply),
-                    _ => None,
-                };
-                let equal = self.notes.iter().filter(|seen| reply_in(seen) == Some(reply)).count();
-                if equal as u32 >= matching {
-                    self.returned |= 1 << client;
-                    self.notes.retain(|seen| reply_in(seen).is_none());
-                    self.notes.insert((Note::Reply { client, reply, by: None }, 0));
-                }
+                self.return_if_matched(client, reply, matching);
             }
             Note::Call { .. } | Note::Reply { .. } => {}
+        }
+    }
+
+    /// Lets a request return if it has enough equal replies. After that, it does not matter which nodes sent them.
+    fn return_if_matched(&mut self, client: u32, reply: u32, matching: u32) {
+        let reply_in = |(note, _): &(Note, u32)| match *note {
+            Note::Reply { client: to, reply, .. } if to == client => Some(reply),
+            _ => None,
+        };
+        let equal = self.notes.iter().filter(|seen| reply_in(seen) == Some(reply)).count();
+        if equal as u32 >= matching {
+            self.returned |= 1 << client;
+            self.notes.retain(|seen| reply_in(seen).is_none());
+            self.notes.insert((Note::Reply { client, reply, by: None }, 0));
         }
     }
 }

@@ -45,6 +45,10 @@ impl<T> Index<u32> for Numbers<T> {
 /// A message in flight: four bits each for the sender and the receiver, and its number.
 pub(crate) type Letter = u32;
 
+fn letter(from: u32, to: u32, message: u32) -> Letter {
+    from << 28 | to << 24 | message
+}
+
 pub(crate) fn link(letter: Letter) -> (u32, u32) {
     (letter >> 28, letter >> 24 & 15)
 }
@@ -198,22 +202,7 @@ impl Tables {
     fn add_moves(&mut self, number: u32, event: Event, calls: &mut Calls) {
         // If the restart is a separate event, a crash calls no handler.
         if event == Event::Crash && !self.scope.restarts_at_once() {
-            for (node, event) in self.crashes(&self.nodes[number]) {
-                let turn = Turn {
-                    node: node.id,
-                    event,
-                    clock: node.clock,
-                    draws: 0,
-                    syncs: false,
-                    returns: 0,
-                };
-                self.moves.push(Move {
-                    next: self.nodes.of(node),
-                    turns: [turn].into(),
-                    ..Move::default()
-                });
-            }
-            return;
+            return self.add_crashes(number);
         }
 
         // Otherwise each input calls a handler, which may have several results. At a start, the number of earlier
@@ -240,7 +229,24 @@ impl Tables {
         }
     }
 
-    /// The inputs for which an event stands. Each has the node just before the call, and its name in an order.
+    /// Adds a move for each way in which the node with this number can crash and stay down.
+    fn add_crashes(&mut self, number: u32) {
+        for (node, event) in self.crashes(&self.nodes[number]) {
+            let turn = Turn {
+                node: node.id,
+                event,
+                clock: node.clock,
+                draws: 0,
+                syncs: false,
+                returns: 0,
+            };
+            let next = self.nodes.of(node);
+            self.moves.push(Move { next, turns: [turn].into(), ..Move::default() });
+        }
+    }
+
+    /// Lists the inputs for which an event stands. Each comes with the node just before the call, and with the events
+    /// that name it in an order.
     fn inputs(
         &self,
         node: &Node,
@@ -250,11 +256,8 @@ impl Tables {
         let single = |input, happening| (node.clone(), input, vec![happening]);
         let restart = |node: Node, crash: Option<Happening>| {
             let records = node.disk.as_ref().expect("it stays while a node is down").records();
-            (
-                Node { is_down: false, ..node },
-                Input::Boot { records },
-                crash.into_iter().chain([Happening::Boot]).collect(),
-            )
+            let happenings = crash.into_iter().chain([Happening::Boot]).collect();
+            (Node { is_down: false, ..node }, Input::Boot { records }, happenings)
         };
 
         match event {
@@ -274,31 +277,46 @@ impl Tables {
             Event::Request(client) => {
                 vec![single(Input::Request { client }, Happening::Request { client })]
             }
-            Event::Timeout => Vec::from_iter(node.next_timers().into_iter().map(|timer| {
-                let hash = calls.handlers.hash(Sort::Timer, timer);
-                let mut expired = single(Input::Timer { timer }, Happening::Timer { hash });
-                expired.0.expire(timer);
-                expired
-            })),
-
-            // A lie stands for each message into which the true one can be forged.
-            Event::Message(letter) | Event::Lie(letter) => {
-                let from = NodeId(link(letter).0);
-                let message = letter & 0xff_ffff;
-                let hash = calls.handlers.hash(Sort::Message, message);
-                let arrives = |message, lie| {
-                    single(
-                        Input::Message { from, message },
-                        Happening::Message { from, hash, stays: false, lie },
-                    )
-                };
-                if let Event::Message(_) = event {
-                    return vec![arrives(message, None)];
+            Event::Timeout => {
+                let mut inputs = Vec::new();
+                for timer in node.next_timers() {
+                    let hash = calls.handlers.hash(Sort::Timer, timer);
+                    let mut expired = node.clone();
+                    expired.expire(timer);
+                    inputs.push((expired, Input::Timer { timer }, vec![Happening::Timer { hash }]));
                 }
-                let forged = calls.forgeries(&self.model.lies, message, (from, node.id));
-                forged.into_iter().map(|(message, lie)| arrives(message, Some(lie))).collect()
+                inputs
+            }
+            Event::Message(letter) | Event::Lie(letter) => {
+                let is_lie = matches!(event, Event::Lie(_));
+                self.arrivals(node, letter, is_lie, calls)
             }
         }
+    }
+
+    /// Lists the inputs for a message that arrives. A lie stands for each message into which the true one can be
+    /// forged.
+    fn arrivals(
+        &self,
+        node: &Node,
+        letter: Letter,
+        is_lie: bool,
+        calls: &mut Calls,
+    ) -> Vec<(Node, Input, Vec<Happening>)> {
+        let (from, _) = link(letter);
+        let from = NodeId(from);
+        let message = letter & 0xff_ffff;
+        let hash = calls.handlers.hash(Sort::Message, message);
+        let arrives = |message, lie| {
+            let happening = Happening::Message { from, hash, stays: false, lie };
+            (node.clone(), Input::Message { from, message }, vec![happening])
+        };
+
+        if !is_lie {
+            return vec![arrives(message, None)];
+        }
+        let forged = calls.forgeries(&self.model.lies, message, (from, node.id));
+        forged.into_iter().map(|(message, lie)| arrives(message, Some(lie))).collect()
     }
 
     /// Adds the move in which a call has the result `called`. `before` is the number of the node before the event.
@@ -314,28 +332,10 @@ impl Tables {
         let stops = !turns[0].syncs;
         let leaving = node.apply(called, !stops);
 
-        // Find what the move shows to the outside: sought facts, messages and notes.
-        let claims = |sought: &crate::Sought| {
-            leaving
-                .iter()
-                .any(|output| matches!(output, Output::Claim(fact) if sought.is(node.id, fact)))
-        };
-        let reaches =
-            self.scope.sought.iter().rfold(0, |bits, sought| bits << 1 | u32::from(claims(sought)));
-        let (sent, mut notes) = self.sorted(node.id, leaving);
-
-        // A move that stops in a sync is needed only if the node really stops, may crash, and the stop makes a
-        // difference. Otherwise a crash during the sync is the same as one before or after the step, with lost
-        // messages.
-        let is_different = !sent.is_empty()
-            || stops && !self.sorted(node.id, called.outputs.iter().collect()).1.is_empty()
-            || self.model.tears && node.disk.as_ref().is_some_and(|disk| disk.buffer.len() > 1)
-            || !self.model.uses(Reduction::EqualCrashes);
-        if stops
-            && (node.process == called.process
-                || !is_different
-                || self.scope.spared.contains(&node.id))
-        {
+        // Find what the move shows to the outside: sought facts, messages, and notes for the checkers.
+        let reaches = self.sought_facts(node.id, &leaving);
+        let (sent, mut notes) = self.split_outputs(node.id, leaving);
+        if stops && !self.is_stop_needed(&node, called, &sent) {
             return;
         }
 
@@ -356,8 +356,37 @@ impl Tables {
         self.moves.push(Move { next, sent, notes, is_idle, stops, panics, reaches, call, turns });
     }
 
-    /// What leaves a node, as messages and as notes for the checkers.
-    fn sorted(&self, from: NodeId, leaving: Vec<&Output>) -> (Vec<Letter>, Vec<Note>) {
+    /// Returns the sought facts that these outputs claim, with one bit for each.
+    fn sought_facts(&self, from: NodeId, outputs: &[&Output]) -> u32 {
+        let is_claimed = |sought: &crate::Sought| {
+            outputs
+                .iter()
+                .any(|output| matches!(output, Output::Claim(fact) if sought.is(from, fact)))
+        };
+        self.scope.sought.iter().rfold(0, |bits, sought| bits << 1 | u32::from(is_claimed(sought)))
+    }
+
+    /// Whether the search needs a move that stops in a sync: the node really stops, may crash, and the stop makes a
+    /// difference. Otherwise a crash during the sync equals one before or after the step, with lost messages.
+    fn is_stop_needed(&self, node: &Node, called: &Called, sent: &[Letter]) -> bool {
+        let has_notes = || {
+            let (_, notes) = self.split_outputs(node.id, called.outputs.iter().collect());
+            !notes.is_empty()
+        };
+        let can_tear =
+            self.model.tears && node.disk.as_ref().is_some_and(|disk| disk.buffer.len() > 1);
+        let is_different = !sent.is_empty()
+            || has_notes()
+            || can_tear
+            || !self.model.uses(Reduction::EqualCrashes);
+
+        let has_stopped = node.process != called.process;
+        let may_crash = !self.scope.spared.contains(&node.id);
+        has_stopped && may_crash && is_different
+    }
+
+    /// Splits what leaves a node into messages and notes for the checkers.
+    fn split_outputs(&self, from: NodeId, leaving: Vec<&Output>) -> (Vec<Letter>, Vec<Note>) {
         let mut sent = Vec::new();
         let mut notes = Vec::new();
         for output in leaving {
@@ -365,11 +394,12 @@ impl Tables {
                 // A broadcast becomes one message for each other node.
                 Output::Send { to, message, .. } => {
                     assert!(message < 1 << 24, "too many different messages");
-                    let gets = |node: &u32| {
-                        to == Target::One(NodeId(*node)) || to == Target::Peers && *node != from.0
+                    let is_receiver = |node: &u32| match to {
+                        Target::One(receiver) => *node == receiver.0,
+                        Target::Peers => *node != from.0,
                     };
-                    let receivers = (0..self.model.nodes).filter(gets);
-                    sent.extend(receivers.map(|to| from.0 << 28 | to << 24 | message));
+                    let receivers = (0..self.model.nodes).filter(is_receiver);
+                    sent.extend(receivers.map(|receiver| letter(from.0, receiver, message)));
                 }
 
                 // The checkers see replies to the clients of the search, the facts that they track, and proposals.

@@ -250,7 +250,8 @@ pub fn statement(property: &str, why: &str) -> String {
     // Some properties have further sentences that mean the same.
     match property {
         "leaders-agree" if statement != why => {
-            // Their order follows from the numbers of the nodes.
+            // Sort the two beliefs by their second words, because their order follows only from the numbers of the
+            // nodes.
             let mut beliefs = Vec::from_iter(statement.split(", but "));
             if let [first, second] = beliefs[..]
                 && words(first).nth(1) > words(second).nth(1)

@@ -92,10 +92,10 @@ impl Search {
         })
     }
 
-    /// Whether at most `depth` of the offers from `first` on close the gap. It may reorder these offers.
+    /// Whether at most `depth` of the offers (possible transfers) from `first` on make all balances right. It may
+    /// reorder these offers.
     fn close(&mut self, mut first: usize, depth: usize) -> bool {
-        // A transfer corrects at most two accounts. Cut the search off if the depth cannot suffice or the work is used
-        // up.
+        // Give up if the work is used up, or if the depth cannot suffice: a transfer corrects at most two accounts.
         let wrong = self.excess.iter().filter(|excess| **excess != 0).count();
         self.work += self.excess.len() as u64 + 1;
         if wrong > 2 * depth || self.work > self.limit {
@@ -104,14 +104,16 @@ impl Search {
         }
         self.work += (2 * wrong * (self.offers.len() - first)) as u64;
 
-        // Each wrong account needs one of its helpers, so the one with the fewest has the fewest branches.
+        // Choose the wrong account with the fewest helpers (offers that bring it nearer to its balance), because it has
+        // the fewest branches. Fail if the helpers of an account cannot correct it even together.
         let mut narrowest = None;
         for account in (0..self.excess.len()).filter(|account| self.excess[*account] != 0) {
             let mut count = 0;
             let mut sum = 0;
             for place in self.helpers(first, account) {
+                let (_, money) = &self.offers[place];
                 count += 1;
-                sum += self.offers[place].1.amount;
+                sum += money.amount;
             }
             if sum < self.excess[account].abs() {
                 return false;

@@ -31,24 +31,31 @@ pub(crate) fn check(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
 /// Tries each account and list that has not worked since all faults healed. It uses only the kinds of operation that
 /// the protocol has served.
 fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
+    if !exam.tries_keys {
+        return;
+    }
+
     // Find the items that were used, and those that have worked again.
     let mut accounts = Used::default();
     let mut lists = Used::default();
     let mut last_transfer = None;
     let mut has_lists = false;
-    for operation in cluster.history().iter().filter(|_| exam.tries_keys) {
-        let works = operation.invoked >= exam.healed && has_succeeded(operation);
+    for operation in cluster.history() {
+        let is_success = has_succeeded(operation);
+        let works = is_success && operation.invoked >= exam.healed;
         match operation.op {
+            // A transfer reaches its second account only if the money has moved.
             BankOp::Transfer { from, to, .. } => {
+                let has_moved =
+                    matches!(operation.returned, Some((_, Ending::Ok(BankReply::Done))));
                 accounts.see(from.into(), works);
-                accounts.see(
-                    to.into(),
-                    works && matches!(operation.returned, Some((_, Ending::Ok(BankReply::Done)))),
-                );
-                last_transfer = has_succeeded(operation).then_some((from, to)).or(last_transfer);
+                accounts.see(to.into(), works && has_moved);
+                if is_success {
+                    last_transfer = Some((from, to));
+                }
             }
             BankOp::Lists(ref steps) => {
-                has_lists |= has_succeeded(operation);
+                has_lists |= is_success;
                 for step in steps {
                     let (Item::List(key) | Item::Account(key)) = step.item();
                     lists.see(key.into(), works);
@@ -58,9 +65,11 @@ fn try_items(cluster: &mut dyn Cluster<Bank>, exam: &mut Exam) {
         }
     }
 
-    // Read each doubtful list.
-    for key in lists.doubtful().into_iter().filter(|_| has_lists) {
-        keys::demand(cluster, exam, &BankOp::Lists(vec![Step::Read { key }]));
+    // Read each list that has not worked again.
+    if has_lists {
+        for key in lists.doubtful() {
+            keys::demand(cluster, exam, &BankOp::Lists(vec![Step::Read { key }]));
+        }
     }
 
     // Transfer from each doubtful account to another one, which the last successful transfer has used.

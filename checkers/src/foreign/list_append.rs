@@ -21,7 +21,7 @@ pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
 
     // Each transaction without a process gets a process number of its own, above all numbers in the history.
     let given = maps.iter().filter_map(|map| process(map).ok().flatten());
-    let mut alone = given.max().map_or(0, |last| last + 1);
+    let mut next_unused = given.max().map_or(0, |last| last + 1);
 
     for (place, map) in (1..).zip(maps) {
         // Skip processes without a number, such as `:nemesis`. An event without a time takes its place as its time.
@@ -38,14 +38,15 @@ pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
         let kind = kind(&map)?;
         // A call starts a transaction, whose end is unknown so far.
         if kind == Kind::Invoke {
-            if open.insert(process, transactions.len()).is_some() {
+            let earlier = open.insert(process, transactions.len());
+            if earlier.is_some() {
                 return Err(Error::new(
                     map.line,
                     "a transaction starts before the last one of its process has ended",
                 ));
             }
-            let number = process.unwrap_or(alone);
-            alone += u32::from(process.is_none());
+            let number = process.unwrap_or(next_unused);
+            next_unused += u32::from(process.is_none());
             transactions.push(Transaction {
                 process: number,
                 micros: micros(&map)?,
@@ -67,9 +68,13 @@ pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
         match kind {
             Kind::Ok => {
                 transaction.micros = micros(&map)?;
-                (transaction.status, transaction.ret) = (Status::Ok, place);
+                transaction.status = Status::Ok;
+                transaction.ret = place;
             }
-            Kind::Fail => (transaction.status, transaction.ret) = (Status::Fail, place),
+            Kind::Fail => {
+                transaction.status = Status::Fail;
+                transaction.ret = place;
+            }
             _ => {}
         }
     }

@@ -237,31 +237,37 @@ impl<'t> Parser<'t> {
                 _ => (Kind::Word, at),
             };
 
-            // Find the end. A window of a fixed size needs no check of bounds for each byte.
+            // Find the end of the word within 24 bytes. A window of a fixed size needs no check of bounds for each
+            // byte.
             let Some(window) = bytes[start..].first_chunk::<24>() else { break };
             let ends = |byte: &u8| classes[usize::from(*byte)] != LETTER;
             let Some(length) = window.iter().position(ends) else { break };
 
-            // Escapes, and texts with more than a word, are left to the general parser too.
+            // Leave escapes to the general parser too, and a text that is not one word up to its closing quote.
             let last = window[length];
-            if last == b'\\' || (kind == Kind::Text) != (last == b'"') {
+            let is_closing_quote = last == b'"';
+            if last == b'\\' || is_closing_quote != (kind == Kind::Text) {
                 break;
             }
 
+            // Add the token, and skip a separator or the quote behind it.
             self.tokens.push(Token { kind, line, size: 1, text: &text[start..start + length] });
-            at = start + length + usize::from(last == b' ' || last == b',' || last == b'"');
+            let skips_last = last == b' ' || last == b',' || is_closing_quote;
+            at = start + length + usize::from(skips_last);
         }
 
         self.at = at;
         self.tokens.len() - before
     }
 
-    /// Adds a list, a map or a set with all its items, or else a tagged value.
+    /// Adds a list, a map or a set with all its items, or else a tagged value. Returns whether there was a value.
     fn push_nested(&mut self, depth: usize) -> Result<bool, Error> {
         let line = self.line;
         let first = self.tokens.len();
         let error = |message: &str| Err(Error::new(line as usize, message));
-        let (kind, open, close) = match self.text.as_bytes()[self.at..] {
+
+        // Read the opening bracket. It gives the kind of the collection and its closing bracket.
+        let (kind, bracket_length, close) = match self.text.as_bytes()[self.at..] {
             _ if depth > DEEPEST => return error("the values are nested too deeply"),
             [b'(', ..] => (Kind::List, 1, ')'),
             [b'[', ..] => (Kind::List, 1, ']'),
@@ -271,9 +277,10 @@ impl<'t> Parser<'t> {
         };
 
         // The token of the collection comes before its items. It gets its size when the collection ends.
-        self.at += open;
+        self.at += bracket_length;
         self.tokens.push(Token { kind, line, size: 0, text: "" });
 
+        // Add the items. Simple ones take the fast path, and each other one goes through the general parser.
         let mut items = self.push_simple_values();
         while self.push_value(depth)? {
             items += 1 + self.push_simple_values();

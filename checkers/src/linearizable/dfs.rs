@@ -50,19 +50,21 @@ struct Frame {
 const NONE: u32 = u32::MAX;
 
 impl<'t> Dfs<'t> {
-    /// A new search.
+    /// Creates a search in which no operation is executed yet.
     pub fn new(timeline: &'t Timeline, space: &mut Space<'_>) -> Dfs<'t> {
-        // Find the two nodes of each operation, so that executing it can take both out of the list.
+        // Find the list nodes of the call and the return of each operation, so that executing it can remove both.
         let count = timeline.points.len() as u32;
         let mut nodes = vec![(0, 0); timeline.required.len()];
         for (node, (_, point)) in (1..).zip(&timeline.points) {
-            match *point {
-                Point::Call(number) => nodes[number as usize].0 = node,
-                Point::Return(number) => nodes[number as usize].1 = node,
+            let (Point::Call(number) | Point::Return(number)) = *point;
+            let (call_node, return_node) = &mut nodes[number as usize];
+            match point {
+                Point::Call(_) => *call_node = node,
+                Point::Return(_) => *return_node = node,
             }
         }
 
-        // At first, the list has all points in order, and no operation is executed.
+        // Link all points in order into a circular list, whose head is node 0.
         let mut dfs = Dfs {
             timeline,
             next: (1..=count).chain([0]).collect(),
@@ -154,14 +156,14 @@ impl<'t> Dfs<'t> {
         self.enter(choice, before, space);
     }
 
-    /// Enters the current configuration and lists its choices. If an earlier configuration makes it redundant, the
-    /// choice is undone instead.
+    /// Enters the current configuration (a state and the executed operations) and lists its choices. `made` is the
+    /// choice that led here from the state `before`. It is undone if an earlier configuration makes this one redundant.
     fn enter(&mut self, made: u32, before: u32, space: &mut Space<'_>) {
         self.spent += 1;
 
-        // The choices are the required operations that were called before the first remaining return.
+        // List the required operations that were called before the first remaining return. Node 0 is the list's head.
         let first = self.choices.len();
-        let mut bits = self.timeline.no_bits();
+        let mut open_slots = self.timeline.no_bits();
         let mut node = self.next[0];
         let mut front = u64::MAX;
         let mut certain = None;
@@ -173,11 +175,12 @@ impl<'t> Dfs<'t> {
             };
 
             let required = self.timeline.required[number as usize];
-            set(&mut bits, required.slot);
+            set(&mut open_slots, required.slot);
 
-            // An operation that is possible now and changes nothing can be executed now. No order needs it later.
-            if required.inert && certain.is_none() && space.step(self.state, required.act).is_some()
-            {
+            // Note the first operation that is possible now and changes nothing. It is a certain choice, because no
+            // order needs it later.
+            let may_be_certain = required.inert && certain.is_none();
+            if may_be_certain && space.step(self.state, required.act).is_some() {
                 certain = Some(number);
             }
             self.choices.push(number);
@@ -185,8 +188,10 @@ impl<'t> Dfs<'t> {
         }
         self.front = self.front.max(front);
 
-        // The first remaining return, the state and the open operations identify the configuration.
-        if !self.seen.add((node, self.state, bits), &self.used) {
+        // Turn back from a redundant configuration. The first remaining return, the state and the open operations
+        // identify it.
+        let is_new = self.seen.add((node, self.state, open_slots), &self.used);
+        if !is_new {
             self.choices.truncate(first);
             self.undo(made, before);
             return;

@@ -102,12 +102,14 @@ pub(super) fn first_unexplained<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> 
     bisect(&intervals(ops), blamed(initial, ops), &|ret| is_broken(initial, &until(ops, ret)))
 }
 
-/// Finds the earliest return up to which the operations are not linearizable. `blamed` has known culprits.
+/// Finds the earliest return up to which the operations are not linearizable. `blamed` has the positions of operations
+/// that are known to suffice for a violation.
 fn bisect(
     ops: &[Interval],
     blamed: Option<Vec<usize>>,
     is_broken_until: &dyn Fn(u64) -> bool,
 ) -> Option<u64> {
+    // Sort the returns. An operation with an unknown end has `u64::MAX` as its return.
     let mut returns: Vec<u64> =
         ops.iter().map(|op| op.ret).filter(|ret| *ret != u64::MAX).collect();
     returns.sort_unstable();
@@ -115,16 +117,17 @@ fn bisect(
     let mut low = 0;
     let mut high = returns.len().checked_sub(1)?;
     if let Some(blamed) = blamed {
-        // The known culprits suffice for a violation, so it has occurred by the time when the last of them has
-        // returned.
-        let last = blamed.iter().map(|position| ops[*position].ret).filter(|ret| *ret != u64::MAX);
-        let last = last.max().unwrap_or(u64::MAX);
+        // Search only up to the last return of a blamed operation. In a long history, take this return without a
+        // search.
+        let ends = blamed.iter().map(|position| ops[*position].ret).filter(|ret| *ret != u64::MAX);
+        let last = ends.max().unwrap_or(u64::MAX);
         high = high.min(returns.partition_point(|ret| *ret < last));
         if ops.len() > LONG {
             low = high;
         }
     }
 
+    // Bisect the returns.
     while low < high {
         let middle = (low + high) / 2;
         if is_broken_until(returns[middle]) {
@@ -143,7 +146,8 @@ fn shrink<'a, S: Model>(initial: &S, mut ops: Vec<KeyOp<'a, S>>) -> Vec<KeyOp<'a
         ops = blamed.into_iter().map(|position| ops[position]).collect();
     }
 
-    // Relax chunks of operations, and keep each attempt that is still a violation. The chunks halve in size.
+    // Relax chunks of operations (treat their ends as unknown), and keep each attempt that is still a violation. The
+    // chunks halve in size.
     let mut effort = 0;
     let mut size = ops.len().div_ceil(2);
     while size > 0 {
@@ -151,7 +155,8 @@ fn shrink<'a, S: Model>(initial: &S, mut ops: Vec<KeyOp<'a, S>>) -> Vec<KeyOp<'a
         while from < ops.len() {
             let chunk = from..(from + size).min(ops.len());
             from = chunk.end;
-            if effort > EFFORT || !ops[chunk.clone()].iter().any(|op| op.required()) {
+            let has_required = ops[chunk.clone()].iter().any(|op| op.required());
+            if effort > EFFORT || !has_required {
                 continue;
             }
 
@@ -204,8 +209,8 @@ pub(super) fn order_within(
     dfs.order()
 }
 
-/// A sentence about the operation that returns at `place`, and the others that contradict it. `text` gives the name and
-/// the reply of an operation.
+/// Writes a sentence about the operation that returns at `place`, and the others in `fewest` that contradict it. `text`
+/// gives the name and the reply of an operation.
 fn general_sentence(
     fewest: &[Interval],
     place: u64,
@@ -263,32 +268,30 @@ impl<S: Model> Describer<'_, '_, S> {
             ));
         }
 
-        // The sentences below name the source of the value. They need a register, and a value with only one source.
+        // Give up unless this is a register and the value has only one source, because the sentences below name it.
         let is_register = self.fewest.iter().all(|op| S::access(op.act.op) != Access::Other);
         let is_initial = self.initial.clone().apply(read.act.op) == *value;
         let write = self.fewest.iter().find(|op| self.value_written(op).as_ref() == Some(value));
-        let is_later = write.is_some_and(|write| read.ret < write.call);
-        let sources =
-            self.count_writers(read, value) + usize::from(is_initial) + usize::from(is_later);
+        let is_written_later = write.is_some_and(|write| read.ret < write.call);
+        let other_sources = usize::from(is_initial) + usize::from(is_written_later);
+        let sources = self.count_writers(read, value) + other_sources;
         if !is_register || sources > 1 {
             return None;
         }
 
         // Without a write, the value is either the initial one and outdated, or was never written.
         let Some(write) = write else {
-            let later = self
-                .fewest
-                .iter()
-                .find(|op| op.ret < read.call && self.value_written(op).is_some());
-            return match later {
-                Some(later) if is_initial => Some(self.overwritten(&who, &text, later)),
+            let is_earlier_write =
+                |op: &&KeyOp<'_, S>| op.ret < read.call && self.value_written(op).is_some();
+            return match self.fewest.iter().find(is_earlier_write) {
+                Some(earlier) if is_initial => Some(self.overwritten(&who, &text, earlier)),
                 None if is_initial => self.went_back(read, &text, value),
                 _ => self.unwritten(&who, &text, value),
             };
         };
 
         // The read came too early for the write.
-        if read.ret < write.call {
+        if is_written_later {
             let writer = self.name(write);
             return Some(format!("{who} returned {text} before {writer} had started"));
         }

@@ -77,7 +77,7 @@ fn find(
         }
     }
 
-    // Find the first finished operation that shows each number.
+    // Sort the finished operations (`over`) by their returns, and find the first that shows each number (`born`).
     let mut over: Vec<usize> =
         (0..ops.len()).filter(|position| ops[*position].ret <= place).collect();
     over.compact_sort_by_key(|position| ops[*position].ret);
@@ -89,6 +89,7 @@ fn find(
         }
     }
 
+    // Explain the list that the operation saw, or else why it should not have been denied its write.
     let read = ops.iter().position(|op| op.ret == place)?;
     let saw = acts[read].saw.unwrap_or_default();
     let lists = Lists { texts, ops, acts, writers, over, born, read, saw };
@@ -124,6 +125,15 @@ struct Lists<'a> {
     /// The operation that no order explains, and the list that it saw.
     read: usize,
     saw: &'a [u64],
+}
+
+/// Whether an operation wrote or saw another list than the one that starts with `first`, or than the empty list.
+fn shows_another_list(act: &ListAct<'_>, first: Option<&u64>) -> bool {
+    let saw = act.saw.unwrap_or_default();
+    let Some(first) = first else { return act.wrote.is_some() || !saw.is_empty() };
+    let replaces = !act.adds && act.wrote.is_some_and(|number| number != *first);
+    let saw_another = !saw.is_empty() && !saw.contains(first);
+    replaces || saw_another
 }
 
 impl Lists<'_> {
@@ -172,73 +182,67 @@ impl Lists<'_> {
         Some(self.found(&[writer], sentence))
     }
 
-    /// A number was never written, or only later.
+    /// Finds a number in the read that was never written, or only later.
     fn unwritten(&self) -> Option<Conflict> {
         let who = self.name(self.read);
         let text = self.list(self.read);
         for number in self.saw {
-            match self.writers.get(number) {
-                // The only writer of the number started after the read had returned.
-                Some(Some(writer)) if self.ops[*writer].call > self.ops[self.read].ret => {
-                    let by = self.name(*writer);
-                    let sentence = format!("{who} {text} before {by} had started");
-                    return Some(self.found(&[*writer], sentence));
-                }
-                Some(_) => {}
-                // No operation that may have had an effect wrote the number. Name the one that tried, if there is one.
-                None => {
-                    let denied = |act: &ListAct<'_>| act.denied == Some(*number);
-                    if let Some(denied) = self.acts.iter().position(denied) {
-                        let by = self.name(denied);
-                        let sentence = format!("{who} {text}, but {by} had not changed anything");
-                        return Some(self.found(&[denied], sentence));
-                    }
+            let Some(writer) = self.writers.get(number) else {
+                return Some(self.never_written(*number, &who, &text));
+            };
 
-                    let sentence = match (self.texts.failed)(*number) {
-                        Some(failed) => format!("{who} {text}, but {failed} had failed"),
-                        None => format!("{who} {text}, but no client ever wrote {number}"),
-                    };
-                    return Some(self.found(&[], sentence));
-                }
+            // Report a number whose only writer started after the read had returned.
+            if let Some(writer) = *writer
+                && self.ops[writer].call > self.ops[self.read].ret
+            {
+                let by = self.name(writer);
+                let sentence = format!("{who} {text} before {by} had started");
+                return Some(self.found(&[writer], sentence));
             }
         }
         None
     }
 
-    /// The list had been replaced before the read started.
-    fn replaced(&self) -> Option<Conflict> {
-        // The first number identifies the list, if it has only one writer. The empty list is the initial value.
-        let first = self.saw.first();
-        if first.is_some_and(|first| self.writer(*first).is_none()) {
-            return None;
+    /// Describes a number that no operation with an effect wrote. Names the operation that tried, if there is one.
+    fn never_written(&self, number: u64, who: &str, text: &str) -> Conflict {
+        if let Some(denied) = self.acts.iter().position(|act| act.denied == Some(number)) {
+            let by = self.name(denied);
+            let sentence = format!("{who} {text}, but {by} had not changed anything");
+            return self.found(&[denied], sentence);
         }
-        let born = first.map(|first| self.born.get(first)).unwrap_or_default();
-        let since = match (first, born) {
-            (None, _) => 0,
-            (Some(_), Some(born)) => self.ops[*born].ret,
-            (Some(_), None) => return None,
-        };
 
-        // Look for an operation between the start of the list and the read that wrote or saw another list.
-        let shows_another = |position: usize| {
-            let act = &self.acts[position];
-            let is_other = |list: &[u64]| first.is_none_or(|first| !list.contains(first));
-            let replaces = act.wrote.is_some() && act.wrote.as_ref() != first;
-            replaces && (!act.adds || first.is_none())
-                || act.saw.is_some_and(|list| !list.is_empty() && is_other(list))
+        let sentence = match (self.texts.failed)(number) {
+            Some(failed) => format!("{who} {text}, but {failed} had failed"),
+            None => format!("{who} {text}, but no client ever wrote {number}"),
         };
-        let mut between = self.over.iter().copied().filter(|position| {
+        self.found(&[], sentence)
+    }
+
+    /// Finds an operation which shows that the list had been replaced before the read started.
+    fn replaced(&self) -> Option<Conflict> {
+        // Find the operation that first shows this list. Its first number identifies it, if that has only one writer.
+        // The empty list is the initial value, and exists from the start.
+        let first = self.saw.first();
+        let mut origin = None;
+        if let Some(first) = first {
+            self.writer(*first)?;
+            origin = Some(*self.born.get(first)?);
+        }
+        let since = origin.map_or(0, |origin| self.ops[origin].ret);
+
+        // Look for an operation between that one and the read that wrote or saw another list.
+        let by = self.over.iter().copied().find(|position| {
             let Interval { call, ret } = self.ops[*position];
-            call > since && ret < self.ops[self.read].call
-        });
-        let by = between.find(|position| shows_another(*position))?;
+            let is_between = call > since && ret < self.ops[self.read].call;
+            is_between && shows_another_list(&self.acts[*position], first)
+        })?;
 
-        let sentence = self.describe_replaced(born.copied(), by);
-        let others: Vec<usize> = born.into_iter().copied().chain([by]).collect();
+        let sentence = self.describe_replaced(origin, by);
+        let others: Vec<usize> = origin.into_iter().chain([by]).collect();
         Some(self.found(&others, sentence))
     }
 
-    /// The sentence for a list that `born` shows first, and that `by` shows to be replaced.
+    /// Writes the sentence for an outdated list. The operation `born` shows it first, and `by` shows it to be replaced.
     fn describe_replaced(&self, born: Option<usize>, by: usize) -> String {
         let who = self.name(self.read);
         let text = self.text(self.saw);
@@ -295,44 +299,44 @@ impl Lists<'_> {
         Some(self.found(&[longer], sentence))
     }
 
-    /// A number had been added to this list before the read started, and is missing.
+    /// Finds a number that had been added to this list before the read started, and is missing.
     fn missing(&self) -> Option<Conflict> {
-        // The first number identifies the list, if it has only one writer.
+        // Find the operation that first shows this list. Its first number identifies it, if that has only one writer.
         let first = self.saw.first()?;
         self.writer(*first)?;
-        let born = *self.born.get(first)?;
+        let origin = *self.born.get(first)?;
 
-        // The candidates are the appends that had finished before the read started, and that it lacks.
-        let is_missing = |position: &usize| {
-            let act = &self.acts[*position];
-            self.ops[*position].ret < self.ops[self.read].call
-                && act.adds
-                && act.wrote.is_some_and(|number| !self.saw.contains(&number))
-        };
-
-        // The number was added to this list if its operation started later, or if another client saw both.
-        let shows_both = |number: u64| {
-            let with = |position: &&usize| {
-                let list = self.acts[**position].saw.unwrap_or_default();
-                list.contains(first) && list.contains(&number)
+        for &append in &self.over {
+            // Consider only the appends that had finished before the read started, and that it lacks.
+            let ListAct { wrote: Some(number), adds: true, .. } = self.acts[append] else {
+                continue;
             };
-            self.over.iter().find(with).copied()
-        };
-        let mut missing = self.over.iter().copied().filter(is_missing);
-        let (added, born) = missing.find_map(|added| {
-            let is_later = self.ops[added].call > self.ops[born].ret;
-            let born = if is_later { Some(born) } else { shows_both(self.acts[added].wrote?) };
-            Some((added, born?))
-        })?;
+            let has_finished = self.ops[append].ret < self.ops[self.read].call;
+            if !has_finished || self.saw.contains(&number) {
+                continue;
+            }
 
-        let number = self.acts[added].wrote?;
-        let sentence = format!(
-            "{} {} without {number}: {} had finished before the read started",
-            self.name(self.read),
-            self.list(self.read),
-            self.name(added)
-        );
-        Some(self.found(&[born, added], sentence))
+            // The number was added to this list if the append started later, or if another operation saw both.
+            let is_later = self.ops[append].call > self.ops[origin].ret;
+            let proof = if is_later { Some(origin) } else { self.reader_of_both(*first, number) };
+            let Some(proof) = proof else { continue };
+
+            let who = self.name(self.read);
+            let text = self.list(self.read);
+            let by = self.name(append);
+            let sentence =
+                format!("{who} {text} without {number}: {by} had finished before the read started");
+            return Some(self.found(&[proof, append], sentence));
+        }
+        None
+    }
+
+    /// Finds the first finished operation that saw both numbers in one list.
+    fn reader_of_both(&self, first: u64, second: u64) -> Option<usize> {
+        self.over.iter().copied().find(|position| {
+            let list = self.acts[*position].saw.unwrap_or_default();
+            list.contains(&first) && list.contains(&second)
+        })
     }
 
     /// A number is in the list now, but another client had not seen it although it had been added before.

@@ -19,10 +19,11 @@ pub struct Space<'a> {
 }
 
 impl<'a> Space<'a> {
-    /// The space that starts at `initial`, and the timeline of these operations in it. States are merged if the
-    /// operations, relaxed or not, cannot distinguish them.
+    /// Creates the space that starts at `initial`, and the timeline of these operations in it. States are merged if the
+    /// operations cannot distinguish them, even if they are relaxed (their ends are taken as unknown).
     #[inline(never)]
     pub fn new<S: Model>(initial: &S, ops: &[KeyOp<'a, S>]) -> (Self, Timeline) {
+        // Number each act (an operation with its reply), and put it on the timeline.
         let mut all = Vec::new();
         let mut acts = Numbers::new();
         let mut timeline = Timeline::default();
@@ -32,7 +33,8 @@ impl<'a> Space<'a> {
         }
         timeline.give_slots();
 
-        // The merged states must also be right if operations are relaxed, so the quotient sees those acts too.
+        // Ask the model for its quotient: the function that maps equivalent states to one. It must see relaxed acts
+        // too.
         for op in ops {
             if let Some(relaxed) = op.relaxed() {
                 all.push(relaxed.act);
@@ -40,7 +42,7 @@ impl<'a> Space<'a> {
         }
         let quotient = S::quotient(&all).unwrap_or_else(|| Box::new(|state| state));
 
-        // The initial state gets the number `START`. Other states are numbered when a step first reaches them.
+        // Build the function that applies an act to a state, and numbers new states. The initial one gets `START`.
         let mut states = Numbers::new();
         states.number(quotient(initial.clone()));
         let compute = Box::new(move |state: u32, act: u32| {

@@ -10,7 +10,8 @@ use crate::model::Model;
 use sim_core::Ending;
 use sim_core::history::Operation;
 
-/// The first reply on one key that the specification forbids. `witnessed` is a linearization, as positions in `ops`.
+/// Explains the first reply on one key that the specification forbids. `witnessed` is the order that the system claims,
+/// as positions in `ops`.
 pub(super) fn violation<S: Model>(
     history: &[Operation<S>],
     ops: &[KeyOp<'_, S>],
@@ -20,12 +21,13 @@ pub(super) fn violation<S: Model>(
     let mut specification = S::specification()?;
     let mut service = S::default();
 
-    // Without a witness, search for an order, and append the operations that it lacks.
+    // Take the claimed order. Without one, search for an order, and append the operations that it lacks.
     let order: Vec<usize> = match witnessed {
         Some(order) => order.iter().map(|position| ops[*position].index).collect(),
         None => {
             let place = |op: &KeyOp<'_, S>| (witness.place(history[op.index].id), op.index);
-            completed(explain::order(&service, ops), ops.iter().map(place).collect())
+            let found = explain::order(&service, ops);
+            completed(found, ops.iter().map(place).collect())
         }
     };
 

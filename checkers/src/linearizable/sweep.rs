@@ -46,6 +46,12 @@ impl Configuration {
         }
     }
 
+    /// What two configurations must share, so that one can make the other redundant.
+    #[inline]
+    fn key(&self) -> (u32, Bits) {
+        (self.state, Bits::from_slice(&self.done))
+    }
+
     #[inline]
     fn level(&self) -> usize {
         self.used.iter().map(|used| *used as usize).sum()
@@ -132,6 +138,7 @@ impl<'t> Sweep<'t> {
         limit: u64,
     ) -> bool {
         while self.level < self.levels.len() {
+            // Take the next configuration (a state and the executed operations), from the lowest level that has any.
             let Some(mut configuration) = self.levels[self.level].pop() else {
                 self.level += 1;
                 continue;
@@ -142,22 +149,20 @@ impl<'t> Sweep<'t> {
             }
             self.spent += 1;
 
-            // A configuration that has executed the operation survives the return, and frees the slot. The others
-            // advance. In both cases, redundant ones are dropped.
+            // Keep a configuration that has executed the returning operation, and free the operation's slot. Advance
+            // any other. In both cases, drop a redundant one.
             self.absorb(&mut configuration, space);
             if has(&configuration.done, returning.slot) {
                 clear(&mut configuration.done, returning.slot);
-                if self.done.add(
-                    (configuration.state, Bits::from_slice(&configuration.done)),
-                    &configuration.used,
-                ) {
+                let is_new = self.done.add(configuration.key(), &configuration.used);
+                if is_new {
                     self.configurations.push(configuration);
                 }
-            } else if self.met.add(
-                (configuration.state, Bits::from_slice(&configuration.done)),
-                &configuration.used,
-            ) {
-                self.advance(place, &configuration, space);
+            } else {
+                let is_new = self.met.add(configuration.key(), &configuration.used);
+                if is_new {
+                    self.advance(place, &configuration, space);
+                }
             }
         }
         true

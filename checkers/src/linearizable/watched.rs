@@ -40,6 +40,8 @@ const TURN: u64 = 2_048;
 const WINDOW: u64 = 4_096;
 /// Keys with more operations are too long for the repeated searches that shrink a conflict.
 const LONG: usize = 5_000;
+/// The search for an order before a conflict visits this many configurations for each call and return.
+const ORDER_EFFORT: u64 = 8;
 
 /// Checks a history that started in the state `initial`. `go_on` gets the number of operations that are ordered so
 /// far. When it returns false, the current search ends without a verdict.
@@ -49,16 +51,16 @@ pub fn check<S: Model>(
     explains: bool,
     go_on: &dyn Fn(u64) -> bool,
 ) -> Watched {
-    let new = |ops| Key { ops, verdict: Verdict::Unknown, front: None, ordered: 0 };
-    let mut keys: Vec<Key<'_, S>> = key_op::by_key(history).into_iter().map(new).collect();
+    let undecided = |ops| Key { ops, verdict: Verdict::Unknown, front: None, ordered: 0 };
+    let mut keys: Vec<Key<'_, S>> = key_op::by_key(history).into_iter().map(undecided).collect();
     let mut watched = Watched::default();
 
-    // Budgets grow in rounds, so that a hard key does not hide a violation on an easy one.
+    // Decide the keys in rounds with growing budgets, so that a hard key does not hide a violation on an easy one.
     for budget in [1 << 14, 1 << 20, u64::MAX / 2] {
         for key in keys.iter_mut().filter(|key| key.verdict == Verdict::Unknown) {
-            let others = watched.ordered - key.ordered;
-            key.decide(initial, budget, &|ordered| go_on(others + ordered));
-            watched.ordered = others + key.ordered;
+            let on_other_keys = watched.ordered - key.ordered;
+            key.decide(initial, budget, &|ordered| go_on(on_other_keys + ordered));
+            watched.ordered = on_other_keys + key.ordered;
             if key.verdict == Verdict::Broken && !explains {
                 break;
             }
@@ -69,16 +71,21 @@ pub fn check<S: Model>(
         }
     }
 
+    if !explains {
+        return watched;
+    }
+
     // Explain the violation that shows first, and find an order for the operations before it.
-    let broken = keys.iter().filter(|key| explains && key.verdict == Verdict::Broken);
-    let cuts = broken.filter_map(|key| Some((key.cut(initial)?, key)));
-    if let Some((place, key)) = cuts.min_by_key(|(place, _)| *place) {
+    let broken = keys.iter().filter(|key| key.verdict == Verdict::Broken);
+    let violations = broken.filter_map(|key| Some((key.cut(initial)?, key)));
+    if let Some((place, key)) = violations.min_by_key(|(place, _)| *place) {
         let (conflict, sentence) = key.conflict(initial, history, place);
         watched.conflict = conflict.iter().map(|op| op.index).collect();
         watched.sentence = sentence;
+
         let before = until(&key.ops, place.saturating_sub(1));
-        watched.order =
-            explain::order_within(Space::new(initial, &before), 8, &|| go_on(watched.ordered));
+        let space = Space::new(initial, &before);
+        watched.order = explain::order_within(space, ORDER_EFFORT, &|| go_on(watched.ordered));
     }
     watched
 }
@@ -103,24 +110,28 @@ impl<'a, S: Model> Key<'a, S> {
         let mut sweep = Sweep::new(&timeline);
         let budget = budget + 64 * self.ops.len() as u64;
 
-        // Looking at a window takes linear time, so it waits until the search has stalled for about as long.
+        // Count the turns without progress. After `patience` of them, a shortcut that takes linear time is worth a try.
         let mut stalled = 0;
         let patience = 4 + self.ops.len() as u64 / (16 * TURN);
 
         loop {
+            // Give the depth-first search a turn. The turns start short and grow.
             let turn = dfs.spent.clamp(64, TURN);
             let before = dfs.most_ordered;
             let mut found = dfs.run(&mut space, dfs.spent + turn);
 
-            // While the depth-first search advances quickly, the sweep would only repeat its work.
-            if found.is_none() && (dfs.most_ordered - before) * 16 < turn {
+            // Give the sweep a turn only if the depth-first search is slow, because it would otherwise repeat its work.
+            // If not, clear the cache of the depth-first search after each `WINDOW` of operations.
+            let is_slow = (dfs.most_ordered - before) * 16 < turn;
+            if found.is_none() && is_slow {
                 found = sweep.run(&mut space, sweep.spent + turn);
             } else if before / WINDOW < dfs.most_ordered / WINDOW {
                 dfs.forget();
             }
             self.front = Some(dfs.front.max(sweep.front()));
 
-            // If the search stalls on a long key, the operations just before the front may already prove a violation.
+            // If the search stalls on a long key, check whether the operations just before the front (the first return
+            // that no search has passed) already prove a violation.
             stalled = if dfs.most_ordered == before { stalled + 1 } else { 0 };
             if stalled == patience && self.is_long() && self.broken_window(initial).is_some() {
                 found = Some(false);
@@ -128,7 +139,8 @@ impl<'a, S: Model> Key<'a, S> {
 
             self.ordered = self.ordered.max(dfs.most_ordered);
             self.verdict = found.map_or(Verdict::Unknown, verdict);
-            if found.is_some() || dfs.spent + sweep.spent >= budget || !go_on(self.ordered) {
+            let is_spent = dfs.spent + sweep.spent >= budget;
+            if found.is_some() || is_spent || !go_on(self.ordered) {
                 return;
             }
         }
@@ -206,15 +218,18 @@ impl<'a, S: Model> Key<'a, S> {
 /// Operations, and a sentence about them.
 type Blamed<'a, S> = (Vec<KeyOp<'a, S>>, String);
 
-/// The read that returns at `place`, if another value had followed the last write of its value. Shrinking would keep
-/// all earlier writes of this value, too.
+/// Blames the read that returns at `place`, if another value had followed the last write of its value. Shrinking would
+/// keep all earlier writes of this value, too.
 fn stale_read<'a, S: Model>(
     history: &[Operation<S>],
     ops: &[KeyOp<'a, S>],
     place: u64,
 ) -> Option<Blamed<'a, S>> {
     let read = ops.iter().find(|op| op.ret == place)?;
-    let value = read.act.reply.filter(|_| S::access(read.act.op) == Access::Read)?;
+    let value = read.act.reply?;
+    if S::access(read.act.op) != Access::Read {
+        return None;
+    }
 
     // Collect the writes of the value, and the last operation that shows another value and ended before the read.
     let mut writes = Vec::<&KeyOp<'a, S>>::new();
@@ -225,8 +240,11 @@ fn stale_read<'a, S: Model>(
             Access::Read => op.act.reply != Some(value),
             _ if S::inert(op.act) => false,
             Access::Write(written) | Access::MayWrite(written) => {
-                writes.extend((written == *value).then_some(op));
-                written != *value
+                let is_same = written == *value;
+                if is_same {
+                    writes.push(op);
+                }
+                !is_same
             }
         };
         if differs && op.ret < read.call {
@@ -236,7 +254,11 @@ fn stale_read<'a, S: Model>(
 
     // The read is stale if that operation started after all writes of the value had ended.
     let last = writes.into_iter().max_by_key(|op| op.ret)?;
-    let newer = newer.filter(|newer| last.ret < newer.call)?;
+    let newer = newer?;
+    if newer.call <= last.ret {
+        return None;
+    }
+
     let [reader, writer, other] = [read, last, newer].map(|op| S::cite(&history[op.index]));
     let sentence = format!(
         "{reader} returned the old value {}: its last writer was {writer}, and {other} shows \

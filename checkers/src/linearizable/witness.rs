@@ -137,8 +137,8 @@ impl Bounds {
     }
 }
 
-/// Executes the order once, and puts each read at the earliest place that explains it. `explains` executes an
-/// operation, and says whether it gives the recorded reply.
+/// Executes the order `placed` once, and puts each read at the earliest place that explains it. Returns the merged
+/// order, or none if an operation does not fit. `explains` executes one, and says whether it gives the recorded reply.
 fn with_reads(
     placed: &[Numbered],
     reads: &[Numbered],
@@ -146,9 +146,11 @@ fn with_reads(
 ) -> Option<Vec<usize>> {
     let bounds = Bounds::of(placed);
     let mut order = Vec::new();
-    let mut take = |position| {
+    let mut try_append = |position| {
         let fits = explains(position);
-        order.extend(fits.then_some(position));
+        if fits {
+            order.push(position);
+        }
         fits
     };
 
@@ -157,17 +159,21 @@ fn with_reads(
     let mut open = Vec::<Numbered>::new();
     for place in 0..=placed.len() {
         // The last operation of the order has changed the state, so try the open reads again.
-        open.retain(|(position, _)| !take(*position));
+        open.retain(|(position, _)| !try_append(*position));
 
-        // Begin the next reads. A read comes after those that returned before its call.
+        // Try the reads that may begin here. A read must wait for the open reads that returned before its call.
         let mut first_return = open.iter().map(|(_, read)| read.ret).min().unwrap_or(u64::MAX);
-        while let Some(&(position, read)) = reads
-            .next_if(|(_, read)| read.call < first_return && bounds.earliest(read.call) <= place)
-        {
+        while let Some(&&(position, read)) = reads.peek() {
+            let may_begin = read.call < first_return && bounds.earliest(read.call) <= place;
+            if !may_begin {
+                break;
+            }
+            reads.next();
             if bounds.latest(read.ret) < place {
                 return None;
             }
-            if !take(position) {
+            let fits = try_append(position);
+            if !fits {
                 open.push((position, read));
                 first_return = first_return.min(read.ret);
             }
@@ -175,7 +181,12 @@ fn with_reads(
 
         // Execute the next operation of the order, unless an open read would have to come before it.
         let is_late = !open.is_empty() && bounds.latest(first_return) <= place;
-        if is_late || placed.get(place).is_some_and(|(position, _)| !take(*position)) {
+        if is_late {
+            return None;
+        }
+        let Some((position, _)) = placed.get(place) else { break };
+        let fits = try_append(*position);
+        if !fits {
             return None;
         }
     }

@@ -9,6 +9,7 @@
 use crate::linearizable::key_op::KeyOp;
 use crate::model::{Access, Model};
 use rustc_hash::FxHashMap;
+use sim_core::Service;
 
 /// The result for one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,6 +32,16 @@ struct Zone {
 }
 
 impl Zone {
+    /// The zone of a write without any reads. The write of the initial value has no position.
+    fn of_write(position: Option<usize>, call: u64, ret: u64) -> Zone {
+        Zone {
+            write: position,
+            written: call,
+            first_return: (ret, position),
+            last_call: (call, position),
+        }
+    }
+
     fn add(&mut self, call: u64, ret: u64, position: Option<usize>) {
         self.first_return = self.first_return.min((after(ret), position));
         self.last_call = self.last_call.max((after(call), position));
@@ -52,54 +63,20 @@ fn after(place: u64) -> u64 {
 
 /// Decides one key by its zones.
 pub fn judge<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Zones {
-    // `values` has the zone of each value. Growing this table would take much of the time for a long history.
-    let mut values = FxHashMap::<S::Reply, u32>::default();
-    values.reserve(ops.len() / 2);
-    let mut zones = Vec::new();
-    let write = |position, call: u64, ret: u64| Zone {
-        write: position,
-        written: call,
-        first_return: (ret, position),
-        last_call: (call, position),
+    let Some((mut zones, zone_of_value)) = open_zones(initial, ops) else {
+        return Zones::DoNotApply;
     };
-
-    // Open a zone for each written value. The first read opens one for the initial value.
-    let mut initial_is_known = false;
-    let mut state = initial.clone();
-    for (position, op) in ops.iter().enumerate() {
-        match S::access(op.act.op) {
-            Access::Read if !initial_is_known => {
-                let value = initial.clone().apply(op.act.op);
-                if values.insert(value, zones.len() as u32).is_some() {
-                    return Zones::DoNotApply;
-                }
-                zones.push(write(None, 0, 0));
-                initial_is_known = true;
-            }
-            Access::Read => {}
-            Access::Write(value) => {
-                // Zones ignore the reply of a write. So it must be the right one, both before and after that write.
-                let is_wrong = |reply: &S::Reply| (0..2).any(|_| state.apply(op.act.op) != *reply);
-                if op.act.reply.is_some_and(is_wrong)
-                    || values.insert(value, zones.len() as u32).is_some()
-                {
-                    return Zones::DoNotApply;
-                }
-                zones.push(write(Some(position), after(op.call), after(op.ret)));
-            }
-            Access::MayWrite(_) | Access::Other => return Zones::DoNotApply,
-        }
-    }
 
     // Add each read to the zone of its value. The value must have a write that started before the read returned.
     for (position, op) in ops.iter().enumerate() {
-        // Only reads return a value. Writes are already in their zones.
-        let Some(value) = op.act.reply.filter(|_| S::access(op.act.op) == Access::Read) else {
+        let Some(value) = op.act.reply else { continue };
+        if S::access(op.act.op) != Access::Read {
             continue;
-        };
-        let Some(zone) = values.get(value).map(|zone| &mut zones[*zone as usize]) else {
+        }
+        let Some(number) = zone_of_value.get(value) else {
             return Zones::Broken(vec![position]);
         };
+        let zone = &mut zones[*number as usize];
         if after(op.ret) < zone.written {
             return Zones::Broken(zone.write.into_iter().chain([position]).collect());
         }
@@ -107,6 +84,55 @@ pub fn judge<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Zones {
     }
 
     verdict(&zones)
+}
+
+/// The index of the zone of each value.
+type ZoneOfValue<S> = FxHashMap<<S as Service>::Reply, u32>;
+
+/// Opens a zone for each written value, and for the initial value if there is a read. Returns none if zones do not
+/// apply to these operations.
+#[inline(always)]
+fn open_zones<S: Model>(initial: &S, ops: &[KeyOp<'_, S>]) -> Option<(Vec<Zone>, ZoneOfValue<S>)> {
+    // Reserve the table, because growing it would take much of the time for a long history.
+    let mut zone_of_value = ZoneOfValue::<S>::default();
+    zone_of_value.reserve(ops.len() / 2);
+    let mut zones = Vec::new();
+
+    let mut initial_is_known = false;
+    let mut state = initial.clone();
+    for (position, op) in ops.iter().enumerate() {
+        let (value, zone) = match S::access(op.act.op) {
+            // Learn the initial value by applying the first read to the initial state.
+            Access::Read if initial_is_known => continue,
+            Access::Read => {
+                initial_is_known = true;
+                (initial.clone().apply(op.act.op), Zone::of_write(None, 0, 0))
+            }
+
+            // Zones ignore the reply of a write. So apply the write twice, to check that the reply is the right one
+            // both before and after it.
+            Access::Write(value) => {
+                if let Some(reply) = op.act.reply {
+                    for _ in 0..2 {
+                        let answer = state.apply(op.act.op);
+                        if answer != *reply {
+                            return None;
+                        }
+                    }
+                }
+                (value, Zone::of_write(Some(position), after(op.call), after(op.ret)))
+            }
+            Access::MayWrite(_) | Access::Other => return None,
+        };
+
+        // Each value may be written only once.
+        let earlier = zone_of_value.insert(value, zones.len() as u32);
+        if earlier.is_some() {
+            return None;
+        }
+        zones.push(zone);
+    }
+    Some((zones, zone_of_value))
 }
 
 /// The result for these zones, with the operations that define the two that exclude each other.

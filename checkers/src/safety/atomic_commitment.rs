@@ -51,7 +51,10 @@ impl AtomicCommitment {
         // another.
         let all = (transaction, NodeId(0))..=(transaction, NodeId(u32::MAX));
         let mut found: Vec<Violation> = Vec::new();
-        for ((_, other), _) in self.concluded.range(all).filter(|(_, other)| **other != commits) {
+        for ((_, other), other_commits) in self.concluded.range(all) {
+            if *other_commits == commits {
+                continue;
+            }
             let before = outcome(!commits);
             let now = outcome(commits);
             let decision = format!("{node} {now} transaction {name}");
@@ -60,6 +63,8 @@ impl AtomicCommitment {
             } else {
                 OUTCOMES_AGREE.violation(format!("{decision}, but {other} had {before} it"))
             };
+
+            // Report each property only once.
             if found.iter().all(|known| known.property != violation.property) {
                 found.push(violation);
             }

@@ -48,12 +48,13 @@ impl Locks {
             return;
         };
 
+        // Bring the record of this lock up to the time of the claim.
         let holders = self.locks.entry(lock).or_insert_with(|| self.unused.clone());
         holders.lock = lock;
         holders.checks_late_grants = true;
         holders.advance(at, step);
 
-        // A write names only its token, so the client that got the token counts as the writer.
+        // Apply the claim. A write names only its token, so the client that got the token counts as the writer.
         match fact {
             Fact::Enters { .. } => {
                 holders.enter(client, token, None);
@@ -63,7 +64,8 @@ impl Locks {
             _ => {
                 let writer =
                     self.takers.get(&(lock, token)).map_or("a client".into(), NodeId::to_string);
-                holders.write_token(&writer, token, matches!(fact, Fact::Writes { .. }));
+                let is_accepted = matches!(fact, Fact::Writes { .. });
+                holders.write_token(&writer, token, is_accepted);
             }
         }
 

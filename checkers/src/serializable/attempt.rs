@@ -30,12 +30,13 @@ struct Inferred<'h> {
 }
 
 impl Check<'_> {
-    /// The verdict, and whether its first forbidden anomaly proves it alone. The conflict is not shrunk.
+    /// Decides a history. Also returns whether its first forbidden anomaly alone proves a violation. If several writes
+    /// have the same value, it guesses which one a read saw, and tries other guesses. The conflict is not shrunk.
     pub fn decide(self, history: &[Transaction]) -> (Judgement, bool) {
         let mut guesses = Guesses::default();
         let mut involved = Vec::new();
         for _ in 0..self.demand.guesses.max(1) {
-            // The history holds if it holds with any guesses.
+            // Judge the history with the current guesses. It holds if it holds with any of them.
             let Some(mut judgement) = self.attempt(history, None, &mut guesses) else { break };
             if judgement.verdict != Verdict::Broken {
                 return (judgement, false);
@@ -43,31 +44,35 @@ impl Check<'_> {
 
             // If the conflict depends on guesses, first look for an anomaly that needs none.
             let blamed = guesses.about(&judgement.conflict);
-            if involved.is_empty() && !blamed.is_empty() {
-                let certain = self.attempt(history, None, &mut Guesses::abstaining());
-                if let Some(certain) =
-                    certain.filter(|certain| certain.forbidden().next().is_some())
+            let is_first_attempt = involved.is_empty();
+            if is_first_attempt && !blamed.is_empty() {
+                let without_guesses = self.attempt(history, None, &mut Guesses::abstaining());
+                if let Some(certain) = without_guesses
+                    && certain.forbidden().next().is_some()
                 {
                     return (certain, true);
                 }
             }
 
-            // Change a guess that can have caused the conflict. If none is left, the history is broken, and all
-            // conflicts together show it.
-            let is_proof =
-                involved.is_empty() && blamed.is_empty() && judgement.forbidden().next().is_some();
+            // Collect the transactions of all conflicts.
+            let has_anomaly = judgement.forbidden().next().is_some();
+            let is_proof = is_first_attempt && blamed.is_empty() && has_anomaly;
             involved.append(&mut judgement.conflict);
             involved.sort_unstable();
             involved.dedup();
-            if !guesses.revise(blamed) {
-                judgement
-                    .anomalies
-                    .retain(|anomaly| is_proof || !anomaly.name.rules_out(judgement.level));
+
+            // Change a guess that can have caused the conflict. If none is left, the history is broken. Drop the
+            // forbidden anomalies then, unless they hold without guesses.
+            let has_next = guesses.revise(blamed);
+            if !has_next {
+                if !is_proof {
+                    judgement.anomalies.retain(|anomaly| !anomaly.name.rules_out(judgement.level));
+                }
                 return (Judgement { conflict: involved, ..judgement }, is_proof);
             }
         }
 
-        // The meter or the limit on guesses has ended the search.
+        // Leave the history undecided, because the limit on work or on guesses has ended the search.
         let mut judgement = Judgement::undecided(history, self.demand.level);
         if !involved.is_empty() {
             let prose = "too many writes to a key have the same value".into();
@@ -96,7 +101,8 @@ impl Check<'_> {
         Some(anomalies)
     }
 
-    /// Judges the history with one set of guesses. None if the meter ended it before a verdict.
+    /// Judges the history with one set of guesses. With an `excerpt` (the few transactions of a conflict), it also
+    /// shows a cycle. Returns none if the limit on work ends it before a verdict.
     fn attempt(
         self,
         history: &[Transaction],
@@ -117,7 +123,7 @@ impl Check<'_> {
         };
         let is_ordered = matches!(outcome, Outcome::Ordered(_));
 
-        // Real time implies the order of each session, which is only needed to name a cycle.
+        // Add the order of each session, to name a cycle. The solver did not need it, because real time implies it.
         if !is_ordered && level.stage() == Stage::RealTime {
             graph.sessions(&known);
         }
@@ -129,7 +135,8 @@ impl Check<'_> {
         };
 
         // Name the cycles: those that explain a violation, or on request those that a weak level allows.
-        if !is_ordered || (self.demand.lists_allowed && level < Level::RepeatableRead) {
+        let lists_allowed = self.demand.lists_allowed && level < Level::RepeatableRead;
+        if !is_ordered || lists_allowed {
             for mut cycle in cycles::search(&graph, level.stage(), self.meter) {
                 cycle.stage = cycle.stage.max(stage);
                 let members: Vec<u32> = cycle.steps.iter().map(|step| step.from).collect();
@@ -160,7 +167,8 @@ impl Check<'_> {
             .anomalies
             .compact_sort_by_key(|anomaly| (anomaly.name, anomaly.transactions.len()));
 
-        let is_whole = judgement.anomalies.iter().all(|anomaly| anomaly.name != Name::Ambiguous);
+        let all_keys_checked =
+            judgement.anomalies.iter().all(|anomaly| anomaly.name != Name::Ambiguous);
         let worst = judgement.forbidden().next().map(|worst| worst.transactions.clone());
         match (worst, outcome) {
             // A forbidden anomaly shows a violation, and so does the solver's proof that no order exists.
@@ -172,12 +180,12 @@ impl Check<'_> {
 
             // An order suffices at a weak level if all keys could be checked. Otherwise it must give the same reads.
             (None, Outcome::Ordered(events)) => {
-                if (is_whole && level < Level::SnapshotIsolation)
-                    || witness::explains(history, initial, &events)
-                {
+                let order_suffices = all_keys_checked && level < Level::SnapshotIsolation;
+                if order_suffices || witness::explains(history, initial, &events) {
                     judgement.verdict = Verdict::Holds;
-                    judgement.order = (level >= Level::Serializable)
-                        .then(|| events.iter().map(|event| event.txn).collect());
+                    if level >= Level::Serializable {
+                        judgement.order = Some(events.iter().map(|event| event.txn).collect());
+                    }
                 }
             }
         }
@@ -200,19 +208,19 @@ impl Check<'_> {
             let key = &known.keys[at];
             self.meter.spend(key.reads.len())?;
             let mut order = None;
-            match (key.lists, key.registers) {
-                (true, true) => findings.add(Name::Ambiguous, &[], || {
+            if key.lists && key.registers {
+                findings.add(Name::Ambiguous, &[], || {
                     format!("{} cannot be checked: it is both a list and a register", key.name)
-                }),
-                (true, false) => order = lists::order(&mut known, at, guesses, &mut findings),
-                (false, _) => {
-                    registers::observe(&mut known, at, self.demand, guesses, &mut findings)
-                }
+                });
+            } else if key.lists {
+                order = lists::order(&mut known, at, guesses, &mut findings);
+            } else {
+                registers::observe(&mut known, at, self.demand, guesses, &mut findings);
             }
             orders.push(order);
         }
 
-        // Then add the dependencies of each key.
+        // Then add the dependencies of each key. `unseen` collects the appends that no read shows.
         let mut graph = Graph::new(history.len());
         let mut unseen = Vec::new();
         for (key, order) in known.keys.iter().zip(orders) {
@@ -235,9 +243,10 @@ impl Check<'_> {
         Some(Inferred { known, graph, findings, unseen })
     }
 
-    /// Orders the writes, to show one of the cycles. Its name must rule out no level that holds. So a history that has
-    /// snapshot isolation gets such an order. One that lacks only the order of sessions or of real time keeps the order
-    /// of its times, and the cycle gets the stage that is returned.
+    /// Adds an assumed order of the writes to the graph, so that it has a cycle to show. Returns the stage of that
+    /// cycle: whether it needs only data, also sessions, or also real time.
+    ///
+    /// The name of the cycle must not rule out a level that holds, so the order comes from a weaker level that holds.
     fn assume_order(
         self,
         known: &Known<'_>,
@@ -245,35 +254,38 @@ impl Check<'_> {
         unseen: &[Vec<At>],
     ) -> Option<Stage> {
         // These levels lead up to the one that was demanded, the weakest first.
-        let [plain, with_sessions] = match self.demand.level.has_snapshots() {
-            true => [Level::SnapshotIsolation, Level::StrongSessionSnapshotIsolation],
-            false => [Level::Serializable, Level::StrongSessionSerializable],
+        let [plain, with_sessions] = if self.demand.level.has_snapshots() {
+            [Level::SnapshotIsolation, Level::StrongSessionSnapshotIsolation]
+        } else {
+            [Level::Serializable, Level::StrongSessionSerializable]
         };
         let mut levels = vec![Level::ReadCommitted, Level::SnapshotIsolation, plain, with_sessions];
         levels.dedup();
 
         // Solve each weaker level, until one fails. The strongest that holds shows what the history lacks.
         let mut stage = Stage::Data;
-        let mut order = Vec::new();
+        let mut orders = Vec::new();
         for level in levels {
             if level >= self.demand.level {
                 break;
             }
             let open = open_chains(known, unseen, level);
-            let Outcome::Ordered(found) =
-                Problem::new(known, graph, level, &open).solve(self.meter)?
-            else {
-                break;
-            };
-            match level {
-                _ if level == plain => stage = Stage::Process,
-                _ if level == with_sessions => stage = Stage::RealTime,
-                _ => order.push(found),
+            let outcome = Problem::new(known, graph, level, &open).solve(self.meter)?;
+            let Outcome::Ordered(order) = outcome else { break };
+            if level == plain {
+                stage = Stage::Process;
+            } else if level == with_sessions {
+                stage = Stage::RealTime;
+            } else {
+                orders.push(order);
             }
         }
 
-        let order = if stage == Stage::Data { order.last() } else { order.first() };
-        write_order::assume(graph, &open_chains(known, unseen, Level::SnapshotIsolation), order?);
+        // Take the order of the strongest level. If the history lacks only the order of sessions or of real time, take
+        // that of the weakest, which keeps the order of its times.
+        let order = if stage == Stage::Data { orders.last() } else { orders.first() };
+        let open = open_chains(known, unseen, Level::SnapshotIsolation);
+        write_order::assume(graph, &open, order?);
         Some(stage)
     }
 }

@@ -13,8 +13,9 @@ use std::collections::BTreeSet;
 const EFFORT: usize = 20_000_000;
 const ROUNDS: usize = 3;
 
-/// Completes and shrinks the conflict of a broken history. If `is_proof`, it has an anomaly, whose transactions stay.
-/// Otherwise it gets one.
+/// Completes and shrinks the conflict of a broken history. If `is_proof`, the judgement has an anomaly whose
+/// transactions must stay in the conflict. Otherwise it gets an anomaly. Returns none if the limit on work ends this
+/// early.
 pub fn explain(
     check: Check<'_>,
     history: &[Transaction],
@@ -25,13 +26,12 @@ pub fn explain(
     let check = Check { demand: &demand, ..check };
     let known = Known::of(history, None, &mut Findings::default(), check.meter)?;
 
-    // A candidate is judged as a history of its own, together with the transactions that must stay.
+    // Judge each candidate as a history of its own, together with the transactions that must stay.
     let fixed = if is_proof { judgement.conflict.clone() } else { Vec::new() };
-    let with_fixed =
-        |others: &[usize]| Vec::from_iter(BTreeSet::from_iter(fixed.iter().chain(others).copied()));
     let is_broken = |others: &[usize]| {
-        check.decide(&Excerpt::of(&known, &with_fixed(others)).transactions).0.verdict
-            == Verdict::Broken
+        let excerpt = Excerpt::of(&known, &union(&fixed, others));
+        let (judgement, _) = check.decide(&excerpt.transactions);
+        judgement.verdict == Verdict::Broken
     };
 
     // Find a start that is broken on its own: the conflict, then also its witnesses, and at last the whole history.
@@ -42,25 +42,35 @@ pub fn explain(
     if !is_broken(&others) {
         others = (0..history.len()).collect();
     }
-    others = with_fixed(&others);
+    others = union(&fixed, &others);
     others.retain(|txn| fixed.binary_search(txn).is_err());
 
-    // Shrink it within a limit of work, and describe the anomaly of the result.
+    // Shrink it within a limit of work. Without a verdict, `shrink` stops.
     let limit = check.meter.spent() + EFFORT;
-    let goes_on = || check.meter.spend(0).is_some() && check.meter.spent() < limit;
-    // The anomaly can name a stand-in. As a member, that may make another transaction needless.
+    let mut still_fails = |fewer: &[usize]| {
+        let may_go_on = check.meter.spend(0).is_some() && check.meter.spent() < limit;
+        if may_go_on { Some(is_broken(fewer)) } else { None }
+    };
     for _ in 0..ROUNDS {
-        let fewest = with_fixed(&shrink(others, &mut |fewer| goes_on().then(|| is_broken(fewer))));
+        let fewest = union(&fixed, &shrink(others, &mut still_fails));
         judgement.conflict = fewest.clone();
         if is_proof {
             break;
         }
+
+        // Describe the anomaly of the result. If it names further transactions, add them and shrink again, because they
+        // may make another one needless.
         judgement.anomalies = check.illustrate(&Excerpt::of(&known, &fewest))?;
-        others = with_fixed(&[&fewest[..], &judgement.forbidden().next()?.transactions].concat());
+        others = union(&fewest, &judgement.forbidden().next()?.transactions);
         judgement.conflict = others.clone();
         if others == fewest {
             break;
         }
     }
     Some(())
+}
+
+/// The transactions of both lists, sorted and without repetitions.
+fn union(first: &[usize], second: &[usize]) -> Vec<usize> {
+    Vec::from_iter(BTreeSet::from_iter(first.iter().chain(second).copied()))
 }

@@ -86,13 +86,14 @@ struct View {
 }
 
 impl View {
-    /// The part of the graph in which the cycles of this stage and class lie, limited to the nodes `within`.
+    /// Copies the part of the graph in which the cycles of this stage and class lie, limited to the nodes `within`.
     fn new(graph: &Graph, stage: Stage, class: Class, within: &[bool]) -> View {
-        // For cycles without adjacent anti-dependencies, each node has two layers. Layer 1 means that the last
-        // dependency was an anti-dependency, so the next must not be one.
+        // Copy the nodes. For cycles without adjacent anti-dependencies (read-write edges), each gets two layers. Layer
+        // 1 means that the last dependency was an anti-dependency, so the next must not be one.
+        const LEFT_OUT: u32 = u32::MAX;
         let layers = if class == Class::Apart { 2 } else { 1 };
         let mut view = View { edges: DiGraph::new(), of: Vec::new(), carries: Vec::new() };
-        let mut places = vec![u32::MAX; within.len()];
+        let mut places = vec![LEFT_OUT; within.len()];
         for node in (0..within.len()).filter(|node| within[*node]) {
             places[node] = view.of.len() as u32;
             for _ in 0..layers {
@@ -107,25 +108,15 @@ impl View {
             let from = places[edge.source().index()];
             let to = places[edge.target().index()];
             let kind = edge.weight().kind;
-            if from == u32::MAX || to == u32::MAX || !follows(class, stage, kind) {
+            if from == LEFT_OUT || to == LEFT_OUT || !follows(class, stage, kind) {
                 continue;
             }
 
-            let anti = kind == Kind::ReadWrite;
             for layer in 0..layers {
-                let next = match (kind, class) {
-                    (Kind::Through, _) => layer,
-                    (_, Class::Apart) if anti && layer == 1 => continue,
-                    (_, Class::Apart) => u32::from(anti),
-                    _ => 0,
-                };
-                let from = from + layer;
-                let to = to + next;
-                view.edges.add_edge(
-                    NodeIndex::new(from as usize),
-                    NodeIndex::new(to as usize),
-                    edge.id(),
-                );
+                let Some(next_layer) = layer_after(kind, class, layer) else { continue };
+                let source = NodeIndex::new((from + layer) as usize);
+                let target = NodeIndex::new((to + next_layer) as usize);
+                view.edges.add_edge(source, target, edge.id());
             }
         }
         view
@@ -188,6 +179,16 @@ fn follows(class: Class, stage: Stage, kind: Kind) -> bool {
         }
 }
 
+/// The layer to which an edge leads from `layer`. None if it would be the second anti-dependency in a row.
+fn layer_after(kind: Kind, class: Class, layer: u32) -> Option<u32> {
+    match (kind, class) {
+        (Kind::Through, _) => Some(layer),
+        (Kind::ReadWrite, Class::Apart) if layer == 1 => None,
+        (Kind::ReadWrite, Class::Apart) => Some(1),
+        _ => Some(0),
+    }
+}
+
 /// Breadth-first searches in one component. A step through a carrier costs nothing, so each dependency costs one.
 struct Search<'v> {
     view: &'v View,
@@ -204,16 +205,17 @@ impl<'v> Search<'v> {
         Search { view, component_of, reached, searches: 0, followed: 0 }
     }
 
-    /// The shortest path from a node back to itself, if it is shorter than the limit.
+    /// Finds the shortest path from a node back to itself, and its length, if it is shorter than the limit.
     fn from(&mut self, start: u32, graph: &Graph, limit: u32) -> Option<(u32, Vec<EdgeIndex>)> {
         self.searches += 1;
 
-        // Search breadth-first. An edge out of a carrier has the length 0, so its target goes to the front of the
-        // queue.
+        // Search breadth-first. An edge out of a carrier (a node that only bundles edges) has the length 0, so its
+        // target goes to the front of the queue.
         let mut queue = VecDeque::from([(start, 0)]);
-        let mut best = (limit, None);
+        let mut shortest = limit;
+        let mut closing_edge = None;
         while let Some((place, distance)) = queue.pop_front() {
-            if distance >= best.0 {
+            if distance >= shortest {
                 break;
             }
             // Skip an entry whose node has been reached by a shorter path since.
@@ -229,12 +231,13 @@ impl<'v> Search<'v> {
                     continue;
                 }
 
-                // An edge back to the start closes a cycle.
-                let free = graph.edges[*edge.weight()].kind == Kind::Through;
-                let further = distance + u32::from(!free);
+                // Keep an edge back to the start if it closes the shortest cycle so far.
+                let is_free = graph.edges[*edge.weight()].kind == Kind::Through;
+                let further = distance + u32::from(!is_free);
                 if next == start as usize {
-                    if further < best.0 {
-                        best = (further, Some(edge.id()));
+                    if further < shortest {
+                        shortest = further;
+                        closing_edge = Some(edge.id());
                     }
                     continue;
                 }
@@ -245,15 +248,15 @@ impl<'v> Search<'v> {
                     continue;
                 }
                 self.reached[next] = (self.searches, further, edge.id());
-                match free {
-                    true => queue.push_front((next as u32, further)),
-                    false => queue.push_back((next as u32, further)),
+                if is_free {
+                    queue.push_front((next as u32, further));
+                } else {
+                    queue.push_back((next as u32, further));
                 }
             }
         }
 
-        let (length, last) = best;
-        Some((length, self.path(start, last?)))
+        Some((shortest, self.path(start, closing_edge?)))
     }
 
     fn path(&self, start: u32, last: EdgeIndex) -> Vec<EdgeIndex> {
@@ -273,7 +276,8 @@ impl<'v> Search<'v> {
 
 /// Turns a cycle into dependencies between transactions, and names it.
 fn name(graph: &Graph, path: &[EdgeIndex]) -> Cycle {
-    // An edge out of a carrier continues the dependency that entered it.
+    // Make a step of each edge. An edge out of a carrier (a node that only bundles edges) extends the last step
+    // instead.
     let mut steps: Vec<Step> = Vec::new();
     for edge in path {
         let Some((from, to)) = graph.edges.edge_endpoints(*edge) else { continue };
@@ -289,11 +293,11 @@ fn name(graph: &Graph, path: &[EdgeIndex]) -> Cycle {
         }
     }
 
-    // The number and the positions of the anti-dependencies give the shape.
+    // Name the shape by the number of anti-dependencies (read-write edges), and by whether two follow each other.
     let kinds: Vec<Kind> = steps.iter().map(|step| step.edge.kind).collect();
-    let anti = |at: usize| kinds[at % kinds.len()] == Kind::ReadWrite;
-    let count = (0..kinds.len()).filter(|at| anti(*at)).count();
-    let adjacent = (0..kinds.len()).any(|at| anti(at) && anti(at + 1));
+    let is_anti = |at: usize| kinds[at % kinds.len()] == Kind::ReadWrite;
+    let count = (0..kinds.len()).filter(|at| is_anti(*at)).count();
+    let adjacent = (0..kinds.len()).any(|at| is_anti(at) && is_anti(at + 1));
     let shape = match count {
         0 if kinds.contains(&Kind::WriteRead) => Shape::Flow,
         0 => Shape::Writes,

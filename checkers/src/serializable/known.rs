@@ -158,20 +158,25 @@ impl<'h> Known<'h> {
             });
         }
 
-        // Keep the read only if it shows something new about other transactions. Its own appends are not part of that.
-        let mine = own.written.len();
-        let first = own.written.is_empty();
-        let is_repeated = own.read.replace((step, mine)) == Some((step, mine));
+        // Skip a read that only repeats the previous one of this transaction.
+        let own_writes = own.written.len();
+        let previous = own.read.replace((step, own_writes));
+        if previous == Some((step, own_writes)) {
+            return;
+        }
+
+        // Keep what the read shows about other transactions: a list without its own appends, or a register that it has
+        // not written yet. The write that such a read saw is looked up when all writes are known.
+        let is_before_writes = own.written.is_empty();
         let base = match step {
-            _ if is_repeated => return,
             Micro::List { seen, .. } => {
-                Base::Length((seen.len() - if is_shown { mine } else { 0 }) as u32)
+                let own_elements = if is_shown { own_writes } else { 0 };
+                Base::Length((seen.len() - own_elements) as u32)
             }
-            // The write that it saw is looked up when all writes are known.
-            _ if first => Base::Initial,
+            _ if is_before_writes => Base::Initial,
             _ => return,
         };
-        key.reads.push(Read { at, base, first });
+        key.reads.push(Read { at, base, first: is_before_writes });
     }
 
     /// The operations on the key of a step.

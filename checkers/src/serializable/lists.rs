@@ -38,13 +38,14 @@ pub fn order<'h>(
     guesses: &mut Guesses,
     findings: &mut Findings,
 ) -> Option<Order<'h>> {
+    // Take the order from the longest read.
     let key = &known.keys[key];
     let longest =
         key.reads.iter().max_by_key(|read| (known.list(read).len(), Reverse(read.at.txn)));
     let Some(longest) = longest else { return Some(Order::default()) };
     let mut order = Order { values: known.list(longest), appends: Vec::new() };
 
-    // A prefix of the longest read shows nothing new. Any other read is incompatible with it.
+    // Find the appends of the longest read. Skip its prefixes, and report any other read as incompatible with it.
     let mut seen = Vec::new();
     let mut is_sound = true;
     for read in &key.reads {
@@ -63,8 +64,10 @@ pub fn order<'h>(
     }
 
     // An append that a read has seen has committed, even if its client never learned this.
-    seen.into_iter().for_each(|append| known.was_read(append));
-    is_sound.then_some(order)
+    for append in seen {
+        known.was_read(append);
+    }
+    if is_sound { Some(order) } else { None }
 }
 
 /// Records that neither of two reads is a prefix of the other. If they first differ in committed elements, the list has
@@ -85,7 +88,7 @@ fn incompatible(known: &Known<'_>, key: &Key<'_>, reads: [&Read; 2], findings: &
     }
 }
 
-/// The append of each element of a read, and whether these are all known and different.
+/// Finds the append of each element of a read. Also returns whether these are all known and different.
 fn appends_in(
     known: &Known<'_>,
     key: &Key<'_>,
@@ -98,24 +101,36 @@ fn appends_in(
     let mut used = FxHashSet::default();
     let mut are_distinct = true;
 
-    let append_of = |(place, value): (usize, &i64)| {
+    let list = known.list(read);
+    let mut appends = vec![None; list.len()];
+    for (place, value) in list.iter().enumerate() {
         let earlier = *met.entry(*value).and_modify(|count| *count += 1).or_default();
         let (options, is_repeated) = match candidates(known, key, read, place, earlier, findings) {
             Candidates::Possible { options, is_repeated } => (options, is_repeated),
-            Candidates::Aborted(append) => return Some(append),
-            Candidates::Unknown => return None,
+            Candidates::Aborted(append) => {
+                appends[place] = Some(append);
+                continue;
+            }
+            Candidates::Unknown => continue,
             Candidates::Excluded => {
                 are_distinct = false;
-                return None;
+                continue;
             }
         };
 
-        // If several appends fit, guess one. No append may explain two elements.
+        // If several appends fit, guess one.
         let Some(Base::Written(append)) = guesses.choose(known, None, &options) else {
             are_distinct = false;
-            return None;
+            continue;
         };
-        if is_repeated && !used.insert(append) {
+        appends[place] = Some(append);
+        if !is_repeated {
+            continue;
+        }
+
+        // Report an append that would explain two elements.
+        let is_unused = used.insert(append);
+        if !is_unused {
             are_distinct = false;
             findings.add(Name::DuplicateElement, &[append.txn], || {
                 let reader = known.number(read.at.txn);
@@ -124,14 +139,11 @@ fn appends_in(
                 format!("T{reader} {step}, which contains the {value} of T{writer} twice")
             });
         }
-        Some(append)
-    };
-
-    let appends = known.list(read).iter().enumerate().map(append_of).collect();
+    }
     (appends, are_distinct)
 }
 
-/// The appends that can explain the element at `place`, whose value the read has shown `earlier` times before. Records
+/// Finds the appends that can explain the element at `place`, whose value the read has shown `earlier` times. Records
 /// an anomaly if there is none.
 fn candidates(
     known: &Known<'_>,
@@ -164,7 +176,7 @@ fn candidates(
         return Candidates::Excluded;
     }
 
-    // An aborted append explains an element only if no other one is left.
+    // Sort the aborted appends last, and use one only if no other is left.
     writers.sort_by_key(|at| (known.status(at.txn) == Status::Fail, known.status(at.txn)));
     let possible = writers.iter().take_while(|at| known.status(at.txn) != Status::Fail);
     let mut options: Vec<Base> = possible.map(|at| Base::Written(*at)).collect();
@@ -174,9 +186,10 @@ fn candidates(
 
     // Among several appends, keep those whose transaction has its other appends beside this element.
     let is_repeated = options.len() > 1;
-    options.retain(|option| {
-        !is_repeated || matches!(option, Base::Written(at) if fits(known, *at, list, place))
-    });
+    if is_repeated {
+        options
+            .retain(|option| matches!(option, Base::Written(at) if fits(known, *at, list, place)));
+    }
     if options.is_empty() {
         findings.add(Name::LostElement, &[read.at.txn], || {
             format!(
@@ -212,16 +225,19 @@ pub fn infer(
     let aborted = dirty_update(known, key, order, findings);
     let missing = missing(known, key, order, findings);
 
-    // The committed appends form a chain: each came before the next.
-    let chain =
-        order.appends.iter().enumerate().filter_map(|(place, append)| Some((place, (*append)?)));
-    let chain: Vec<(usize, At)> = chain.filter(|(_, append)| known.is_committed(*append)).collect();
+    // Link the committed appends into a chain: each came before the next. Note the first append of each transaction.
+    let mut chain: Vec<(usize, At)> = Vec::new();
     let mut first_places = FxHashMap::default();
-    for (place, append) in &chain {
-        first_places.entry(append.txn).or_insert((*place, *append));
-    }
-    for pair in chain.windows(2) {
-        graph.link(pair[0].1, pair[1].1, Kind::WriteWrite, Basis::Shown);
+    for (place, append) in order.appends.iter().enumerate() {
+        let Some(append) = *append else { continue };
+        if !known.is_committed(append) {
+            continue;
+        }
+        if let Some((_, previous)) = chain.last() {
+            graph.link(*previous, append, Kind::WriteWrite, Basis::Shown);
+        }
+        chain.push((place, append));
+        first_places.entry(append.txn).or_insert((place, append));
     }
 
     // `sources` collects what came before all appends that no read shows: the end of the chain, and the reads of it.
@@ -229,25 +245,22 @@ pub fn infer(
     let mut sources = Vec::from_iter(chain.last().map(|(_, last)| unseen(*last, Kind::WriteWrite)));
     for read in key.reads.iter().filter(|read| order.values.starts_with(known.list(read))) {
         let Base::Length(length) = read.base else { continue };
+        let length = length as usize;
 
         // A read must show no aborted append, and no append of its own among those of other transactions.
-        if aborted.is_some_and(|place| place < length as usize) {
+        if aborted.is_some_and(|place| place < length) {
             aborted_read(known, read, &order.appends, findings);
         }
         if let Some((place, own)) = first_places.get(&read.at.txn)
-            && *place < length as usize
+            && *place < length
         {
             future_read(known, read, *own, findings);
         }
-        check_own_appends(
-            known,
-            read,
-            &order.appends[length as usize..known.list(read).len()],
-            findings,
-        );
+        let own_appends = &order.appends[length..known.list(read).len()];
+        check_own_appends(known, read, own_appends, findings);
 
         // The read came after the last append that it shows, and before the next one.
-        let next = chain.partition_point(|(place, _)| *place < length as usize);
+        let next = chain.partition_point(|(place, _)| *place < length);
         if let Some((_, last)) = chain[..next].last() {
             graph.link(*last, read.at, Kind::WriteRead, Basis::Shown);
             intermediate_read(known, read, *last, findings);
@@ -316,18 +329,20 @@ fn dirty_update(
     Some(place)
 }
 
-/// The committed transactions whose appends no read shows, each with the first of these appends. If a later append of
-/// the same transaction was seen, an element was lost. If its appends were seen in a different order, another anomaly
-/// is recorded.
+/// Finds the committed transactions with appends that no read shows, and returns the first such append of each. Records
+/// an anomaly if a later append of the transaction was seen, or if its appends were seen in another order.
 fn missing(
     known: &Known<'_>,
     key: &Key<'_>,
     order: &Order<'_>,
     findings: &mut Findings,
 ) -> Vec<At> {
-    let places =
-        order.appends.iter().enumerate().filter_map(|(place, append)| Some(((*append)?, place)));
-    let places: FxHashMap<At, usize> = places.collect();
+    let mut places = FxHashMap::<At, usize>::default();
+    for (place, append) in order.appends.iter().enumerate() {
+        if let Some(append) = append {
+            places.insert(*append, place);
+        }
+    }
 
     // Go through the committed appends. Those that no read shows are missing.
     let mut missing = BTreeMap::<u32, At>::new();
@@ -339,7 +354,7 @@ fn missing(
         };
 
         let value = known.value(append);
-        let both = |earlier: i64| {
+        let describe_appends = |earlier: i64| {
             format!(
                 "T{} appended {earlier} and then {value} to {}",
                 known.number(append.txn),
@@ -350,17 +365,19 @@ fn missing(
         // A later append of a transaction cannot be seen without an earlier one.
         if let Some(lost) = missing.get(&append.txn).map(|lost| known.value(*lost)) {
             findings.add(Name::LostElement, &[append.txn], || {
-                format!("{}, and {value} was seen without {lost}", both(lost))
+                format!("{}, and {value} was seen without {lost}", describe_appends(lost))
             });
         }
 
         // The appends of a transaction must be seen in the order in which it made them.
-        if let Some((earlier, before)) = previous.replace((append, place))
+        let last_seen = previous.replace((append, place));
+        if let Some((earlier, earlier_place)) = last_seen
             && earlier.txn == append.txn
-            && before > place
+            && earlier_place > place
         {
             let earlier = known.value(earlier);
-            let prose = || format!("{}, but {value} was seen before {earlier}", both(earlier));
+            let prose =
+                || format!("{}, but {value} was seen before {earlier}", describe_appends(earlier));
             findings.add(Name::IncompatibleOrder, &[append.txn], prose);
             if known.status(append.txn) == Status::Ok {
                 findings.add(Name::ForkedList, &[append.txn], prose);

@@ -35,7 +35,7 @@ fn micros<'h>(known: &Known<'h>, step: &Step) -> [&'h Micro; 2] {
         .map(|(txn, micro)| known.step(At { txn, micro }))
 }
 
-/// The lines that say which order of the writes the cycle assumes, and where real time proves it.
+/// Writes the lines that say which order of the writes the cycle assumes, and where real time proves it.
 fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
     // Describe each assumed dependency as an order of two values.
     let mut facts = BTreeSet::new();
@@ -49,19 +49,17 @@ fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
 
         // The order is a fact if the only writer of the first value had ended before the second writer started.
         let order = format!("{first} was written to {} before {second}", before.key());
-        match Vec::from_iter(known.key_of(before).writers(first))[..] {
-            [At { txn, .. }]
-                if cycle.stage == Stage::RealTime
-                    && known.original(txn).ret < known.original(step.to).call =>
-            {
-                let writer = known.number(txn);
-                let later = known.number(step.to);
-                facts.insert(format!(
-                    "{order}, because T{writer} had ended when T{later} started.\n"
-                ))
-            }
-            _ => orders.insert(order),
-        };
+        let writers = Vec::from_iter(known.key_of(before).writers(first));
+        if let [At { txn, .. }] = writers[..]
+            && cycle.stage == Stage::RealTime
+            && known.original(txn).ret < known.original(step.to).call
+        {
+            let writer = known.number(txn);
+            let later = known.number(step.to);
+            facts.insert(format!("{order}, because T{writer} had ended when T{later} started.\n"));
+        } else {
+            orders.insert(order);
+        }
     }
 
     // The facts come first, and then the assumptions in one sentence.

@@ -23,21 +23,19 @@ pub fn observe(
     guesses: &mut Guesses,
     findings: &mut Findings,
 ) {
+    // Take the reads out of `known`, so that it can change while they are filtered.
     let mut reads = std::mem::take(&mut known.keys[key].reads);
     reads.retain_mut(|read| {
         let step @ Micro::Register { key: name, seen } = known.step(read.at) else { return false };
 
-        // A value without any source is an anomaly. Such a read shows nothing else, so it is dropped.
+        // Report a value that no write explains, and drop its read, because it shows nothing else.
         let options = sources(known, &known.keys[key], read.at.txn, *seen, demand);
         if options.is_empty() {
-            findings.add(Name::GarbageRead, &[read.at.txn], || {
-                let reader = known.number(read.at.txn);
-                match (seen, demand.initial.unwrap_or_default()) {
-                    (Some(value), _) => {
-                        format!("T{reader} {step}, but no transaction ever wrote {value}")
-                    }
-                    (None, initial) => format!("T{reader} {step}, but {name} started as {initial}"),
-                }
+            let reader = known.number(read.at.txn);
+            let initial = demand.initial.unwrap_or_default();
+            findings.add(Name::GarbageRead, &[read.at.txn], || match seen {
+                Some(value) => format!("T{reader} {step}, but no transaction ever wrote {value}"),
+                None => format!("T{reader} {step}, but {name} started as {initial}"),
             });
             return false;
         }
@@ -45,7 +43,7 @@ pub fn observe(
         // Guess one of the sources. Above read uncommitted, the read shows that its writer has committed.
         let Some(base) = guesses.choose(known, Some(read.at.txn), &options) else { return false };
         read.base = base;
-        if let Base::Written(write) = read.base
+        if let Base::Written(write) = base
             && demand.level > Level::ReadUncommitted
         {
             known.was_read(write);
@@ -55,8 +53,8 @@ pub fn observe(
     known.keys[key].reads = reads;
 }
 
-/// The versions that a read can have seen, the most likely first. If the level allows none of the writes of its value,
-/// this is the write that shows the anomaly.
+/// Lists the versions that a read can have seen, the most likely first. If the level allows none of the writes of its
+/// value, returns the write that shows the anomaly.
 fn sources(
     known: &Known<'_>,
     key: &Key<'_>,
@@ -65,13 +63,14 @@ fn sources(
     demand: &Demand<'_>,
 ) -> Vec<Base> {
     // Up to read committed, a read of the initial value always counts as a read of the initial state.
-    let initial = (seen == demand.initial).then_some(Base::Initial);
-    let Some(value) = seen.filter(|_| initial.is_none() || demand.level > Level::ReadCommitted)
-    else {
-        return Vec::from_iter(initial);
-    };
+    let initial = if seen == demand.initial { Some(Base::Initial) } else { None };
+    let Some(value) = seen else { return Vec::from_iter(initial) };
+    if initial.is_some() && demand.level <= Level::ReadCommitted {
+        return vec![Base::Initial];
+    }
 
-    // Above read uncommitted, a read may see only the last write of another transaction that has not failed.
+    // Above read uncommitted, allow only the last write of another transaction that has not failed. At read
+    // uncommitted, prefer a write that is not known to have committed.
     let mut allowed: Vec<At> = key.writers(value).filter(|write| write.txn != reader).collect();
     if demand.level > Level::ReadUncommitted {
         allowed.retain(|write| {
@@ -81,7 +80,8 @@ fn sources(
         return vec![Base::Written(*dirty)];
     }
 
-    // If no source is allowed, take the write that comes closest.
+    // If no source is allowed, take the write that comes closest: if possible one that has not failed, by another
+    // transaction.
     if allowed.is_empty() && initial.is_none() {
         let nearest = key
             .writers(value)
@@ -118,10 +118,8 @@ pub fn infer(known: &Known<'_>, key: &Key<'_>, graph: &mut Graph, findings: &mut
     // A transaction that read a version and then wrote has replaced this version.
     let mut successors = BTreeMap::<Base, Vec<At>>::new();
     for read in &key.reads {
-        let (Base::Written(write), Some(own)) = (read.base, known.own_writes(read.at).next())
-        else {
-            continue;
-        };
+        let Base::Written(write) = read.base else { continue };
+        let Some(own) = known.own_writes(read.at).next() else { continue };
         successors.entry(read.base).or_default().push(own);
         if known.is_committed(write) {
             graph.link(write, own, Kind::WriteWrite, Basis::Shown);
@@ -130,9 +128,10 @@ pub fn infer(known: &Known<'_>, key: &Key<'_>, graph: &mut Graph, findings: &mut
 
     // The readers of a version came before its successors. All writes succeed the initial state.
     successors.insert(Base::Initial, key.committed_writes(known));
-    for (before, after) in &mut successors {
-        after.dedup_by_key(|write| write.txn);
-        graph.fan(readers.get(before).map_or(&[][..], Vec::as_slice), after);
+    for (version, writes) in &mut successors {
+        writes.dedup_by_key(|write| write.txn);
+        let readers = readers.get(version).map(Vec::as_slice).unwrap_or_default();
+        graph.fan(readers, writes);
     }
 
     lost_updates(known, key, findings);
@@ -156,16 +155,17 @@ fn seen(known: &Known<'_>, read: &Read, write: At, graph: &mut Graph, findings: 
     }
 }
 
-/// The chains of a register without a lost update and without a cycle of reads. The first starts with the initial
-/// state.
+/// Finds the chains of a register: the runs of writes in which each replaces the value that it has read. The first
+/// starts with the initial state. The register must have no lost update and no cycle of reads.
 pub fn chains(known: &Known<'_>, key: &Key<'_>) -> Vec<Chain> {
     // A transaction that read a version either replaced it, or is only one of its readers.
     let mut readers = FxHashMap::<Base, Vec<At>>::default();
     let mut successors = FxHashMap::default();
     for read in &key.reads {
-        match known.own_writes(read.at).last() {
-            Some(write) => _ = successors.insert(read.base, write),
-            None => readers.entry(read.base).or_default().push(read.at),
+        if let Some(write) = known.own_writes(read.at).last() {
+            successors.insert(read.base, write);
+        } else {
+            readers.entry(read.base).or_default().push(read.at);
         }
     }
 
@@ -175,18 +175,17 @@ pub fn chains(known: &Known<'_>, key: &Key<'_>) -> Vec<Chain> {
     blind.retain(|write| known.last_write(*write) == *write && !replacing.contains(write));
 
     // Follow each chain to its last version, and take the readers of that version.
-    let chain = |start: Option<At>| {
+    let mut chains = Vec::with_capacity(1 + blind.len());
+    let starts = std::iter::once(None).chain(blind.into_iter().map(Some));
+    for start in starts {
         let mut writes = Vec::from_iter(start);
         let mut version = start.map_or(Base::Initial, Base::Written);
         while let Some(next) = successors.remove(&version) {
             writes.push(next);
             version = Base::Written(next);
         }
-        Chain {
-            is_initial: start.is_none(),
-            writes,
-            readers: readers.remove(&version).unwrap_or_default(),
-        }
-    };
-    [None].into_iter().chain(blind.into_iter().map(Some)).map(chain).collect()
+        let readers = readers.remove(&version).unwrap_or_default();
+        chains.push(Chain { is_initial: start.is_none(), writes, readers });
+    }
+    chains
 }

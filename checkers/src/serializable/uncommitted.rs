@@ -13,7 +13,7 @@ pub enum Retried {
     Dropped,
 }
 
-/// The history without uncommitted appends and their elements. None if it has none.
+/// Returns the history without uncommitted appends and their elements, or none if it has no such appends.
 pub fn committed_part(known: &Known<'_>, retried: Retried) -> Option<Vec<Transaction>> {
     let is_append = |step: &Micro| matches!(step, Micro::Append { .. });
     let has_uncommitted_append = |transaction: &Transaction| {
@@ -23,37 +23,43 @@ pub fn committed_part(known: &Known<'_>, retried: Retried) -> Option<Vec<Transac
         return None;
     }
 
+    let mut part = Vec::with_capacity(known.transactions.len());
+    for transaction in known.transactions {
+        let steps = transaction.micros.iter();
+        let kept =
+            steps.filter_map(|step| committed_step(known, step, transaction.status, retried));
+        part.push(Transaction { micros: kept.collect(), ..*transaction });
+    }
+    Some(part)
+}
+
+/// Returns what remains of one step: nothing of a dropped append, and a read without the dropped elements.
+fn committed_step(
+    known: &Known<'_>,
+    step: &Micro,
+    status: Status,
+    retried: Retried,
+) -> Option<Micro> {
     // A value with an uncommitted append is dropped. If it also has a committed one, `retried` decides.
-    let is_dropped = |step: &Micro, value: i64| {
-        let mut commits =
-            known.key_of(step).writers(value).map(|at| known.status(at.txn) == Status::Ok);
-        commits.clone().any(|commits| !commits)
-            && (retried == Retried::Dropped || !commits.any(|commits| commits))
+    let is_dropped = |value: i64| {
+        let mut statuses = known.key_of(step).writers(value).map(|at| known.status(at.txn));
+        let has_uncommitted = statuses.clone().any(|status| status != Status::Ok);
+        has_uncommitted
+            && (retried == Retried::Dropped || statuses.all(|status| status != Status::Ok))
     };
 
-    // Remove such appends, and their elements from the reads.
-    let without = |step: &Micro, status| match step {
-        Micro::Append { value, .. } if status != Status::Ok || is_dropped(step, *value) => None,
+    match step {
+        Micro::Append { value, .. } if status != Status::Ok || is_dropped(*value) => None,
         Micro::List { key, seen } => {
-            // An element that occurs more often than it was appended stays, and is reported as garbage.
+            // Keep an element that occurs more often than it was appended, so that it is reported as garbage.
             let is_excess = |value: i64| {
-                seen.iter().filter(|other| **other == value).count()
-                    > known.key_of(step).writers(value).count()
+                let occurrences = seen.iter().filter(|other| **other == value).count();
+                occurrences > known.key_of(step).writers(value).count()
             };
             let remaining =
-                seen.iter().copied().filter(|value| !is_dropped(step, *value) || is_excess(*value));
+                seen.iter().copied().filter(|value| !is_dropped(*value) || is_excess(*value));
             Some(Micro::List { key: key.clone(), seen: remaining.collect() })
         }
         _ => Some(step.clone()),
-    };
-
-    let part = |transaction: &Transaction| Transaction {
-        micros: transaction
-            .micros
-            .iter()
-            .filter_map(|step| without(step, transaction.status))
-            .collect(),
-        ..*transaction
-    };
-    Some(known.transactions.iter().map(part).collect())
+    }
 }

@@ -47,13 +47,14 @@ pub enum Outcome {
 }
 
 impl<'p> Problem<'p> {
-    /// `open` has the chains of each key whose order matters at this level.
+    /// Creates the problem for one level. `open` has, for each key, the chains of writes whose order is unknown.
     pub fn new(
         known: &'p Known<'p>,
         graph: &'p Graph,
         level: Level,
         open: &'p [Vec<Chain>],
     ) -> Self {
+        // With snapshots, a transaction has two events: its start and its commit. Otherwise both are one.
         let layers = if level.has_snapshots() { 2 } else { 1 };
         let hints = vec![Hint::From(0); graph.edges.node_count() * layers as usize];
         let (marks, spans, chains) = Default::default();
@@ -74,8 +75,11 @@ impl<'p> Problem<'p> {
             }
         }
 
-        for (chains, group) in open.iter().zip(0..).filter(|_| level >= Level::SnapshotIsolation) {
-            problem.add_key(chains, group);
+        // The weaker levels allow any order of the chains.
+        if level >= Level::SnapshotIsolation {
+            for (chains, group) in open.iter().zip(0..) {
+                problem.add_key(chains, group);
+            }
         }
         problem
     }
@@ -144,29 +148,31 @@ impl<'p> Problem<'p> {
         };
 
         // Translate the events of the solution back into committed transactions.
-        let transaction = |event: &u32| {
-            let txn = (event / self.layers) as usize;
-            self.known.committed.get(txn).is_some_and(|committed| *committed).then_some(txn)
-        };
-        Some(match solver::solve(order, &self.spans, meter)? {
+        match solver::solve(order, &self.spans, meter)? {
             Solution::Order(events) => {
-                let event = |event: &u32| {
-                    let layer = event % self.layers;
-                    Some(Event {
-                        txn: transaction(event)?,
-                        starts: layer == 0,
-                        commits: layer + 1 == self.layers,
-                    })
-                };
-                Outcome::Ordered(events.iter().filter_map(event).collect())
+                let ordered = events.iter().filter_map(|event| self.describe_event(*event));
+                Some(Outcome::Ordered(ordered.collect()))
             }
-
             Solution::Conflict { events, spans } => {
+                let on_cycles = events.iter().filter_map(|event| self.transaction_of(*event));
                 let writes = spans.iter().flat_map(|span| &self.chains[*span as usize].writes);
                 let writers = writes.map(|write| write.txn as usize);
-                Outcome::Conflict(events.iter().filter_map(transaction).chain(writers).collect())
+                Some(Outcome::Conflict(on_cycles.chain(writers).collect()))
             }
-        })
+        }
+    }
+
+    /// The committed transaction to which an event of the solver belongs, if there is one.
+    fn transaction_of(&self, event: u32) -> Option<usize> {
+        let txn = (event / self.layers) as usize;
+        self.known.committed.get(txn).is_some_and(|committed| *committed).then_some(txn)
+    }
+
+    /// Translates an event of the solver into the start or the commit of a committed transaction.
+    fn describe_event(&self, event: u32) -> Option<Event> {
+        let layer = event % self.layers;
+        let txn = self.transaction_of(event)?;
+        Some(Event { txn, starts: layer == 0, commits: layer + 1 == self.layers })
     }
 }
 

@@ -29,15 +29,21 @@ fn are_several(hit: &[Vec<NodeId>]) -> bool {
     hit.first().is_some_and(|group| group.len() > 1)
 }
 
-/// An argument as a part of the text. Some begin with a space or a semicolon, because they can be empty.
+/// Lists the nodes as in a sentence, with commas and "and".
+fn named(nodes: &[NodeId]) -> String {
+    join(&nodes.iter().map(NodeId::to_string).collect::<Vec<_>>())
+}
+
+/// Lists each group with spaces between its nodes, and `separator` between the groups.
+fn groups(hit: &[Vec<NodeId>], separator: &str) -> String {
+    let list =
+        |nodes: &Vec<NodeId>| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ");
+    hit.iter().map(list).collect::<Vec<_>>().join(separator)
+}
+
+/// Writes an argument as a part of the text. Some begin with a space or a semicolon, because they can be empty.
 fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
-    let named = |nodes: &[NodeId]| join(&nodes.iter().map(NodeId::to_string).collect::<Vec<_>>());
     let nodes = hit.first().map(|group| named(group)).unwrap_or_default();
-    let groups = |between: &str| {
-        let list =
-            |nodes: &Vec<NodeId>| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(" ");
-        hit.iter().map(list).collect::<Vec<_>>().join(between)
-    };
 
     match value {
         // Nodes and groups of nodes.
@@ -51,13 +57,13 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
             }
             format!(" to {}", named(&fixed))
         }
-        ArgumentValue::Sides(sides) => groups(if sides.one_way { " > " } else { " | " }),
+        ArgumentValue::Sides(sides) => groups(hit, if sides.one_way { " > " } else { " | " }),
 
         // Links.
         ArgumentValue::Links(Links::All) => "on all links".to_owned(),
         ArgumentValue::Links(Links::Of(_)) => format!("on the links of {nodes}"),
         ArgumentValue::Links(Links::Between(Sides { one_way: false, .. })) => {
-            format!("between {}", groups(" | "))
+            format!("between {}", groups(hit, " | "))
         }
         ArgumentValue::Links(Links::Between(_)) => {
             format!("from {nodes} to {}", named(&hit[1..].concat()))

@@ -61,13 +61,14 @@ impl Summary {
     /// The judgement of all runs: of their properties, expectations and known failures, and of the runs themselves.
     #[doc(hidden)]
     pub fn judgement(&self) -> Judgement {
-        // Each property gives a claim. A claim that the runs have left open replaces one of the same name that is met
-        // or open, but never a failure.
+        // Collect a claim for each property. Let a claim that the runs have left open replace one of the same name that
+        // is met or open, but never a failure.
         let mut claims =
             Vec::from_iter(self.properties.iter().filter_map(|tally| self.claim(tally)));
         for open in &self.open_claims {
             claims.retain(|claim| {
-                claim.name != open.name || !matches!(claim.state, State::Met | State::Open)
+                let is_replaceable = matches!(claim.state, State::Met | State::Open);
+                claim.name != open.name || !is_replaceable
             });
             claims.push(open.clone());
         }
@@ -77,22 +78,31 @@ impl Summary {
             claims.push(known.claim(self.seeds.run));
         }
 
+        claims.extend(self.claim_of_runs(&claims));
+        judge(claims)
+    }
+
+    /// The claim about the runs themselves, if `claims` do not yet show that none ran, some failed or none tested
+    /// anything.
+    fn claim_of_runs(&self, claims: &[Claim]) -> Option<Claim> {
+        if self.seeds.run == 0 {
+            return Some(Claim::open(Source::Runs, "runs", "no run was completed"));
+        }
+
         // A program may build a summary that has only the numbers of its runs. These then become a claim of their own.
         let state = match self.seeds {
             seeds if seeds.broken > 0 => State::Failed,
             seeds if seeds.unknown > 0 => State::Undecided,
             _ => State::Met,
         };
-        let is_listed = state == State::Met && !self.properties.is_empty()
-            || claims.iter().any(|claim| claim.state == state);
-        if self.seeds.run == 0 {
-            claims.push(Claim::open(Source::Runs, "runs", "no run was completed"));
-        } else if !is_listed {
-            claims.push(Claim { state, ..Claim::open(Source::Runs, "runs", "") });
-        } else if let Some(why) = self.nothing_tested() {
-            claims.push(Claim::open(Source::Runs, Claim::PROMISES, &why));
+        let properties_hold = state == State::Met && !self.properties.is_empty();
+        let is_listed = properties_hold || claims.iter().any(|claim| claim.state == state);
+        if !is_listed {
+            return Some(Claim { state, ..Claim::open(Source::Runs, "runs", "") });
         }
-        judge(claims)
+
+        let why = self.nothing_tested()?;
+        Some(Claim::open(Source::Runs, Claim::PROMISES, &why))
     }
 
     /// The claim of a property. None if nothing claims the property, or if only an expectation does.
@@ -109,16 +119,17 @@ impl Summary {
             Some(_) => Source::Test,
         };
 
-        // The worst result of any run gives the state. A failure without a promise counts only if `holds` names the
-        // property.
+        // Take the state from the worst result of any run. A failure without a promise counts only if the scenario
+        // expects the property to hold.
+        let breaks_expectation = tally.unpromised > 0 && self.expects("holds", name);
+        let has_bad_runs = self.seeds.unknown + self.seeds.broken > 0;
         let mut claim = Claim::open(source, name, "");
         let is_own = |violation: &&SeedViolation| violation.property == *name;
         let mut witness = None;
-        if tally.broken > 0 || tally.unpromised > 0 && self.expects("holds", name) {
+        if tally.broken > 0 || breaks_expectation {
             claim.state = State::Failed;
             witness = self.failures().find(is_own);
-        } else if tally.promised && tally.unknown > 0 && self.seeds.unknown + self.seeds.broken > 0
-        {
+        } else if tally.promised && tally.unknown > 0 && has_bad_runs {
             claim.state = State::Undecided;
             witness = self.undecided.iter().find(is_own);
         } else if tally.unpromised > 0 {
@@ -137,9 +148,11 @@ impl Summary {
             claim.why.clone_from(&witness.why);
             claim.seed = Some(witness.seed);
         }
-        claim
-            .excuses
-            .extend(self.excuses.iter().filter(|excuse| excuse.0 == *name).map(|excuse| excuse.1));
+        for (property, excuse) in &self.excuses {
+            if property == name {
+                claim.excuses.push(*excuse);
+            }
+        }
         Some(claim)
     }
 
@@ -187,36 +200,40 @@ impl Summary {
         })
     }
 
-    /// Why the runs say nothing about the protocol, although they may not have panicked.
+    /// Returns why the runs say nothing about the protocol, although they may not have panicked.
     fn nothing_tested(&self) -> Option<String> {
-        let has = |scope: &str, met| {
-            self.expectations
-                .iter()
-                .any(|expectation| expectation.scope == scope && expectation.met == met)
-        };
-
         // Without a promise, only an expectation of the scenario can test something.
+        let has_promise = self.properties.iter().any(|tally| tally.promised);
         let has_expectations =
             self.expectations.iter().any(|expectation| expectation.scope != "strict");
-        let awaits_failure = has("breaks", None) && !has("breaks", Some(true));
-        if self.properties.iter().all(|tally| !tally.promised)
-            && (!has_expectations || awaits_failure)
-        {
+        if !has_promise && (!has_expectations || self.awaits_failure()) {
             return self.nothing_promised();
         }
 
-        // The runs also test nothing if none of them could judge a property beyond the basic ones.
+        // Otherwise the runs test something if one of them could judge a property beyond the basic ones.
         let own =
             || self.properties.iter().filter(|tally| !BASIC.contains(&tally.property.as_str()));
+        if own().any(|tally| tally.not_judged != self.seeds.run) {
+            return None;
+        }
+
+        // Give the reason why nothing was judged, if the runs had work to do, or if only a promise could test them.
         let has_work = self.operations > 0
             || own().any(|tally| tally.rule.is_some() || tally.property == "finishes");
-        if (has_work || !has_expectations) && own().all(|tally| tally.not_judged == self.seeds.run)
-        {
-            let first = own().find(|tally| tally.property == "finishes").or(own().next())?;
-            let is_claimed = has_work || own().any(|tally| tally.promised);
-            return is_claimed.then(|| first.why_not.clone());
+        let relies_on_promise = !has_expectations && own().any(|tally| tally.promised);
+        if !has_work && !relies_on_promise {
+            return None;
         }
-        None
+        let first = own().find(|tally| tally.property == "finishes").or(own().next())?;
+        Some(first.why_not.clone())
+    }
+
+    /// Whether an expected failure is still undecided, and no other one has occurred.
+    fn awaits_failure(&self) -> bool {
+        let expected =
+            || self.expectations.iter().filter(|expectation| expectation.scope == "breaks");
+        expected().any(|failure| failure.met.is_none())
+            && expected().all(|failure| failure.met != Some(true))
     }
 
     /// A sentence that says that the protocol promises nothing of its own in these runs, and why. None if it promises

@@ -71,37 +71,45 @@ fn other_frame(line: &str) -> Option<String> {
     place(file, rest)
 }
 
+fn is_in_library(line: &str) -> bool {
+    LIBRARIES.iter().any(|part| line.contains(part))
+}
+
 impl StackReader {
     /// Reads the next line of a log. Returns whether the line belongs to the newest trace.
     pub fn read(&mut self, line: &str) -> bool {
-        let is_own = || !LIBRARIES.iter().any(|part| line.contains(part));
-
         // Python prints a header, then its frames with the innermost last, and then the error.
         if line.starts_with("Traceback (most recent call last)") {
-            (self.state, self.last) = (State::InPython, StackTrace::default());
+            self.state = State::InPython;
+            self.last = StackTrace::default();
             return true;
         }
-        if let State::InPython = self.state {
-            if let Some(frame) = python_frame(line).filter(|_| is_own()) {
-                self.last.frames.insert(0, frame);
-                self.last.frames.truncate(MOST_FRAMES);
-            } else if !line.starts_with(' ') {
-                (self.state, self.last.error) = (State::Outside, line.to_owned());
-            }
-            return true;
-        }
+        let State::InPython = self.state else { return self.read_other(line) };
 
-        // The other languages print the error first. Any error can therefore be the start of a trace.
-        let frame = other_frame(line);
-        // Between its frames, Go names their functions.
-        let is_call = line.ends_with(')') && !line.contains(": ");
-        if line.contains("panicked at ")
-            || frame.is_none() && !is_call && weight(line) == Weight::Error
+        if let Some(frame) = python_frame(line)
+            && !is_in_library(line)
         {
+            self.last.frames.insert(0, frame);
+            self.last.frames.truncate(MOST_FRAMES);
+        } else if !line.starts_with(' ') {
+            self.state = State::Outside;
+            self.last.error = line.to_owned();
+        }
+        true
+    }
+
+    /// Reads a line outside of a Python trace. The other languages print the error first, and then the frames.
+    fn read_other(&mut self, line: &str) -> bool {
+        // Remember any error, because it can start a trace. The calls that Go prints between its frames are no errors.
+        let frame = other_frame(line);
+        let is_call = line.ends_with(')') && !line.contains(": ");
+        let may_be_error = frame.is_none() && !is_call;
+        if line.contains("panicked at ") || (may_be_error && weight(line) == Weight::Error) {
             self.state = State::AfterError(line.to_owned());
         }
 
         // The first frame outside of libraries starts the trace. In Go, it ends where the next goroutine begins.
+        let is_own = || !is_in_library(line);
         match (&mut self.state, frame) {
             (State::AfterError(error), Some(frame)) if is_own() => {
                 self.last = StackTrace { error: std::mem::take(error), frames: vec![frame] };

@@ -213,41 +213,40 @@ impl KvClient {
         }
     }
 
-    /// A random operation, chosen by the weights of the load. The number that it writes is unique to this client, and
-    /// small so that it is easy to read.
+    /// Draws a random operation by the weights of the load.
     fn draw(&mut self, ctx: &mut ClientContext<Kv>) -> KvOp {
         let load = &self.settings.load;
         if load.reconfigure != Chance::NEVER && ctx.rng().chance(load.reconfigure) {
             return draw_members(load.members, ctx);
         }
 
-        // With some options, a key whose list is full is replaced by a further one. `full` counts these replacements.
-        let first = ctx.rng().below(load.keys.max(1).into()) as u32;
-        let full = self
-            .full
-            .get(&first)
-            .filter(|_| ctx.added().find::<AnyKey>().is_some())
-            .map_or(0, |full| *full);
-        let key = first + full * load.keys.max(1);
+        // Draw a key. With some options, a key whose list is full is replaced by the one that is `keys` higher.
+        let keys = load.keys.max(1);
+        let first = ctx.rng().below(keys.into()) as u32;
+        let replacements = match self.full.get(&first) {
+            Some(count) if ctx.added().find::<AnyKey>().is_some() => *count,
+            _ => 0,
+        };
+        let key = first + replacements * keys;
 
+        // Choose a value that no other operation writes, and that is small so that it is easy to read.
         let number = u64::from(self.invoked) * u64::from(self.count.max(1));
         let value = number + u64::from(self.index) + 1;
 
-        // Choose the kind of operation by the weights. The last arms are the reads.
-        let shares = [load.gets, load.puts, load.appends, load.cas].map(u64::from);
-        let mut drawn = ctx.rng().below(shares.iter().sum());
-        let choice = shares.iter().position(|share| {
-            let here = drawn < *share;
-            drawn = drawn.saturating_sub(*share);
-            here
-        });
-        match choice {
-            Some(1) => KvOp::Put { key, value },
-            Some(2) => KvOp::Append { key, value },
-            Some(3) => KvOp::Cas { key, expect: self.known.get(&key).copied(), new: value },
-            // A fault can still destroy an earlier list.
-            _ if full > 0 && ctx.rng().below(8) == 0 => {
-                KvOp::Get { key: first + ctx.rng().below(full.into()) as u32 * load.keys.max(1) }
+        // Draw the kind of operation by the weights.
+        const PUT: usize = 1;
+        const APPEND: usize = 2;
+        const CAS: usize = 3;
+        let weights = [load.gets, load.puts, load.appends, load.cas].map(u64::from);
+        let drawn = ctx.rng().below(weights.iter().sum());
+        match crate::model::pick_by_weight(&weights, drawn) {
+            Some(PUT) => KvOp::Put { key, value },
+            Some(APPEND) => KvOp::Append { key, value },
+            Some(CAS) => KvOp::Cas { key, expect: self.known.get(&key).copied(), new: value },
+            // Let one read in eight go to a replaced key, because a fault can still destroy its list.
+            _ if replacements > 0 && ctx.rng().below(8) == 0 => {
+                let earlier = ctx.rng().below(replacements.into()) as u32;
+                KvOp::Get { key: first + earlier * keys }
             }
             _ => KvOp::Get { key },
         }

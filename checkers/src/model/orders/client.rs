@@ -95,44 +95,45 @@ impl OrderWorkload {
         u64::from(n - 1) * u64::from(self.count.max(1)) + u64::from(self.index) + 1
     }
 
-    /// A random order or question, chosen by the weights of the load.
+    /// Draws a random order or question by the weights of the load.
     fn draw(&mut self, ctx: &mut ClientContext<Orders>) -> OrderOp {
-        // `kind` is the place of the chosen weight in this list. The last one stands for a question.
+        // Draw the kind of operation, as a place in the list of weights.
+        const TIGHT_LIMITS: usize = 1;
+        const EMPTY: usize = 2;
+        const POOR: usize = 3;
+        const SOLD_OUT: usize = 4;
+        const UNREACHABLE: usize = 5;
+        const QUESTION: usize = 6;
         let OrderLoad { good, tight, empty, poor, sold_out, unreachable, questions } = self.load;
-        let shares = [good, tight, empty, poor, sold_out, unreachable, questions];
-        let all: u64 = shares.iter().map(|share| u64::from(*share)).sum();
-        let mut drawn = ctx.rng().below(all.max(1));
-        let kind = shares.iter().position(|share| match drawn.checked_sub(u64::from(*share)) {
-            None => true,
-            Some(left) => {
-                drawn = left;
-                false
-            }
-        });
-        if kind == Some(6) {
+        let weights = [good, tight, empty, poor, sold_out, unreachable, questions].map(u64::from);
+        let total: u64 = weights.iter().sum();
+        let kind = crate::model::pick_by_weight(&weights, ctx.rng().below(total.max(1)));
+        if kind == Some(QUESTION) {
             return self.question(ctx);
         }
 
         // Draw an order that can succeed.
         let mut among = |from: u32, to: u32| from + ctx.rng().below(u64::from(to - from)) as u32;
-        let [customer, article, place] = [among(1, TIGHT), among(1, TIGHT), among(1, EACH as u32)];
+        let customer = among(1, TIGHT);
+        let article = among(1, TIGHT);
+        let place = among(1, EACH as u32);
         let pieces = among(1, 6);
         self.placed += 1;
         let order = self.number(self.placed);
         let good = Order { order, customer, article, pieces, place };
 
-        // The other kinds change it: to a customer and an article with tight limits, or so that one of its steps must
-        // fail.
+        // Change it for the other kinds: to a customer and an article with tight limits, or so that one of its steps
+        // must fail. Customer 0 has no money, article 0 is sold out, and place 0 cannot be reached.
         OrderOp::Place(match kind {
-            Some(1) => Order {
+            Some(TIGHT_LIMITS) => Order {
                 customer: among(TIGHT, EACH as u32),
                 article: among(TIGHT, EACH as u32),
                 ..good
             },
-            Some(2) => Order { pieces: 0, ..good },
-            Some(3) => Order { customer: 0, ..good },
-            Some(4) => Order { article: 0, ..good },
-            Some(5) => Order { place: 0, ..good },
+            Some(EMPTY) => Order { pieces: 0, ..good },
+            Some(POOR) => Order { customer: 0, ..good },
+            Some(SOLD_OUT) => Order { article: 0, ..good },
+            Some(UNREACHABLE) => Order { place: 0, ..good },
             _ => good,
         })
     }

@@ -286,20 +286,20 @@ impl Orders {
         }
 
         // No piece may appear or vanish, and exactly the ordered pieces must be reserved and shipped.
-        (0..EACH).find_map(|article| {
+        for (article, ordered) in confirmed.into_iter().enumerate() {
             let free = stock.free[article];
             let reserved = stock.reserved[article];
             let had = stocked(PIECES)[article];
             let shipped = shipping.shipped[article];
-            let ordered = confirmed[article];
             let adds_up = free + reserved == had && reserved == shipped && shipped == ordered;
-            (!adds_up).then(|| {
-                format!(
+            if !adds_up {
+                return Some(format!(
                     "article {article}: {had} pieces, {free} free, {reserved} reserved, {shipped} shipped, \
                      {ordered} ordered"
-                )
-            })
-        })
+                ));
+            }
+        }
+        None
     }
 }
 

@@ -90,23 +90,24 @@ impl Stopwatch {
     ) -> bool {
         let Some(process) = nodes.process(step.machine) else { return false };
 
-        // Read the beliefs of all nodes again only if they can have changed.
+        // Read each node's belief about the leader again, but only if the beliefs can have changed.
         let booted = matches!(step.cause, Cause::Boot).then_some(step.node);
         let is_known = self.beliefs.binary_search(&(step.node, process.leader())).is_ok();
         if !self.is_current || !is_known || booted.is_some() {
             self.beliefs.clear();
-            self.beliefs
-                .extend(nodes.live().map(|(at, process)| (nodes.identity(at), process.leader())));
+            for (machine, process) in nodes.live() {
+                self.beliefs.push((nodes.identity(machine), process.leader()));
+            }
             self.see_change(step.at, booted, is_bad(&self.beliefs));
         }
 
         // The verdict is due long after the last fault, or long after the last change that gave the election more time.
-        let settling = process.settling();
-        self.is_calm = step.at.since(self.disturbed) > settling;
+        let settling_time = process.settling();
+        self.is_calm = step.at.since(self.disturbed) > settling_time;
         let mut is_due = self.is_calm;
         if let Some(since) = self.bad_since {
-            is_due |= step.at.since(since.max(self.granted)) > settling;
-            self.is_doubtful |= step.at.since(since) > settling * DOUBTFUL;
+            is_due |= step.at.since(since.max(self.granted)) > settling_time;
+            self.is_doubtful |= step.at.since(since) > settling_time * DOUBTFUL;
         }
 
         // The verdict is also due if two nodes have led together for longer than a leader needs to notice another one.
@@ -126,15 +127,24 @@ impl Stopwatch {
             self.granted = now;
         }
 
-        // The bad state keeps its start, unless the first node has just started: before, there was nothing to elect.
+        // Start or stop the time of the bad state. Start it again when the first node starts, because there was nothing
+        // to elect before.
         let is_first = booted.is_some() && self.beliefs.len() == 1;
-        self.bad_since = is_bad.then(|| self.bad_since.filter(|_| !is_first).unwrap_or(now));
+        if !is_bad {
+            self.bad_since = None;
+        } else if is_first || self.bad_since.is_none() {
+            self.bad_since = Some(now);
+        }
 
-        // Time a split only while a fault lasts.
         if self.lasting.is_empty() {
             self.split = Split::default();
-            return;
+        } else {
+            self.time_split(now, booted);
         }
+    }
+
+    /// Times how long several nodes lead at once (a split) while a fault lasts.
+    fn time_split(&mut self, now: Time, booted: Option<NodeId>) {
         self.split.stop(now);
         let leaders = self.beliefs.iter().filter(|(node, leader)| *leader == Some(*node));
         let leaders = Vec::from_iter(leaders.map(|(node, _)| *node));

@@ -110,8 +110,8 @@ pub fn solve(order: Order, spans: &[Span], meter: &Meter<'_>) -> Option<Solution
             conflict = solver.prune(meter)?;
         }
 
-        // A conflict without any decision is a proof, and any other is learned. Without a conflict, order the next pair
-        // that overlaps.
+        // Learn a clause from a conflict. A conflict without any decision proves that no order exists. Without a
+        // conflict, order the next two spans that overlap, or finish if there are none.
         match conflict {
             Some(clause) if solver.decisions.is_empty() => return Some(solver.proof(clause)),
             Some(clause) => {
@@ -124,6 +124,12 @@ pub fn solve(order: Order, spans: &[Span], meter: &Meter<'_>) -> Option<Solution
             },
         }
     }
+}
+
+/// The opposite literal of the same variable.
+#[inline]
+fn negated(literal: Literal) -> Literal {
+    literal ^ 1
 }
 
 impl Solver<'_> {
@@ -192,19 +198,27 @@ impl Solver<'_> {
                 }
             }
 
-            // A clause is false if all its literals are. If only one is left, it must be true.
-            for at in 0..self.variable(literal).clauses.len() {
-                let clause = self.variable(literal).clauses[at];
-                self.order.work += 1;
-                let mut open = self.clauses[clause]
-                    .literals
-                    .iter()
-                    .filter(|member| !self.is_true(*member ^ 1));
-                match (open.next().copied(), open.next()) {
-                    (None, _) => return Some(clause),
-                    (Some(only), None) if !self.is_true(only) => self.set(only, Some(clause)),
-                    _ => {}
-                }
+            if let Some(clause) = self.check_clauses(literal) {
+                return Some(clause);
+            }
+        }
+        None
+    }
+
+    /// Checks the clauses that contain the variable of a literal. Returns one whose literals are all false.
+    #[inline]
+    fn check_clauses(&mut self, literal: Literal) -> Option<usize> {
+        for at in 0..self.variable(literal).clauses.len() {
+            let clause = self.variable(literal).clauses[at];
+            self.order.work += 1;
+
+            // If only one literal is not false, it must be true.
+            let literals = &self.clauses[clause].literals;
+            let mut open = literals.iter().filter(|member| !self.is_true(negated(**member)));
+            match (open.next().copied(), open.next()) {
+                (None, _) => return Some(clause),
+                (Some(only), None) if !self.is_true(only) => self.set(only, Some(clause)),
+                _ => {}
             }
         }
         None
@@ -214,42 +228,50 @@ impl Solver<'_> {
     /// the decision at which the new clause forces this literal.
     fn learn(&mut self, conflict: usize) {
         // `recent` counts the literals of the last decision that are still to be resolved. `literals` has the older
-        // ones.
+        // ones, and `met` the variables of both.
         let mut literals = Vec::new();
         let mut parents = vec![conflict];
         let mut met = FxHashSet::default();
         let mut recent = 0;
         let mut place = self.trail.len();
+        let mut resolving = conflict;
         let forced = loop {
-            for literal in &self.clauses[parents[parents.len() - 1]].literals {
-                match self.variable(*literal).depth {
-                    Some(0) => {}
-                    _ if !met.insert(literal / 2) => {}
-                    depth if depth == Some(self.decisions.len()) => recent += 1,
-                    _ => literals.push(*literal),
+            // Sort the new literals of the clause into recent and older ones. Skip those that need no decision.
+            for literal in &self.clauses[resolving].literals {
+                let depth = self.variable(*literal).depth;
+                if depth == Some(0) {
+                    continue;
+                }
+                let is_new = met.insert(literal / 2);
+                if is_new && depth == Some(self.decisions.len()) {
+                    recent += 1;
+                } else if is_new {
+                    literals.push(*literal);
                 }
             }
 
-            // Replace the newest of the recent literals by its reason, unless it is the only one left.
-            let last = self.trail[..place].iter().rposition(|literal| met.contains(&(literal / 2)));
-            (place, recent) = (last.expect("the last decision caused the conflict"), recent - 1);
+            // Replace the newest of the recent literals by the clause that forced it, unless it is the only one left.
+            let newest =
+                self.trail[..place].iter().rposition(|literal| met.contains(&(literal / 2)));
+            place = newest.expect("the last decision caused the conflict");
+            recent -= 1;
             match self.variable(self.trail[place]).reason {
-                Some(reason) if recent > 0 => parents.push(reason),
-                _ => break self.trail[place] ^ 1,
+                Some(reason) if recent > 0 => resolving = reason,
+                _ => break negated(self.trail[place]),
             }
+            parents.push(resolving);
         };
 
         // Go back to the newest decision that the older literals depend on.
-        self.undo(
-            literals.iter().filter_map(|literal| self.variable(*literal).depth).max().unwrap_or(0),
-        );
+        let depth = literals.iter().filter_map(|literal| self.variable(*literal).depth).max();
+        self.undo(depth.unwrap_or(0));
 
         // Add the clause. It forces the remaining literal.
         literals.push(forced);
         let clause = self.clauses.len();
-        literals
-            .iter()
-            .for_each(|literal| self.variables[*literal as usize / 2].clauses.push(clause));
+        for literal in &literals {
+            self.variables[*literal as usize / 2].clauses.push(clause);
+        }
         self.clauses.push(Clause { literals, events: Vec::new(), parents });
         self.set(forced, Some(clause));
     }

@@ -72,51 +72,66 @@ pub struct Order {
     searches: u32,
 }
 
+/// Sorts the nodes topologically. Returns none if the edges have a cycle. `waits` has a zero for each node, and is used
+/// to count its predecessors that are not sorted yet.
+fn sort_topologically(after: &Lists, waits: &mut [u32]) -> Option<Vec<u32>> {
+    for node in &after.items {
+        waits[*node as usize] += 1;
+    }
+
+    let nodes = waits.len();
+    let mut sorted: Vec<u32> =
+        (0..nodes as u32).filter(|node| waits[*node as usize] == 0).collect();
+    for place in 0..nodes {
+        for next in after.of(*sorted.get(place)?) {
+            waits[*next as usize] -= 1;
+            if waits[*next as usize] == 0 {
+                sorted.push(*next);
+            }
+        }
+    }
+    Some(sorted)
+}
+
+/// Gives each node a time near its hint, so that no edge leads back in time. `sorted` is a topological order.
+fn assign_times(hints: Vec<Hint>, after: &Lists, sorted: &[u32]) -> Vec<u64> {
+    // Backwards, give each node the latest time that its own deadline and those of its successors allow.
+    let mut times = vec![u64::MAX; hints.len()];
+    for &node in sorted.iter().rev() {
+        let own = if let Hint::By(time) = hints[node as usize] { time } else { u64::MAX };
+        times[node as usize] =
+            after.of(node).iter().fold(own, |time, next| time.min(times[*next as usize]));
+    }
+
+    // Forwards, move a node with a start time as early as that time and its predecessors allow.
+    let mut earliest = vec![0; hints.len()];
+    for &node in sorted {
+        let at = node as usize;
+        if let Hint::From(own) = hints[at] {
+            times[at] = times[at].min(earliest[at].max(own));
+        }
+        for &next in after.of(node) {
+            earliest[next as usize] = times[at].max(earliest[next as usize]);
+        }
+    }
+    times
+}
+
 impl Order {
     /// The order that is closest to the hints. None if the edges have a cycle.
     pub fn new(hints: Vec<Hint>, edges: Edges<'_>) -> Option<Order> {
-        let nodes = hints.len();
-        let after = Lists::new(nodes, edges);
-
-        // Sort the nodes topologically. `waits` counts the predecessors of each node that are not sorted yet.
-        let mut waits = vec![0u32; nodes];
-        after.items.iter().for_each(|node| waits[*node as usize] += 1);
-        let mut sorted: Vec<u32> =
-            (0..nodes as u32).filter(|node| waits[*node as usize] == 0).collect();
-        for place in 0..nodes {
-            for next in after.of(*sorted.get(place)?) {
-                waits[*next as usize] -= 1;
-                if waits[*next as usize] == 0 {
-                    sorted.push(*next);
-                }
-            }
-        }
-
-        // Backwards, give each node the latest time that its own deadline and those of its successors allow.
-        let mut times = vec![u64::MAX; nodes];
-        for &node in sorted.iter().rev() {
-            let own = if let Hint::By(time) = hints[node as usize] { time } else { u64::MAX };
-            times[node as usize] =
-                after.of(node).iter().fold(own, |time, next| time.min(times[*next as usize]));
-        }
-
-        // Forwards, move a node with a start time as early as that time and its predecessors allow.
-        let mut earliest = vec![0; nodes];
-        for &node in &sorted {
-            let at = node as usize;
-            if let Hint::From(own) = hints[at] {
-                times[at] = times[at].min(earliest[at].max(own));
-            }
-            after.of(node).iter().for_each(|next| {
-                earliest[*next as usize] = times[at].max(earliest[*next as usize])
-            });
-        }
-        drop((hints, earliest));
+        // `places` serves as the counters of the sort first, to save memory.
+        let after = Lists::new(hints.len(), edges);
+        let mut places = vec![0; hints.len()];
+        let mut sorted = sort_topologically(&after, &mut places)?;
 
         // No edge leads back in time, so a stable sort by time keeps the order topological.
+        let times = assign_times(hints, &after, &sorted);
         sorted.sort_by_key(|node| times[*node as usize]);
-        let mut places = waits;
-        sorted.iter().zip(0..).for_each(|(node, place)| places[*node as usize] = place);
+        for (node, place) in sorted.iter().zip(0..) {
+            places[*node as usize] = place;
+        }
+
         let (added, newest, reached) = Default::default();
         Some(Order { places, work: 0, fixed: vec![after], added, newest, reached, searches: 0 })
     }
@@ -192,8 +207,8 @@ impl Order {
         }
     }
 
-    /// The nodes that `start` reaches before the position of `goal`, or else a path to the goal. Added edges are tried
-    /// last, so that the path depends on few decisions.
+    /// Finds about `most` nodes that `start` reaches before the position of `goal`. Fails with the path if it reaches
+    /// the goal. Added edges are tried last, so that the path depends on few decisions.
     fn search(
         &mut self,
         start: u32,
@@ -206,13 +221,13 @@ impl Order {
         let is_inside =
             |place: u32| if direction == FORWARD { place <= bound } else { place >= bound };
 
-        // `reach` visits a node, unless it is out of bounds or already visited, and says whether it is the goal.
+        // `visit` records a node, unless it is out of bounds or already visited, and says whether it is the goal.
         let mut found = Vec::new();
-        let mut reach = |found: &mut Vec<u32>, (node, from, label): (u32, u32, u32)| {
-            let reached = &mut self.reached[node as usize];
-            let is_new = is_inside(self.places[node as usize]) && reached.0 != self.searches;
+        let mut visit = |found: &mut Vec<u32>, node: u32, from: u32, label: u32| {
+            let (last_search, ..) = self.reached[node as usize];
+            let is_new = is_inside(self.places[node as usize]) && last_search != self.searches;
             if is_new {
-                *reached = (self.searches, from, label);
+                self.reached[node as usize] = (self.searches, from, label);
                 found.push(node);
             }
             self.work += 1;
@@ -224,8 +239,9 @@ impl Order {
         while found.len() < most {
             // Follow an added edge only when the fixed edges of all found nodes are used up.
             let Some(&node) = found.get(next) else {
-                let Some(step) = deferred.pop_front() else { break };
-                if reach(&mut found, step) {
+                let Some((node, from, label)) = deferred.pop_front() else { break };
+                let is_goal = visit(&mut found, node, from, label);
+                if is_goal {
                     return Err(self.path_to(goal));
                 }
                 continue;
@@ -233,12 +249,11 @@ impl Order {
             next += 1;
 
             // Follow the fixed edges of the node, and put its added edges off until later.
-            if self.fixed[direction]
-                .of(node)
-                .iter()
-                .any(|other| reach(&mut found, (*other, node, NONE)))
-            {
-                return Err(self.path_to(goal));
+            for &other in self.fixed[direction].of(node) {
+                let is_goal = visit(&mut found, other, node, NONE);
+                if is_goal {
+                    return Err(self.path_to(goal));
+                }
             }
             let mut edge = self.newest[node as usize][direction];
             while let Some(added) = self.added.get(edge as usize) {
